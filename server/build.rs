@@ -12,10 +12,10 @@ use std::process::Command;
 use std::time::UNIX_EPOCH;
 use std::{env, fs, io};
 
-const NEEDS_NODE: &str = "The server's styles need Node.js 20 or newer. Install it from https://nodejs.org and run this \
+const MISSING_NODE_MESSAGE: &str = "The server's styles need Node.js 20 or newer. Install it from https://nodejs.org and run this \
                           again, or set COUNTERSIGN_SITE to an empty text to build a server without styles.";
 
-const NEEDS_SETTINGS: &str = "Countersign's pages need two settings that `cargo install` doesn't read from the repository. \
+const MISSING_SETTINGS_MESSAGE: &str = "Countersign's pages need two settings that `cargo install` doesn't read from the repository. \
                               Put them before the command:\n\n  \
                               SERVER_FN_PREFIX=/forms RUSTFLAGS='--cfg erase_components' cargo install …\n";
 
@@ -23,42 +23,42 @@ fn main() -> io::Result<()> {
     // Both settings come from .cargo/config.toml.
     let are_set =
         ["CARGO_CFG_ERASE_COMPONENTS", "SERVER_FN_PREFIX"].into_iter().all(|name| env::var_os(name).is_some());
-    assert!(are_set, "{NEEDS_SETTINGS}");
+    assert!(are_set, "{MISSING_SETTINGS_MESSAGE}");
     println!("cargo::rerun-if-env-changed=COUNTERSIGN_SITE");
-    let out = folder("OUT_DIR");
+    let out = path_from_env("OUT_DIR");
     // Pairs of a path in the site and the file on disk.
     let mut files = Vec::new();
     match env::var("COUNTERSIGN_SITE") {
         Ok(site) if site.is_empty() => {}
         Ok(site) => {
             println!("cargo::rerun-if-changed={site}");
-            add(&mut files, Path::new(&site), "")?;
+            collect_files(&mut files, Path::new(&site), "")?;
         }
         Err(_) if env::var("PROFILE").as_deref() == Ok("release") => {
-            let root = folder("CARGO_MANIFEST_DIR").join("..");
+            let root = path_from_env("CARGO_MANIFEST_DIR").join("..");
             for source in ["app/src", "package-lock.json", "public", "style"] {
                 println!("cargo::rerun-if-changed={}", root.join(source).display());
             }
-            add(&mut files, &root.join("public"), "")?;
-            files.push(("pkg/countersign.css".to_owned(), styles(&root, &out)?));
+            collect_files(&mut files, &root.join("public"), "")?;
+            files.push(("pkg/countersign.css".to_owned(), build_styles(&root, &out)?));
         }
         Err(_) => {}
     }
-    fs::write(out.join("site.rs"), table(&files)?)
+    fs::write(out.join("site.rs"), generate_file_table(&files)?)
 }
 
-fn folder(variable: &str) -> PathBuf {
+fn path_from_env(variable: &str) -> PathBuf {
     env::var_os(variable).map(PathBuf::from).unwrap_or_default()
 }
 
 /// Adds the files in `folder` recursively, sorted by name. Their paths in the site start with `prefix`.
-fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, below: &str) -> io::Result<()> {
+fn collect_files(files: &mut Vec<(String, PathBuf)>, folder: &Path, prefix: &str) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
-        let path = format!("{below}{}", entry.file_name().to_string_lossy());
+        let path = format!("{prefix}{}", entry.file_name().to_string_lossy());
         if entry.path().is_dir() {
-            add(files, &entry.path(), &format!("{path}/"))?;
+            collect_files(files, &entry.path(), &format!("{path}/"))?;
         } else {
             files.push((path, entry.path()));
         }
@@ -67,7 +67,7 @@ fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, below: &str) -> io::Re
 }
 
 /// Builds the stylesheet with the checkout's Tailwind. If Tailwind is missing, installs it into `out` first.
-fn styles(root: &Path, out: &Path) -> io::Result<PathBuf> {
+fn build_styles(root: &Path, out: &Path) -> io::Result<PathBuf> {
     let mut modules = root.join("node_modules");
     if !modules.join(".bin/tailwindcss").exists() {
         let folder = out.join("node");
@@ -75,26 +75,28 @@ fn styles(root: &Path, out: &Path) -> io::Result<PathBuf> {
         for file in ["package.json", "package-lock.json"] {
             fs::copy(root.join(file), folder.join(file))?;
         }
-        run(Command::new("npm").args(["install", "--no-audit", "--no-fund", "--ignore-scripts"]).current_dir(&folder));
+        run_or_panic(
+            Command::new("npm").args(["install", "--no-audit", "--no-fund", "--ignore-scripts"]).current_dir(&folder),
+        );
         modules = folder.join("node_modules");
     }
     let styles = out.join("countersign.css");
     let mut tailwind = Command::new(modules.join(".bin/tailwindcss"));
     tailwind.arg("--minify").arg("--input").arg(root.join("style/tailwind.css")).arg("--output").arg(&styles);
-    run(tailwind.env("NODE_PATH", &modules));
+    run_or_panic(tailwind.env("NODE_PATH", &modules));
     Ok(styles)
 }
 
-fn run(command: &mut Command) {
+fn run_or_panic(command: &mut Command) {
     match command.status() {
         Ok(status) if status.success() => {}
-        Ok(status) => panic!("{command:?} failed with {status}. {NEEDS_NODE}"),
-        Err(error) => panic!("{command:?} can't be run: {error}. {NEEDS_NODE}"),
+        Ok(status) => panic!("{command:?} failed with {status}. {MISSING_NODE_MESSAGE}"),
+        Err(error) => panic!("{command:?} can't be run: {error}. {MISSING_NODE_MESSAGE}"),
     }
 }
 
-/// Generates the Rust source that embeds `files`, for server/src/site/inside.rs to include.
-fn table(files: &[(String, PathBuf)]) -> io::Result<String> {
+/// Generates the Rust source that embeds `files`, for server/src/site/embedded.rs to include.
+fn generate_file_table(files: &[(String, PathBuf)]) -> io::Result<String> {
     let mut hasher = DefaultHasher::new();
     for (_, file) in files.iter().filter(|(path, _)| path.starts_with("pkg/")) {
         fs::read(file)?.hash(&mut hasher);
@@ -106,7 +108,7 @@ fn table(files: &[(String, PathBuf)]) -> io::Result<String> {
     for (path, file) in files {
         let file = file.canonicalize()?;
         let modified = file.metadata()?.modified()?.duration_since(UNIX_EPOCH).map_or(0, |time| time.as_secs());
-        let _ = writeln!(table, "    ({:?}, {modified}, include_bytes!({file:?})),", served(path, &name));
+        let _ = writeln!(table, "    ({:?}, {modified}, include_bytes!({file:?})),", served_path(path, &name));
     }
     table.push_str("];\n");
     Ok(table)
@@ -114,7 +116,7 @@ fn table(files: &[(String, PathBuf)]) -> io::Result<String> {
 
 /// Returns the path that a file is served under. cargo-leptos hashes the stylesheet, script and wasm separately, so
 /// Leptos would need a file of hashes next to the binary. One shared hash in `name` avoids that file.
-fn served(path: &str, name: &str) -> String {
+fn served_path(path: &str, name: &str) -> String {
     let parts: Vec<_> = path.strip_prefix("pkg/countersign.").unwrap_or_default().split('.').collect();
     match parts.iter().position(|part| ["css", "js", "wasm"].contains(part)) {
         Some(kind) => format!("pkg/{name}.{}", parts[kind..].join(".")),

@@ -4,7 +4,7 @@
 
 #[cfg(feature = "ssr")]
 fn main() {
-    use app::components::payload::{PayloadCard, Reading, Shown};
+    use app::components::payload::{PayloadCard, RenderedPayload, ViewerOptions};
     use governance::Payload;
     use leptos::prelude::*;
     use std::time::{Duration, Instant};
@@ -29,8 +29,9 @@ fn main() {
         for _ in 0..ROUNDS {
             let value = |key: &str| query.split_once('=').filter(|(k, _)| *k == key).map(|(_, value)| value.to_owned());
             let start = Instant::now();
-            let shown = Some(Shown::of(&payload, Reading::of("/approvals/1", "", value)));
-            let html = Owner::new().with(|| view! { <PayloadCard shown digest download=String::new() /> }.to_html());
+            let shown = Some(RenderedPayload::new(&payload, ViewerOptions::from_query("/approvals/1", "", value)));
+            let html = Owner::new()
+                .with(|| view! { <PayloadCard rendered=shown digest download_url=String::new() /> }.to_html());
             (best, size) = (best.min(start.elapsed()), html.len());
         }
         (best, size)

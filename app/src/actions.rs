@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 use crate::kit::Choice;
 
-/// Returns the current organization's actions, which [`crate::page::inside`] puts into the context.
+/// Returns the current organization's actions, which [`crate::page::load_in_frame`] puts into the context.
 pub fn known() -> Actions {
     use_context::<Actions>().unwrap_or_default()
 }
@@ -18,16 +18,16 @@ pub fn name(action: Action) -> String {
 }
 
 /// Returns select options for the actions that match `filter`, grouped by category and labelled with their risk.
-pub fn choices(wanted: impl Fn(&Definition) -> bool) -> Vec<Choice> {
+pub fn choices(filter: impl Fn(&Definition) -> bool) -> Vec<Choice> {
     let choice = |definition: &Definition| {
         let label = t!(own_actions.choice, name = definition.name, risk = definition.risk.word());
-        Choice::new(definition.action.key(), label).group(group(definition))
+        Choice::new(definition.action.key(), label).group(group_heading(definition))
     };
-    known().all().filter(|definition| wanted(definition)).map(choice).collect()
+    known().all().filter(|definition| filter(definition)).map(choice).collect()
 }
 
 /// Returns the heading of the option group that the action belongs to.
-pub fn group(definition: &Definition) -> &'static str {
+pub fn group_heading(definition: &Definition) -> &'static str {
     match definition.category() {
         Category::Project => t!(own_actions.project_actions),
         Category::Cluster => t!(own_actions.cluster_actions),
@@ -37,11 +37,11 @@ pub fn group(definition: &Definition) -> &'static str {
 }
 
 /// Describes the kinds of target for a sentence: "an environment", "the organization, a project or an environment".
-pub fn targets_in_words(targets: &[Scope]) -> String {
+pub fn describe_targets(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
         return t!(own_actions.a_cluster_or_its_environment).to_owned();
     }
-    let words: Vec<&str> = targets.iter().map(|target| kind_in_words(*target)).collect();
+    let words: Vec<&str> = targets.iter().map(|target| describe_target_kind(*target)).collect();
     match words.as_slice() {
         [first @ .., last] if !first.is_empty() => t!(own_actions.one_of_targets, others = first.join(", "), last),
         words => words.concat(),
@@ -49,7 +49,7 @@ pub fn targets_in_words(targets: &[Scope]) -> String {
 }
 
 /// Lists the kinds of target for a table cell: "Environment", "Project, cluster", "Any".
-pub fn targets_listed(targets: &[Scope]) -> String {
+pub fn targets_label(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
         return t!(own_actions.cluster_or_its_environments).to_owned();
     }
@@ -60,7 +60,7 @@ pub fn targets_listed(targets: &[Scope]) -> String {
     capital(&words.join(", "))
 }
 
-fn kind_in_words(target: Scope) -> &'static str {
+fn describe_target_kind(target: Scope) -> &'static str {
     match target {
         Scope::Organization => t!(own_actions.the_organization),
         Scope::Project => t!(own_actions.a_project),
@@ -79,7 +79,7 @@ pub fn example_target(targets: &[Scope]) -> &'static str {
     }
 }
 
-pub fn page_of(action: Action) -> String {
+pub fn settings_path(action: Action) -> String {
     format!("/settings/actions/{action}")
 }
 
@@ -88,14 +88,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn kinds_of_target_are_told_in_words() {
+    fn target_kinds_are_described_for_sentences_and_tables() {
         use Scope::{Cluster, Environment, Organization, Project};
-        assert_eq!(targets_in_words(&[Environment]), "an environment");
-        assert_eq!(targets_in_words(&[Cluster]), "a cluster, or an environment on one");
-        assert_eq!(targets_in_words(&[Project, Cluster]), "a project or a cluster");
+        assert_eq!(describe_targets(&[Environment]), "an environment");
+        assert_eq!(describe_targets(&[Cluster]), "a cluster, or an environment on one");
+        assert_eq!(describe_targets(&[Project, Cluster]), "a project or a cluster");
         let all = [Organization, Project, Cluster, Environment];
-        assert_eq!(targets_in_words(&all), "the organization, a project, a cluster or an environment");
-        let listed = [&all[..], &[Environment], &[Cluster], &[Project, Cluster]].map(targets_listed);
+        assert_eq!(describe_targets(&all), "the organization, a project, a cluster or an environment");
+        let listed = [&all[..], &[Environment], &[Cluster], &[Project, Cluster]].map(targets_label);
         assert_eq!(listed, ["Any", "Environment", "Cluster or its environments", "Project, cluster"]);
         assert_eq!((example_target(&all), example_target(&[Organization])), ("api / production", "the organization"));
     }

@@ -13,11 +13,11 @@ extern crate words;
 
 words::track!();
 
+pub mod app_error;
 pub mod components;
 pub mod form;
 pub mod islands;
 pub mod kit;
-pub mod refused;
 pub mod server_functions;
 
 #[cfg(feature = "ssr")]
@@ -39,4 +39,4 @@ pub mod shell;
 #[cfg(feature = "ssr")]
 pub mod status;
 
-pub use refused::Refused;
+pub use app_error::AppError;

@@ -6,8 +6,8 @@ use governance::zone::Tz;
 use leptos::prelude::*;
 use service::{Caller, Error, System};
 
-use crate::Refused;
-use crate::kit::{Time, relative};
+use crate::AppError;
+use crate::kit::{Time, format_relative};
 use crate::session::{caller, system};
 
 /// The current time and the organization's time zone.
@@ -19,11 +19,11 @@ pub struct Moment {
 
 impl Moment {
     /// Loads the moment for the caller of the current HTTP request.
-    pub async fn load() -> Result<Self, Refused> {
-        Ok(Self::of(&system()?, &caller().await?).await?)
+    pub async fn load() -> Result<Self, AppError> {
+        Ok(Self::for_caller(&system()?, &caller().await?).await?)
     }
 
-    pub async fn of(system: &System, caller: &Caller) -> Result<Self, Error> {
+    pub async fn for_caller(system: &System, caller: &Caller) -> Result<Self, Error> {
         let organization = service::directory::organization::show(system, caller).await?;
         Ok(Self { now: system.now(), zone: organization.timezone.parse().unwrap_or(Tz::UTC) })
     }
@@ -34,7 +34,7 @@ impl Moment {
     }
 
     /// Renders a time relative to now, with the full date on hover.
-    pub fn distance(&self, at: Timestamp) -> AnyView {
+    pub fn relative_time(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now /> }.into_any()
     }
 
@@ -45,23 +45,23 @@ impl Moment {
     }
 
     /// Renders the full date and time.
-    pub fn whole(&self, at: Timestamp) -> AnyView {
+    pub fn full_date(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now full=true /> }.into_any()
     }
 
     /// Renders the full date, followed by the relative time in parentheses.
-    pub fn both(&self, at: Timestamp) -> AnyView {
-        let distance = format!(" ({})", relative(at, self.now));
-        view! { {self.whole(at)} <span class="text-muted">{distance}</span> }.into_any()
+    pub fn full_and_relative(&self, at: Timestamp) -> AnyView {
+        let distance = format!(" ({})", format_relative(at, self.now));
+        view! { {self.full_date(at)} <span class="text-muted">{distance}</span> }.into_any()
     }
 
     /// Renders the time of day with seconds.
-    pub fn second(&self, at: Timestamp) -> AnyView {
+    pub fn time_with_seconds(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now clock=true seconds=true /> }.into_any()
     }
 
     /// Renders the time of day in hours and minutes.
-    pub fn clock(&self, at: Timestamp) -> AnyView {
+    pub fn time_of_day(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now clock=true /> }.into_any()
     }
 }

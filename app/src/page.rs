@@ -21,10 +21,10 @@ use leptos::prelude::*;
 use leptos_axum::ResponseOptions;
 use leptos_router::hooks::{use_params_map, use_query_map};
 
-use crate::components::inside::Inside;
+use crate::components::app_layout::AppLayout;
 use crate::components::shell::BareFrame;
 use crate::pages::problem::Problem;
-use crate::{Refused, session};
+use crate::{AppError, session};
 
 /// Awaits `data` and renders it with `view`.
 ///
@@ -36,13 +36,13 @@ pub fn load<T, E, V>(
 ) -> impl IntoView
 where
     T: Send + 'static,
-    E: Into<Refused> + Send + 'static,
+    E: Into<AppError> + Send + 'static,
     V: IntoView + 'static,
 {
     Suspend::new(async move {
         match data.await {
             Ok(data) => Either::Left(view(data)),
-            Err(error) => Either::Right(refuse(error.into())),
+            Err(error) => Either::Right(error_page(error.into())),
         }
     })
 }
@@ -50,13 +50,13 @@ where
 /// Like [`load`], for a logged-in member. Renders the page, or its error, inside the application frame.
 ///
 /// `data` can call [`session::viewer`] at no extra cost, because the viewer is only loaded once.
-pub fn inside<T, E, V>(
+pub fn load_in_frame<T, E, V>(
     data: impl Future<Output = Result<T, E>> + Send + 'static,
     view: impl FnOnce(T) -> V + Send + 'static,
 ) -> impl IntoView
 where
     T: Send + 'static,
-    E: Into<Refused> + Send + 'static,
+    E: Into<AppError> + Send + 'static,
     V: IntoView + 'static,
 {
     Suspend::new(async move {
@@ -64,29 +64,29 @@ where
         let data = data.await.map_err(Into::into);
         let viewer = match session::viewer().await {
             Ok(viewer) => viewer,
-            Err(refused) => return Either::Right(refuse(refused)),
+            Err(refused) => return Either::Right(error_page(refused)),
         };
         provide_context(viewer.actions.clone());
         let page = match data {
             Ok(data) => view(data).into_any(),
-            Err(refused) if refused.status == 401 => return Either::Right(refuse(refused)),
+            Err(refused) if refused.status == 401 => return Either::Right(error_page(refused)),
             Err(refused) => {
-                answer(&refused);
+                set_error_status(&refused);
                 view! { <Problem refused/> }.into_any()
             }
         };
-        Either::Left(view! { <Inside viewer>{page}</Inside> })
+        Either::Left(view! { <AppLayout viewer>{page}</AppLayout> })
     })
 }
 
 /// Runs work that can take more than a few milliseconds on a blocking thread. A panic becomes a 500 error.
-pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Refused> {
+pub async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, AppError> {
     tokio::task::spawn_blocking(work).await.map_err(|error| service::Error::internal(error).into())
 }
 
 /// Parses a path parameter, such as the ID in `/approvals/{id}`. Fails with 404 if it doesn't parse.
-pub fn param<T: FromStr>(name: &str) -> Result<T, Refused> {
-    use_params_map().read_untracked().get(name).and_then(|text| text.parse().ok()).ok_or_else(Refused::not_found)
+pub fn param<T: FromStr>(name: &str) -> Result<T, AppError> {
+    use_params_map().read_untracked().get(name).and_then(|text| text.parse().ok()).ok_or_else(AppError::not_found)
 }
 
 /// Returns a query parameter. An empty value counts as absent.
@@ -100,42 +100,43 @@ pub fn query_all(name: &str) -> Vec<String> {
 }
 
 /// Returns the path and query of the page that is being rendered.
-pub fn address() -> String {
+pub fn current_url() -> String {
     use_context::<Parts>()
         .and_then(|parts| parts.uri.path_and_query().map(ToString::to_string))
         .unwrap_or_else(|| "/".to_owned())
 }
 
 /// Returns whether a user will see this response. False for `HEAD` requests and browser prefetches.
-pub fn is_seen() -> bool {
+pub fn is_user_visit() -> bool {
     use_context::<Parts>().is_some_and(|parts| {
         let purpose = |name| parts.headers.get(name).and_then(|purpose| purpose.to_str().ok()).unwrap_or_default();
-        let ahead = ["sec-purpose", "purpose", "x-moz"].into_iter().any(|name| purpose(name).contains("prefetch"));
-        parts.method == Method::GET && !ahead
+        let is_prefetch =
+            ["sec-purpose", "purpose", "x-moz"].into_iter().any(|name| purpose(name).contains("prefetch"));
+        parts.method == Method::GET && !is_prefetch
     })
 }
 
 /// Renders an error page without the application frame, and sets the response status.
-pub fn refuse(refused: Refused) -> impl IntoView {
-    answer(&refused);
+pub fn error_page(refused: AppError) -> impl IntoView {
+    set_error_status(&refused);
     view! { <BareFrame><Problem refused/></BareFrame> }
 }
 
 /// Sets the response status to the error's, or redirects to the login page for a 401.
-pub fn answer(refused: &Refused) {
+pub fn set_error_status(refused: &AppError) {
     if refused.status == 401 {
-        redirect(&login_address(&address()));
+        redirect(&login_url(&current_url()));
     } else if let Some(response) = use_context::<ResponseOptions>() {
         response.set_status(StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR));
     }
 }
 
 /// Returns `address` if it's a path on this site, and `/` otherwise. This prevents open redirects.
-pub fn local(address: &str) -> &str {
+pub fn safe_redirect_path(address: &str) -> &str {
     // Browsers drop control characters and treat a backslash as a slash. Headers only allow ASCII.
     let plain = address.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\');
-    let ours = plain && address.starts_with('/') && !address.starts_with("//");
-    if ours { address } else { "/" }
+    let is_local = plain && address.starts_with('/') && !address.starts_with("//");
+    if is_local { address } else { "/" }
 }
 
 /// Redirects with a 302, regardless of the request's `Accept` header.
@@ -147,26 +148,26 @@ pub fn redirect(path: &str) {
 }
 
 /// Returns the URL of the login page that redirects to `next` after logging in.
-pub fn login_address(next: &str) -> String {
+pub fn login_url(next: &str) -> String {
     let next: String = form_urlencoded::byte_serialize(next.as_bytes()).collect();
     format!("/login?next={next}")
 }
 
 #[cfg(test)]
 mod tests {
-    use super::local;
+    use super::safe_redirect_path;
 
     #[test]
-    fn an_address_of_this_site_is_kept() {
+    fn local_redirect_path_is_unchanged() {
         for address in
             ["/", "/approvals?status=decided&after=7", "/approvals/1#review", "/a//b", "/?next=//evil.example"]
         {
-            assert_eq!(local(address), address);
+            assert_eq!(safe_redirect_path(address), address);
         }
     }
 
     #[test]
-    fn an_address_that_leads_elsewhere_leads_home() {
+    fn external_or_malformed_redirect_path_becomes_root() {
         let elsewhere = [
             "",
             "approvals",
@@ -182,7 +183,7 @@ mod tests {
             "javascript:alert(1)",
         ];
         for address in elsewhere {
-            assert_eq!(local(address), "/", "{address:?}");
+            assert_eq!(safe_redirect_path(address), "/", "{address:?}");
         }
     }
 }

@@ -15,11 +15,11 @@ use leptos::prelude::use_context;
 use service::accounts::{SignedIn, factors};
 use service::{Caller, System};
 
-pub use proof::{Given, Ways};
+pub use proof::{AvailableFactors, SecondFactorInput};
 pub use viewer::Viewer;
-pub use visit::{Visit, Who};
+pub use visit::{SessionUser, Visit};
 
-use crate::Refused;
+use crate::AppError;
 
 /// A login of the demo organization, shown on its login page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,15 +35,15 @@ pub struct DemoLogin {
 pub struct DemoLogins(pub Vec<DemoLogin>);
 
 /// Returns the current request's [`Visit`]. Fails with 500 outside a request.
-pub fn visit() -> Result<Visit, Refused> {
+pub fn visit() -> Result<Visit, AppError> {
     use_context::<Visit>().ok_or_else(|| {
         tracing::error!("failed to find the visit in the request context");
-        Refused::internal()
+        AppError::internal()
     })
 }
 
 /// Returns the [`System`] that service operations take as their first argument.
-pub fn system() -> Result<System, Refused> {
+pub fn system() -> Result<System, AppError> {
     Ok(visit()?.system().clone())
 }
 
@@ -53,46 +53,46 @@ pub fn has_passwords() -> bool {
 }
 
 /// Returns the member that this request acts for, in their selected organization.
-pub async fn caller() -> Result<Caller, Refused> {
+pub async fn caller() -> Result<Caller, AppError> {
     Ok(visit()?.caller().await?)
 }
 
 /// Returns the current login, for data that belongs to a person rather than a membership.
-pub async fn login() -> Result<LoginId, Refused> {
+pub async fn login() -> Result<LoginId, AppError> {
     Ok(visit()?.login().await?)
 }
 
 /// Returns the data that the page frame needs about the user. Loaded once per request.
-pub async fn viewer() -> Result<Viewer, Refused> {
+pub async fn viewer() -> Result<Viewer, AppError> {
     Ok(visit()?.viewer().await?)
 }
 
 /// Returns the caller, after verifying the second factor that the form submitted, if any.
-pub async fn confirmed(given: Given<'_>) -> Result<Caller, Refused> {
-    Ok(visit()?.confirmed(given).await?)
+pub async fn confirmed_caller(input: SecondFactorInput<'_>) -> Result<Caller, AppError> {
+    Ok(visit()?.confirmed_caller(input).await?)
 }
 
 /// Returns the second factors that the viewer can use for step-up authentication. Returns `None` if it isn't
 /// `required`, or if they confirmed recently.
-pub async fn step_up(required: bool) -> Result<Option<Ways>, Refused> {
+pub async fn step_up_factors(required: bool) -> Result<Option<AvailableFactors>, AppError> {
     let visit = visit()?;
     if !required || visit.is_confirmed().await? {
         return Ok(None);
     }
-    let own = factors::own(visit.system(), visit.login().await?).await?;
-    Ok(Some(Ways::from(&own)))
+    let own = factors::list(visit.system(), visit.login().await?).await?;
+    Ok(Some(AvailableFactors::from(&own)))
 }
 
 /// Logs in with a new session id, which prevents session fixation.
-pub async fn sign_in(signed_in: SignedIn) -> Result<(), Refused> {
+pub async fn sign_in(signed_in: SignedIn) -> Result<(), AppError> {
     Ok(visit()?.sign_in(signed_in).await?)
 }
 
 /// Returns the current session's id, to distinguish it from the login's other sessions.
-pub fn session_id() -> Result<Option<String>, Refused> {
+pub fn session_id() -> Result<Option<String>, AppError> {
     Ok(visit()?.session_id())
 }
 
-pub fn address() -> Result<IpAddr, Refused> {
-    Ok(visit()?.address())
+pub fn client_ip() -> Result<IpAddr, AppError> {
+    Ok(visit()?.client_ip())
 }

@@ -9,7 +9,7 @@ use leptos_axum::ResponseOptions;
 use leptos_meta::{HashedStylesheet, MetaTags, Title, provide_meta_context};
 
 use crate::components::shell::Theme;
-use crate::kit::escaped;
+use crate::kit::escape_html_text;
 use crate::routes::Site;
 
 /// Renders the HTML document for the requested URL.
@@ -17,7 +17,7 @@ use crate::routes::Site;
 /// The server strips the hydration scripts if the page has no islands.
 pub fn shell(options: LeptosOptions) -> impl IntoView {
     provide_meta_context();
-    allow_own_scripts();
+    set_content_security_policy();
     let theme = use_context::<Theme>().and_then(Theme::attribute);
     view! {
         <!DOCTYPE html>
@@ -33,7 +33,7 @@ pub fn shell(options: LeptosOptions) -> impl IntoView {
                 <MetaTags/>
             </head>
             <body>
-                <Title formatter=title/>
+                <Title formatter=format_title/>
                 <Site/>
             </body>
         </html>
@@ -42,12 +42,12 @@ pub fn shell(options: LeptosOptions) -> impl IntoView {
 
 /// Formats a page's `<title>`. Escapes the text, because it can contain user-chosen names and Leptos writes it
 /// unescaped.
-fn title(page: String) -> String {
-    if page.is_empty() { "Countersign".to_owned() } else { t!(frame.page_title, page = escaped(&page)) }
+fn format_title(page: String) -> String {
+    if page.is_empty() { "Countersign".to_owned() } else { t!(frame.page_title, page = escape_html_text(&page)) }
 }
 
 /// Sets the `Content-Security-Policy` header with this response's nonce.
-fn allow_own_scripts() {
+fn set_content_security_policy() {
     let (Some(nonce), Some(response)) = (use_nonce(), use_context::<ResponseOptions>()) else { return };
     // In development, cargo-leptos reloads the page through a WebSocket on another port.
     let reload = if std::env::var_os("LEPTOS_WATCH").is_some() { " ws:" } else { "" };

@@ -4,9 +4,9 @@ use governance::Refusal;
 use governance::refusal::Violation;
 use service::Error;
 
-use crate::Refused;
-use crate::refused::quoted;
-pub(crate) use crate::refused::sentence;
+use crate::AppError;
+use crate::app_error::backticks_to_quotes;
+pub(crate) use crate::app_error::to_sentence;
 
 /// Returns the HTTP status code for an error.
 pub fn status(error: &Error) -> u16 {
@@ -48,21 +48,21 @@ pub fn status(error: &Error) -> u16 {
     }
 }
 
-impl From<Error> for Refused {
+impl From<Error> for AppError {
     fn from(error: Error) -> Self {
         let code = status(&error);
         match error {
             // Show a wrong password on the login form. A 401 would redirect away from it.
-            Error::BadCredentials => Self::new(422, sentence(&error.to_string())),
+            Error::BadCredentials => Self::new(422, to_sentence(&error.to_string())),
             // The login page also handles a missing second factor.
             Error::Unauthenticated | Error::SecondFactorMissing => Self::unauthenticated(),
             Error::Invalid(errors) => errors.0.into_iter().fold(Self::invalid(), |refused, error| {
                 if refused.errors.contains_key(&error.field) {
                     return refused;
                 }
-                refused.field(error.field, sentence(&error.message))
+                refused.field(error.field, to_sentence(&error.message))
             }),
-            Error::Refused(Refusal::Violations(violations)) => violated(code, violations),
+            Error::Refused(Refusal::Violations(violations)) => violations_error(code, violations),
             Error::Refused(
                 refusal @ (Refusal::Superseded { .. }
                 | Refusal::StepUpRequired
@@ -76,7 +76,7 @@ impl From<Error> for Refused {
                 | Refusal::SessionRuns
                 | Refusal::OwnSession
                 | Refusal::FollowUpDone),
-            ) => Self::new(code, sentence(&refusal.to_string())),
+            ) => Self::new(code, to_sentence(&refusal.to_string())),
             Error::Refused(refusal) => Self::new(code, refusal.to_string()),
             Error::Unconfirmed(impact) => {
                 Self { impact: Some(Box::new(impact)), ..Self::new(code, t!(problems.unconfirmed)) }
@@ -95,24 +95,24 @@ impl From<Error> for Refused {
             | Error::Busy
             | Error::TooMany(_)
             | Error::RateLimited(_)
-            | Error::Unavailable(_) => Self::new(code, sentence(&error.to_string())),
+            | Error::Unavailable(_) => Self::new(code, to_sentence(&error.to_string())),
         }
     }
 }
 
 /// Formats a violation for a page.
 pub(crate) fn violation_text(violation: &Violation) -> String {
-    quoted(&violation.message)
+    backticks_to_quotes(&violation.message)
 }
 
 /// Builds the error for policy violations. Violations about a missing reason go to the `reason` field, and the others
 /// become details.
-fn violated(code: u16, violations: Vec<Violation>) -> Refused {
-    let (reasons, others): (Vec<_>, Vec<_>) = violations.into_iter().partition(Violation::is_of_reason);
-    let says = |violations: Vec<Violation>| violations.iter().map(violation_text).collect::<Vec<_>>();
+fn violations_error(code: u16, violations: Vec<Violation>) -> AppError {
+    let (reasons, others): (Vec<_>, Vec<_>) = violations.into_iter().partition(Violation::is_reason_required);
+    let messages = |violations: Vec<Violation>| violations.iter().map(violation_text).collect::<Vec<_>>();
     // Don't capitalize the messages, because each starts with a policy's name.
-    let missing = says(reasons).join("; ");
-    let refused = Refused { details: says(others), ..Refused::new(code, t!(problems.policy_violations)) };
+    let missing = messages(reasons).join("; ");
+    let refused = AppError { details: messages(others), ..AppError::new(code, t!(problems.policy_violations)) };
     if missing.is_empty() { refused } else { refused.field("reason", format!("{missing}.")) }
 }
 
@@ -127,28 +127,28 @@ mod tests {
         let mut errors = FieldErrors::one("name", "is required");
         errors.add("name", "must be a single line");
         errors.add("quorum.minApprovals", "must be at least 1");
-        let refused = Refused::from(Error::Invalid(errors));
+        let refused = AppError::from(Error::Invalid(errors));
         assert_eq!(refused.status, 422);
         assert_eq!(refused.errors["name"], "Is required.");
         assert_eq!(refused.errors["quorum.minApprovals"], "Must be at least 1.");
     }
 
     #[test]
-    fn a_page_quotes_what_was_typed_without_backticks() {
-        let says = |message| Refused::from(Error::field("team", message)).errors["team"].clone();
-        assert_eq!(says("team `sre` not found. Try `SRE`"), "Team “sre” not found. Try “SRE”.");
-        assert_eq!(says("team `a`b` not found"), "Team `a`b` not found.");
-        assert_eq!(Refused::from(Error::Conflict("`api` is in use".into())).message, "“api” is in use.");
+    fn paired_backticks_become_quotation_marks() {
+        let field_error = |message| AppError::from(Error::field("team", message)).errors["team"].clone();
+        assert_eq!(field_error("team `sre` not found. Try `SRE`"), "Team “sre” not found. Try “SRE”.");
+        assert_eq!(field_error("team `a`b` not found"), "Team `a`b` not found.");
+        assert_eq!(AppError::from(Error::Conflict("`api` is in use".into())).message, "“api” is in use.");
     }
 
     #[test]
-    fn a_reason_that_policies_require_is_the_matter_of_its_field_and_what_else_is_in_the_way_stands_above() {
+    fn missing_reason_is_a_field_error_and_other_violations_are_details() {
         let violation =
             |code: &str, message: &str| Violation { code: code.to_owned(), message: message.to_owned(), policy: None };
         let gate = violation("reason-required", "Gate requires a reason");
         let nights = violation("reason-required", "Nights requires a reason");
         let frozen = violation("environment-frozen", "production is frozen");
-        let refused = |violations| Refused::from(Error::Refused(Refusal::Violations(violations)));
+        let refused = |violations| AppError::from(Error::Refused(Refusal::Violations(violations)));
 
         let silent = refused(vec![gate.clone(), nights]);
         assert_eq!(silent.errors["reason"], "Gate requires a reason; Nights requires a reason.");
@@ -159,20 +159,20 @@ mod tests {
     }
 
     #[test]
-    fn the_briefs_four_errors_keep_their_words_and_status() {
-        let said = |refusal: Refusal| {
-            let refused = Refused::from(Error::Refused(refusal));
+    fn specified_errors_keep_their_message_and_status() {
+        let status_and_message = |refusal: Refusal| {
+            let refused = AppError::from(Error::Refused(refusal));
             format!("{} {}", refused.status, refused.message)
         };
-        assert_eq!(said(Refusal::Violations(Vec::new())), "422 Blocked by policy violations");
-        assert_eq!(said(Refusal::NotEligible), "403 you are not an eligible approver for this request");
-        assert_eq!(said(Refusal::AlreadyReviewed), "409 already reviewed");
-        assert_eq!(said(Refusal::RequestNotFound), "404 request not found");
+        assert_eq!(status_and_message(Refusal::Violations(Vec::new())), "422 Blocked by policy violations");
+        assert_eq!(status_and_message(Refusal::NotEligible), "403 you are not an eligible approver for this request");
+        assert_eq!(status_and_message(Refusal::AlreadyReviewed), "409 already reviewed");
+        assert_eq!(status_and_message(Refusal::RequestNotFound), "404 request not found");
     }
 
     #[test]
-    fn what_went_wrong_inside_is_not_told() {
-        let refused = Refused::from(Error::internal("secret table is on fire"));
+    fn internal_error_details_are_hidden() {
+        let refused = AppError::from(Error::internal("secret table is on fire"));
         assert_eq!(refused.status, 500);
         assert!(!refused.message.contains("fire"));
     }

@@ -1,28 +1,28 @@
 //! Rendering tests for the account page.
 
 use crate::html::html;
-use app::components::accounts::{SessionLine, SessionsCard};
+use app::components::accounts::{LoginSessionRow, SessionsCard};
 use app::moment::Moment;
 use governance::samples::noon;
 use leptos::prelude::*;
 
-fn card(others: usize) -> String {
-    let session = |key: usize| SessionLine {
+fn render_sessions_card(other_sessions: usize) -> String {
+    let session = |key: usize| LoginSessionRow {
         key: format!("key-{key}"),
         current: key == 0,
         browser: "Firefox on Linux".into(),
         address: "203.0.113.9".into(),
-        began: noon(),
-        seen: noon(),
+        started_at: noon(),
+        last_used_at: noon(),
     };
-    let sessions: Vec<_> = (0..=others).map(session).collect();
+    let sessions: Vec<_> = (0..=other_sessions).map(session).collect();
     let moment = Moment { now: noon(), zone: governance::zone::Tz::UTC };
     html(|| view! { <SessionsCard sessions moment /> })
 }
 
 #[test]
-fn other_sessions_can_be_ended_and_this_one_logs_out() {
-    let card = card(2);
+fn other_sessions_have_an_end_button_and_the_current_one_has_log_out() {
+    let card = render_sessions_card(2);
     assert_eq!(card.matches("This browser").count(), 1, "{card}");
     assert_eq!(card.matches(r#"action="/logout""#).count(), 1, "{card}");
     assert_eq!(card.matches(r#"action="/forms/accounts/end-session""#).count(), 2, "{card}");
@@ -30,7 +30,7 @@ fn other_sessions_can_be_ended_and_this_one_logs_out() {
 }
 
 #[test]
-fn who_is_logged_in_here_alone_has_nothing_else_to_end() {
-    assert!(card(1).contains("Log out all others"));
-    assert!(!card(0).contains("Log out all others"));
+fn log_out_all_others_is_hidden_without_other_sessions() {
+    assert!(render_sessions_card(1).contains("Log out all others"));
+    assert!(!render_sessions_card(0).contains("Log out all others"));
 }

@@ -38,52 +38,52 @@ fn event(sequence: i64, kind: EventKind, sentence: &str) -> EventView {
     }
 }
 
-fn of_session(event: EventView) -> EventView {
+fn in_session(event: EventView) -> EventView {
     let session = SessionRef { id: BreakGlassSessionId(Uuid::from_u128(7)), holder: Ref::new(BO.0, "Bo") };
     EventView { session: Some(session), prominent: true, ..event }
 }
 
-fn shown(events: Vec<EventView>) -> String {
+fn render_events(events: Vec<EventView>) -> String {
     let moment = Moment { now: noon() + TimeDelta::hours(2), zone: governance::zone::Tz::UTC };
     html(|| view! { <EventDays events moment /> })
 }
 
 #[test]
-fn events_of_one_session_stand_together_under_its_band_and_lead_to_what_they_are_about() {
+fn session_events_are_grouped_under_a_banner_and_link_to_their_subjects() {
     let request = RequestRef { id: RequestId(Uuid::from_u128(42)), number: 42 };
     let resource = ResourceRef { kind: Scope::Environment, id: Uuid::from_u128(9) };
-    let bypassed = of_session(EventView {
+    let bypassed = in_session(EventView {
         request: Some(request.clone()),
         resource: Some(resource),
         text: Some("Checkout is down".to_owned()),
         detail: json!({ "secondsLeft": 60 }),
         ..event(4, EventKind::BreakGlassBypassed, "skipped Production Deploy Gate (version 3)")
     });
-    let started = of_session(event(3, EventKind::BreakGlassStarted, "broke the glass"));
+    let started = in_session(event(3, EventKind::BreakGlassStarted, "broke the glass"));
     let created = EventView { resource: Some(resource), ..event(2, EventKind::EnvironmentCreated, "created it") };
-    let html = shown(vec![bypassed, started, created]);
-    let place = |text: &str| html.find(text).unwrap_or_else(|| panic!("no `{text}` in {html}"));
-    let (band, created) = (place("class=\"hazard\""), place("created it"));
+    let html = render_events(vec![bypassed, started, created]);
+    let position = |text: &str| html.find(text).unwrap_or_else(|| panic!("no `{text}` in {html}"));
+    let (banner, created) = (position("class=\"hazard\""), position("created it"));
     assert_eq!(html.matches(">Break-glass</h3>").count(), 1, "{html}");
     assert_eq!(html.matches("Approval skipped").count(), 1, "{html}");
     assert_eq!(html.matches("event-prominent").count(), 1, "only what was skipped stands out: {html}");
-    assert!(band < place("skipped Production Deploy Gate") && place("broke the glass") < created, "{html}");
+    assert!(banner < position("skipped Production Deploy Gate") && position("broke the glass") < created, "{html}");
     let below = &html[created..];
     assert!(!below.contains("Break-glass"), "what is not part of the session stands outside: {html}");
     for (id, words) in [(7, "Session of Bo"), (7, "Same session"), (9, "Same environment")] {
         assert!(html.contains(&Uuid::from_u128(id).to_string()) && html.contains(words), "{words}: {html}");
     }
-    place(&format!("href=\"/approvals/{}\"", request.id));
-    place("href=\"/audit?request=42\"");
+    position(&format!("href=\"/approvals/{}\"", request.id));
+    position("href=\"/audit?request=42\"");
     assert!(below.contains(&format!("href=\"/resources/environment/{}\"", resource.id)), "{html}");
 }
 
 #[test]
-fn what_stands_out_says_so_in_a_word_and_what_was_deleted_leads_nowhere() {
+fn prominent_event_is_labelled_and_deleted_resource_is_not_linked() {
     let refused = EventView { prominent: true, ..event(2, EventKind::ClaimRefused, "was refused the claim") };
     let resource = ResourceRef { kind: Scope::Project, id: Uuid::from_u128(9) };
     let deleted = EventView { resource: Some(resource), ..event(1, EventKind::ProjectDeleted, "deleted the project") };
-    let html = shown(vec![refused, deleted]);
+    let html = render_events(vec![refused, deleted]);
     assert_eq!(html.matches("Important").count(), 1, "{html}");
     assert!(!html.contains("hazard"), "{html}");
     assert!(!html.contains("/resources/"), "{html}");
@@ -91,20 +91,20 @@ fn what_stands_out_says_so_in_a_word_and_what_was_deleted_leads_nowhere() {
 }
 
 #[test]
-fn an_event_of_an_action_leads_to_that_action() {
+fn action_event_links_to_the_action() {
     let defined = EventView {
         subject: "action terraform.apply".to_owned(),
         ..event(1, EventKind::ActionCreated, "defined the action")
     };
-    let html = shown(vec![defined]);
+    let html = render_events(vec![defined]);
     assert!(html.contains(r#"href="/settings/actions/terraform.apply""#), "{html}");
 }
 
 #[test]
-fn an_event_that_cannot_be_read_says_so_with_its_number_and_looks_like_what_is_wrong() {
+fn unreadable_event_is_shown_as_an_error_with_its_number() {
     let sentence = EventView::UNREADABLE;
     let unreadable = EventView { kind: None, prominent: true, ..event(7, EventKind::TeamCreated, sentence) };
-    let html = shown(vec![unreadable, event(6, EventKind::TeamCreated, "created the team")]);
+    let html = render_events(vec![unreadable, event(6, EventKind::TeamCreated, "created the team")]);
     for words in ["Event #7", "this event can't be read", "Can't be read", "tone-danger", "subject 7"] {
         assert!(html.contains(words), "{words}: {html}");
     }
@@ -112,7 +112,7 @@ fn an_event_that_cannot_be_read_says_so_with_its_number_and_looks_like_what_is_w
 }
 
 #[test]
-fn a_log_that_is_not_signed_says_why_beside_whatever_else_is_known() {
+fn unsigned_log_shows_the_reason_for_every_verification_status() {
     let fault = Fault { sequence: 7, kind: FaultKind::Edited, says: "#7 is not what was recorded".to_owned() };
     for (status, fault) in [
         (VerificationStatus::Unverified, None),
@@ -134,44 +134,47 @@ fn a_log_that_is_not_signed_says_why_beside_whatever_else_is_known() {
             advice: None,
         };
         let moment = Moment { now: noon(), zone: governance::zone::Tz::UTC };
-        let lost = known(Some("its key file can't be used"));
-        let html_of = |known: VerificationView| html(|| view! { <AuditStatus known moment /> });
-        let told = html_of(lost);
-        assert!(told.contains("Nothing is signed: its key file can't be used"), "{told}");
-        assert!(!told.contains("/audit-events/key"), "there is no key to show: {told}");
-        assert!(!html_of(known(None)).contains("Nothing is signed"));
+        let without_key = known(Some("its key file can't be used"));
+        let render = |known: VerificationView| html(|| view! { <AuditStatus verification=known moment /> });
+        let rendered = render(without_key);
+        assert!(rendered.contains("Nothing is signed: its key file can't be used"), "{rendered}");
+        assert!(!rendered.contains("/audit-events/key"), "there is no key to show: {rendered}");
+        assert!(!render(known(None)).contains("Nothing is signed"));
     }
 }
 
-fn of_another(event: EventView) -> EventView {
+fn in_other_session(event: EventView) -> EventView {
     let other = SessionRef { id: BreakGlassSessionId(Uuid::from_u128(8)), holder: Ref::new(BO.0, "Ana") };
-    EventView { session: Some(other), ..of_session(event) }
+    EventView { session: Some(other), ..in_session(event) }
 }
 
 #[test]
-fn sessions_that_take_turns_each_have_one_band_a_day_which_says_what_happened() {
+fn interleaved_sessions_each_get_one_summary_banner_per_day() {
     let bypassed = |sequence| event(sequence, EventKind::BreakGlassBypassed, "bypassed");
-    let html = shown(vec![
-        of_session(bypassed(5)),
-        of_another(event(4, EventKind::BreakGlassReviewed, "reviewed")),
-        of_session(bypassed(3)),
+    let html = render_events(vec![
+        in_session(bypassed(5)),
+        in_other_session(event(4, EventKind::BreakGlassReviewed, "reviewed")),
+        in_session(bypassed(3)),
         event(2, EventKind::TeamCreated, "created the team"),
-        of_session(event(1, EventKind::BreakGlassStarted, "broke the glass")),
+        in_session(event(1, EventKind::BreakGlassStarted, "broke the glass")),
     ]);
     assert_eq!(html.matches(">Break-glass</h3>").count(), 2, "{html}");
-    let place = |text: &str| html.find(text).unwrap_or_else(|| panic!("no `{text}` in {html}"));
-    let (bo, ana, team) = (place("Session of Bo"), place("Session of Ana"), place("created the team"));
-    assert!(bo < place("event-1\"") && place("event-1\"") < ana && ana < team, "each at its newest event: {html}");
+    let position = |text: &str| html.find(text).unwrap_or_else(|| panic!("no `{text}` in {html}"));
+    let (bo, ana, team) = (position("Session of Bo"), position("Session of Ana"), position("created the team"));
+    assert!(
+        bo < position("event-1\"") && position("event-1\"") < ana && ana < team,
+        "each at its newest event: {html}"
+    );
     assert!(html[bo..ana].contains("started, 2 skipped approvals, 12:01 to 12:05"), "{html}");
     assert!(html[ana..].contains("reviewed, 12:04"), "{html}");
     assert_eq!(html.matches("hazard-after").count(), 1, "a review is told more quietly than a bypass: {html}");
 }
 
 #[test]
-fn where_others_happened_between_the_events_of_a_session_a_line_leads_to_them() {
-    let bypassed = |sequence| of_session(event(sequence, EventKind::BreakGlassBypassed, "bypassed"));
+fn gap_between_session_events_links_to_the_events_in_between() {
+    let bypassed = |sequence| in_session(event(sequence, EventKind::BreakGlassBypassed, "bypassed"));
     let team = |sequence| event(sequence, EventKind::TeamCreated, "created the team");
-    let html = shown(vec![bypassed(6), team(5), team(4), bypassed(3), team(2), bypassed(1)]);
+    let html = render_events(vec![bypassed(6), team(5), team(4), bypassed(3), team(2), bypassed(1)]);
     assert!(html.contains("href=\"#event-5\"") && html.contains("2 other events in between"), "{html}");
     assert!(html.contains("href=\"#event-2\"") && html.contains("1 other event in between"), "{html}");
     assert_eq!(html.matches("in between").count(), 2, "{html}");
@@ -179,15 +182,15 @@ fn where_others_happened_between_the_events_of_a_session_a_line_leads_to_them() 
 }
 
 #[test]
-fn an_event_shows_its_seconds_and_what_an_auditor_compares_with_an_export() {
+fn event_shows_seconds_id_and_hash_for_comparison_with_an_export() {
     let hash = "ab".repeat(32);
-    let told = EventView {
+    let created = EventView {
         id: Uuid::from_u128(77),
         hash: hash.clone(),
         at: noon() + TimeDelta::seconds(7),
         ..event(12, EventKind::TeamCreated, "created the team")
     };
-    let html = shown(vec![told]);
+    let html = render_events(vec![created]);
     for words in [
         ">12:00:07",
         "title=\"7 Jan 2026, 12:00:07 UTC\"",
@@ -202,7 +205,7 @@ fn an_event_shows_its_seconds_and_what_an_auditor_compares_with_an_export() {
 }
 
 #[test]
-fn a_log_that_is_broken_says_so_leads_to_the_place_and_tells_what_to_do() {
+fn broken_log_shows_a_warning_a_link_to_the_fault_and_advice() {
     let fault = Fault { sequence: 7, kind: FaultKind::Edited, says: "#7 is not what was recorded".to_owned() };
     let known = VerificationView {
         status: VerificationStatus::Broken,
@@ -218,7 +221,9 @@ fn a_log_that_is_broken_says_so_leads_to_the_place_and_tells_what_to_do() {
         fault: Some(fault),
         found_at: Some(noon()),
     };
-    let html = html(|| view! { <AuditStatus known moment=Moment { now: noon(), zone: governance::zone::Tz::UTC } /> });
+    let html = html(
+        || view! { <AuditStatus verification=known moment=Moment { now: noon(), zone: governance::zone::Tz::UTC } /> },
+    );
     for words in [
         "Not intact: the audit log was changed from #7 on",
         "href=\"/audit?after=8#event-7\"",

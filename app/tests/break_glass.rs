@@ -2,14 +2,14 @@
 
 use crate::html::html;
 use app::components::break_glass::{
-    BypassNotice, EndForm, FollowUps, Obstacle, RequestedSession, SessionBadge, SessionBar, SessionsLine,
-    ended_by_holder,
+    BypassNotice, EndSessionForm, FollowUps, OtherSessionsLine, RequestedSession, SessionBadge, SessionBar,
+    StartRefusalNotice, was_ended_by_holder,
 };
 use app::components::requests::policies::PoliciesCard;
 use app::moment::Moment;
 use app::pages::break_glass::SessionsTable;
 use chrono::TimeDelta;
-use governance::break_glass::Owed;
+use governance::break_glass::OwedReview;
 use governance::event::PolicyRef;
 use governance::ids::{BreakGlassSessionId, FollowUpId, RequestId, TemplateId};
 use governance::policy::Scope;
@@ -22,19 +22,19 @@ use governance::wire::break_glass::{
 use governance::wire::requests::{RequestView, Viewer};
 use governance::{Action, Payload, Refusal, Request};
 use leptos::prelude::*;
-use service::break_glass::{Mine, Other};
+use service::break_glass::{OtherActiveSession, OwnActiveSession};
 use uuid::Uuid;
 
-const ID: BreakGlassSessionId = BreakGlassSessionId(Uuid::from_u128(7));
+const SESSION_ID: BreakGlassSessionId = BreakGlassSessionId(Uuid::from_u128(7));
 
 fn moment() -> Moment {
     Moment { now: noon(), zone: governance::zone::Tz::UTC }
 }
 
 fn session(state: SessionState, debt: Debt) -> SessionView {
-    let over = state != SessionState::Active;
+    let ended = state != SessionState::Active;
     SessionView {
-        id: ID,
+        id: SESSION_ID,
         holder: Ref::new(BO.0, "Bo \u{202e}"),
         state,
         reason: "Checkout is **down**".into(),
@@ -45,7 +45,7 @@ fn session(state: SessionState, debt: Debt) -> SessionView {
         request: RequestId(Uuid::from_u128(42)),
         started_at: noon() - TimeDelta::minutes(10),
         ends_at: noon() + TimeDelta::minutes(20),
-        ended_at: over.then(noon),
+        ended_at: ended.then(noon),
         revoked_by: None,
         revoked_because: String::new(),
         seconds: 1800,
@@ -53,38 +53,47 @@ fn session(state: SessionState, debt: Debt) -> SessionView {
         bypasses: None,
         skipped: SkippedView::default(),
         debt,
-        review_due: over.then(|| noon() + TimeDelta::days(7)),
+        review_due: ended.then(|| noon() + TimeDelta::days(7)),
         review: None,
-        can_revoke: !over,
-        can_review: over,
+        can_revoke: !ended,
+        can_review: ended,
         url: String::new(),
     }
 }
 
 #[test]
-fn the_bar_says_how_long_and_how_to_end_it_without_script_too() {
-    let mine = Mine { id: ID, ends_at: noon() + TimeDelta::seconds(754), now: noon(), reason: String::new() };
+fn session_bar_shows_time_left_and_an_end_link_without_javascript() {
+    let mine = OwnActiveSession {
+        id: SESSION_ID,
+        ends_at: noon() + TimeDelta::seconds(754),
+        now: noon(),
+        reason: String::new(),
+    };
     let bar = html(|| view! { <SessionBar session=mine moment=moment() /> });
     assert!(bar.contains("12:34") && bar.contains("until 12:12"), "{bar}");
-    assert!(bar.contains(&format!(r#"href="/break-glass/{ID}?end=ask""#)) && bar.contains("End now…"), "{bar}");
-    assert!(bar.contains(&format!(r#"href="/break-glass/{ID}""#)), "{bar}");
+    assert!(bar.contains(&format!(r#"href="/break-glass/{SESSION_ID}?end=ask""#)) && bar.contains("End now…"), "{bar}");
+    assert!(bar.contains(&format!(r#"href="/break-glass/{SESSION_ID}""#)), "{bar}");
 }
 
 #[test]
-fn who_is_to_watch_sees_whose_sessions_run_and_until_when() {
-    let other =
-        |name: &str, minutes| Other { id: ID, holder: name.into(), ends_at: noon() + TimeDelta::minutes(minutes) };
-    let line =
-        html(|| view! { <SessionsLine sessions=vec![other("Bo \u{202e}", 5), other("Ana", 30)] moment=moment() /> });
+fn sessions_line_shows_the_holder_and_end_time_of_each_active_session() {
+    let other = |name: &str, minutes| OtherActiveSession {
+        id: SESSION_ID,
+        holder: name.into(),
+        ends_at: noon() + TimeDelta::minutes(minutes),
+    };
+    let line = html(
+        || view! { <OtherSessionsLine sessions=vec![other("Bo \u{202e}", 5), other("Ana", 30)] moment=moment() /> },
+    );
     assert!(line.contains("Bo ⟨U+202E⟩</bdi></a> until 12:05, "), "{line}");
     assert!(line.contains("Ana</bdi></a> until 12:30</span>"), "{line}");
-    assert!(line.contains(&format!("/break-glass/{ID}")), "{line}");
+    assert!(line.contains(&format!("/break-glass/{SESSION_ID}")), "{line}");
 }
 
 #[test]
-fn a_bypassed_request_names_what_was_bypassed_and_leads_to_the_session() {
+fn bypass_notice_lists_what_was_skipped_and_shows_the_session_state() {
     let notice = |until, bypassed: Vec<BypassedView>| {
-        let bypass = BypassView { session: ID, until, bypassed };
+        let bypass = BypassView { session: SESSION_ID, until, bypassed };
         html(|| view! { <BypassNotice bypass moment=moment() /> })
     };
     let step = |step, policies: &[(&str, u32)], freezes: &[&str]| BypassedView {
@@ -111,15 +120,15 @@ fn a_bypassed_request_names_what_was_bypassed_and_leads_to_the_session() {
             "Freeze of production: **Incident**, at the claim",
         ]
     );
-    let over = notice(None, vec![step(BypassStep::Opening, &[], &["production is frozen"])]);
-    assert!(over.contains("Freeze of production") && over.contains("The session has ended."), "{over}");
+    let ended = notice(None, vec![step(BypassStep::Opening, &[], &["production is frozen"])]);
+    assert!(ended.contains("Freeze of production") && ended.contains("The session has ended."), "{ended}");
     let none = html(|| view! { <PoliciesCard policies=Vec::new() observed=Vec::new() pending=false bypassed=true /> });
     assert!(none.contains("No policy applies"), "{none}");
 }
 
 #[test]
-fn a_follow_up_is_reported_by_whom_it_concerns() {
-    let asked = |can_finish, overdue| FollowUpView {
+fn follow_up_has_a_finish_form_only_if_the_viewer_can_finish_it() {
+    let make_follow_up = |can_finish, overdue| FollowUpView {
         id: FollowUpId(Uuid::from_u128(9)),
         what: "A <second> pager".into(),
         owner: Ref::new(BO.0, "Bo"),
@@ -129,35 +138,35 @@ fn a_follow_up_is_reported_by_whom_it_concerns() {
         overdue,
         can_finish,
     };
-    let list = |one| html(|| view! { <FollowUps follow_ups=vec![one] moment=moment() /> });
-    let mine = list(asked(true, true));
-    assert!(mine.contains("A &lt;second") && mine.contains("Overdue"), "{mine}");
-    assert!(mine.contains(r#"action="/forms/break-glass/finish-follow-up""#), "{mine}");
-    assert!(!list(asked(false, false)).contains("<form"));
+    let list = |item| html(|| view! { <FollowUps follow_ups=vec![item] moment=moment() /> });
+    let finishable = list(make_follow_up(true, true));
+    assert!(finishable.contains("A &lt;second") && finishable.contains("Overdue"), "{finishable}");
+    assert!(finishable.contains(r#"action="/forms/break-glass/finish-follow-up""#), "{finishable}");
+    assert!(!list(make_follow_up(false, false)).contains("<form"));
 }
 
 #[test]
-fn follow_ups_are_read_as_markdown() {
-    let asked = FollowUpView { what: "Write a **runbook**".into(), ..follow_up(None, false) };
-    let list = html(|| view! { <FollowUps follow_ups=vec![asked] moment=moment() /> });
+fn follow_ups_are_rendered_as_markdown() {
+    let item = FollowUpView { what: "Write a **runbook**".into(), ..follow_up(None, false) };
+    let list = html(|| view! { <FollowUps follow_ups=vec![item] moment=moment() /> });
     assert!(list.contains("<strong>runbook") && !list.contains("**"), "{list}");
 }
 
-fn follow_up(done: Option<i64>, overdue: bool) -> FollowUpView {
+fn follow_up(done_hours_ago: Option<i64>, overdue: bool) -> FollowUpView {
     FollowUpView {
         id: FollowUpId(Uuid::from_u128(9)),
         what: "A pager".into(),
         owner: Ref::new(BO.0, "Bo"),
         due: noon().date_naive(),
-        done_at: done.map(|hours| noon() - TimeDelta::hours(hours)),
-        done_by: done.map(|_| Ref::new(BO.0, "Bo")),
+        done_at: done_hours_ago.map(|hours| noon() - TimeDelta::hours(hours)),
+        done_by: done_hours_ago.map(|_| Ref::new(BO.0, "Bo")),
         overdue,
         can_finish: false,
     }
 }
 
 #[test]
-fn a_reviewed_line_tells_the_verdict_and_what_is_still_to_do() {
+fn reviewed_session_row_shows_the_verdict_and_open_follow_ups() {
     let row = |justified, follow_ups: Vec<FollowUpView>| {
         let review =
             ReviewView { by: Ref::new(EL.0, "El"), at: noon(), account: "A full disk".into(), justified, follow_ups };
@@ -167,23 +176,23 @@ fn a_reviewed_line_tells_the_verdict_and_what_is_still_to_do() {
     let bad = row(false, vec![follow_up(None, true), follow_up(None, false), follow_up(Some(1), false)]);
     assert!(bad.contains("Not justified") && bad.contains("tone-danger"), "{bad}");
     assert!(bad.contains("2 open follow-ups, 1 overdue"), "{bad}");
-    assert!(bad.contains(&format!("/break-glass/{ID}#session-review")), "{bad}");
+    assert!(bad.contains(&format!("/break-glass/{SESSION_ID}#session-review")), "{bad}");
     let good = row(true, vec![follow_up(Some(1), false)]);
     assert!(good.contains("Justified") && !good.contains("follow-up") && !good.contains("Not justified"), "{good}");
 }
 
 #[test]
-fn who_ended_a_session_is_told() {
+fn session_badge_shows_who_ended_the_session() {
     let badge = |by: Ref| {
         let session = SessionView { revoked_by: Some(by), ..session(SessionState::Revoked, Debt::Owed) };
-        html(|| view! { <SessionBadge state=session.state by_holder=ended_by_holder(&session) /> })
+        html(|| view! { <SessionBadge state=session.state by_holder=was_ended_by_holder(&session) /> })
     };
     assert!(badge(Ref::new(BO.0, "Bo")).contains("Ended early"));
     assert!(badge(Ref::new(EL.0, "El")).contains("Ended by someone else"));
 }
 
 #[test]
-fn the_table_names_each_skipped_policy_once_and_only_that_looks_like_break_glass() {
+fn sessions_table_lists_each_skipped_policy_once_and_marks_only_bypasses() {
     let policy = |version| PolicyRef { id: TemplateId(Uuid::nil()), name: "Gate \u{202e}".into(), version };
     let skipped =
         SkippedView { policies: vec![policy(3), policy(4)], freezes: vec!["production is frozen: Quarter end".into()] };
@@ -201,41 +210,43 @@ fn the_table_names_each_skipped_policy_once_and_only_that_looks_like_break_glass
 }
 
 #[test]
-fn why_a_session_cannot_be_started_is_told_in_whole_sentences_and_local_time() {
+fn start_refusal_is_explained_in_full_sentences_and_local_time() {
     let zurich = Moment { now: noon(), zone: governance::zone::Tz::Europe__Zurich };
-    let says = |refusal, active| html(|| view! { <Obstacle refusal active moment=zurich /> });
-    let pause = says(Refusal::SessionPause(TimeDelta::minutes(30)), None);
+    let render = |refusal, active| html(|| view! { <StartRefusalNotice refusal active moment=zurich /> });
+    let pause = render(Refusal::SessionPause(TimeDelta::minutes(30)), None);
     assert!(pause.contains("You can start another one in 30 minutes, at 13:30 CET on 7 January 2026."), "{pause}");
-    let active = says(Refusal::SessionActive(TimeDelta::hours(1)), Some(ID));
+    let active = render(Refusal::SessionActive(TimeDelta::hours(1)), Some(SESSION_ID));
     assert!(active.contains("You already have an active break-glass session."), "{active}");
-    assert!(active.contains("at 14:00 CET") && active.contains(&format!("/break-glass/{ID}")), "{active}");
-    let owed = Owed { session: ID, holder: BO, ended_at: noon() - TimeDelta::days(8), due: noon() };
-    let owes = says(Refusal::ReviewsOwed(vec![owed]), None);
+    assert!(active.contains("at 14:00 CET") && active.contains(&format!("/break-glass/{SESSION_ID}")), "{active}");
+    let owed = OwedReview { session: SESSION_ID, holder: BO, ended_at: noon() - TimeDelta::days(8), due: noon() };
+    let owes = render(Refusal::ReviewsOwed(vec![owed]), None);
     assert!(owes.contains("30 Dec 2025, 13:00 CET") && owes.contains("Someone else must review it first."), "{owes}");
 }
 
 /// Returns El's pending request for production.
-fn pending() -> RequestView {
+fn pending_request() -> RequestView {
     let facts = facts();
     let request = Request::open(request_input(), &facts, noon()).unwrap().request;
     let viewer = Viewer { member: EL, token: false };
-    RequestView::of(&request, None, &facts, viewer, "https://countersign.example", noon())
+    RequestView::new(&request, None, &facts, viewer, "https://countersign.example", noon())
 }
 
 #[test]
-fn what_lapses_with_a_session_is_named_before_it_ends() {
+fn end_form_lists_the_requests_that_expire_with_the_session() {
     let form = |lapsing| {
         let keep = ().into_any();
-        html(|| view! { <EndForm session=session(SessionState::Active, Debt::None) lapsing keep /> })
+        html(
+            || view! { <EndSessionForm session=session(SessionState::Active, Debt::None) expiring=lapsing cancel=keep /> },
+        )
     };
-    let lapses = form(vec![pending()]);
+    let lapses = form(vec![pending_request()]);
     assert!(lapses.contains("This approved request hasn't run yet") && lapses.contains("/approvals/"), "{lapses}");
     assert!(lapses.contains(r#"name="confirmed" value="true""#), "{lapses}");
     assert!(form(Vec::new()).contains("Running requests continue"));
 }
 
 #[test]
-fn who_approves_a_session_reads_what_is_asked_in_words() {
+fn requested_session_shows_its_actions_scope_duration_and_tokens() {
     let payload = SessionPayload {
         actions: vec![Action::ReleaseDeploy, Action::ClusterRestart],
         scope: vec![PlaceView { level: Scope::Cluster, id: Some(Uuid::from_u128(3)), name: "eu-1".into() }],
@@ -243,13 +254,13 @@ fn who_approves_a_session_reads_what_is_asked_in_words() {
         tokens: vec![Ref::new(Uuid::from_u128(4), "ci")],
     };
     let payload = Payload::Json { json: serde_json::to_value(&payload).unwrap().into(), before: None };
-    let shown = |action| {
-        let request = RequestView { action, ..pending() };
+    let render = |action| {
+        let request = RequestView { action, ..pending_request() };
         html(|| view! { <RequestedSession request payload=Some(payload.clone()) /> })
     };
-    let asked = shown(Action::BreakGlassInitiate);
+    let rendered = render(Action::BreakGlassInitiate);
     for part in ["Release Deploy", "Cluster Restart", "eu-1", "1 hour 30 minutes", ">ci<"] {
-        assert!(asked.contains(part), "{part}: {asked}");
+        assert!(rendered.contains(part), "{part}: {rendered}");
     }
-    assert!(!shown(Action::ReleaseDeploy).contains("session"), "another request");
+    assert!(!render(Action::ReleaseDeploy).contains("session"), "another request");
 }

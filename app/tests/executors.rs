@@ -2,14 +2,14 @@
 
 use crate::html::html;
 use app::components::events::EventItem;
-use app::components::requests::ask::RequestFacts;
-use app::components::requests::execution::OutcomeCard;
-use app::components::requests::executor::given_up;
-use app::components::settings::executors::{Executing, ExecutionSection};
+use app::components::requests::details::RequestFacts;
+use app::components::requests::executor::given_up_message;
+use app::components::requests::outcome::OutcomeCard;
+use app::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use app::moment::Moment;
 use chrono::TimeDelta;
 use governance::event::Happening;
-use governance::execution::{ExecutionState as S, GivenUp};
+use governance::execution::{ExecutionState as S, GiveUpReason};
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, MemberId};
 use governance::request::Request;
 use governance::samples::{API, EL, facts, noon, request_input};
@@ -42,22 +42,22 @@ fn execution(state: S) -> ExecutionView {
     }
 }
 
-fn seen_by(member: MemberId, state: StateName, execution: ExecutionView) -> RequestView {
+fn request_view_for(member: MemberId, state: StateName, execution: ExecutionView) -> RequestView {
     let request = Request::open(request_input(), &facts(), noon()).unwrap().request;
     let viewer = Viewer { member, token: false };
-    let view = RequestView::of(&request, None, &facts(), viewer, "https://countersign.example", moment().now);
+    let view = RequestView::new(&request, None, &facts(), viewer, "https://countersign.example", moment().now);
     let executor = ExecutorRef { id: None, of: "project api".into(), host: "deploy.example.com".into() };
     RequestView { state, executor: Some(executor), execution: Some(execution), ..view }
 }
 
-fn card(state: StateName, execution: ExecutionView) -> String {
-    let request = seen_by(EL, state, execution);
-    html(|| view! { <OutcomeCard request claimed_by=None may_open=true moment=moment() /> })
+fn render_outcome_card(state: StateName, execution: ExecutionView) -> String {
+    let request = request_view_for(EL, state, execution);
+    html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> })
 }
 
-fn section(executor: Option<ExecutorView>, last: Vec<ExecutionRow>) -> String {
-    let executing = Executing { place: Place::Project(API), executor, last };
-    html(|| view! { <ExecutionSection executing moment=moment() /> })
+fn render_execution_section(executor: Option<ExecutorView>, last: Vec<ExecutionRow>) -> String {
+    let executing = ExecutionSectionData { place: Place::Project(API), executor, recent_executions: last };
+    html(|| view! { <ExecutionSection data=executing moment=moment() /> })
 }
 
 fn executor() -> ExecutorView {
@@ -75,7 +75,7 @@ fn executor() -> ExecutorView {
 }
 
 #[test]
-fn a_request_that_is_handed_over_shows_attempts_and_the_last_answer() {
+fn sent_execution_shows_its_attempts_and_last_response() {
     let sent = ExecutionView {
         attempts: 2,
         last_status: Some(500),
@@ -84,75 +84,80 @@ fn a_request_that_is_handed_over_shows_attempts_and_the_last_answer() {
         deadline: Some(noon() + TimeDelta::hours(1)),
         ..execution(S::Sent)
     };
-    let card = card(StateName::Executing, sent);
-    for says in ["Sending this to the executor of project api.", "Sending", "The receiver answered 500."] {
-        assert!(card.contains(says), "{card}");
+    let card = render_outcome_card(StateName::Executing, sent);
+    for expected in ["Sending this to the executor of project api.", "Sending", "The receiver answered 500."] {
+        assert!(card.contains(expected), "{card}");
     }
     insta::assert_snapshot!(card);
 }
 
 #[test]
-fn what_the_executor_says_stands_there_as_it_is() {
+fn executor_report_is_shown_as_escaped_text() {
     let running = ExecutionView { detail: "2 of 3 <b>pods</b>".into(), ..execution(S::Running) };
-    let card = card(StateName::Executing, running);
+    let card = render_outcome_card(StateName::Executing, running);
     assert!(card.contains("is running this.") && card.contains("2 of 3 &lt;b&gt;pods&lt;/b&gt;"), "{card}");
 }
 
 #[test]
-fn what_an_executor_reported_last_stays_where_it_was_given_up() {
+fn last_executor_report_is_still_shown_after_giving_up() {
     let ended = |given_up: Option<&str>| ExecutionView {
         detail: "2 of 3 pods".into(),
         given_up: given_up.map(str::to_owned),
         acknowledged_at: Some(noon()),
         ..execution(S::Failed)
     };
-    let silent = card(StateName::Failed, ended(Some("the executor reported no result within 30 minutes")));
+    let silent =
+        render_outcome_card(StateName::Failed, ended(Some("the executor reported no result within 30 minutes")));
     assert!(silent.contains("Last report") && silent.contains("2 of 3 pods"), "{silent}");
     assert!(silent.contains("The executor reported no result within 30 minutes."), "{silent}");
     assert!(!silent.contains("reported that this failed"), "{silent}");
-    let failed = card(StateName::Failed, ended(None));
+    let failed = render_outcome_card(StateName::Failed, ended(None));
     assert!(!failed.contains("Last report") && failed.contains("reported that this failed"), "{failed}");
 }
 
 #[test]
-fn what_was_asked_says_who_carries_it_out_in_the_tense_of_its_state_and_its_end_only_while_it_can_end() {
-    let asked = |state, execution| {
-        let request = seen_by(EL, state, execution);
+fn request_facts_name_the_executor_and_show_expiry_only_before_the_claim() {
+    let facts_html = |state, execution| {
+        let request = request_view_for(EL, state, execution);
         html(|| view! { <RequestFacts request moment=moment() /> })
     };
-    let had = |state| ExecutionView { acknowledged_at: Some(noon()), ..execution(state) };
-    let who = "executor of project api, at deploy.example.com";
-    for (state, execution, says) in [
-        (StateName::Pending, execution(S::Waiting), format!("The {who}, runs this as soon as it's approved.")),
-        (StateName::Approved, execution(S::Waiting), format!("The {who}, runs this next.")),
-        (StateName::Approved, execution(S::Failed), format!("This couldn't be sent to the {who}.")),
-        (StateName::Executing, execution(S::Sent), format!("Sending this to the {who}.")),
-        (StateName::Executing, had(S::Running), format!("The {who}, is running this.")),
-        (StateName::Succeeded, had(S::Succeeded), format!("The {who}, ran this.")),
-        (StateName::Failed, had(S::Failed), format!("The {who}, reported that this failed.")),
-        (StateName::Failed, execution(S::Failed), format!("The {who}, didn't accept this.")),
+    let acknowledged = |state| ExecutionView { acknowledged_at: Some(noon()), ..execution(state) };
+    let executor_text = "executor of project api, at deploy.example.com";
+    for (state, execution, expected) in [
+        (
+            StateName::Pending,
+            execution(S::Waiting),
+            format!("The {executor_text}, runs this as soon as it's approved."),
+        ),
+        (StateName::Approved, execution(S::Waiting), format!("The {executor_text}, runs this next.")),
+        (StateName::Approved, execution(S::Failed), format!("This couldn't be sent to the {executor_text}.")),
+        (StateName::Executing, execution(S::Sent), format!("Sending this to the {executor_text}.")),
+        (StateName::Executing, acknowledged(S::Running), format!("The {executor_text}, is running this.")),
+        (StateName::Succeeded, acknowledged(S::Succeeded), format!("The {executor_text}, ran this.")),
+        (StateName::Failed, acknowledged(S::Failed), format!("The {executor_text}, reported that this failed.")),
+        (StateName::Failed, execution(S::Failed), format!("The {executor_text}, didn't accept this.")),
     ] {
-        let asked = asked(state, execution);
-        assert!(asked.contains(&format!("<dd>{says}</dd>")), "{state:?} in {asked}");
+        let facts_html = facts_html(state, execution);
+        assert!(facts_html.contains(&format!("<dd>{expected}</dd>")), "{state:?} in {facts_html}");
     }
-    let cancelled = asked(StateName::Cancelled, execution(S::Waiting));
+    let cancelled = facts_html(StateName::Cancelled, execution(S::Waiting));
     assert!(cancelled.contains("<dd>Not run.</dd>"), "{cancelled}");
-    let ends = |state| asked(state, had(S::Running));
+    let render_in_state = |state| facts_html(state, acknowledged(S::Running));
     assert!(
-        ends(StateName::Pending).contains("<dt>Expires</dt>")
-            && ends(StateName::Approved).contains("<dt>Approval expires</dt>")
+        render_in_state(StateName::Pending).contains("<dt>Expires</dt>")
+            && render_in_state(StateName::Approved).contains("<dt>Approval expires</dt>")
     );
     for state in [StateName::Executing, StateName::Succeeded, StateName::Failed] {
-        let asked = ends(state);
+        let facts_html = render_in_state(state);
         assert!(
-            !asked.contains("<dt>Expires</dt>") && !asked.contains("<dt>Approval expires</dt>"),
-            "{state:?} in {asked}"
+            !facts_html.contains("<dt>Expires</dt>") && !facts_html.contains("<dt>Approval expires</dt>"),
+            "{state:?} in {facts_html}"
         );
     }
 }
 
 #[test]
-fn what_the_receiver_answered_last_stands_beside_how_it_ended_as_it_was_reported() {
+fn failed_execution_shows_the_last_response_and_the_verbatim_report() {
     let failed = ExecutionView {
         attempts: 1,
         last_status: Some(202),
@@ -166,8 +171,8 @@ fn what_the_receiver_answered_last_stands_beside_how_it_ended_as_it_was_reported
         since: noon(),
         detail: failed.detail.clone(),
     };
-    let request = RequestView { claim: Some(claim), ..seen_by(EL, StateName::Failed, failed) };
-    let card = html(|| view! { <OutcomeCard request claimed_by=None may_open=true moment=moment() /> });
+    let request = RequestView { claim: Some(claim), ..request_view_for(EL, StateName::Failed, failed) };
+    let card = html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> });
     assert!(card.contains("**2 of 3** pods"), "{card}");
     assert!(card.contains("<dd>The receiver answered 202.</dd>"), "{card}");
 }
@@ -193,67 +198,71 @@ fn event(happening: &Happening) -> EventView {
 }
 
 #[test]
-fn what_countersign_gave_up_is_not_said_to_be_reported() {
-    let why = GivenUp::Unreported { minutes: 30 };
+fn giving_up_is_not_shown_as_a_report_from_the_executor() {
+    let why = GiveUpReason::Unreported { minutes: 30 };
     let executor = Some("project api".to_owned());
     let failed =
-        |given_up| event(&Happening::RequestFailed { detail: why.says(), executor: executor.clone(), given_up });
-    assert_eq!(given_up(&[failed(None)]), None);
-    let gave_up = given_up(&[failed(Some(why))]);
-    let says = "Countersign gave up waiting for the executor of project api after 30 minutes: it reported no result.";
-    assert_eq!(gave_up.as_deref(), Some(says));
+        |given_up| event(&Happening::RequestFailed { detail: why.message(), executor: executor.clone(), given_up });
+    assert_eq!(given_up_message(&[failed(None)]), None);
+    let gave_up = given_up_message(&[failed(Some(why))]);
+    let expected =
+        "Countersign gave up waiting for the executor of project api after 30 minutes: it reported no result.";
+    assert_eq!(gave_up.as_deref(), Some(expected));
 
     let execution = ExecutionView { acknowledged_at: Some(noon()), attempts: 1, ..execution(S::Failed) };
     let claim = ClaimState {
         claim_id: ClaimId(Uuid::from_u128(3)),
         state: StateName::Failed,
         since: noon(),
-        detail: why.says(),
+        detail: why.message(),
     };
-    let request = RequestView { claim: Some(claim), ..seen_by(EL, StateName::Failed, execution) };
+    let request = RequestView { claim: Some(claim), ..request_view_for(EL, StateName::Failed, execution) };
     let asked = request.clone();
     let outcome = html({
         let given_up = gave_up.clone();
-        || view! { <OutcomeCard request claimed_by=None given_up may_open=true moment=moment() /> }
+        || view! { <OutcomeCard request claimed_by=None given_up can_open_requests=true moment=moment() /> }
     });
-    assert!(outcome.contains(says) && !outcome.contains(r#"class="quote""#), "{outcome}");
+    assert!(outcome.contains(expected) && !outcome.contains(r#"class="quote""#), "{outcome}");
     let asked = html(|| view! { <RequestFacts request=asked given_up=gave_up moment=moment() /> });
-    assert!(asked.contains(&format!("<dd>{says}</dd>")), "{asked}");
+    assert!(asked.contains(&format!("<dd>{expected}</dd>")), "{asked}");
 }
 
 #[test]
-fn the_timeline_says_that_the_executor_reported_or_that_countersign_gave_up_on_it() {
-    let told = |happening: Happening| html(|| view! { <EventItem event=event(&happening) moment=moment() /> });
+fn timeline_distinguishes_executor_reports_from_giving_up() {
+    let render = |happening: Happening| html(|| view! { <EventItem event=event(&happening) moment=moment() /> });
     let executor = Some("project api".to_owned());
-    let succeeded = told(Happening::RequestSucceeded { detail: "**3** pods".into(), executor: executor.clone() });
+    let succeeded = render(Happening::RequestSucceeded { detail: "**3** pods".into(), executor: executor.clone() });
     assert!(succeeded.contains("<strong>The executor of project api</strong> reported success"), "{succeeded}");
     assert!(succeeded.contains("**3** pods"), "{succeeded}");
     let failed =
-        |given_up| told(Happening::RequestFailed { detail: "too late".into(), executor: executor.clone(), given_up });
-    let (reported, late) = (failed(None), failed(Some(GivenUp::Unreported { minutes: 30 })));
+        |given_up| render(Happening::RequestFailed { detail: "too late".into(), executor: executor.clone(), given_up });
+    let (reported, late) = (failed(None), failed(Some(GiveUpReason::Unreported { minutes: 30 })));
     assert!(reported.contains("<strong>The executor of project api</strong> reported failure"), "{reported}");
-    let says = "<strong>Countersign</strong> gave up waiting for the executor of project api after 30 minutes";
-    assert!(late.contains(says), "{late}");
+    let expected = "<strong>Countersign</strong> gave up waiting for the executor of project api after 30 minutes";
+    assert!(late.contains(expected), "{late}");
 }
 
 #[test]
-fn only_what_could_not_be_claimed_is_tried_again_and_only_by_who_may() {
+fn failed_claim_offers_a_retry_only_to_members_who_can_resume() {
     let stopped = |can_resume| ExecutionView {
         last_error: Some("it could not be claimed: production is frozen".into()),
         can_resume,
         ..execution(S::Failed)
     };
-    let may = card(StateName::Approved, stopped(true));
-    assert!(may.contains(r#"action="/forms/requests/resume""#) && may.contains("This couldn't be sent"), "{may}");
-    assert!(may.contains("Not sent") && !may.contains("Failed"), "{may}");
-    assert!(may.contains("It could not be claimed: production is frozen."), "{may}");
-    assert!(!card(StateName::Approved, stopped(false)).contains("/forms/requests/resume"));
-    assert!(!may.contains("How to claim it"), "{may}");
+    let resumable = render_outcome_card(StateName::Approved, stopped(true));
+    assert!(
+        resumable.contains(r#"action="/forms/requests/resume""#) && resumable.contains("This couldn't be sent"),
+        "{resumable}"
+    );
+    assert!(resumable.contains("Not sent") && !resumable.contains("Failed"), "{resumable}");
+    assert!(resumable.contains("It could not be claimed: production is frozen."), "{resumable}");
+    assert!(!render_outcome_card(StateName::Approved, stopped(false)).contains("/forms/requests/resume"));
+    assert!(!resumable.contains("How to claim it"), "{resumable}");
 }
 
 #[test]
-fn the_section_offers_a_webhook_where_callers_carry_out() {
-    let section = section(None, Vec::new());
+fn section_without_an_executor_offers_to_create_one() {
+    let section = render_execution_section(None, Vec::new());
     assert!(section.contains(r#"action="/forms/executors/create""#), "{section}");
     assert!(section.contains(&format!(r#"name="project" value="{API}""#)), "{section}");
     assert!(!section.contains("environment.freeze"), "{section}");
@@ -261,7 +270,7 @@ fn the_section_offers_a_webhook_where_callers_carry_out() {
 }
 
 #[test]
-fn the_last_executions_say_what_was_reported_before_what_was_answered() {
+fn recent_executions_prefer_the_report_to_the_response_status() {
     let row = |execution| ExecutionRow {
         request: RequestRef { id: request_input().id, number: 42 },
         action: Action::ReleaseDeploy,
@@ -276,15 +285,16 @@ fn the_last_executions_say_what_was_reported_before_what_was_answered() {
         given_up: Some("the executor reported no result within 30 minutes".into()),
         ..execution(S::Failed)
     };
-    let section = section(Some(executor()), vec![row(failed), row(silent), row(execution(S::Succeeded))]);
-    let says = "The executor reported no result within 30 minutes. Last report: 2 of 3 pods";
-    assert!(section.contains(says), "{section}");
+    let section =
+        render_execution_section(Some(executor()), vec![row(failed), row(silent), row(execution(S::Succeeded))]);
+    let expected = "The executor reported no result within 30 minutes. Last report: 2 of 3 pods";
+    assert!(section.contains(expected), "{section}");
     assert!(section.contains("The `pods` did not start"), "{section}");
     assert_eq!(section.matches("The receiver answered 202.").count(), 1, "{section}");
 }
 
 #[test]
-fn the_section_of_an_executor_has_its_form_its_secret_its_end_and_the_last_executions() {
+fn executor_section_has_edit_rotate_and_delete_forms_and_recent_executions() {
     let row = ExecutionRow {
         request: RequestRef { id: request_input().id, number: 42 },
         action: Action::ReleaseDeploy,
@@ -293,7 +303,7 @@ fn the_section_of_an_executor_has_its_form_its_secret_its_end_and_the_last_execu
         created_at: noon(),
         execution: ExecutionView { last_status: Some(202), attempts: 1, ..execution(S::Acknowledged) },
     };
-    let section = section(Some(executor()), vec![row]);
+    let section = render_execution_section(Some(executor()), vec![row]);
     for form in ["update", "rotate", "delete"] {
         assert!(section.contains(&format!(r#"action="/forms/executors/{form}""#)), "{form} in {section}");
     }

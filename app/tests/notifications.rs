@@ -1,7 +1,7 @@
 //! Rendering tests for notifications.
 
 use crate::html::html;
-use app::components::notifications::{Bell, NotificationLine, PreferencesCard};
+use app::components::notifications::{Bell, NotificationLine, NotificationPreferencesCard};
 use app::moment::Moment;
 use chrono::TimeDelta;
 use governance::event::NotificationKind;
@@ -16,7 +16,7 @@ fn moment() -> Moment {
     Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::UTC }
 }
 
-fn told(kind: NotificationKind, sentence: &str) -> NotificationView {
+fn notification_view(kind: NotificationKind, sentence: &str) -> NotificationView {
     NotificationView {
         id: NotificationId(Uuid::from_u128(7)),
         kind,
@@ -39,38 +39,40 @@ fn told(kind: NotificationKind, sentence: &str) -> NotificationView {
     }
 }
 
-fn line(notification: NotificationView) -> String {
-    html(|| view! { <NotificationLine notification moment=moment() page="/notifications" /> })
+fn render_line(notification: NotificationView) -> String {
+    html(|| view! { <NotificationLine notification moment=moment() return_to="/notifications" /> })
 }
 
 #[test]
-fn an_unread_line_says_so_in_a_word_and_can_be_marked_as_read() {
-    insta::assert_snapshot!(line(told(NotificationKind::Waiting, "El requested your approval")));
+fn unread_notification_is_labelled_and_can_be_marked_as_read() {
+    insta::assert_snapshot!(render_line(notification_view(NotificationKind::Waiting, "El requested your approval")));
 }
 
 #[test]
-fn a_read_line_has_nothing_to_mark() {
+fn read_notification_has_no_label_or_form() {
     let read = NotificationView {
         read_at: Some(noon()),
         handled_at: Some(noon()),
-        ..told(NotificationKind::Waiting, "Approved by Bo. No action needed")
+        ..notification_view(NotificationKind::Waiting, "Approved by Bo. No action needed")
     };
-    let line = line(read);
+    let line = render_line(read);
     assert!(!line.contains("Unread") && !line.contains("<form"), "{line}");
 }
 
 #[test]
-fn a_line_tells_when_the_request_ends_and_shows_what_a_comment_hides() {
-    assert!(line(told(NotificationKind::Expiring, "Expires soon")).contains("in 2 hours"));
-    let commented =
-        NotificationView { text: Some("\u{202e}<b>".into()), ..told(NotificationKind::Commented, "Bo commented") };
-    assert!(line(commented).contains("⟨U+202E⟩&lt;b&gt;"));
+fn notification_shows_expiry_and_reveals_invisible_characters() {
+    assert!(render_line(notification_view(NotificationKind::Expiring, "Expires soon")).contains("in 2 hours"));
+    let commented = NotificationView {
+        text: Some("\u{202e}<b>".into()),
+        ..notification_view(NotificationKind::Commented, "Bo commented")
+    };
+    assert!(render_line(commented).contains("⟨U+202E⟩&lt;b&gt;"));
 }
 
 #[test]
-fn the_bell_is_one_element_and_counts() {
+fn bell_is_a_single_element_with_the_unread_count() {
     let bell = |unread, latest| html(|| view! { <Bell unread latest moment=moment() /> });
-    let full = bell(3, vec![told(NotificationKind::Waiting, "El requested your approval")]);
+    let full = bell(3, vec![notification_view(NotificationKind::Waiting, "El requested your approval")]);
     assert!(full.starts_with(r#"<div id="bell" data-live="" class="bell">"#), "{full}");
     assert!(full.contains("Notifications, 3 unread") && full.contains("El requested your approval"), "{full}");
     assert!(bell(99, Vec::new()).contains("Notifications, 99 unread"));
@@ -82,14 +84,16 @@ fn the_bell_is_one_element_and_counts() {
 }
 
 #[test]
-fn what_one_wants_to_be_told_is_checked() {
+fn preferences_card_checks_the_saved_choices() {
     let quiet_hours = QuietHoursBody { from: 20, to: 8, timezone: "Europe/Berlin".into() };
     let email = vec![NotificationKind::Decided];
     let kinds = vec![NotificationKind::Decided, NotificationKind::Waiting];
     let wanted = NotificationPreferences { kinds, email, quiet_hours: Some(quiet_hours) };
     let card = |mail| {
         let wanted = wanted.clone();
-        html(move || view! { <PreferencesCard wanted mail zone="UTC".to_owned() /> })
+        html(
+            move || view! { <NotificationPreferencesCard preferences=wanted can_send_mail=mail zone="UTC".to_owned() /> },
+        )
     };
     let plain = card(false);
     assert_eq!(plain.matches(" checked").count(), 2, "{plain}");

@@ -1,23 +1,25 @@
 //! Rendering tests for policies and their bindings.
 
 use crate::html::html;
-use app::Refused;
-use app::components::policies::editor::{Edited, Editor, Options, Start, Suggestion};
-use app::components::policies::{
-    BindingTable, Compared, FindingNotices, FindingsSummary, InWords, Infeasible, PolicyList,
+use app::AppError;
+use app::components::policies::editor::{
+    EditedVersion, NewPolicyDefaults, PickerSuggestion, PolicyEditor, PolicyEditorOptions,
 };
-use app::components::studio::{LABELS, StudioView};
-use app::form::Filled;
+use app::components::policies::{
+    BindingTable, FindingNotices, FindingsSummary, InfeasibleNotice, PolicyList, PolicySummary, VersionComparisonCard,
+};
+use app::components::studio::{EDITOR_FIELD_LABELS, PolicyPreviewCards};
+use app::form::FormState;
 use app::kit::Choice;
 use app::server_functions::policies::applies_to::AppliesTo;
 use governance::action::Actions;
 use governance::analysis::{Change, PolicyFinding, PolicyFlaw, compare};
 use governance::ids::{BindingId, OrganizationId, RequestId, TemplateId};
+use governance::policy::describe::changes;
 use governance::policy::draft::ConditionsBody;
 use governance::policy::reminders::RemindersBody;
-use governance::policy::words::changes;
 use governance::policy::{Mode, PolicyBody};
-use governance::preview::Draft;
+use governance::preview::DraftPreview;
 use governance::samples::{PRODUCTION, SRE, noon, production_gate_body, roster};
 use governance::wire::Ref;
 use governance::wire::comparisons::ComparisonView;
@@ -59,92 +61,96 @@ fn policy() -> PolicyView {
     }
 }
 
-fn options() -> Options {
-    Options {
+fn options() -> PolicyEditorOptions {
+    PolicyEditorOptions {
         teams: vec![Choice::new(SRE.to_string(), "SRE")],
         roles: vec![Choice::new("tech-lead", "tech-lead")],
         members: vec![Choice::new("7", "Ana")],
-        addresses: vec![Suggestion { text: "ana@example.com".into(), label: "Ana".into(), value: "7".into() }],
+        member_suggestions: vec![PickerSuggestion {
+            text: "ana@example.com".into(),
+            label: "Ana".into(),
+            value: "7".into(),
+        }],
         environments: ["production".to_owned()].into(),
         zone: "UTC".to_owned(),
-        ..Options::default()
+        ..PolicyEditorOptions::default()
     }
 }
 
-fn draft(body: &PolicyBody) -> Draft {
-    Draft::of(body, &roster(), &Actions::default(), governance::zone::Tz::UTC, noon())
+fn draft(body: &PolicyBody) -> DraftPreview {
+    DraftPreview::new(body, &roster(), &Actions::default(), governance::zone::Tz::UTC, noon())
 }
 
-fn editor(form: Filled, stored: PolicyBody) -> String {
-    editor_of(form, stored, options())
+fn render_editor(form: FormState, stored: PolicyBody) -> String {
+    render_editor_with_options(form, stored, options())
 }
 
-fn editor_of(form: Filled, stored: PolicyBody, options: Options) -> String {
+fn render_editor_with_options(form: FormState, stored: PolicyBody, options: PolicyEditorOptions) -> String {
     let draft = draft(&stored);
     html(|| {
-        view! { <Editor form stored draft options action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored draft options action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     })
 }
 
 #[test]
-fn a_policy_that_only_some_requesters_wait_for_in_vain_is_not_called_unsatisfiable() {
+fn policy_that_blocks_only_some_requesters_is_not_shown_as_unsatisfiable() {
     let sentence = "Requests from Ana can't be approved: needs 1 more person with the role tech-lead";
     let policy = PolicyView { infeasible: Vec::new(), in_vain: vec![sentence.to_owned()], ..policy() };
     let list = html(|| view! { <PolicyList policies=vec![policy] findings=Vec::new() organization=ORGANIZATION /> });
     assert!(list.contains(&format!("{sentence}.")) && !list.contains("Not enough people"), "{list}");
-    let page = html(|| view! { <Infeasible reasons=Vec::new() in_vain=vec![sentence.to_owned()] /> });
+    let page = html(|| view! { <InfeasibleNotice reasons=Vec::new() blocked_requesters=vec![sentence.to_owned()] /> });
     assert!(page.contains("Some requests can") && page.contains(sentence), "{page}");
     assert!(!page.contains("Not enough people can approve this"), "{page}");
 }
 
 #[test]
-fn a_policy_in_the_list_says_what_it_needs_where_it_is_bound_and_that_nobody_can_satisfy_it() {
+fn policy_list_shows_quorum_bindings_and_an_unsatisfiable_warning() {
     insta::assert_snapshot!(html(
         || view! { <PolicyList policies=vec![policy()] findings=Vec::new() organization=ORGANIZATION /> }
     ));
 }
 
 #[test]
-fn a_policy_in_words_names_actions_and_warns_where_duties_are_not_separated() {
+fn policy_summary_names_actions_and_warns_about_self_approval() {
     let mut open = policy();
-    assert!(!html(|| view! { <InWords policy=policy() /> }).contains("separation of duties"));
+    assert!(!html(|| view! { <PolicySummary policy=policy() /> }).contains("separation of duties"));
     open.body.requester_can_approve = true;
-    let words = html(|| view! { <InWords policy=open /> });
+    let words = html(|| view! { <PolicySummary policy=open /> });
     assert!(words.contains("Release Deploy"), "{words}");
     assert!(words.contains("No separation of duties"), "{words}");
 }
 
 #[test]
-fn a_policy_in_words_says_who_is_told_where_somebody_is() {
-    let mut told = policy();
-    assert!(!html(|| view! { <InWords policy=policy() /> }).contains("Reminders"));
-    told.reminders_say = Some("after 24 hours SRE is notified".to_owned());
-    assert!(html(|| view! { <InWords policy=told /> }).contains("After 24 hours SRE is notified"));
+fn policy_summary_shows_reminders_only_if_configured() {
+    let mut with_reminders = policy();
+    assert!(!html(|| view! { <PolicySummary policy=policy() /> }).contains("Reminders"));
+    with_reminders.reminders_say = Some("after 24 hours SRE is notified".to_owned());
+    assert!(html(|| view! { <PolicySummary policy=with_reminders /> }).contains("After 24 hours SRE is notified"));
 }
 
 #[test]
-fn the_editor_shows_reminders_as_stored_and_keeps_what_was_typed() {
+fn editor_shows_saved_reminders_and_keeps_typed_values() {
     let mut body = production_gate_body();
     body.reminders = Some(RemindersBody {
         remind_after_hours: Some(4),
         escalate_after_hours: Some(24),
         escalate_to: Some("sre".into()),
     });
-    let stored = editor(Filled::default(), body.clone());
+    let stored = render_editor(FormState::default(), body.clone());
     let chosen = format!(r#"<option value="{SRE}" selected>SRE</option>"#);
     assert!(stored.contains(r#"name="reminders.remindAfterHours""#) && stored.contains(&chosen), "{stored}");
     assert!(stored.contains(r#"value="24""#), "{stored}");
     let typed = [("reminders.remindAfterHours", "4711"), ("reminders.escalateTo", "")];
-    let form = Filled {
+    let form = FormState {
         values: typed.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(),
-        refused: Some(app::Refused::invalid()),
+        refused: Some(app::AppError::invalid()),
     };
-    let back = editor(form, body);
-    assert!(back.contains(r#"value="4711""#) && !back.contains(&chosen), "{back}");
+    let refused_html = render_editor(form, body);
+    assert!(refused_html.contains(r#"value="4711""#) && !refused_html.contains(&chosen), "{refused_html}");
 }
 
 #[test]
-fn a_binding_can_be_changed_only_by_those_who_may_and_every_change_asks_first() {
+fn binding_changes_need_permission_and_confirmation() {
     let table = |next: Option<String>| {
         let bindings = vec![binding(Mode::Enforce)];
         html(|| view! { <BindingTable caption="Bindings" bindings organization=ORGANIZATION next /> })
@@ -154,27 +160,27 @@ fn a_binding_can_be_changed_only_by_those_who_may_and_every_change_asks_first() 
 }
 
 #[test]
-fn the_editor_chooses_a_team_that_is_stored_by_its_name() {
-    let html = editor(Filled::default(), production_gate_body());
+fn editor_selects_a_team_that_is_stored_by_name() {
+    let html = render_editor(FormState::default(), production_gate_body());
     let sre = format!(r#"name="quorum.requiredTeamIds[]" value="{SRE}" checked"#);
     assert!(html.contains(&sre), "{html}");
 }
 
 #[test]
-fn a_refused_editor_keeps_what_was_typed_and_says_what_is_wrong_beside_it_and_above() {
+fn refused_editor_keeps_input_and_shows_errors_inline_and_in_the_summary() {
     let typed = [
         ("name", ""),
         ("actions[]", "command.execute"),
         ("quorum.minApprovals", "two"),
         ("conditions.weekdays[]", "friday"),
     ];
-    let form = Filled {
+    let form = FormState {
         values: typed.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(),
         refused: Some(
-            Refused::invalid().field("quorum.minApprovals", "Must be a whole number.").field("name", "Is required."),
+            AppError::invalid().field("quorum.minApprovals", "Must be a whole number.").field("name", "Is required."),
         ),
     };
-    let html = editor(form, production_gate_body());
+    let html = render_editor(form, production_gate_body());
     assert!(html.contains(r#"name="actions[]" value="command.execute" checked"#), "{html}");
     assert!(!html.contains(r#"value="release.deploy" checked"#), "{html}");
     assert!(html.contains(r#"value="friday" checked"#), "{html}");
@@ -184,7 +190,7 @@ fn a_refused_editor_keeps_what_was_typed_and_says_what_is_wrong_beside_it_and_ab
 }
 
 #[test]
-fn what_is_wrong_with_a_new_policy_stands_beside_it_before_it_is_saved() {
+fn editor_shows_findings_before_a_new_policy_is_saved() {
     let finding = PolicyFinding {
         code: PolicyFlaw::UnknownEnvironment,
         policy: Ref::new(Uuid::from_u128(1), "Gate"),
@@ -203,28 +209,28 @@ fn what_is_wrong_with_a_new_policy_stands_beside_it_before_it_is_saved() {
         findings: vec![finding],
     });
     let (stored, options) = (production_gate_body(), options());
-    let (form, draft) = (Filled::default(), draft(&stored));
+    let (form, draft) = (FormState::default(), draft(&stored));
     let html = html(|| {
-        view! { <Editor form stored draft options comparison action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored draft options comparison action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     });
     assert!(html.contains("Unknown environment") && html.contains("Did you mean Pré-prod?"), "{html}");
 }
 
-fn edited(form: Filled) -> String {
+fn render_existing_policy_editor(form: FormState) -> String {
     let (stored, options) = (production_gate_body(), options());
-    let (draft, edited) = (draft(&stored), Some(Edited { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
+    let (draft, edited) = (draft(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
     html(|| {
-        view! { <Editor form stored draft options edited action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored draft options edited action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
     })
 }
 
 #[test]
-fn a_bound_policy_says_where_and_keeps_its_scope() {
-    let (form, stored, options) = (Filled::default(), production_gate_body(), options());
-    let (draft, edited) = (draft(&stored), Some(Edited { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
+fn editor_of_a_bound_policy_lists_its_bindings_and_locks_its_scope() {
+    let (form, stored, options) = (FormState::default(), production_gate_body(), options());
+    let (draft, edited) = (draft(&stored), Some(EditedVersion { id: TemplateId(Uuid::from_u128(101)), base: 3 }));
     let bound = vec!["api / production".to_owned()];
     let html = html(|| {
-        view! { <Editor form stored draft options edited bound action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored draft options edited bound_to=bound action="/forms/policies/save" submit="Save new version" back="/approval-policies" /> }
     });
     assert!(html.contains(r#"<input type="hidden" name="scope" value="environment">"#), "{html}");
     assert!(
@@ -233,31 +239,35 @@ fn a_bound_policy_says_where_and_keeps_its_scope() {
     );
 }
 
-fn started(start: Start) -> String {
-    let (form, stored, mut options) = (Filled::default(), production_gate_body(), options());
+fn render_new_policy_editor(start: NewPolicyDefaults) -> String {
+    let (form, stored, mut options) = (FormState::default(), production_gate_body(), options());
     let named = AppliesTo::Named(vec!["production".into()]).value();
     options.production = vec!["production".to_owned()];
-    options.places = vec![Choice::new(named, "all production environments, including new ones")];
-    let draft = draft(&start.applied(&stored).0);
+    options.targets = vec![Choice::new(named, "all production environments, including new ones")];
+    let draft = draft(&start.apply_to(&stored).0);
     html(|| {
-        view! { <Editor form stored draft options start action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
+        view! { <PolicyEditor form stored draft options defaults=start action="/forms/policies/create" submit="Create policy" back="/approval-policies" /> }
     })
 }
 
 #[test]
-fn a_new_policy_says_where_it_applies_and_offers_the_team_that_is_missing() {
-    let start = Start { applies_to: "named:production".into(), new_teams: "on-call".into(), creates_teams: true };
-    let html = started(start.clone());
+fn new_policy_shows_where_it_applies_and_offers_to_create_a_missing_team() {
+    let start = NewPolicyDefaults {
+        applies_to: "named:production".into(),
+        new_teams: "on-call".into(),
+        can_create_teams: true,
+    };
+    let html = render_new_policy_editor(start.clone());
     assert!(html.contains(r#"<option value="named:production" selected>all production environments"#), "{html}");
     assert!(html.contains("Covers every environment named production, in all projects."), "{html}");
     assert!(html.contains(r#"name="newTeams""#) && html.contains(r#"value="on-call""#), "{html}");
-    let without = started(Start { creates_teams: false, ..start });
+    let without = render_new_policy_editor(NewPolicyDefaults { can_create_teams: false, ..start });
     assert!(!without.contains(r#"name="newTeams""#), "{without}");
 }
 
 #[test]
-fn only_the_conditions_that_are_used_stand_open() {
-    let open = |body: PolicyBody| editor(Filled::default(), body).matches("<details open").count();
+fn editor_expands_only_the_sections_that_are_in_use() {
+    let open = |body: PolicyBody| render_editor(FormState::default(), body).matches("<details open").count();
     let plain = PolicyBody { quorum: Default::default(), ..production_gate_body() };
     assert_eq!(open(plain.clone()), 0);
     assert_eq!(open(PolicyBody { requester_can_approve: true, ..plain.clone() }), 1);
@@ -265,8 +275,8 @@ fn only_the_conditions_that_are_used_stand_open() {
 }
 
 #[test]
-fn a_change_that_waits_for_approval_stands_in_the_list_with_its_request() {
-    let waits = PendingChange {
+fn policy_list_links_a_pending_change_to_its_request() {
+    let pending_change = PendingChange {
         policy: policy().id,
         request: RequestId(Uuid::from_u128(47)),
         number: 47,
@@ -274,50 +284,51 @@ fn a_change_that_waits_for_approval_stands_in_the_list_with_its_request() {
     };
     let unbound = PolicyView { bindings: Vec::new(), ..policy() };
     let list = html(|| {
-        view! { <PolicyList policies=vec![unbound] findings=Vec::new() pending=vec![waits] organization=ORGANIZATION /> }
+        view! { <PolicyList policies=vec![unbound] findings=Vec::new() pending=vec![pending_change] organization=ORGANIZATION /> }
     });
     assert!(list.contains("Waiting for approval · #47") && list.contains("/approvals/00000000"), "{list}");
     assert!(!list.contains("Nothing"), "{list}");
 }
 
 #[test]
-fn every_field_is_called_in_messages_what_stands_at_it() {
+fn field_labels_in_error_messages_match_the_form() {
     // Some fields appear only for a new policy, and others only for an existing one.
-    let html = edited(Filled::default()) + &started(Start { creates_teams: true, ..Start::default() });
-    for (field, label) in LABELS {
+    let html = render_existing_policy_editor(FormState::default())
+        + &render_new_policy_editor(NewPolicyDefaults { can_create_teams: true, ..NewPolicyDefaults::default() });
+    for (field, label) in EDITOR_FIELD_LABELS {
         let (labelled, legend) = (format!(r#"for="{field}">{label}"#), format!(r#"class="field-label">{label}"#));
         assert!(html.contains(&labelled) || html.contains(&legend), "{label}: {html}");
     }
 }
 
 #[test]
-fn a_message_that_names_another_field_calls_it_by_its_label_above_the_form_and_beside_the_field() {
-    let says = "Is required with escalateTo.";
-    let refused = Some(Refused::invalid().field("reminders.escalateAfterHours", says));
-    let html = edited(Filled { values: Vec::new(), refused });
+fn error_that_mentions_another_field_uses_its_label() {
+    let message = "Is required with escalateTo.";
+    let refused = Some(AppError::invalid().field("reminders.escalateAfterHours", message));
+    let html = render_existing_policy_editor(FormState { values: Vec::new(), refused });
     let expected = "Is required with “Escalate to team”.";
     assert_eq!(html.matches(expected).count(), 2, "{html}");
-    assert!(html.contains(&format!("Escalate after … hours: {expected}")) && !html.contains(says), "{html}");
+    assert!(html.contains(&format!("Escalate after … hours: {expected}")) && !html.contains(message), "{html}");
 }
 
 #[test]
-fn a_reason_that_a_policy_requires_is_one_line_that_leads_to_the_field_which_says_the_same() {
+fn missing_reason_is_one_error_that_links_to_the_reason_field() {
     let violation =
         Violation { code: "reason-required".into(), message: "Guard requires a reason".into(), policy: None };
-    let refused = Refused::from(service::Error::Refused(governance::Refusal::Violations(vec![violation])));
-    let html = edited(Filled { values: Vec::new(), refused: Some(refused) });
+    let refused = AppError::from(service::Error::Refused(governance::Refusal::Violations(vec![violation])));
+    let html = render_existing_policy_editor(FormState { values: Vec::new(), refused: Some(refused) });
     assert!(html.contains("Fix 1 field to continue"), "{html}");
     assert!(html.contains(r##"href="#reason" class="link">Reason: Guard requires a reason."##), "{html}");
     assert!(html.contains(r#"id="reason-error""#) && !html.contains("policy violations"), "{html}");
 }
 
 #[test]
-fn many_members_are_searched_for_and_only_those_that_are_chosen_are_check_boxes() {
+fn long_member_list_has_a_search_field_and_checkboxes_only_for_selected() {
     let mut options = options();
     options.members = (0..2000).map(|number| Choice::new(number.to_string(), format!("Member {number}"))).collect();
     let mut stored = production_gate_body();
     stored.quorum.required_user_ids = vec!["17".to_owned(), "Zoe".to_owned()];
-    let html = editor_of(Filled::default(), stored, options);
+    let html = render_editor_with_options(FormState::default(), stored, options);
     let name = r#"name="quorum.requiredUserIds[]""#;
     assert_eq!(html.matches(name).count(), 2, "two are chosen");
     assert!(html.contains(r#"value="17" checked"#), "{html}");
@@ -332,24 +343,24 @@ fn many_members_are_searched_for_and_only_those_that_are_chosen_are_check_boxes(
 }
 
 #[test]
-fn what_was_typed_beside_the_chosen_is_kept_with_what_is_wrong_with_it() {
+fn refused_editor_keeps_extra_typed_values_and_shows_their_error() {
     let typed = [("conditions.environments[]", "staging"), ("conditions.environments.more", "prod, ")];
-    let form = Filled {
+    let form = FormState {
         values: typed.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(),
-        refused: Some(Refused::invalid().field("conditions.environments", "Must not be empty.")),
+        refused: Some(AppError::invalid().field("conditions.environments", "Must not be empty.")),
     };
-    let html = editor(form, production_gate_body());
+    let html = render_editor(form, production_gate_body());
     assert!(html.contains(r#"name="conditions.environments[]" value="staging" checked"#), "{html}");
     assert!(html.contains(r#"value="prod, ""#), "{html}");
     assert!(html.contains(r#"id="conditions.environments-error""#), "{html}");
 }
 
-fn preview(draft: Draft) -> String {
-    html(|| view! { <StudioView draft=Signal::stored(draft) /> })
+fn render_preview(draft: DraftPreview) -> String {
+    html(|| view! { <PolicyPreviewCards draft=Signal::stored(draft) /> })
 }
 
 #[test]
-fn the_preview_shows_the_sentence_the_week_the_next_days_and_who_can_approve() {
+fn preview_shows_summary_week_upcoming_days_and_approvers() {
     let conditions = ConditionsBody {
         weekdays: vec!["saturday".into(), "sunday".into()],
         start_hour: Some(18),
@@ -360,21 +371,27 @@ fn the_preview_shows_the_sentence_the_week_the_next_days_and_who_can_approve() {
     };
     let body = PolicyBody { conditions, ..production_gate_body() };
     let at = "2026-03-06T17:00:00Z".parse().unwrap();
-    insta::assert_snapshot!(preview(Draft::of(&body, &roster(), &Actions::default(), governance::zone::Tz::UTC, at)));
+    insta::assert_snapshot!(render_preview(DraftPreview::new(
+        &body,
+        &roster(),
+        &Actions::default(),
+        governance::zone::Tz::UTC,
+        at
+    )));
 }
 
 #[test]
-fn the_preview_says_what_is_missing_and_that_nobody_can_satisfy_it() {
+fn preview_shows_missing_fields_and_an_unsatisfiable_warning() {
     let mut body = production_gate_body();
     body.name.clear();
     body.quorum.required_team_ids = vec!["data".into()];
-    let html = preview(draft(&body));
+    let html = render_preview(draft(&body));
     assert!(html.contains("Needed to save"), "{html}");
     assert!(html.contains(r##"href="#name""##), "{html}");
     assert!(html.contains("Not enough people can approve this"), "{html}");
     assert!(html.contains("needs 1 more member of data"), "{html}");
     body.conditions.start_hour = Some(9);
-    assert!(preview(draft(&body)).contains("Complete the form to see a summary"));
+    assert!(render_preview(draft(&body)).contains("Complete the form to see a summary"));
 }
 
 fn finding(code: PolicyFlaw, other: Option<&str>) -> PolicyFinding {
@@ -388,7 +405,7 @@ fn finding(code: PolicyFlaw, other: Option<&str>) -> PolicyFinding {
 }
 
 #[test]
-fn findings_stand_in_the_list_above_it_and_on_the_policy_with_what_to_do() {
+fn findings_appear_in_the_list_the_summary_and_the_policy_page() {
     let shadowed = finding(PolicyFlaw::Shadowed, Some("Strict"));
     let all = vec![shadowed.clone()];
     let list = html(|| view! { <PolicyList policies=vec![policy()] findings=all organization=ORGANIZATION /> });
@@ -405,7 +422,7 @@ fn findings_stand_in_the_list_above_it_and_on_the_policy_with_what_to_do() {
 }
 
 #[test]
-fn a_weaker_version_is_told_with_the_request_that_shows_it() {
+fn weaker_version_is_shown_with_an_example_request() {
     let facts = governance::samples::facts();
     let old = governance::samples::production_gate().template;
     let mut new = old.clone();
@@ -416,5 +433,5 @@ fn a_weaker_version_is_told_with_the_request_that_shows_it() {
     let comparison = compare(&old, &new, &places, &facts, noon());
     let fields = changes(&old, &new, &facts.roster, &Actions::default());
     let comparison = ComparisonView::new(1, Some(2), comparison, fields, &facts);
-    insta::assert_snapshot!(html(|| view! { <Compared comparison /> }));
+    insta::assert_snapshot!(html(|| view! { <VersionComparisonCard comparison /> }));
 }

@@ -2,19 +2,19 @@
 
 use crate::html::html;
 use app::components::markdown::Markdown;
-use app::components::payload::{PayloadCard, Reading, Shown};
-use app::components::requests::changes_requested::changes_requested;
+use app::components::payload::{PayloadCard, RenderedPayload, ViewerOptions};
+use app::components::requests::changes_requested::find_change_request;
 use app::components::requests::decision::DecisionCard;
-use app::components::requests::execution::OutcomeCard;
-use app::components::requests::foreseen::ForeseenView;
+use app::components::requests::outcome::OutcomeCard;
 use app::components::requests::policies::PoliciesCard;
+use app::components::requests::preview_result::RequestPreviewResult;
+use app::components::requests::progress::{ApprovalProgress, ApprovalsLine};
 use app::components::requests::row::RequestRow;
-use app::components::requests::standing::{ApprovalsLine, Standing};
-use app::components::requests::upcoming::UpcomingLine;
-use app::form::Filled;
+use app::components::requests::upcoming::NextReminderLine;
+use app::form::FormState;
 use app::moment::Moment;
-use app::server_functions::requests::{Foreseen, ForeseenPolicy};
-use app::session::Ways;
+use app::server_functions::requests::{GatePreview, PreviewedPolicy};
+use app::session::AvailableFactors;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::MemberId;
@@ -35,19 +35,19 @@ fn moment() -> Moment {
 }
 
 /// Returns El's request for production, as `member` sees it after `approvals`.
-fn seen_by(member: MemberId, approvals: &[MemberId]) -> RequestView {
+fn request_view_for(member: MemberId, approvals: &[MemberId]) -> RequestView {
     let facts = facts();
     let mut request = Request::open(request_input(), &facts, noon()).unwrap().request;
     for by in approvals {
         request = request.review(&facts, *by, Verdict::Approve, "Read it.", noon()).unwrap().request;
     }
     let viewer = Viewer { member, token: false };
-    RequestView::of(&request, None, &facts, viewer, "https://countersign.example", moment().now)
+    RequestView::new(&request, None, &facts, viewer, "https://countersign.example", moment().now)
 }
 
 #[test]
-fn who_still_waits_for_changes_is_named_when_someone_else_who_asked_has_approved() {
-    let asks = |sequence, by: MemberId| EventView {
+fn earlier_change_request_is_shown_once_the_later_reviewer_approves() {
+    let change_request = |sequence, by: MemberId| EventView {
         id: Uuid::nil(),
         sequence,
         at: noon(),
@@ -64,22 +64,25 @@ fn who_still_waits_for_changes_is_named_when_someone_else_who_asked_has_approved
         detail: json!({ "changesRequested": true }),
         hash: String::new(),
     };
-    let timeline = [asks(1, ANA), asks(2, BO)];
-    let named =
-        |approvals: &[MemberId]| changes_requested(&seen_by(EL, approvals), &timeline).map(|event| event.sequence);
+    let timeline = [change_request(1, ANA), change_request(2, BO)];
+    let named = |approvals: &[MemberId]| {
+        find_change_request(&request_view_for(EL, approvals), &timeline).map(|event| event.sequence)
+    };
     assert_eq!(named(&[]), Some(2));
     assert_eq!(named(&[BO]), Some(1), "Bo approved, and Ana still waits");
 }
 
 #[test]
-fn a_line_of_the_inbox_says_what_where_who_how_far_and_that_the_reader_can_approve() {
-    let row = html(|| view! { <RequestRow request=seen_by(ANA, &[BO]) me=ANA moment=moment() /> });
+fn inbox_row_shows_action_target_requester_progress_and_eligibility() {
+    let row = html(|| view! { <RequestRow request=request_view_for(ANA, &[BO]) me=ANA moment=moment() /> });
     insta::assert_snapshot!(row);
 }
 
 #[test]
-fn a_line_has_a_check_box_only_where_several_are_chosen_and_the_reader_can_approve() {
-    let line = |me, choose| html(|| view! { <RequestRow request=seen_by(me, &[]) me moment=moment() choose /> });
+fn inbox_row_has_a_checkbox_only_in_bulk_mode_for_eligible_approvers() {
+    let line = |me, choose| {
+        html(|| view! { <RequestRow request=request_view_for(me, &[]) me moment=moment() selectable=choose /> })
+    };
     let box_ = line(ANA, true);
     assert!(box_.contains(r#"type="checkbox" form="selection" name="request""#), "{box_}");
     assert!(box_.contains(r#"data-action="release.deploy" data-digest="sha256:"#), "{box_}");
@@ -89,9 +92,9 @@ fn a_line_has_a_check_box_only_where_several_are_chosen_and_the_reader_can_appro
 }
 
 #[test]
-fn a_line_says_when_its_time_is_nearly_over() {
+fn inbox_row_warns_when_the_request_expires_soon() {
     let line = |hours| {
-        let request = seen_by(ANA, &[]);
+        let request = request_view_for(ANA, &[]);
         let at = Moment { now: request.expires_at.unwrap() - TimeDelta::hours(hours), ..moment() };
         html(|| view! { <RequestRow request me=ANA moment=at /> })
     };
@@ -100,8 +103,8 @@ fn a_line_says_when_its_time_is_nearly_over() {
 }
 
 #[test]
-fn names_written_from_right_to_left_stay_to_themselves_and_marks_that_turn_text_are_shown() {
-    let mut request = seen_by(ANA, &[]);
+fn right_to_left_names_are_isolated_and_bidi_overrides_are_revealed() {
+    let mut request = request_view_for(ANA, &[]);
     request.requester.name = "\u{5d3}\u{5e0}\u{5d4}\u{202e}".into();
     let row = html(|| view! { <RequestRow request me=ANA moment=moment() /> });
     assert!(row.contains("<bdi>\u{5d3}\u{5e0}\u{5d4}⟨U+202E⟩</bdi>"), "{row}");
@@ -112,9 +115,9 @@ fn names_written_from_right_to_left_stay_to_themselves_and_marks_that_turn_text_
 }
 
 #[test]
-fn a_line_tells_why_the_reader_cannot_approve() {
+fn inbox_row_explains_why_the_viewer_cannot_approve() {
     let line = |me, approvals: &[MemberId]| {
-        html(|| view! { <RequestRow request=seen_by(me, approvals) me moment=moment() /> })
+        html(|| view! { <RequestRow request=request_view_for(me, approvals) me moment=moment() /> })
     };
     let own = line(EL, &[]);
     assert!(own.contains("Your request"), "{own}");
@@ -123,44 +126,44 @@ fn a_line_tells_why_the_reader_cannot_approve() {
 }
 
 #[test]
-fn a_policy_says_why_it_applies_what_is_met_and_who_can_approve() {
-    let request = seen_by(ANA, &[BO]);
+fn policy_card_shows_why_it_applies_its_progress_and_approvers() {
+    let request = request_view_for(ANA, &[BO]);
     let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
     insta::assert_snapshot!(card);
 }
 
 #[test]
-fn a_policy_that_nobody_can_satisfy_says_so() {
+fn policy_card_warns_if_the_policy_is_unsatisfiable() {
     let mut facts = facts();
     facts.policies.policies[0].template.quorum.required_team_ids = [governance::samples::DATA, SRE].into();
     let request = Request::open(request_input(), &facts, noon()).unwrap().request;
     let viewer = Viewer { member: DI, token: false };
-    let request = RequestView::of(&request, None, &facts, viewer, "", moment().now);
+    let request = RequestView::new(&request, None, &facts, viewer, "", moment().now);
     let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
     assert!(card.contains("Not enough people can approve this: needs 1 more member of data"), "{card}");
 }
 
 #[test]
-fn a_replaced_request_with_all_its_approvals_says_what_it_needs() {
-    let says = |satisfied: bool, replaced: bool| {
-        let mut request = seen_by(ANA, &[BO]);
+fn superseded_request_with_full_quorum_needs_a_new_approval() {
+    let needs_new_approval = |satisfied: bool, replaced: bool| {
+        let mut request = request_view_for(ANA, &[BO]);
         request.superseded_by = replaced.then_some(RequestRef { id: request.id, number: 43 });
         for policy in &mut request.policies {
             policy.satisfied = satisfied;
         }
         html(|| view! { <ApprovalsLine request /> }).contains("needs a new approval")
     };
-    assert!(says(true, true));
-    assert!(!says(false, true) && !says(true, false));
+    assert!(needs_new_approval(true, true));
+    assert!(!needs_new_approval(false, true) && !needs_new_approval(true, false));
 }
 
 #[test]
-fn a_request_says_who_could_finish_it() {
+fn policy_card_shows_who_can_complete_the_quorum() {
     let facts = facts();
     let request = Request::open(request_input(), &facts, noon()).unwrap().request;
     let viewer = Viewer { member: DI, token: false };
     let view =
-        RequestView::of(&request, None, &facts, viewer, "", moment().now).with_finish(&request, DI, &facts.roster);
+        RequestView::new(&request, None, &facts, viewer, "", moment().now).with_finish(&request, DI, &facts.roster);
     let card = html(|| {
         view! { <PoliciesCard policies=view.policies observed=view.observed pending=true finish=view.finish /> }
     });
@@ -168,20 +171,20 @@ fn a_request_says_who_could_finish_it() {
 }
 
 #[test]
-fn who_is_told_next_and_when_stands_in_small_text() {
+fn upcoming_reminder_or_escalation_is_shown_with_its_time() {
     let line = |team: Option<Ref>| {
         let upcoming = UpcomingView { at: noon() + TimeDelta::hours(4), team };
-        html(|| view! { <UpcomingLine upcoming moment=moment() /> })
+        html(|| view! { <NextReminderLine upcoming moment=moment() /> })
     };
     insta::assert_snapshot!(line(None));
     assert!(line(Some(Ref::new(SRE.0, "SRE"))).contains("Escalates to SRE"));
 }
 
 #[test]
-fn enough_approvals_from_the_wrong_people_are_not_shown_as_done() {
+fn enough_approvals_without_a_required_role_are_not_shown_as_done() {
     // Bo and Di give two approvals from two teams, including SRE. A tech-lead is still missing.
-    let request = seen_by(ANA, &[BO, DI]);
-    let standing = Standing::of(&request).unwrap();
+    let request = request_view_for(ANA, &[BO, DI]);
+    let standing = ApprovalProgress::from_request(&request).unwrap();
     assert_eq!((standing.done, standing.total), (2, 3));
     assert_eq!(standing.needs, "needs 1 approval from a tech-lead");
     assert_eq!(standing.brief, "needs 1 more from a tech-lead");
@@ -189,15 +192,15 @@ fn enough_approvals_from_the_wrong_people_are_not_shown_as_done() {
 }
 
 #[test]
-fn what_several_policies_need_is_told_policy_by_policy() {
-    let request = seen_by(ANA, &[]);
+fn missing_approvals_are_listed_per_policy() {
+    let request = request_view_for(ANA, &[]);
     let policy = |name: &str, missing: Option<&str>| PolicyProgress {
         name: name.into(),
         missing: missing.map(str::to_owned).into_iter().collect(),
         satisfied: missing.is_none(),
         ..request.policies[0].clone()
     };
-    let needs = |policies| Standing::of(&RequestView { policies, ..request.clone() }).unwrap().needs;
+    let needs = |policies| ApprovalProgress::from_request(&RequestView { policies, ..request.clone() }).unwrap().needs;
     let sre = Some("2 approvals, including 1 from SRE");
     let same = "needs 2 approvals, including 1 from SRE";
     assert_eq!(needs(vec![policy("Deploys", sre), policy("Hours", None)]), same);
@@ -215,7 +218,7 @@ fn what_several_policies_need_is_told_policy_by_policy() {
 
 #[test]
 fn policies_without_a_common_approver_need_different_people() {
-    let request = seen_by(EL, &[]);
+    let request = request_view_for(EL, &[]);
     let policy = |name: &str, whose: &str, eligible: &[MemberId]| PolicyProgress {
         name: name.into(),
         required: 1,
@@ -223,7 +226,7 @@ fn policies_without_a_common_approver_need_different_people() {
         eligible: eligible.iter().map(|id| Ref::new(id.0, whose)).collect(),
         ..request.policies[0].clone()
     };
-    let standing = |policies| Standing::of(&RequestView { policies, ..request.clone() }).unwrap();
+    let standing = |policies| ApprovalProgress::from_request(&RequestView { policies, ..request.clone() }).unwrap();
     let apart = standing(vec![policy("One", "SRE", &[ANA, BO]), policy("Two", "security", &[DI])]);
     assert_eq!((apart.done, apart.total), (0, 2));
     assert_eq!(apart.needs, "needs 1 approval from SRE (One) and 1 approval from security (Two)");
@@ -232,9 +235,9 @@ fn policies_without_a_common_approver_need_different_people() {
 }
 
 #[test]
-fn the_review_is_a_plain_form_and_whoever_may_not_review_is_told_why() {
+fn decision_card_shows_a_plain_form_or_why_the_viewer_cannot_review() {
     let card = |me, approvals: &[MemberId]| {
-        html(|| view! { <DecisionCard request=seen_by(me, approvals) me form=Filled::default() /> })
+        html(|| view! { <DecisionCard request=request_view_for(me, approvals) me form=FormState::default() /> })
     };
     let form = card(ANA, &[]);
     assert!(form.contains(r#"action="/forms/requests/review""#) && form.contains(r#"method="post""#), "{form}");
@@ -246,33 +249,35 @@ fn the_review_is_a_plain_form_and_whoever_may_not_review_is_told_why() {
 }
 
 #[test]
-fn an_approval_that_must_be_confirmed_asks_for_what_the_reader_has() {
-    let card = |ways: Option<Ways>| {
-        html(|| view! { <DecisionCard request=seen_by(ANA, &[]) me=ANA form=Filled::default() step_up=ways /> })
+fn step_up_approval_offers_the_methods_the_viewer_has_set_up() {
+    let card = |ways: Option<AvailableFactors>| {
+        html(
+            || view! { <DecisionCard request=request_view_for(ANA, &[]) me=ANA form=FormState::default() step_up=ways /> },
+        )
     };
     let none = card(None);
     assert!(!none.contains(r#"name="code""#) && !none.contains("<passkey-step"), "{none}");
-    let code = card(Some(Ways { code: true, passkey: false }));
+    let code = card(Some(AvailableFactors { code: true, passkey: false }));
     assert!(code.contains(r#"name="code""#) && !code.contains("<passkey-step"), "{code}");
-    let passkey = card(Some(Ways { code: false, passkey: true }));
+    let passkey = card(Some(AvailableFactors { code: false, passkey: true }));
     assert!(!passkey.contains(r#"name="code""#) && passkey.contains(r#"only="approve""#), "{passkey}");
-    let neither = card(Some(Ways::default()));
+    let neither = card(Some(AvailableFactors::default()));
     assert!(neither.contains("Add a passkey or an authenticator app"), "{neither}");
 }
 
 #[test]
-fn an_approved_request_says_how_it_is_claimed() {
-    let request = seen_by(EL, &[BO, ANA]);
+fn approved_request_shows_how_to_claim_it() {
+    let request = request_view_for(EL, &[BO, ANA]);
     // Bo counts for platform, and Ana for SRE.
-    let card = html(|| view! { <OutcomeCard request claimed_by=None may_open=true moment=moment() /> });
+    let card = html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> });
     insta::assert_snapshot!(card);
 }
 
 #[test]
-fn an_approved_request_that_a_claim_would_be_refused_says_why_and_never_that_all_is_satisfied() {
+fn blocked_approved_request_shows_the_violation_instead_of_success() {
     let card = |violation, can_cancel| {
-        let request = RequestView { blocked_by: vec![violation], can_cancel, ..seen_by(EL, &[BO, ANA]) };
-        html(|| view! { <OutcomeCard request claimed_by=None may_open=true moment=moment() /> })
+        let request = RequestView { blocked_by: vec![violation], can_cancel, ..request_view_for(EL, &[BO, ANA]) };
+        html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> })
     };
     let gone = card(Violation::target_gone(), true);
     assert!(gone.contains("can&#39;t run now") || gone.contains("can't run now"), "{gone}");
@@ -284,8 +289,8 @@ fn an_approved_request_that_a_claim_would_be_refused_says_why_and_never_that_all
 }
 
 #[test]
-fn a_policy_says_which_approvals_do_not_count_and_why() {
-    let mut request = seen_by(ANA, &[BO]);
+fn policy_card_shows_which_approvals_do_not_count_and_why() {
+    let mut request = request_view_for(ANA, &[BO]);
     let uncounted = UncountedApproval { by: Ref::new(BO.0, "Bo"), reason: "is deactivated".into() };
     request.policies[0].uncounted = vec![uncounted];
     let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
@@ -293,35 +298,35 @@ fn a_policy_says_which_approvals_do_not_count_and_why() {
 }
 
 #[test]
-fn policies_are_open_where_no_one_else_can_approve() {
-    let opened = |request: RequestView| {
+fn policy_card_is_expanded_if_no_one_else_can_approve() {
+    let is_expanded = |request: RequestView| {
         let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
         card.split('>').next().is_some_and(|start| start.contains(" open"))
     };
-    let mut request = seen_by(ANA, &[BO]);
-    assert!(!opened(request.clone()));
+    let mut request = request_view_for(ANA, &[BO]);
+    assert!(!is_expanded(request.clone()));
     request.policies[0].eligible.clear();
-    assert!(opened(request));
+    assert!(is_expanded(request));
 }
 
 /// Renders the payload card with the display options in the URL query `query`.
-pub(crate) fn card(payload: &Payload, query: &str) -> String {
+pub(crate) fn render_payload_card(payload: &Payload, query: &str) -> String {
     let pairs: Vec<(&str, &str)> = query.split('&').filter_map(|pair| pair.split_once('=')).collect();
     let value = |key: &str| pairs.iter().find(|(k, _)| *k == key).map(|(_, value)| (*value).to_owned());
-    let shown = Shown::of(payload, Reading::of("/approvals/1", "", value));
+    let shown = RenderedPayload::new(payload, ViewerOptions::from_query("/approvals/1", "", value));
     let digest = payload.digest();
-    html(|| view! { <PayloadCard shown=Some(shown) digest download="/approvals/1/payload".to_owned() /> })
+    html(|| view! { <PayloadCard rendered=Some(shown) digest download_url="/approvals/1/payload".to_owned() /> })
 }
 
 #[test]
-fn a_payload_that_is_no_longer_kept_says_so_and_keeps_its_digest() {
-    let digest = text("text/plain", "replicas: 3", None).digest();
+fn purged_payload_shows_a_notice_and_its_digest() {
+    let digest = text_payload("text/plain", "replicas: 3", None).digest();
     let card = |removed: &str| {
-        html(|| view! { <PayloadCard shown=None digest download=String::new() removed=removed.to_owned() /> })
+        html(|| view! { <PayloadCard rendered=None digest download_url=String::new() removed=removed.to_owned() /> })
     };
-    let told = "Removed on 3 May 2027 after 12 months. The digest stays.";
-    let removed = card(told);
-    assert!(removed.contains(told) && removed.contains(&digest.to_string()), "{removed}");
+    let notice = "Removed on 3 May 2027 after 12 months. The digest stays.";
+    let removed = card(notice);
+    assert!(removed.contains(notice) && removed.contains(&digest.to_string()), "{removed}");
     assert!(card("").contains("Only the action and its target."));
 }
 
@@ -329,12 +334,12 @@ fn a_payload_that_is_no_longer_kept_says_so_and_keeps_its_digest() {
 fn an_empty_payload_comes_with_a_warning() {
     for (text, is_warned) in [("", true), ("a", false)] {
         let payload = Payload::Text { media_type: "text/plain".into(), text: text.into(), before: None };
-        assert_eq!(card(&payload, "").contains("The payload is empty"), is_warned);
+        assert_eq!(render_payload_card(&payload, "").contains("The payload is empty"), is_warned);
     }
 }
 
 /// Returns the text of the HTML, without tags or line breaks.
-pub(crate) fn words(card: &str) -> String {
+pub(crate) fn strip_tags(card: &str) -> String {
     let mut text = String::new();
     let mut inside = false;
     for c in card.replace('\n', "").chars() {
@@ -348,109 +353,117 @@ pub(crate) fn words(card: &str) -> String {
     text
 }
 
-pub(crate) fn text(media_type: &str, text: &str, before: Option<&str>) -> Payload {
+pub(crate) fn text_payload(media_type: &str, text: &str, before: Option<&str>) -> Payload {
     Payload::Text { media_type: media_type.into(), text: text.into(), before: before.map(Into::into) }
 }
 
 #[test]
-fn a_change_is_shown_as_a_difference_in_either_layout_and_as_a_whole() {
+fn changed_payload_renders_as_unified_diff_split_diff_or_full_text() {
     let before = "name: api\nimage: api:1.4.1\n";
-    let payload = text("application/yaml", "name: api\nimage: api:1.4.2\u{202e}\n", Some(before));
-    let unified = card(&payload, "");
+    let payload = text_payload("application/yaml", "name: api\nimage: api:1.4.2\u{202e}\n", Some(before));
+    let unified = render_payload_card(&payload, "");
     insta::assert_snapshot!(unified);
-    assert!(words(&unified).contains("1 character would be invisible"), "{unified}");
-    let sides = card(&payload, "diff=split");
+    assert!(strip_tags(&unified).contains("1 character would be invisible"), "{unified}");
+    let sides = render_payload_card(&payload, "diff=split");
     insta::assert_snapshot!("a_change_side_by_side", sides);
-    let whole = card(&payload, "as=whole");
+    let whole = render_payload_card(&payload, "as=whole");
     assert!(whole.contains(r##"<a id="L2" href="#L2" tabindex="-1">2</a>"##), "{whole}");
-    assert!(words(&whole).contains("image: api:1.4.2⟨U+202E⟩"), "{whole}");
+    assert!(strip_tags(&whole).contains("image: api:1.4.2⟨U+202E⟩"), "{whole}");
 }
 
 #[test]
-fn json_is_laid_out_coloured_and_folds_by_its_structure() {
-    let payload = text("application/json", r#"{"a":{"b":[1,true]},"a":"x"}"#, None);
-    insta::assert_snapshot!(card(&payload, ""));
-    let folded = card(&payload, "fold=all");
+fn json_is_formatted_highlighted_and_foldable() {
+    let payload = text_payload("application/json", r#"{"a":{"b":[1,true]},"a":"x"}"#, None);
+    insta::assert_snapshot!(render_payload_card(&payload, ""));
+    let folded = render_payload_card(&payload, "fold=all");
     assert_eq!(folded.matches("<details open>").count(), 1, "all but the outermost fold: {folded}");
-    assert_eq!(card(&payload, "fold=all&line=4").matches("<details open>").count(), 3, "what holds the line is open");
-    let sent = card(&payload, "as=sent");
-    assert!(words(&sent).contains(r#"{"a":{"b":[1,true]},"a":"x"}"#), "{sent}");
+    assert_eq!(
+        render_payload_card(&payload, "fold=all&line=4").matches("<details open>").count(),
+        3,
+        "what holds the line is open"
+    );
+    let sent = render_payload_card(&payload, "as=sent");
+    assert!(strip_tags(&sent).contains(r#"{"a":{"b":[1,true]},"a":"x"}"#), "{sent}");
 }
 
 #[test]
-fn another_order_of_keys_is_no_change() {
-    let payload = text("application/json", r#"{"b":1,"a":2}"#, Some(r#"{"a":2, "b":1}"#));
-    let same = words(&card(&payload, ""));
+fn reordered_json_keys_are_not_a_change() {
+    let payload = text_payload("application/json", r#"{"b":1,"a":2}"#, Some(r#"{"a":2, "b":1}"#));
+    let same = strip_tags(&render_payload_card(&payload, ""));
     assert!(same.contains("Nothing changes") && same.contains("the order of keys"), "{same}");
-    assert!(words(&card(&payload, "as=sent")).contains(r#"{"b":1,"a":2}"#));
-    let other = text("application/json", r#"{"b":1,"a":3}"#, Some(r#"{"a":2, "b":1}"#));
-    assert!(card(&other, "").contains(r#"<mark class="n">3</mark>"#), "{}", card(&other, ""));
+    assert!(strip_tags(&render_payload_card(&payload, "as=sent")).contains(r#"{"b":1,"a":2}"#));
+    let other = text_payload("application/json", r#"{"b":1,"a":3}"#, Some(r#"{"a":2, "b":1}"#));
+    assert!(
+        render_payload_card(&other, "").contains(r#"<mark class="n">3</mark>"#),
+        "{}",
+        render_payload_card(&other, "")
+    );
 }
 
 #[test]
-fn a_payload_that_is_a_diff_is_shown_as_one() {
+fn patch_payload_is_rendered_as_a_diff() {
     let patch = "--- a/x.yaml\n+++ b/x.yaml\n@@ -3 +3 @@\n-image: api:1\n+image: api:2\n";
     for media_type in ["text/x-diff", "text/plain"] {
-        let unified = card(&text(media_type, patch, None), "");
+        let unified = render_payload_card(&text_payload(media_type, patch, None), "");
         assert!(unified.contains(r##"<a id="L5" href="#L5" tabindex="-1">3</a>"##), "{unified}");
         assert!(unified.contains(r#"<mark class="s">2</mark>"#), "{unified}");
-        let sides = card(&text(media_type, patch, None), "diff=split");
+        let sides = render_payload_card(&text_payload(media_type, patch, None), "diff=split");
         assert!(sides.contains("diff-sides"), "{sides}");
-        let whole = card(&text(media_type, patch, None), "as=whole");
-        assert!(words(&whole).contains("+image: api:2"), "{whole}");
+        let whole = render_payload_card(&text_payload(media_type, patch, None), "as=whole");
+        assert!(strip_tags(&whole).contains("+image: api:2"), "{whole}");
     }
-    let broken = card(&text("text/x-diff", "@@ -3 +3 @@\n-image", None), "");
-    assert!(words(&broken).contains("@@ -3 +3 @@"), "{broken}");
+    let broken = render_payload_card(&text_payload("text/x-diff", "@@ -3 +3 @@\n-image", None), "");
+    assert!(strip_tags(&broken).contains("@@ -3 +3 @@"), "{broken}");
 }
 
 #[test]
-fn a_line_is_found_wherever_it_stands() {
+fn line_link_works_in_later_parts_folds_and_omitted_context() {
     let long: String = (1..=5_000).map(|line| format!("line {line}\n")).collect();
-    let part = card(&text("text/plain", &long, None), "line=4321");
+    let part = render_payload_card(&text_payload("text/plain", &long, None), "line=4321");
     assert!(part.contains(r##"class="line line-sought""##) && part.contains(r#"id="L4321""#), "{}", &part[..2_000]);
-    assert!(words(&part).contains("Lines 4,001 to 5,000 of 5,000, part 5 of 5"));
+    assert!(strip_tags(&part).contains("Lines 4,001 to 5,000 of 5,000, part 5 of 5"));
     let after = long.replace("line 10\n", "line ten\n").replace("line 60\n", "line sixty\n");
-    let payload = text("text/plain", &after, Some(&long));
-    let folded = card(&payload, "line=A40");
+    let payload = text_payload("text/plain", &after, Some(&long));
+    let folded = render_payload_card(&payload, "line=A40");
     assert!(folded.contains(r#"<details open class="diff-folded">"#), "the fold that holds it is open");
-    let gap = card(&payload, "line=B4321");
+    let gap = render_payload_card(&payload, "line=B4321");
     assert!(gap.contains(r#"id="B4321""#) && gap.contains("line-sought"), "the run that was left out is shown");
     let link = r#"href="/approvals/1?context=all&amp;line=A64#A64""#;
-    assert!(card(&payload, "").contains(link), "{}", card(&payload, ""));
+    assert!(render_payload_card(&payload, "").contains(link), "{}", render_payload_card(&payload, ""));
 }
 
 #[test]
-fn a_payload_of_any_size_and_kind_makes_a_page_of_bounded_size_and_keeps_every_character() {
-    const MOST: usize = 1024 * 1024;
+fn large_payloads_give_bounded_pages_and_lose_no_characters() {
+    const MAX_PAYLOAD_BYTES: usize = 1024 * 1024;
     let keys: String = (0..50_000).map(|key| format!("\"key {key}\":{key},")).collect();
     let hostile: Vec<(&str, String)> = vec![
         ("application/json", format!("{{{}\"end\":0}}", &keys[..keys.len()])),
-        ("application/json", "[".repeat(MOST)),
-        ("application/json", format!("[{}0]", "1,".repeat(MOST / 2 - 2))),
-        ("application/yaml", "- ".repeat(MOST / 2)),
-        ("application/yaml", "a: {".repeat(MOST / 4)),
+        ("application/json", "[".repeat(MAX_PAYLOAD_BYTES)),
+        ("application/json", format!("[{}0]", "1,".repeat(MAX_PAYLOAD_BYTES / 2 - 2))),
+        ("application/yaml", "- ".repeat(MAX_PAYLOAD_BYTES / 2)),
+        ("application/yaml", "a: {".repeat(MAX_PAYLOAD_BYTES / 4)),
         ("application/yaml", (0..3_000).map(|level| format!("{}a:\n", " ".repeat(level))).collect()),
-        ("text/plain", "\u{202e}".repeat(MOST / 3)),
-        ("text/plain", "<".repeat(MOST)),
-        ("text/plain", "\n".repeat(MOST)),
-        ("text/x-diff", format!("@@ -1,{0} +1,0 @@\n{1}", MOST / 3, "-a\n".repeat(MOST / 3))),
+        ("text/plain", "\u{202e}".repeat(MAX_PAYLOAD_BYTES / 3)),
+        ("text/plain", "<".repeat(MAX_PAYLOAD_BYTES)),
+        ("text/plain", "\n".repeat(MAX_PAYLOAD_BYTES)),
+        ("text/x-diff", format!("@@ -1,{0} +1,0 @@\n{1}", MAX_PAYLOAD_BYTES / 3, "-a\n".repeat(MAX_PAYLOAD_BYTES / 3))),
     ];
     for (media_type, content) in hostile {
-        let named = format!("{media_type} {:?}", content.chars().take(8).collect::<String>());
-        let first = card(&text(media_type, &content, None), "");
-        assert!(first.len() < 1_500_000, "{named}: {} bytes", first.len());
-        let changed = text(media_type, &content, Some(&content.replacen('a', "b", 1)));
-        let diff = card(&changed, "diff=split");
-        assert!(diff.len() < 1_500_000, "{named}: {} bytes", diff.len());
+        let label = format!("{media_type} {:?}", content.chars().take(8).collect::<String>());
+        let first = render_payload_card(&text_payload(media_type, &content, None), "");
+        assert!(first.len() < 1_500_000, "{label}: {} bytes", first.len());
+        let changed = text_payload(media_type, &content, Some(&content.replacen('a', "b", 1)));
+        let diff = render_payload_card(&changed, "diff=split");
+        assert!(diff.len() < 1_500_000, "{label}: {} bytes", diff.len());
     }
     // The parts of one very long line add up to the whole line.
     let line: String = (0..60_000).map(|number| format!("{number},")).collect();
-    let payload = text("text/plain", &line, None);
+    let payload = text_payload("text/plain", &line, None);
     let mut read = String::new();
     let mut part = 0;
     loop {
         part += 1;
-        let card = card(&payload, &format!("part={part}"));
+        let card = render_payload_card(&payload, &format!("part={part}"));
         let codes = card.split("<code>").skip(1).filter_map(|rest| rest.split("</code>").next());
         read.extend(codes);
         if !card.contains("Next part") {
@@ -461,7 +474,7 @@ fn a_payload_of_any_size_and_kind_makes_a_page_of_bounded_size_and_keeps_every_c
 }
 
 #[test]
-fn what_people_write_is_a_safe_part_of_markdown() {
+fn user_text_is_rendered_as_a_safe_subset_of_markdown() {
     let written = "**Fix** the *checkout*: `api`\nhttps://ci.example/1, [here](https://ci.example/2)\n\n# Big\n\n> 1. one\n\n```\n<b>\n```\n\n<img src=x onerror=y> [no](javascript:alert) ![pic](https://x.example/p.png) a\u{200b}b";
     insta::assert_snapshot!(html(|| view! { <Markdown text=written /> }));
 }
@@ -469,7 +482,7 @@ fn what_people_write_is_a_safe_part_of_markdown() {
 proptest! {
     /// No input produces a tag, attribute or URL scheme outside the allowlist.
     #[test]
-    fn markdown_never_makes_more_than_its_few_tags(written in "([\\[\\]()<>!*_`#\"'=&:/ \n-]|https://|javascript:|data:|onclick=|<script>|<img src=x>|a|1\\.|\\PC){0,40}") {
+    fn markdown_renders_only_allowed_tags(written in "([\\[\\]()<>!*_`#\"'=&:/ \n-]|https://|javascript:|data:|onclick=|<script>|<img src=x>|a|1\\.|\\PC){0,40}") {
         let shown = Owner::new().with(|| view! { <Markdown text=written /> }.to_html());
         for tag in shown.split('<').skip(1).filter(|tag| !tag.starts_with('/')) {
             let tag = tag.split('>').next().unwrap_or_default().trim_end_matches('/').trim();
@@ -494,12 +507,12 @@ proptest! {
 }
 
 #[test]
-fn a_delegate_sees_for_whom_they_decide_and_can_choose() {
+fn delegate_sees_and_chooses_on_whose_behalf_they_review() {
     let card = |names: &[(MemberId, &str)]| {
-        let mut request = seen_by(ANA, &[]);
+        let mut request = request_view_for(ANA, &[]);
         request.can_approve.names = names.iter().map(|(id, name)| Ref::new(id.0, *name)).collect();
         let row = html(|| view! { <RequestRow request=request.clone() me=ANA moment=moment() /> });
-        (html(|| view! { <DecisionCard request me=ANA form=Filled::default() /> }), row.contains("For Bo"))
+        (html(|| view! { <DecisionCard request me=ANA form=FormState::default() /> }), row.contains("For Bo"))
     };
     let (own, marked) = card(&[]);
     assert!(!own.contains("onBehalfOf") && !marked, "{own}");
@@ -512,8 +525,8 @@ fn a_delegate_sees_for_whom_they_decide_and_can_choose() {
 }
 
 #[test]
-fn what_would_apply_names_the_policies_and_who_can_approve() {
-    let policy = ForeseenPolicy {
+fn request_preview_names_the_policies_and_approvers() {
+    let policy = PreviewedPolicy {
         policy: Ref::new(uuid::Uuid::nil(), "Production Deploy Gate"),
         observed: false,
         quorum: "2 approvals from 2 different teams".into(),
@@ -526,40 +539,43 @@ fn what_would_apply_names_the_policies_and_who_can_approve() {
         infeasible: Vec::new(),
     };
     let others = vec![("Off-Hours doesn't apply".into(), "it is 12:00".into())];
-    let foreseen = Foreseen {
+    let foreseen = GatePreview {
         gate: Gate::Pending,
         policies: vec![policy],
         finish: None,
         freezes: Vec::new(),
         violations: Vec::new(),
-        others,
-        runs: "You run it yourself.".into(),
+        unmatched_policies: others,
+        executor_description: "You run it yourself.".into(),
     };
-    let shown = html(|| view! { <ForeseenView foreseen /> });
-    assert!(shown.contains("1 policy applies.") && shown.contains("Can approve: Ana, Bo."), "{shown}");
-    assert!(shown.contains("Ana is away until 9 January 2026. Bo can approve for Ana."), "{shown}");
-    assert!(shown.contains("Show 1 policy that doesn't apply") && shown.contains("You run it yourself."), "{shown}");
+    let rendered = html(|| view! { <RequestPreviewResult foreseen /> });
+    assert!(rendered.contains("1 policy applies.") && rendered.contains("Can approve: Ana, Bo."), "{rendered}");
+    assert!(rendered.contains("Ana is away until 9 January 2026. Bo can approve for Ana."), "{rendered}");
+    assert!(
+        rendered.contains("Show 1 policy that doesn't apply") && rendered.contains("You run it yourself."),
+        "{rendered}"
+    );
 }
 
 #[test]
-fn what_break_glass_would_bypass_is_named_freezes_too() {
-    let bypassed = |policies: Vec<ForeseenPolicy>, freezes: &[&str]| {
+fn request_preview_names_the_policies_and_freezes_break_glass_skips() {
+    let bypassed = |policies: Vec<PreviewedPolicy>, freezes: &[&str]| {
         let freezes = freezes.iter().map(|freeze| (*freeze).to_owned()).collect();
-        let foreseen = Foreseen {
+        let foreseen = GatePreview {
             gate: Gate::Bypassed,
             policies,
             finish: None,
             freezes,
             violations: Vec::new(),
-            others: Vec::new(),
-            runs: String::new(),
+            unmatched_policies: Vec::new(),
+            executor_description: String::new(),
         };
-        html(|| view! { <ForeseenView foreseen /> })
+        html(|| view! { <RequestPreviewResult foreseen /> })
     };
     let frozen = "production is frozen: Quarter end";
     let alone = bypassed(Vec::new(), &[frozen]);
     assert!(alone.contains("skips a freeze. production is frozen: Quarter end."), "{alone}");
-    let policy = || ForeseenPolicy {
+    let policy = || PreviewedPolicy {
         policy: Ref::new(uuid::Uuid::nil(), "Gate"),
         observed: false,
         quorum: "1 approval".into(),

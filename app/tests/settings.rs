@@ -1,10 +1,12 @@
 //! Rendering tests for the settings pages.
 
 use crate::html::html;
-use app::Refused;
-use app::components::settings::actions::{HeadlineExample, ReadyActions};
-use app::components::settings::{Destructive, EnvironmentFields, EnvironmentsCard, FreezeCard, SameNames, TokenRow};
-use app::form::{self, Filled, Flash, Refusal, Typed};
+use app::AppError;
+use app::components::settings::actions::{HeadlineExample, ReadyMadeActions};
+use app::components::settings::{
+    DestructiveActionCard, DuplicateNamesNotice, EnvironmentFields, EnvironmentsCard, FreezeCard, TokenRow,
+};
+use app::form::{self, FormHandle, FormState, RefusedForm, SessionFlash};
 use app::moment::Moment;
 use app::server_functions::environments::CreateEnvironment;
 use chrono::TimeDelta;
@@ -21,7 +23,7 @@ fn moment() -> Moment {
     Moment { now: noon() + TimeDelta::hours(3), zone: governance::zone::Tz::UTC }
 }
 
-fn production(freeze: Option<Freeze>) -> EnvironmentView {
+fn production_environment(freeze: Option<Freeze>) -> EnvironmentView {
     let project = Ref::new(Uuid::from_u128(1), "api");
     EnvironmentView {
         id: Uuid::from_u128(2),
@@ -35,37 +37,43 @@ fn production(freeze: Option<Freeze>) -> EnvironmentView {
     }
 }
 
-fn freeze_card(freeze: Option<Freeze>, form: Filled, may: bool) -> String {
-    let environment = production(freeze);
-    html(|| view! { <FreezeCard environment frozen_by="Bo" form=Typed::new(form) may moment=moment() /> })
+fn render_freeze_card(freeze: Option<Freeze>, form: FormState, may: bool) -> String {
+    let environment = production_environment(freeze);
+    html(
+        || view! { <FreezeCard environment frozen_by="Bo" form=FormHandle::new(form) can_change=may moment=moment() /> },
+    )
 }
 
 #[test]
-fn a_frozen_environment_says_who_froze_it_and_why() {
+fn frozen_environment_shows_who_froze_it_and_why() {
     let freeze = Freeze { at: noon(), by: BO, reason: "Quarter-end close".into() };
-    insta::assert_snapshot!(freeze_card(Some(freeze), Filled::default(), true));
+    insta::assert_snapshot!(render_freeze_card(Some(freeze), FormState::default(), true));
 }
 
 #[test]
-fn who_may_not_freeze_finds_no_form() {
-    assert!(!freeze_card(None, Filled::default(), false).contains("<form"));
+fn freeze_form_is_hidden_without_permission() {
+    assert!(!render_freeze_card(None, FormState::default(), false).contains("<form"));
 }
 
 #[test]
-fn a_freeze_that_was_refused_says_why_and_keeps_the_reason() {
-    let refused = Refused { details: vec!["Guard requires a reason".into()], ..Refused::new(422, "policy violations") };
-    let card =
-        freeze_card(None, Filled { values: vec![("reason".into(), "because".into())], refused: Some(refused) }, true);
+fn refused_freeze_shows_the_error_and_keeps_the_reason() {
+    let refused =
+        AppError { details: vec!["Guard requires a reason".into()], ..AppError::new(422, "policy violations") };
+    let card = render_freeze_card(
+        None,
+        FormState { values: vec![("reason".into(), "because".into())], refused: Some(refused) },
+        true,
+    );
     for part in ["The environment wasn't frozen", "policy violations", "Guard requires a reason", ">because<"] {
         assert!(card.contains(part), "{part} is missing in {card}");
     }
 }
 
 #[test]
-fn a_destructive_step_asks_first_and_its_button_names_what_it_does() {
+fn destructive_action_asks_for_confirmation_with_a_descriptive_button() {
     let card = html(|| {
         view! {
-            <Destructive
+            <DestructiveActionCard
                 id="delete"
                 title="Delete team"
                 text="Its members stay."
@@ -79,7 +87,7 @@ fn a_destructive_step_asks_first_and_its_button_names_what_it_does() {
 }
 
 #[test]
-fn a_token_that_ended_can_be_neither_revoked_nor_rotated() {
+fn revoked_or_expired_token_cannot_be_revoked_or_rotated() {
     let token = |revoked: bool, days: i64| TokenView {
         id: Uuid::from_u128(3),
         name: "ci".into(),
@@ -94,32 +102,35 @@ fn a_token_that_ended_can_be_neither_revoked_nor_rotated() {
         revoked_at: revoked.then(noon),
         pipeline: None,
     };
-    let row = |token, reader| html(|| view! { <TokenRow token reader moment=moment() /> });
-    let (mine, anothers) = (row(token(false, 30), BO), row(token(false, 30), ANA));
-    assert!(mine.contains("Revoke token") && mine.contains("Rotate secret"), "{mine}");
-    assert!(mine.contains("The previous secret is valid until"), "{mine}");
-    assert!(mine.contains("Not used since the rotation."), "{mine}");
+    let row = |token, reader| html(|| view! { <TokenRow token current_user=reader moment=moment() /> });
+    let (as_owner, as_other_member) = (row(token(false, 30), BO), row(token(false, 30), ANA));
+    assert!(as_owner.contains("Revoke token") && as_owner.contains("Rotate secret"), "{as_owner}");
+    assert!(as_owner.contains("The previous secret is valid until"), "{as_owner}");
+    assert!(as_owner.contains("Not used since the rotation."), "{as_owner}");
     let used = row(TokenView { previous_used_at: Some(noon()), ..token(false, 30) }, BO);
     assert!(used.contains("Last used ") && !used.contains("Not used"), "{used}");
-    assert!(anothers.contains("Revoke token") && !anothers.contains("Rotate secret"), "{anothers}");
+    assert!(
+        as_other_member.contains("Revoke token") && !as_other_member.contains("Rotate secret"),
+        "{as_other_member}"
+    );
     let (revoked, expired) = (row(token(true, 30), BO), row(token(false, 0), BO));
     assert!(revoked.contains("Revoked") && !revoked.contains("<form"), "{revoked}");
     assert!(expired.contains("Expired") && !expired.contains("<form"), "{expired}");
 }
 
 #[test]
-fn things_with_the_same_name_are_listed_for_renaming() {
+fn duplicate_names_are_listed_for_renaming() {
     let things = [("Café", "/teams/1"), ("CAFE\u{301}", "/teams/2"), ("Bar", "/teams/3")];
     let things = things.map(|(name, page)| (name.to_owned(), page.to_owned())).to_vec();
-    let told = html(move || view! { <SameNames kind="teams" things /> });
+    let rendered = html(move || view! { <DuplicateNamesNotice kind="teams" items=things /> });
     for part in ["2 teams have the same name. Rename one", "/teams/1", "/teams/2"] {
-        assert!(told.contains(part), "{part} is missing in {told}");
+        assert!(rendered.contains(part), "{part} is missing in {rendered}");
     }
-    assert!(!told.contains("/teams/3"), "{told}");
+    assert!(!rendered.contains("/teams/3"), "{rendered}");
 }
 
 #[test]
-fn an_action_shows_how_requests_read_on_a_target_that_it_can_have() {
+fn action_form_shows_an_example_headline_with_a_valid_target() {
     let example = |key: &str, targets: &[&str]| {
         let targets = targets.iter().map(|target| (*target).to_owned()).collect();
         let verb = "Change DNS records of".to_owned();
@@ -132,8 +143,8 @@ fn an_action_shows_how_requests_read_on_a_target_that_it_can_have() {
 }
 
 #[test]
-fn a_ready_made_action_is_offered_until_the_organization_has_it() {
-    let offered = |known: Actions| html(move || view! { <ReadyActions known /> });
+fn preset_action_is_offered_until_the_organization_has_it() {
+    let offered = |known: Actions| html(move || view! { <ReadyMadeActions existing=known /> });
     let apply = ActionBody { key: "terraform.apply".into(), ..ActionBody::default() }.check().unwrap();
     let (none, one) = (offered(Actions::default()), offered(Actions::new([apply])));
     assert_eq!((none.matches("<form").count(), one.matches("<form").count()), (7, 6), "{none}");
@@ -141,19 +152,19 @@ fn a_ready_made_action_is_offered_until_the_organization_has_it() {
 }
 
 #[test]
-fn other_names_stand_one_per_line() {
+fn aliases_are_shown_one_per_line() {
     let aliases = vec!["prod/eu".to_owned(), "review/login".to_owned()];
     let form = html(move || {
-        view! { <EnvironmentFields form=Typed::new(Filled::default()) aliases clusters=Vec::new() /> }
+        view! { <EnvironmentFields form=FormHandle::new(FormState::default()) aliases clusters=Vec::new() /> }
     });
     assert!(form.contains("prod/eu\nreview/login"), "{form}");
 }
 
 #[test]
-fn labels_stand_one_per_line_and_those_of_the_cluster_are_named() {
-    let EnvironmentView { labels, inherited_labels: inherited, .. } = production(None);
+fn labels_are_shown_one_per_line_with_those_inherited_from_the_cluster() {
+    let EnvironmentView { labels, inherited_labels: inherited, .. } = production_environment(None);
     let form = html(move || {
-        view! { <EnvironmentFields form=Typed::new(Filled::default()) labels inherited clusters=Vec::new() /> }
+        view! { <EnvironmentFields form=FormHandle::new(FormState::default()) labels inherited clusters=Vec::new() /> }
     });
     for part in ["team: payments</textarea>", "From the cluster: tier: critical."] {
         assert!(form.contains(part), "{part} is missing in {form}");
@@ -161,7 +172,7 @@ fn labels_stand_one_per_line_and_those_of_the_cluster_are_named() {
 }
 
 #[test]
-fn what_is_wrong_with_a_new_environment_leads_to_its_own_fields_and_not_to_those_of_the_project() {
+fn new_environment_errors_link_to_its_own_fields_not_the_projects() {
     let project = ProjectView {
         id: Uuid::from_u128(1),
         slug: "api".into(),
@@ -169,14 +180,14 @@ fn what_is_wrong_with_a_new_environment_leads_to_its_own_fields_and_not_to_those
         environments: Vec::new(),
         aliases: Vec::new(),
     };
-    let refusal = Refusal {
+    let refusal = RefusedForm {
         form: form::action::<CreateEnvironment>().to_owned(),
         values: Vec::new(),
-        refused: Refused::invalid().field("aliases", "Is taken."),
+        refused: AppError::invalid().field("aliases", "Is taken."),
     };
     let card = html(move || {
-        provide_context(Flash { refusal: Some(refusal), ..Flash::default() });
-        view! { <EnvironmentsCard project clusters=Vec::new() may=true /> }
+        provide_context(SessionFlash { refusal: Some(refusal), ..SessionFlash::default() });
+        view! { <EnvironmentsCard project clusters=Vec::new() can_add=true /> }
     });
     assert!(card.contains(r##"href="#new-aliases""##) && card.contains(r#"id="new-aliases""#), "{card}");
 }

@@ -24,7 +24,7 @@ fn moment() -> Moment {
 }
 
 /// Simulates El's deployment to production with the given reviews.
-fn simulated(facts: &Facts, reviews: &[(&str, Verdict)]) -> SimulationView {
+fn simulate_deployment(facts: &Facts, reviews: &[(&str, Verdict)]) -> SimulationView {
     let review = |(by, verdict): &(&str, Verdict)| SimulatedReview { by: (*by).to_owned(), verdict: *verdict };
     let body = SimulationBody {
         actor: Some("El".into()),
@@ -33,29 +33,32 @@ fn simulated(facts: &Facts, reviews: &[(&str, Verdict)]) -> SimulationView {
         reviews: reviews.iter().map(review).collect(),
         ..SimulationBody::default()
     };
-    SimulationView::of(&body.check(facts, DI, noon()).unwrap(), facts)
+    SimulationView::from_scenario(&body.check(facts, DI, noon()).unwrap(), facts)
 }
 
-fn shown(simulation: SimulationView) -> String {
+fn render_simulation(simulation: SimulationView) -> String {
     html(|| view! { <SimulationResult simulation moment=moment() /> })
 }
 
 #[test]
-fn the_verdict_comes_first_then_what_applies_then_what_does_not() {
+fn result_lists_the_verdict_then_applicable_then_other_policies() {
     let mut facts = facts();
     let other = policy(7, "Staging Gate", Scope::Environment, facts.policies.policies[0].template.quorum.clone());
     facts.policies.bindings.push(binding(7, &other, Place::Environment(STAGING)));
     facts.policies.policies.push(other);
-    insta::assert_snapshot!(shown(simulated(&facts, &[("Bo", Verdict::Approve), ("El", Verdict::Approve)])));
+    insta::assert_snapshot!(render_simulation(simulate_deployment(
+        &facts,
+        &[("Bo", Verdict::Approve), ("El", Verdict::Approve)]
+    )));
 }
 
 #[test]
-fn who_could_not_ask_for_it_and_who_only_observes_are_said() {
+fn result_mentions_a_missing_permission_and_policies_in_test_mode() {
     let mut facts = facts();
     facts.policies.bindings[0].mode = Mode::Observe;
-    let mut simulation = simulated(&facts, &[]);
+    let mut simulation = simulate_deployment(&facts, &[]);
     simulation.lacks = Some(Permission::RequestsOpen);
-    let html = shown(simulation);
+    let html = render_simulation(simulation);
     assert!(html.contains("El can't request this"), "{html}");
     assert!(html.contains("No approval needed: no enforced policy applies."), "{html}");
     assert!(html.contains("In test mode. Otherwise, it would need 2 approvals"), "{html}");
@@ -76,7 +79,7 @@ fn replay() -> ReplayView {
     };
     let group = |difference: Difference, count, requests| ReplayGroup {
         difference,
-        says: difference.says().to_owned(),
+        says: difference.description().to_owned(),
         count,
         requests,
     };
@@ -107,12 +110,12 @@ fn replay() -> ReplayView {
 }
 
 #[test]
-fn a_replay_counts_first_then_lists_and_says_how_many_more_there_are() {
+fn replay_shows_counts_then_requests_then_the_number_omitted() {
     insta::assert_snapshot!(html(|| view! { <ReplayReport replay=replay() moment=moment() /> }));
 }
 
 #[test]
-fn a_replay_that_changes_nothing_says_so() {
+fn replay_without_differences_says_that_nothing_would_change() {
     let replay = ReplayView { differences: Vec::new(), observed: 0, gone: 0, ..replay() };
     let html = html(|| view! { <ReplaySummary replay /> });
     assert!(html.contains("This wouldn't have changed any request."), "{html}");

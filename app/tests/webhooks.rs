@@ -1,11 +1,11 @@
 //! Rendering tests for webhooks and their deliveries.
 
 use crate::html::html;
-use app::Refused;
+use app::AppError;
 use app::components::settings::webhooks::{
     AttemptList, DeliveryTable, RequestCard, SecretCard, WebhookFields, WebhookRow, WebhookStatus,
 };
-use app::form::{Filled, Typed};
+use app::form::{FormHandle, FormState};
 use app::moment::Moment;
 use chrono::TimeDelta;
 use governance::event::EventKind;
@@ -58,11 +58,11 @@ fn delivery(state: DeliveryState, attempts: u32) -> DeliveryView {
         created_at: noon(),
         next_attempt_at: (state == DeliveryState::Waiting).then(|| noon() + TimeDelta::hours(4)),
         delivered_at: None,
-        last: (attempts > 0).then(failed),
+        last: (attempts > 0).then(failed_attempt),
     }
 }
 
-fn failed() -> AttemptView {
+fn failed_attempt() -> AttemptView {
     AttemptView {
         at: noon() + TimeDelta::hours(1),
         status: Some(500),
@@ -73,7 +73,7 @@ fn failed() -> AttemptView {
 }
 
 #[test]
-fn a_webhook_in_the_list_says_where_what_and_how_it_stands() {
+fn webhook_row_shows_host_events_and_status() {
     let last = LastDelivery {
         id: DeliveryId(Uuid::from_u128(2)),
         state: DeliveryState::Waiting,
@@ -90,7 +90,7 @@ fn a_webhook_in_the_list_says_where_what_and_how_it_stands() {
 }
 
 #[test]
-fn a_webhook_that_countersign_disabled_says_why_and_offers_nothing_that_would_be_refused() {
+fn auto_disabled_webhook_shows_the_reason_and_no_forms() {
     let webhook = WebhookView {
         enabled: false,
         disabled_because: Some("the receiver answered 410: it wants no more events".into()),
@@ -103,7 +103,7 @@ fn a_webhook_that_countersign_disabled_says_why_and_offers_nothing_that_would_be
 }
 
 #[test]
-fn what_was_given_up_can_be_sent_again_at_once() {
+fn retry_all_is_offered_only_if_there_are_dead_deliveries() {
     let card =
         |dead| html(move || view! { <WebhookStatus webhook=WebhookView { dead, ..webhook() } moment=moment() /> });
     assert!(card(2).contains("Retry all") && card(2).contains("Send a test"));
@@ -111,7 +111,7 @@ fn what_was_given_up_can_be_sent_again_at_once() {
 }
 
 #[test]
-fn a_delivery_in_the_list_says_what_came_of_it_and_when_it_is_tried_again() {
+fn delivery_row_shows_the_result_and_the_next_retry() {
     let deliveries = vec![
         delivery(DeliveryState::Waiting, 2),
         DeliveryView { event: None, ..delivery(DeliveryState::Delivered, 0) },
@@ -120,16 +120,16 @@ fn a_delivery_in_the_list_says_what_came_of_it_and_when_it_is_tried_again() {
 }
 
 #[test]
-fn an_attempt_shows_its_answer_as_text_and_one_that_is_not_told_of_is_going_on() {
+fn attempt_list_escapes_responses_and_shows_unfinished_attempts() {
     let list = html(|| {
-        view! { <AttemptList delivery=delivery(DeliveryState::Waiting, 2) attempts=vec![failed()] moment=moment() /> }
+        view! { <AttemptList delivery=delivery(DeliveryState::Waiting, 2) attempts=vec![failed_attempt()] moment=moment() /> }
     });
     assert!(list.contains("&lt;h1&gt;Oops&lt;/h1&gt;"), "{list}");
     insta::assert_snapshot!(list);
 }
 
 #[test]
-fn the_body_is_laid_out_and_nothing_in_it_is_changed() {
+fn delivery_body_is_pretty_printed_with_its_values_unchanged() {
     let detail = DeliveryDetail {
         delivery: delivery(DeliveryState::Delivered, 1),
         body: r#"{"a":1.50,"b":["x"]}"#.into(),
@@ -140,7 +140,7 @@ fn the_body_is_laid_out_and_nothing_in_it_is_changed() {
 }
 
 #[test]
-fn while_two_secrets_are_valid_the_card_says_so_and_the_question_what_ends() {
+fn secret_card_warns_while_the_previous_secret_is_still_valid() {
     let card = |until| {
         html(move || {
             let webhook = WebhookView { previous_secret_until: until, ..webhook() };
@@ -153,7 +153,7 @@ fn while_two_secrets_are_valid_the_card_says_so_and_the_question_what_ends() {
 }
 
 #[test]
-fn each_format_offers_its_own_setting_with_what_is_stored() {
+fn each_format_shows_its_own_setting_with_the_saved_value() {
     let fields = |format, cdevents, chat| {
         let stored = WebhookBody {
             name: "Pipeline".into(),
@@ -164,7 +164,7 @@ fn each_format_offers_its_own_setting_with_what_is_stored() {
             cdevents,
             chat,
         };
-        html(move || view! { <WebhookFields form=Typed::new(Filled::default()) stored /> })
+        html(move || view! { <WebhookFields form=FormHandle::new(FormState::default()) stored /> })
     };
     let standard = fields(Format::Standard, Some(CdEventsVersion::V04), None);
     assert!(standard.contains(r#"name="cdevents""#) && !standard.contains(r#"name="chat""#), "{standard}");
@@ -175,7 +175,7 @@ fn each_format_offers_its_own_setting_with_what_is_stored() {
 }
 
 #[test]
-fn events_that_were_chosen_are_in_sight_and_the_first_control_is_where_the_summary_leads() {
+fn webhook_form_expands_selected_events_and_keeps_refused_input() {
     let stored = WebhookBody {
         name: "Pipeline".into(),
         format: None,
@@ -185,20 +185,20 @@ fn events_that_were_chosen_are_in_sight_and_the_first_control_is_where_the_summa
         cdevents: None,
         chat: None,
     };
-    let fields = html(|| view! { <WebhookFields form=Typed::new(Filled::default()) stored=stored.clone() /> });
+    let fields = html(|| view! { <WebhookFields form=FormHandle::new(FormState::default()) stored=stored.clone() /> });
     assert!(fields.contains(r#"id="events" name="events[]" value="*""#), "{fields}");
-    assert_eq!(fields.matches("<details").count(), messages::outgoing::nouns().len());
+    assert_eq!(fields.matches("<details").count(), messages::outgoing::event_categories().len());
     assert_eq!(
         fields.matches(r#"<details open class="disclosure disclosure-small">"#).count(),
         1,
         "that of requests: {fields}"
     );
 
-    let refused = Filled {
+    let refused = FormState {
         values: vec![("name".into(), "Mine".into()), ("events[]".into(), "team.created".into())],
-        refused: Some(Refused::invalid().field("url", "Is required.")),
+        refused: Some(AppError::invalid().field("url", "Is required.")),
     };
-    let fields = html(|| view! { <WebhookFields form=Typed::new(refused) stored /> });
+    let fields = html(|| view! { <WebhookFields form=FormHandle::new(refused) stored /> });
     assert!(fields.contains("Is required.") && fields.contains(r#"value="Mine""#), "{fields}");
     assert!(fields.contains(r#"value="team.created" checked"#), "{fields}");
     assert!(!fields.contains(r#"value="true" checked"#), "what was switched off stays so: {fields}");

@@ -2,31 +2,31 @@
 
 /// The endpoint that issues ID tokens to a GitHub Actions job. Only available with the permission `id-token: write`.
 #[derive(Clone)]
-pub struct IdTokens {
+pub struct IdTokenEndpoint {
     pub url: String,
     /// The bearer token for `url`.
     pub token: String,
 }
 
-impl IdTokens {
-    pub fn here() -> Option<Self> {
-        let url = variable("ACTIONS_ID_TOKEN_REQUEST_URL")?;
-        Some(Self { url, token: variable("ACTIONS_ID_TOKEN_REQUEST_TOKEN")? })
+impl IdTokenEndpoint {
+    pub fn from_env() -> Option<Self> {
+        let url = non_empty_var("ACTIONS_ID_TOKEN_REQUEST_URL")?;
+        Some(Self { url, token: non_empty_var("ACTIONS_ID_TOKEN_REQUEST_TOKEN")? })
     }
 }
 
 /// Returns the user who started this job, in the format of `triggeredBy`. `None` outside CI.
 pub fn started_by() -> Option<String> {
-    started_by_of(variable)
+    started_by_from_vars(non_empty_var)
 }
 
 /// Returns the user who re-ran this GitHub Actions job, because the ID token doesn't name them. `None` on the first
 /// attempt.
 pub fn rerun_by() -> Option<String> {
-    variable("GITHUB_RUN_ATTEMPT").filter(|attempt| attempt != "1").and_then(|_| started_by())
+    non_empty_var("GITHUB_RUN_ATTEMPT").filter(|attempt| attempt != "1").and_then(|_| started_by())
 }
 
-fn started_by_of(variable: impl Fn(&str) -> Option<String>) -> Option<String> {
+fn started_by_from_vars(variable: impl Fn(&str) -> Option<String>) -> Option<String> {
     let named = |host: &str, name: &str| variable(name).map(|name| format!("{host}:{name}"));
     if variable("GITHUB_ACTIONS").is_some() {
         // For a re-run, use the user who re-ran the workflow, not the original actor.
@@ -38,7 +38,7 @@ fn started_by_of(variable: impl Fn(&str) -> Option<String>) -> Option<String> {
     (!names.is_empty()).then(|| names.join(","))
 }
 
-fn variable(name: &str) -> Option<String> {
+fn non_empty_var(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
@@ -47,9 +47,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_job_says_who_started_it() {
+    fn triggering_user_is_read_from_ci_variables() {
         let started = |variables: &[(&str, &str)]| {
-            started_by_of(|name| {
+            started_by_from_vars(|name| {
                 let found = variables.iter().find(|(known, _)| *known == name);
                 found.map(|(_, value)| (*value).to_owned())
             })
@@ -57,8 +57,8 @@ mod tests {
         let github = ("GITHUB_ACTIONS", "true");
         let gitlab = ("GITLAB_CI", "true");
         let actor = ("GITHUB_ACTOR", "octocat");
-        type Job<'a> = &'a [(&'a str, &'a str)];
-        let table: [(Job<'_>, Option<&str>); 7] = [
+        type EnvVars<'a> = &'a [(&'a str, &'a str)];
+        let table: [(EnvVars<'_>, Option<&str>); 7] = [
             (&[github, actor], Some("github:octocat")),
             (&[github, actor, ("GITHUB_TRIGGERING_ACTOR", "hubot")], Some("github:hubot")),
             (&[actor], None),

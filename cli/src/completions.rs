@@ -1,6 +1,6 @@
 //! `countersign completions SHELL`: generates shell completions.
 
-use crate::client::{Client, Server};
+use crate::client::{Client, ServerArgs};
 use crate::{Streams, command, exit, value_or_status};
 use clap::builder::PossibleValuesParser;
 use clap_complete::Shell;
@@ -18,15 +18,15 @@ pub struct Args {
     #[arg(long)]
     own_actions: bool,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 /// Writes the completions to stdout.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut command = command();
     if args.own_actions {
-        let got = Client::new(&args.server).and_then(|client| client.list::<ActionView>("/actions", &[]));
-        let actions = match value_or_status(got, streams)? {
+        let result = Client::new(&args.server).and_then(|client| client.list::<ActionView>("/actions", &[]));
+        let actions = match value_or_status(result, streams)? {
             Ok(actions) => actions,
             Err(status) => return Ok(status),
         };
@@ -37,7 +37,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut text = Vec::new();
     clap_complete::generate(args.shell, &mut command, "countersign", &mut text);
     streams.out.write_all(&text)?;
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
 /// Makes every `--action` option complete to `keys`.

@@ -1,7 +1,7 @@
 //! `countersign inbox`: lists pending requests.
 
-use crate::client::{Client, Failure, Server, given};
-use crate::output::{Output, json};
+use crate::client::{CliFailure, Client, ServerArgs, present_params};
+use crate::output::{OutputFormat, write_json};
 use crate::request::{list_without_approvers, print_summary};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::Page;
@@ -50,16 +50,16 @@ pub struct Args {
     limit: usize,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::of_person_or_token(&args.server).and_then(|client| listed(args, &client));
-    match value_or_status(got, streams)? {
+    let result = Client::for_session_or_token(&args.server).and_then(|client| fetch_requests(args, &client));
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok((requests, _)) if args.output == Output::Json => json(streams.out, &requests)?,
+        Ok((requests, _)) if args.output == OutputFormat::Json => write_json(streams.out, &requests)?,
         Ok((requests, _)) if requests.is_empty() => writeln!(streams.out, "{}", t!(requests.none_found))?,
         Ok((requests, more)) => {
             requests.iter().try_for_each(|request| print_summary(request, streams.out))?;
@@ -67,18 +67,18 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
             writeln!(streams.out, "{}{more}", t!(requests.total, count = requests.len()))?;
         }
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
 /// Fetches up to `--limit` requests, and returns whether there are more.
-fn listed(args: &Args, client: &Client) -> Result<(Vec<RequestView>, bool), Failure> {
+fn fetch_requests(args: &Args, client: &Client) -> Result<(Vec<RequestView>, bool), CliFailure> {
     let limit = args.limit.clamp(1, 200).to_string();
     let (mut all, mut after) = (Vec::new(), None::<String>);
     loop {
-        let mut query = query(args, client);
+        let mut query = build_query(args, client);
         query.push(("limit", &limit));
         query.extend(after.as_deref().map(|after| ("after", after)));
-        let page: Page<RequestView> = if args.output == Output::Json {
+        let page: Page<RequestView> = if args.output == OutputFormat::Json {
             client.get("/requests", &query)?
         } else {
             list_without_approvers(client, &query)?
@@ -93,9 +93,9 @@ fn listed(args: &Args, client: &Client) -> Result<(Vec<RequestView>, bool), Fail
     }
 }
 
-fn query<'a>(args: &'a Args, client: &Client) -> Vec<(&'static str, &'a str)> {
+fn build_query<'a>(args: &'a Args, client: &Client) -> Vec<(&'static str, &'a str)> {
     let mut query = vec![("status", "pending")];
-    if client.is_person() && !args.all && !args.mine {
+    if client.has_session() && !args.all && !args.mine {
         query.push(("canApprove", "true"));
     }
     if args.mine {
@@ -114,6 +114,6 @@ fn query<'a>(args: &'a Args, client: &Client) -> Vec<(&'static str, &'a str)> {
         ("q", &args.query),
         ("order", &args.order),
     ];
-    query.extend(given(filters));
+    query.extend(present_params(filters));
     query
 }

@@ -29,13 +29,13 @@ mod run;
 use clap::builder::Resettable;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, Parser, Subcommand};
-use client::Failure;
+use client::CliFailure;
 use std::ffi::OsString;
 use std::io::{self, Write};
 
 #[derive(Parser)]
 #[command(about = t!(help.about))]
-#[command(name = "countersign", version, long_version = version(), arg_required_else_help = true)]
+#[command(name = "countersign", version, long_version = long_version(), arg_required_else_help = true)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -72,7 +72,7 @@ struct Streams<'a> {
     out: &'a mut dyn Write,
     err: &'a mut dyn Write,
     /// Whether `err` is an interactive terminal that supports cursor movement.
-    terminal: bool,
+    is_terminal: bool,
 }
 
 /// Runs a command line non-interactively and returns the exit status. `args` starts with the program name.
@@ -81,7 +81,7 @@ pub fn run(
     out: &mut dyn Write,
     err: &mut dyn Write,
 ) -> u8 {
-    run_with(args, Streams { out, err, terminal: false })
+    run_with_streams(args, Streams { out, err, is_terminal: false })
 }
 
 /// Like [`run`], for when `err` is a terminal: shows a live status line, and prompts on Ctrl-C.
@@ -90,41 +90,41 @@ pub fn run_on_terminal(
     out: &mut dyn Write,
     err: &mut dyn Write,
 ) -> u8 {
-    run_with(args, Streams { out, err, terminal: true })
+    run_with_streams(args, Streams { out, err, is_terminal: true })
 }
 
-fn run_with(args: impl IntoIterator<Item = impl Into<OsString> + Clone>, mut streams: Streams) -> u8 {
-    let parsed = matches(args).and_then(|matches| {
+fn run_with_streams(args: impl IntoIterator<Item = impl Into<OsString> + Clone>, mut streams: Streams) -> u8 {
+    let parsed = parse_args(args).and_then(|matches| {
         <Cli as clap::FromArgMatches>::from_arg_matches(&matches).map_err(|error| error.format(&mut command()))
     });
-    let done = match parsed {
+    let result = match parsed {
         Ok(Cli { command }) => dispatch(command, &mut streams),
-        Err(error) => not_understood(&error, &mut streams),
+        Err(error) => print_clap_error(&error, &mut streams),
     };
-    done.unwrap_or_else(|error| {
+    result.unwrap_or_else(|error| {
         // The reader can close the pipe early, as `head` does. Don't report that.
         if error.kind() != io::ErrorKind::BrokenPipe {
             // If stderr fails too, the error can't be reported anywhere.
             let _ = writeln!(streams.err, "countersign: {error}");
         }
-        exit::UNREADABLE
+        exit::USAGE_OR_IO
     })
 }
 
 /// Parses the arguments. If a required one is missing, parses again without environment variables, because clap's usage
 /// line would show their options as required.
-fn matches(args: impl IntoIterator<Item = impl Into<OsString> + Clone>) -> Result<clap::ArgMatches, clap::Error> {
+fn parse_args(args: impl IntoIterator<Item = impl Into<OsString> + Clone>) -> Result<clap::ArgMatches, clap::Error> {
     let args: Vec<OsString> = args.into_iter().map(Into::into).collect();
     command().try_get_matches_from(&args).map_err(|error| match error.kind() {
         ErrorKind::MissingRequiredArgument => {
-            without_environment(command()).try_get_matches_from(&args).err().unwrap_or(error)
+            without_env_vars(command()).try_get_matches_from(&args).err().unwrap_or(error)
         }
         _ => error,
     })
 }
 
-fn without_environment(command: clap::Command) -> clap::Command {
-    command.mut_args(|arg| arg.env(Resettable::Reset)).mut_subcommands(without_environment)
+fn without_env_vars(command: clap::Command) -> clap::Command {
+    command.mut_args(|arg| arg.env(Resettable::Reset)).mut_subcommands(without_env_vars)
 }
 
 fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
@@ -144,30 +144,30 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
 }
 
 /// Returns the text for `--version`. `-V` prints only the version number.
-fn version() -> String {
+fn long_version() -> String {
     t!(common.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
 }
 
 /// Builds the clap command that is used for parsing, help and completions.
 fn command() -> clap::Command {
-    Cli::command().after_help(format!("{}\n\n{}", t!(help.notes), exit::TABLE))
+    Cli::command().after_help(format!("{}\n\n{}", t!(help.notes), exit::HELP_TABLE))
 }
 
 /// Returns the value, or prints the failure and returns its exit status.
-fn value_or_status<T>(got: Result<T, Failure>, streams: &mut Streams) -> io::Result<Result<T, u8>> {
-    match got {
+fn value_or_status<T>(result: Result<T, CliFailure>, streams: &mut Streams) -> io::Result<Result<T, u8>> {
+    match result {
         Ok(value) => Ok(Ok(value)),
-        Err(failure) => failure.tell(streams.err).map(Err),
+        Err(failure) => failure.print(streams.err).map(Err),
     }
 }
 
 /// Prints a clap error and returns the exit status. Help and version text go to stdout and count as success.
-fn not_understood(error: &clap::Error, streams: &mut Streams) -> io::Result<u8> {
+fn print_clap_error(error: &clap::Error, streams: &mut Streams) -> io::Result<u8> {
     let text = error.render().ansi().to_string();
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
         streams.out.write_all(text.as_bytes())?;
-        return Ok(exit::DONE);
+        return Ok(exit::SUCCESS);
     }
     streams.err.write_all(text.as_bytes())?;
-    Ok(exit::UNREADABLE)
+    Ok(exit::USAGE_OR_IO)
 }

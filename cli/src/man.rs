@@ -19,21 +19,21 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut command = command().disable_help_subcommand(true);
     command.build();
     match &args.folder {
-        Some(folder) => write(&command, folder)?,
-        None => streams.out.write_all(page(command)?.1.as_bytes())?,
+        Some(folder) => write_pages(&command, folder)?,
+        None => streams.out.write_all(render_page(command)?.1.as_bytes())?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
 /// Writes the pages of a command and all its subcommands.
-fn write(command: &Command, folder: &Path) -> io::Result<()> {
-    let (name, text) = page(command.clone())?;
+fn write_pages(command: &Command, folder: &Path) -> io::Result<()> {
+    let (name, text) = render_page(command.clone())?;
     std::fs::write(folder.join(name), text)?;
-    command.get_subcommands().try_for_each(|below| write(below, folder))
+    command.get_subcommands().try_for_each(|subcommand| write_pages(subcommand, folder))
 }
 
 /// Returns a page's file name and text. Examples and tables keep their line breaks.
-fn page(command: Command) -> io::Result<(String, String)> {
+fn render_page(command: Command) -> io::Result<(String, String)> {
     let page = Man::new(command);
     let mut text = Vec::new();
     page.render(&mut text)?;

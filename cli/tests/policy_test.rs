@@ -6,7 +6,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-const PASSES: &str = "\
+const PASSING_YAML: &str = "\
 members: { ana: {}, bo: {} }
 policies: [{ name: gate, scope: organization }]
 bindings: [{ policy: gate, organization: true }]
@@ -17,49 +17,49 @@ cases:
     expect: { state: approved }
 ";
 
-fn fails() -> String {
-    PASSES.replace("state: approved", "state: rejected, eligible: [ana]")
+fn failing_yaml() -> String {
+    PASSING_YAML.replace("state: approved", "state: rejected, eligible: [ana]")
 }
 
-fn unreadable() -> String {
-    PASSES.replace("expect:", "expects:")
+fn invalid_yaml() -> String {
+    PASSING_YAML.replace("expect:", "expects:")
 }
 
-fn file(folder: &Path, name: &str, text: &str) -> PathBuf {
+fn write_file(folder: &Path, name: &str, text: &str) -> PathBuf {
     let path = folder.join(name);
     fs::write(&path, text).unwrap();
     path
 }
 
-fn countersign() -> Command {
+fn policy_test_command() -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_countersign"));
     command.args(["policy", "test"]);
     command
 }
 
-fn out(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
-fn err(output: &Output) -> String {
+fn stderr_text(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).unwrap()
 }
 
 #[test]
-fn a_file_whose_cases_pass_gives_0_and_says_how_many() {
+fn passing_file_exits_with_0_and_prints_the_counts() {
     let folder = tempfile::tempdir().unwrap();
-    let output = countersign().arg(file(folder.path(), "gate.yaml", PASSES)).output().unwrap();
+    let output = policy_test_command().arg(write_file(folder.path(), "gate.yaml", PASSING_YAML)).output().unwrap();
     assert_eq!(
-        (output.status.code(), out(&output).as_str(), err(&output).as_str()),
+        (output.status.code(), stdout_text(&output).as_str(), stderr_text(&output).as_str()),
         (Some(0), "1 passed, 0 failed\n", "")
     );
 }
 
 #[test]
-fn a_failing_case_gives_1_and_says_what_was_expected_and_what_came() {
+fn failing_case_exits_with_1_and_prints_expected_and_actual() {
     let folder = tempfile::tempdir().unwrap();
-    let path = file(folder.path(), "gate.yaml", &fails());
-    let output = countersign().arg(&path).output().unwrap();
+    let path = write_file(folder.path(), "gate.yaml", &failing_yaml());
+    let output = policy_test_command().arg(&path).output().unwrap();
     assert_eq!(output.status.code(), Some(1));
     let expected = format!(
         "\
@@ -74,49 +74,55 @@ FAILED a colleague is enough ({}:5, document 1)
 ",
         path.display()
     );
-    assert_eq!(out(&output), expected);
+    assert_eq!(stdout_text(&output), expected);
 }
 
 #[test]
-fn an_unreadable_file_gives_2_and_says_where_and_what_while_the_others_are_run() {
+fn unreadable_file_exits_with_2_and_the_other_files_still_run() {
     let folder = tempfile::tempdir().unwrap();
-    let [good, bad] = [file(folder.path(), "good.yaml", PASSES), file(folder.path(), "bad.yaml", &unreadable())];
+    let [good, bad] =
+        [write_file(folder.path(), "good.yaml", PASSING_YAML), write_file(folder.path(), "bad.yaml", &invalid_yaml())];
     let absent = folder.path().join("absent.yaml");
-    let output = countersign().args([&bad, &absent, &good]).output().unwrap();
+    let output = policy_test_command().args([&bad, &absent, &good]).output().unwrap();
     assert_eq!(output.status.code(), Some(2));
-    assert_eq!(out(&output), "1 passed, 0 failed, 2 files unreadable\n");
-    let said = err(&output);
-    let place = format!("error: {}:8:5: document 1: cases[0].expects: unknown field `expects`", bad.display());
-    assert!(said.starts_with(&place), "{said}");
-    assert!(said.contains("expected one of `name`, `request`, `reviews`, `expect`"), "{said}");
-    assert!(said.contains(&format!("error: {}: No such file", absent.display())), "{said}");
+    assert_eq!(stdout_text(&output), "1 passed, 0 failed, 2 files unreadable\n");
+    let stderr = stderr_text(&output);
+    let expected = format!("error: {}:8:5: document 1: cases[0].expects: unknown field `expects`", bad.display());
+    assert!(stderr.starts_with(&expected), "{stderr}");
+    assert!(stderr.contains("expected one of `name`, `request`, `reviews`, `expect`"), "{stderr}");
+    assert!(stderr.contains(&format!("error: {}: No such file", absent.display())), "{stderr}");
 }
 
 #[test]
-fn an_unreadable_file_outweighs_a_failing_one() {
+fn unreadable_file_takes_precedence_over_a_failing_case() {
     let folder = tempfile::tempdir().unwrap();
-    let files = [file(folder.path(), "a.yaml", &fails()), file(folder.path(), "b.yaml", &unreadable())];
-    assert_eq!(countersign().args(files).output().unwrap().status.code(), Some(2));
+    let files =
+        [write_file(folder.path(), "a.yaml", &failing_yaml()), write_file(folder.path(), "b.yaml", &invalid_yaml())];
+    assert_eq!(policy_test_command().args(files).output().unwrap().status.code(), Some(2));
 }
 
 #[test]
-fn a_dash_is_standard_input() {
-    let mut command = countersign();
+fn dash_reads_from_standard_input() {
+    let mut command = policy_test_command();
     command.arg("-").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
-    child.stdin.take().unwrap().write_all(unreadable().as_bytes()).unwrap();
+    child.stdin.take().unwrap().write_all(invalid_yaml().as_bytes()).unwrap();
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(2));
-    assert!(err(&output).starts_with("error: standard input:8:5: document 1: cases[0].expects"), "{}", err(&output));
+    assert!(
+        stderr_text(&output).starts_with("error: standard input:8:5: document 1: cases[0].expects"),
+        "{}",
+        stderr_text(&output)
+    );
 }
 
 #[test]
-fn json_output_is_one_document_with_everything_in_it() {
+fn json_output_is_a_single_complete_document() {
     let folder = tempfile::tempdir().unwrap();
-    let two = format!("{PASSES}---\n{}", fails());
-    let files = [file(folder.path(), "two.yaml", &two), file(folder.path(), "bad.yaml", &unreadable())];
-    let output = countersign().args(["--output", "json"]).args(files).output().unwrap();
-    assert_eq!((output.status.code(), err(&output).as_str()), (Some(2), ""));
+    let two = format!("{PASSING_YAML}---\n{}", failing_yaml());
+    let files = [write_file(folder.path(), "two.yaml", &two), write_file(folder.path(), "bad.yaml", &invalid_yaml())];
+    let output = policy_test_command().args(["--output", "json"]).args(files).output().unwrap();
+    assert_eq!((output.status.code(), stderr_text(&output).as_str()), (Some(2), ""));
     let json: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!((&json["passed"], &json["failed"], &json["unreadable"]), (&1.into(), &1.into(), &1.into()));
     let cases = &json["files"][0]["cases"];
@@ -129,28 +135,32 @@ fn json_output_is_one_document_with_everything_in_it() {
 }
 
 #[test]
-fn a_quorum_that_asks_for_nothing_is_warned_of() {
+fn empty_quorum_prints_a_warning() {
     let folder = tempfile::tempdir().unwrap();
-    let text = PASSES.replace("scope: organization }", "scope: organization, quorum: { minApprovals: 0 } }");
-    let output = countersign().arg(file(folder.path(), "gate.yaml", &text)).output().unwrap();
+    let text = PASSING_YAML.replace("scope: organization }", "scope: organization, quorum: { minApprovals: 0 } }");
+    let output = policy_test_command().arg(write_file(folder.path(), "gate.yaml", &text)).output().unwrap();
     assert_eq!(output.status.code(), Some(0));
-    assert!(err(&output).starts_with("warning: ") && err(&output).contains("requires nothing"), "{}", err(&output));
+    assert!(
+        stderr_text(&output).starts_with("warning: ") && stderr_text(&output).contains("requires nothing"),
+        "{}",
+        stderr_text(&output)
+    );
 }
 
 #[test]
-fn the_example_in_the_help_passes() {
-    let output = countersign().arg("--help").output().unwrap();
+fn example_in_the_help_passes() {
+    let output = policy_test_command().arg("--help").output().unwrap();
     assert_eq!(output.status.code(), Some(0));
-    let help = out(&output);
+    let help = stdout_text(&output);
     let (_, example) = help.split_once("with gates.yaml:\n").unwrap();
     let (example, _) = example.split_once("Exit status:").unwrap();
     let folder = tempfile::tempdir().unwrap();
-    let output = countersign().arg(file(folder.path(), "gates.yaml", example)).output().unwrap();
-    assert_eq!(output.status.code(), Some(0), "{}{}", out(&output), err(&output));
+    let output = policy_test_command().arg(write_file(folder.path(), "gates.yaml", example)).output().unwrap();
+    assert_eq!(output.status.code(), Some(0), "{}{}", stdout_text(&output), stderr_text(&output));
 }
 
 #[test]
-fn wrong_usage_gives_2() {
-    assert_eq!(countersign().output().unwrap().status.code(), Some(2));
-    assert_eq!(countersign().args(["--output", "xml", "-"]).output().unwrap().status.code(), Some(2));
+fn invalid_usage_exits_with_2() {
+    assert_eq!(policy_test_command().output().unwrap().status.code(), Some(2));
+    assert_eq!(policy_test_command().args(["--output", "xml", "-"]).output().unwrap().status.code(), Some(2));
 }

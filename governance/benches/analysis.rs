@@ -12,11 +12,11 @@ use governance::analysis::{Change, compare, findings};
 use governance::evaluation::evaluate;
 use governance::ids::{BindingId, ClusterId, EnvironmentId, ProjectId};
 use governance::policy::{Approvers, Hours, PolicyBody, Quorum, Weekday};
-use governance::preview::Draft;
+use governance::preview::DraftPreview;
 use governance::resources::{Cluster, Environment, Project};
 use governance::samples::noon;
 use governance::{Binding, Directory, Facts, Mode, Place, Policy, PolicySet};
-use organization::{ROLES, TEAMS, fastest, id, policy, role, roster, scatter, team};
+use organization::{ROLES, TEAMS, fastest_run, id, policy, pseudo_random, role, roster, team};
 use std::collections::BTreeSet;
 
 const PROJECTS: u64 = 50;
@@ -58,8 +58,8 @@ fn quorum(approvals: u32, distinct: u32, teams: &[u64], roles: &[u64]) -> Quorum
 }
 
 /// Builds a typical policy. Some apply only at night or on weekends, and some limit approvers to a few teams.
-fn usual(number: u64) -> Policy {
-    let seed = scatter(number);
+fn typical_policy(number: u64) -> Policy {
+    let seed = pseudo_random(number);
     let quorum = quorum((seed % 4) as u32, (seed % 3) as u32, &[seed % 5], &[1 + seed % 3]);
     let teams = (0..10).map(|each| team((seed + each) % TEAMS)).collect();
     let mut policy =
@@ -77,13 +77,13 @@ fn usual(number: u64) -> Policy {
 }
 
 /// Builds a policy that can only be compared with another by searching.
-fn hard(number: u64) -> Policy {
-    let teams: Vec<u64> = (0..40).map(|each| scatter(number * 100 + each) % TEAMS).collect();
+fn hard_policy(number: u64) -> Policy {
+    let teams: Vec<u64> = (0..40).map(|each| pseudo_random(number * 100 + each) % TEAMS).collect();
     let roles: Vec<u64> = (1..ROLES).collect();
     policy(number, quorum(12, 8, &teams, &roles), None)
 }
 
-fn organization(policy: fn(u64) -> Policy) -> Facts {
+fn build_facts(policy: fn(u64) -> Policy) -> Facts {
     let policies: Vec<Policy> = (0..POLICIES).map(policy).collect();
     let bindings = policies.iter().enumerate().map(|(number, policy)| Binding {
         id: BindingId(id(8, number as u64)),
@@ -96,7 +96,7 @@ fn organization(policy: fn(u64) -> Policy) -> Facts {
 }
 
 /// Builds custom actions with a mix of target kinds.
-fn actions() -> Actions {
+fn custom_actions() -> Actions {
     let targets: [&[&str]; 4] = [&["environment"], &["cluster"], &["environment", "cluster"], &["organization"]];
     let action = |number: u64| {
         let targets = targets[(number % 4) as usize].iter().map(|target| (*target).to_owned()).collect();
@@ -107,12 +107,13 @@ fn actions() -> Actions {
 }
 
 /// Adds custom actions to the organization. Each policy either lists or excludes half of them.
-fn with_own_actions(facts: &Facts) -> Facts {
-    let actions = actions();
+fn with_custom_actions(facts: &Facts) -> Facts {
+    let actions = custom_actions();
     let mut facts = facts.clone();
     for (number, policy) in (0..).zip(&mut facts.policies.policies) {
         let half = actions.custom().map(|own| own.definition.action);
-        let half = half.enumerate().filter(|(action, _)| scatter(number * ACTIONS + *action as u64).is_multiple_of(2));
+        let half =
+            half.enumerate().filter(|(action, _)| pseudo_random(number * ACTIONS + *action as u64).is_multiple_of(2));
         let half: BTreeSet<_> = half.map(|(_, action)| action).collect();
         let template = &mut policy.template;
         if number.is_multiple_of(2) { template.actions = half } else { template.except_actions = half }
@@ -121,17 +122,17 @@ fn with_own_actions(facts: &Facts) -> Facts {
 }
 
 fn main() {
-    let facts = organization(usual);
-    let unit = {
+    let facts = build_facts(typical_policy);
+    let baseline = {
         let everyone: Vec<_> = facts.roster.members().map(|member| member.id).collect();
         let usual = policy(99, quorum(2, 2, &[1], &[1]), None);
-        fastest(20, || evaluate(&usual, everyone.iter().copied(), None, &facts.roster))
+        fastest_run(20, || evaluate(&usual, everyone.iter().copied(), None, &facts.roster))
     };
-    println!("1 evaluation with everyone approving: {unit:?}");
-    let report = |what: &str, runs: u32, run: &dyn Fn() -> String| {
-        let says = run();
-        let time = fastest(runs, run);
-        println!("{:>9.1} × evaluate  {what}: {says} ({time:.1?})", time.as_secs_f64() / unit.as_secs_f64());
+    println!("1 evaluation with everyone approving: {baseline:?}");
+    let report = |label: &str, runs: u32, run: &dyn Fn() -> String| {
+        let summary = run();
+        let time = fastest_run(runs, run);
+        println!("{:>9.1} × evaluate  {label}: {summary} ({time:.1?})", time.as_secs_f64() / baseline.as_secs_f64());
     };
     let compared = |old: &Policy, new: &Policy, places: &[Place]| {
         let change: Change = compare(&old.template, &new.template, places, &facts, noon()).change();
@@ -144,19 +145,25 @@ fn main() {
         compared(&policy(1, quorum(3, 3, &[], &[]), None), &policy(2, quorum(0, 3, &[], &[]), None), &[])
     });
     report("findings over 50 policies", 3, &|| findings(&facts, noon()).len().to_string());
-    report("40 other required teams", 1, &|| compared(&hard(1), &hard(2), &[]));
-    let hard = organization(hard);
+    report("40 other required teams", 1, &|| compared(&hard_policy(1), &hard_policy(2), &[]));
+    let hard = build_facts(hard_policy);
     report("findings over 50 hard policies", 1, &|| findings(&hard, noon()).len().to_string());
 
-    let own = with_own_actions(&facts);
-    report("findings over 50 policies with 200 own actions", 3, &|| findings(&own, noon()).len().to_string());
-    let (some, others) = (&own.policies.policies[0].template, &own.policies.policies[2].template);
+    let custom_facts = with_custom_actions(&facts);
+    report("findings over 50 policies with 200 own actions", 3, &|| findings(&custom_facts, noon()).len().to_string());
+    let (some, others) = (&custom_facts.policies.policies[0].template, &custom_facts.policies.policies[2].template);
     report("an edit that changes which of them it protects", 5, &|| {
-        compare(some, others, &[Place::Organization], &own, noon()).change().word().to_owned()
+        compare(some, others, &[Place::Organization], &custom_facts, noon()).change().word().to_owned()
     });
-    let body = PolicyBody::of(some, &own.roster);
+    let body = PolicyBody::from_template(some, &custom_facts.roster);
     report("a look at a draft that names half of them", 10, &|| {
-        let draft = Draft::of(&body, &own.roster, own.directory.actions(), own.settings.timezone, noon());
+        let draft = DraftPreview::new(
+            &body,
+            &custom_facts.roster,
+            custom_facts.directory.actions(),
+            custom_facts.settings.timezone,
+            noon(),
+        );
         format!("{} problems", draft.problems.0.len())
     });
 }

@@ -8,12 +8,12 @@
 mod organization;
 
 use governance::audit::{
-    Checkpoint, Format, Hash, Header, Intact, Seal, SealedEntry, SigningKey, Verifier, Writer, link,
+    Checkpoint, Format, Hash, Header, Seal, SealedEntry, SigningKey, VerificationSummary, Verifier, Writer, link,
 };
 use governance::ids::{EventId, OrganizationId, RequestId};
 use governance::samples::{ANA, API, PRODUCTION, noon};
 use governance::{Target, Timestamp};
-use organization::fastest;
+use organization::fastest_run;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::fs::{self, File};
@@ -24,10 +24,10 @@ use uuid::Uuid;
 
 const EVENTS: u64 = 1_000_000;
 /// The number of events between checkpoints.
-const SIGNED: u64 = 10_000;
+const CHECKPOINT_INTERVAL: u64 = 10_000;
 const ORGANIZATION: OrganizationId = OrganizationId(Uuid::from_u128(1));
 
-fn at(sequence: u64) -> Timestamp {
+fn event_time(sequence: u64) -> Timestamp {
     noon() + Duration::from_micros(sequence * 1_000_003)
 }
 
@@ -38,7 +38,7 @@ fn entry(sequence: u64) -> SealedEntry {
         id: EventId(id(1)),
         organization: ORGANIZATION,
         sequence,
-        at: at(sequence),
+        at: event_time(sequence),
         actor: Some(ANA),
         token: None,
         kind: "request.opened".to_owned(),
@@ -53,16 +53,16 @@ fn entry(sequence: u64) -> SealedEntry {
 }
 
 /// Writes the export. Hashes the events twice, because the header comes first but contains the final hash.
-fn write(path: &Path) -> std::io::Result<()> {
+fn write_export(path: &Path) -> std::io::Result<()> {
     let key = SigningKey::from_bytes(&[7; 32]);
     let last = (1..=EVENTS).fold(Hash::GENESIS, |last, sequence| link(last, entry(sequence).digest()));
-    let sign = |sequence, hash| Checkpoint::sign(ORGANIZATION, sequence, hash, at(sequence), &key);
+    let sign = |sequence, hash| Checkpoint::sign(ORGANIZATION, sequence, hash, event_time(sequence), &key);
     let header = Header {
         format: Format::V2,
         organization: ORGANIZATION,
         organization_name: "Northwind".to_owned(),
         public_key: key.public(),
-        exported_at: at(EVENTS),
+        exported_at: event_time(EVENTS),
         first: 1,
         previous: Hash::GENESIS,
         head: sign(EVENTS, last),
@@ -73,7 +73,7 @@ fn write(path: &Path) -> std::io::Result<()> {
         let entry = entry(sequence);
         hash = link(hash, entry.digest());
         writer.event(&entry, hash);
-        if sequence.is_multiple_of(SIGNED) {
+        if sequence.is_multiple_of(CHECKPOINT_INTERVAL) {
             writer.checkpoint(&sign(sequence, hash));
             file.write_all(&writer.take())?;
         }
@@ -81,7 +81,7 @@ fn write(path: &Path) -> std::io::Result<()> {
     file.write_all(&writer.finish())
 }
 
-fn read(path: &Path) -> std::io::Result<[u8; 32]> {
+fn read_and_hash(path: &Path) -> std::io::Result<[u8; 32]> {
     let (mut file, mut hash, mut buffer) = (File::open(path)?, Sha256::new(), vec![0; 1 << 20]);
     loop {
         let count = file.read(&mut buffer)?;
@@ -92,7 +92,7 @@ fn read(path: &Path) -> std::io::Result<[u8; 32]> {
     }
 }
 
-fn verify(path: &Path) -> Result<Intact, Box<dyn std::error::Error>> {
+fn verify_export(path: &Path) -> Result<VerificationSummary, Box<dyn std::error::Error>> {
     let (mut file, mut line) = (BufReader::with_capacity(1 << 20, File::open(path)?), Vec::new());
     file.read_until(b'\n', &mut line)?;
     let header = Header::read(&line)?;
@@ -107,18 +107,19 @@ fn verify(path: &Path) -> Result<Intact, Box<dyn std::error::Error>> {
 }
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
-    let kept = std::env::var_os("AUDIT_EXPORT").map(PathBuf::from);
-    let path = kept.clone().unwrap_or_else(|| std::env::temp_dir().join(format!("audit-{}.jsonl", std::process::id())));
-    write(&path)?;
-    let intact = verify(&path)?;
+    let export_path = std::env::var_os("AUDIT_EXPORT").map(PathBuf::from);
+    let path =
+        export_path.clone().unwrap_or_else(|| std::env::temp_dir().join(format!("audit-{}.jsonl", std::process::id())));
+    write_export(&path)?;
+    let intact = verify_export(&path)?;
     let megabytes = fs::metadata(&path)?.len() >> 20;
-    let unit = fastest(3, || read(&path));
-    println!("reading and hashing {megabytes} MiB once: {unit:.1?}");
-    let time = fastest(3, || verify(&path));
-    let ratio = time.as_secs_f64() / unit.as_secs_f64();
+    let baseline = fastest_run(3, || read_and_hash(&path));
+    println!("reading and hashing {megabytes} MiB once: {baseline:.1?}");
+    let time = fastest_run(3, || verify_export(&path));
+    let ratio = time.as_secs_f64() / baseline.as_secs_f64();
     let (events, checkpoints) = (intact.events(), intact.checkpoints);
     println!("{ratio:>9.1} × that  verifying {events} events with {checkpoints} checkpoints ({time:.1?})");
-    if kept.is_none() {
+    if export_path.is_none() {
         fs::remove_file(path)?;
     }
     Ok(())

@@ -7,13 +7,13 @@
 
 mod organization;
 
-use governance::evaluation::{evaluate, feasibility, finish, for_every_requester, taking_part};
+use governance::evaluation::{blocked_requesters, evaluate, feasibility, possible_contributors, suggest_approvers};
 use governance::ids::{BindingId, MemberId};
 use governance::impact::impact;
 use governance::people::Member;
 use governance::policy::{Approval, Approvers, Quorum};
 use governance::{Binding, Mode, Place, Policy, PolicySet, Roster};
-use organization::{TEAMS, fastest, policy, role, roster, team};
+use organization::{TEAMS, fastest_run, policy, role, roster, team};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -31,8 +31,8 @@ fn main() {
     let roster = roster();
     let everyone: Vec<MemberId> = roster.members().map(|member| member.id).collect();
     let requester = everyone.first().copied();
-    let nobody = BTreeSet::new();
-    let usual = policy(1, quorum(2, 2, 1, 1), None);
+    let no_approvals = BTreeSet::new();
+    let typical = policy(1, quorum(2, 2, 1, 1), None);
     let wide = policy(2, quorum(200, 200, 0, 0), None);
     let third = |third: u64| {
         let teams = (0..TEAMS).filter(|number| number % 3 != third).map(team).collect();
@@ -42,26 +42,30 @@ fn main() {
     let many = policy(9, quorum(10, 5, 12, 6), None);
     let every_team = policy(10, quorum(1, 0, TEAMS, 0), None);
 
-    let unit = fastest(20, || evaluate(&usual, everyone.iter().copied(), requester, &roster));
-    println!("1 evaluation with everyone approving: {unit:?}");
-    let report = |what: &str, time: Duration, proven: bool| {
-        let ratio = time.as_secs_f64() / unit.as_secs_f64();
-        println!("{ratio:>9.2} × evaluate  {what}{}", if proven { "" } else { " (cut short, not proven smallest)" });
+    let baseline = fastest_run(20, || evaluate(&typical, everyone.iter().copied(), requester, &roster));
+    println!("1 evaluation with everyone approving: {baseline:?}");
+    let report = |label: &str, time: Duration, proven: bool| {
+        let ratio = time.as_secs_f64() / baseline.as_secs_f64();
+        println!("{ratio:>9.2} × evaluate  {label}{}", if proven { "" } else { " (cut short, not proven smallest)" });
     };
-    report("feasibility for one requester", fastest(20, || feasibility(&usual, requester, &roster)), true);
-    report("feasibility for every requester", fastest(10, || for_every_requester(&usual, &roster)), true);
-    report("the same for 200 different teams", fastest(3, || for_every_requester(&wide, &roster)), true);
+    report("feasibility for one requester", fastest_run(20, || feasibility(&typical, requester, &roster)), true);
+    report("feasibility for every requester", fastest_run(10, || blocked_requesters(&typical, &roster)), true);
+    report("the same for 200 different teams", fastest_run(3, || blocked_requesters(&wide, &roster)), true);
 
     let one: BTreeSet<Approval> = everyone.iter().skip(1).take(1).copied().map(Approval::from).collect();
-    report("everyone who can still take part", fastest(3, || taking_part(&[&usual], &one, requester, &roster)), true);
+    report(
+        "everyone who can still take part",
+        fastest_run(3, || possible_contributors(&[&typical], &one, requester, &roster)),
+        true,
+    );
 
-    let finishes = |what: &str, runs: u32, policies: &[&Policy]| {
-        let found = finish(policies, &nobody, requester, &roster);
+    let finishes = |label: &str, runs: u32, policies: &[&Policy]| {
+        let found = suggest_approvers(policies, &no_approvals, requester, &roster);
         let size = found.as_ref().map_or(0, |found| found.members.len());
-        let time = fastest(runs, || finish(policies, &nobody, requester, &roster));
-        report(&format!("smallest set: {what}: {size} members"), time, found.is_some_and(|found| found.proven));
+        let time = fastest_run(runs, || suggest_approvers(policies, &no_approvals, requester, &roster));
+        report(&format!("smallest set: {label}: {size} members"), time, found.is_some_and(|found| found.proven));
     };
-    finishes("the usual quorum", 10, &[&usual]);
+    finishes("the usual quorum", 10, &[&typical]);
     finishes("200 approvals from 200 different teams", 3, &[&wide]);
     finishes("12 required teams and 6 required roles", 3, &[&many]);
     finishes("three overlapping policies", 3, &[&overlapping[0], &overlapping[1], &overlapping[2]]);
@@ -77,5 +81,5 @@ fn main() {
         mode: Mode::Enforce,
     });
     let set = PolicySet { bindings: bindings.collect(), policies };
-    report("what a member's leaving does to 20 policies", fastest(3, || impact(&roster, &after, &set, &[])), true);
+    report("what a member's leaving does to 20 policies", fastest_run(3, || impact(&roster, &after, &set, &[])), true);
 }

@@ -4,9 +4,9 @@
 //! again. Only active members are notified, and never about their own actions, even those made through a token. A
 //! pending request notifies only the members whose approval can still help complete it.
 
-mod why;
+mod reason;
 
-pub use why::why_notified;
+pub use reason::why_notified;
 
 use crate::Timestamp;
 use crate::event::{EventKind, Happening, NotificationKind};
@@ -18,7 +18,7 @@ use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether an event notifies all pending approvers again, including those who were already notified.
-const fn asks_again(happening: &Happening) -> bool {
+const fn renotifies_approvers(happening: &Happening) -> bool {
     match happening {
         Happening::RequestReopened { .. } | Happening::RequestNudged { .. } | Happening::RequestReminded { .. } => true,
         Happening::RequestReevaluated { unconfirmed, .. } => !unconfirmed.is_empty(),
@@ -30,14 +30,14 @@ const fn asks_again(happening: &Happening) -> bool {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Audience {
     /// At most one notification per kind, except for escalations, which have one per team.
-    pub news: Vec<News>,
+    pub news: Vec<PlannedNotification>,
     /// The members that the request now waits for. `None` if the outcome doesn't change them.
-    pub waiting: Option<Waiting>,
+    pub waiting: Option<AwaitedApprovers>,
 }
 
 /// A notification and its recipients.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct News {
+pub struct PlannedNotification {
     pub kind: NotificationKind,
     /// The index of the triggering event in the outcome.
     pub event: usize,
@@ -46,7 +46,7 @@ pub struct News {
 
 /// The members that a request waits for. The "waiting" notifications of all other members are marked as handled.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting {
+pub struct AwaitedApprovers {
     /// The members whose approval the request waits for.
     pub on: BTreeSet<MemberId>,
     /// The index of the triggering event in the outcome.
@@ -58,66 +58,76 @@ pub struct Waiting {
 /// Computes the notifications for an outcome. `before` is the request's previous state, or `None` for a new request.
 ///
 /// `acting` holds the members who caused the outcome. `participants` holds those who commented on or reviewed the
-/// request earlier. Costs as much as [`Request::finishers`].
+/// request earlier. Costs as much as [`Request::remaining_approvers`].
 pub fn audience(
     before: Option<&Request>,
     outcome: &Outcome,
     acting: &BTreeSet<MemberId>,
-    talked: &BTreeSet<MemberId>,
+    participants: &BTreeSet<MemberId>,
     roster: &Roster,
 ) -> Audience {
     let after = &outcome.request;
-    let hears = |id: &MemberId| !acting.contains(id) && roster.active(*id).is_some();
-    let reviewers = after.reviews.iter().flat_map(|review| [review.by, review.name().of]);
-    let involved: BTreeSet<MemberId> = reviewers.chain([after.requester]).filter(hears).collect();
-    let again = outcome.events().iter().position(|event| asks_again(&event.happening));
-    let same = |before: &Request| {
+    let should_notify = |id: &MemberId| !acting.contains(id) && roster.active(*id).is_some();
+    let reviewers = after.reviews.iter().flat_map(|review| [review.by, review.attribution().of]);
+    let involved: BTreeSet<MemberId> = reviewers.chain([after.requester]).filter(should_notify).collect();
+    let again = outcome.events().iter().position(|event| renotifies_approvers(&event.happening));
+    let is_unchanged = |before: &Request| {
         before.state.name() == after.state.name() && before.reviews == after.reviews && before.matched == after.matched
     };
-    let unchanged = before.is_some_and(same) && again.is_none();
-    let waiting = (!unchanged).then(|| Waiting {
-        on: after.waits_for(roster),
+    let unchanged = before.is_some_and(is_unchanged) && again.is_none();
+    let waiting = (!unchanged).then(|| AwaitedApprovers {
+        on: after.awaited_approvers(roster),
         event: again.unwrap_or_default(),
         again: again.is_some(),
     });
     let mut news = BTreeMap::new();
     let mut escalated = Vec::new();
     for (event, happened) in outcome.events().iter().enumerate() {
-        let Some(kind) = NotificationKind::of(happened, after.state.name()) else { continue };
+        let Some(kind) = NotificationKind::for_event(happened, after.state.name()) else { continue };
         if let Happening::RequestEscalated { team, .. } = &happened.happening {
             let reminded =
                 |id: &MemberId| waiting.as_ref().is_some_and(|waiting| waiting.again && waiting.on.contains(id));
             // Skip members who get a reminder from the same outcome.
-            let to = after.escalated_to(team.id, roster).into_iter().filter(hears).filter(|id| !reminded(id)).collect();
-            escalated.push(News { kind, event, to });
+            let to = after
+                .escalation_recipients(team.id, roster)
+                .into_iter()
+                .filter(should_notify)
+                .filter(|id| !reminded(id))
+                .collect();
+            escalated.push(PlannedNotification { kind, event, to });
             continue;
         }
         let mut to = involved.clone();
         if kind == NotificationKind::Commented {
-            to.extend(talked.iter().copied().filter(hears));
+            to.extend(participants.iter().copied().filter(should_notify));
         }
         // If several events have the same kind, the last one wins.
-        news.insert(kind, News { kind, event, to });
+        news.insert(kind, PlannedNotification { kind, event, to });
     }
     Audience { news: news.into_values().chain(escalated).filter(|news| !news.to.is_empty()).collect(), waiting }
 }
 
 /// Returns how long before its deadline a pending request counts as expiring soon: a quarter of the organization's
 /// request TTL, and at most a day.
-pub fn soon(request_ttl: TimeDelta) -> TimeDelta {
+pub fn expiry_warning_period(request_ttl: TimeDelta) -> TimeDelta {
     (request_ttl / 4).min(TimeDelta::days(1))
 }
 
 /// Returns the members to warn that a request expires soon: the requester and the members it waits for. Returns `None`
 /// if the request isn't about to expire.
-pub fn expiring(request: &Request, settings: &Settings, roster: &Roster, now: Timestamp) -> Option<BTreeSet<MemberId>> {
+pub fn expiry_warning_recipients(
+    request: &Request,
+    settings: &Settings,
+    roster: &Roster,
+    now: Timestamp,
+) -> Option<BTreeSet<MemberId>> {
     if request.state_at(now) != StateName::Pending {
         return None;
     }
-    let left = request.state.deadline()? - now;
-    (left < soon(settings.request_ttl)).then(|| {
+    let remaining = request.state.deadline()? - now;
+    (remaining < expiry_warning_period(settings.request_ttl)).then(|| {
         let requester = roster.active(request.requester).map(|member| member.id);
-        request.waits_for(roster).into_iter().chain(requester).collect()
+        request.awaited_approvers(roster).into_iter().chain(requester).collect()
     })
 }
 
@@ -137,3 +147,6 @@ pub const CHANGES_MEMBERSHIP: [EventKind; 13] = [
     EventKind::OrgRoleChanged,
     EventKind::OrgRoleDeleted,
 ];
+
+#[allow(deprecated)]
+pub use crate::deprecated::audience::*;

@@ -18,43 +18,43 @@ use std::collections::BTreeSet;
 pub const ERASED_TEXT: &str = "Erased";
 
 /// The email domain of erased people. It can't exist (RFC 2606), so no email is ever delivered to it.
-const DOMAIN: &str = "@erased.invalid";
+const ERASED_EMAIL_DOMAIN: &str = "@erased.invalid";
 
 /// Whether an email address belongs to an erased person.
 pub fn is_erased(email: &str) -> bool {
-    email.ends_with(DOMAIN)
+    email.ends_with(ERASED_EMAIL_DOMAIN)
 }
 
-const MEMBER: &str = "member ";
+const MEMBER_SUBJECT_PREFIX: &str = "member ";
 
 /// Prefixes of event subjects in which the rest is a member's name or email address.
-const ABOUT_SOMEONE: [&str; 3] = [MEMBER, "invitation for ", "break-glass session of "];
+const PERSON_SUBJECT_PREFIXES: [&str; 3] = [MEMBER_SUBJECT_PREFIX, "invitation for ", "break-glass session of "];
 
 /// Prefixes of event subjects that can contain names among other words.
-const NAMING: [&str; 2] = ["token ", "delegation from "];
+const FREE_TEXT_SUBJECT_PREFIXES: [&str; 2] = ["token ", "delegation from "];
 
 /// Prefixes of settings events, whose details never name people and are never erased. Otherwise someone could hide a
 /// settings change by naming a member after its text and erasing that member.
-const SETTINGS: [&str; 3] = ["organization ", "org role ", "single sign-on"];
+const SETTINGS_SUBJECT_PREFIXES: [&str; 3] = ["organization ", "org role ", "single sign-on"];
 
 /// Detail fields with sentences that Countersign generated, which can name people.
-const TOLD: [&str; 3] = ["change", "filter", "message"];
+const GENERATED_TEXT_FIELDS: [&str; 3] = ["change", "filter", "message"];
 
 /// Detail fields with text that a user wrote.
-const WRITTEN: [&str; 9] =
+const USER_TEXT_FIELDS: [&str; 9] =
     ["account", "because", "comment", "detail", "followUps", "justification", "note", "reason", "what"];
 
 /// The prefix of a code host username change: "set their name at GitHub to octocat".
-const ACCOUNT_SET: &str = "set their name at ";
+const ACCOUNT_CHANGE_PREFIX: &str = "set their name at ";
 
 /// The prefix of an email address change: "… from bo@example.com to robert@example.com".
-const ADDRESS_CHANGED: &str = "changed the email address from ";
+const EMAIL_CHANGE_PREFIX: &str = "changed the email address from ";
 
 /// The phrases that follow the holder's name when Countersign ends a break-glass session.
-const ENDED: [&str; 2] = [" was deactivated", " lost the permission "];
+const SESSION_END_PHRASES: [&str; 2] = [" was deactivated", " lost the permission "];
 
 /// The detail field that identifies who started a CI job.
-const STARTED_BY: &str = "triggeredBy";
+const TRIGGERED_BY_FIELD: &str = "triggeredBy";
 
 /// A person whose personal data is being erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,12 +81,12 @@ impl Person {
     }
 
     /// Returns the replacement email address.
-    pub fn address(&self) -> String {
-        format!("erased-{}{DOMAIN}", self.number)
+    pub fn alias_email(&self) -> String {
+        format!("erased-{}{ERASED_EMAIL_DOMAIN}", self.number)
     }
 
     /// Collects a former name from the description of a member change. Pass changes newest first.
-    pub fn learn(&mut self, change: &str) {
+    pub fn collect_former_name(&mut self, change: &str) {
         let Some(renamed) = change.strip_prefix("renamed ") else { return };
         let before = self.names.iter().find_map(|name| {
             let (before, rest) = renamed.split_once(&format!(" to {name}"))?;
@@ -97,25 +97,25 @@ impl Person {
 
     /// Collects code host usernames and former email addresses from a change that the person made. Pass changes newest
     /// first.
-    pub fn learn_own(&mut self, change: &str) {
+    pub fn collect_former_identities(&mut self, change: &str) {
         let set = |part| {
-            let (host, name) = account_in(part)?;
+            let (host, name) = parse_account_change(part)?;
             CodeHost::ALL.into_iter().find(|at| at.title() == host).map(|at| format!("{}:{name}", at.word()))
         };
         self.accounts.extend(change.split("; ").filter_map(set));
-        self.learn_address(change);
+        self.collect_former_email(change);
     }
 
     /// Collects a former email address from the description of a change. Pass changes newest first.
-    pub fn learn_address(&mut self, change: &str) {
-        let addresses = change.strip_prefix(ADDRESS_CHANGED).and_then(|addresses| addresses.split_once(" to "));
+    pub fn collect_former_email(&mut self, change: &str) {
+        let addresses = change.strip_prefix(EMAIL_CHANGE_PREFIX).and_then(|addresses| addresses.split_once(" to "));
         let before = addresses.filter(|(_, after)| self.emails.iter().any(|email| email == after));
         self.emails.extend(before.map(|(before, _)| before.to_owned()));
     }
 
     /// Whether the comma-separated names that a CI job gives for its starter refer to this person.
-    pub fn started(&self, names: &str) -> bool {
-        let means_them = |text: &str| {
+    pub fn is_job_starter(&self, names: &str) -> bool {
+        let refers_to_person = |text: &str| {
             let name = starter_name(text);
             let known = |account: &String| {
                 let without_host = account.split_once(':').map_or("", |(_, name)| name);
@@ -123,44 +123,45 @@ impl Person {
             };
             self.accounts.iter().any(known) || self.emails.iter().any(|email| same(email, &name))
         };
-        names.split(',').any(means_them) || self.line(names) != names
+        names.split(',').any(refers_to_person) || self.redact_names(names) != names
     }
 
     /// Returns an event's subject and detail with the person's data replaced, or `None` if nothing changes. `by` is the
     /// event's actor.
     pub fn erase(&self, subject: &str, detail: &Value, by: Option<MemberId>) -> Option<(String, Value)> {
         // A pipeline acts on behalf of the member who started it.
-        let started_by = detail.get(STARTED_BY).and_then(id_in);
-        let own = started_by.or(by) == Some(self.member);
-        let mut erased = (self.subject(subject), self.value("", detail, own));
-        let is_about_them = subject.strip_prefix(MEMBER).is_some_and(|whom| self.is_called(whom));
+        let started_by = detail.get(TRIGGERED_BY_FIELD).and_then(reference_id);
+        let is_own_event = started_by.or(by) == Some(self.member);
+        let mut erased = (self.redact_subject(subject), self.redact_value("", detail, is_own_event));
+        let is_about_them =
+            subject.strip_prefix(MEMBER_SUBJECT_PREFIX).is_some_and(|name_or_email| self.is_known_as(name_or_email));
         // The `name` field holds the name of the person, or of their passkey or authenticator app.
         if let Some(name) = erased.1.get_mut("name").filter(|_| is_about_them) {
             *name = self.alias().into();
         }
-        if SETTINGS.iter().any(|start| subject.starts_with(start)) {
+        if SETTINGS_SUBJECT_PREFIXES.iter().any(|start| subject.starts_with(start)) {
             erased.1.clone_from(detail);
         }
         (erased.0 != subject || erased.1 != *detail).then_some(erased)
     }
 
     /// Replaces the person's names and email addresses in a short text, such as a token's name.
-    pub fn line(&self, text: &str) -> String {
+    pub fn redact_names(&self, text: &str) -> String {
         self.replace_names(text, strip_name)
     }
 
     fn replace_names(&self, text: &str, strip_name: for<'a> fn(&'a str, &str) -> Option<&'a str>) -> String {
-        let theirs = self.names.iter().chain(&self.emails).map(|name| (name, true));
-        let mut known: Vec<(&String, bool)> = theirs.chain(self.others.iter().map(|name| (name, false))).collect();
+        let is_own_name = self.names.iter().chain(&self.emails).map(|name| (name, true));
+        let mut known: Vec<(&String, bool)> = is_own_name.chain(self.others.iter().map(|name| (name, false))).collect();
         known.retain(|(name, _)| !name.is_empty());
         // Try longer names first, so that "Ana" doesn't match inside "Ana Ruiz".
         known.sort_by_key(|(name, _)| Reverse(name.len()));
         let (mut out, mut rest) = (String::new(), text);
         while !rest.is_empty() {
-            let begins = !out.ends_with(char::is_alphanumeric);
-            let found = known.iter().filter(|_| begins).find_map(|(name, theirs)| {
+            let at_word_start = !out.ends_with(char::is_alphanumeric);
+            let found = known.iter().filter(|_| at_word_start).find_map(|(name, is_own_name)| {
                 let after = strip_name(rest, name).filter(|after| !after.starts_with(char::is_alphanumeric))?;
-                Some((if *theirs { self.alias() } else { rest[..rest.len() - after.len()].to_owned() }, after))
+                Some((if *is_own_name { self.alias() } else { rest[..rest.len() - after.len()].to_owned() }, after))
             });
             if let Some((name, after)) = found {
                 out.push_str(&name);
@@ -175,69 +176,78 @@ impl Person {
     }
 
     /// Replaces the person's name in a generated reason for ending a break-glass session, such as "Bo was deactivated".
-    pub fn end(&self, because: &str) -> String {
+    pub fn redact_session_end_reason(&self, because: &str) -> String {
         let ended = |name: &String| {
-            because.strip_prefix(name.as_str()).filter(|why| ENDED.iter().any(|ended| why.starts_with(ended)))
+            because
+                .strip_prefix(name.as_str())
+                .filter(|why| SESSION_END_PHRASES.iter().any(|ended| why.starts_with(ended)))
         };
         let why = self.names.iter().find_map(ended);
         why.map_or_else(|| because.to_owned(), |why| format!("{}{why}", self.alias()))
     }
 
     /// Whether a text is one of the person's current or former names or email addresses.
-    fn is_called(&self, whom: &str) -> bool {
-        self.names.iter().chain(&self.emails).any(|name| name == whom)
+    fn is_known_as(&self, text: &str) -> bool {
+        self.names.iter().chain(&self.emails).any(|name| name == text)
     }
 
-    fn subject(&self, subject: &str) -> String {
-        if NAMING.iter().any(|start| subject.starts_with(start)) {
-            return self.line(subject);
+    fn redact_subject(&self, subject: &str) -> String {
+        if FREE_TEXT_SUBJECT_PREFIXES.iter().any(|start| subject.starts_with(start)) {
+            return self.redact_names(subject);
         }
-        let theirs = |whom: &str| self.is_called(whom);
-        let about = ABOUT_SOMEONE.iter().find(|start| subject.strip_prefix(**start).is_some_and(theirs));
+        let is_person = |text: &str| self.is_known_as(text);
+        let about = PERSON_SUBJECT_PREFIXES.iter().find(|start| subject.strip_prefix(**start).is_some_and(is_person));
         about.map_or_else(|| subject.to_owned(), |start| format!("{start}{}", self.alias()))
     }
 
     /// Redacts a sentence that Countersign generated. In the person's own events, also replaces their code host
     /// usernames.
-    fn told(&self, text: &str, own: bool) -> String {
+    fn redact_generated_text(&self, text: &str, is_own_event: bool) -> String {
         // A one-word name such as Max can also be an ordinary word, so match it case-sensitively.
         let text = self.replace_names(text, |text, name| {
             if name.contains([' ', '@']) { strip_name(text, name) } else { text.strip_prefix(name) }
         });
-        if !own {
+        if !is_own_event {
             return text;
         }
-        let part = |part: &str| match account_in(part) {
-            Some((host, _)) => format!("{ACCOUNT_SET}{host} to {}", self.alias()),
+        let part = |part: &str| match parse_account_change(part) {
+            Some((host, _)) => format!("{ACCOUNT_CHANGE_PREFIX}{host} to {}", self.alias()),
             None => part.to_owned(),
         };
         text.split("; ").map(part).collect::<Vec<_>>().join("; ")
     }
 
     /// Recursively redacts the value of a detail field. `is_own_event` is true if the person caused the event.
-    fn value(&self, field: &str, value: &Value, own: bool) -> Value {
+    fn redact_value(&self, field: &str, value: &Value, is_own_event: bool) -> Value {
         match value {
-            Value::String(text) if WRITTEN.contains(&field) => {
-                if own && self.texts && !text.is_empty() {
+            Value::String(text) if USER_TEXT_FIELDS.contains(&field) => {
+                if is_own_event && self.texts && !text.is_empty() {
                     ERASED_TEXT.into()
                 } else if field == "because" {
-                    self.end(text).into()
+                    self.redact_session_end_reason(text).into()
                 } else {
                     value.clone()
                 }
             }
-            Value::String(text) if TOLD.contains(&field) => self.told(text, own).into(),
-            Value::Array(items) => items.iter().map(|item| self.value(field, item, own)).collect(),
+            Value::String(text) if GENERATED_TEXT_FIELDS.contains(&field) => {
+                self.redact_generated_text(text, is_own_event).into()
+            }
+            Value::Array(items) => items.iter().map(|item| self.redact_value(field, item, is_own_event)).collect(),
             Value::Object(members) => {
-                let id = id_in(value);
+                let id = reference_id(value);
                 // A job can name the person even if the name wasn't linked to a member at the time.
-                let started =
-                    |value: &Value| field == STARTED_BY && value.as_str().is_some_and(|name| self.started(name));
+                let started = |value: &Value| {
+                    field == TRIGGERED_BY_FIELD && value.as_str().is_some_and(|name| self.is_job_starter(name))
+                };
                 let named = |name: &str, value: &Value| {
                     name == "name" && (id == Some(self.member) || id.is_none() && started(value))
                 };
                 let erased = members.iter().map(|(name, value)| {
-                    let value = if named(name, value) { self.alias().into() } else { self.value(name, value, own) };
+                    let value = if named(name, value) {
+                        self.alias().into()
+                    } else {
+                        self.redact_value(name, value, is_own_event)
+                    };
                     (name.clone(), value)
                 });
                 Value::Object(erased.collect())
@@ -263,11 +273,11 @@ fn strip_name<'a>(text: &'a str, name: &str) -> Option<&'a str> {
 }
 
 /// Returns the `id` of a JSON reference as a member id. The reference can also be to something else.
-fn id_in(reference: &Value) -> Option<MemberId> {
+fn reference_id(reference: &Value) -> Option<MemberId> {
     reference.get("id").and_then(Value::as_str).and_then(|id| id.parse().ok())
 }
 
 /// Parses the code host and the username from a username change.
-fn account_in(change: &str) -> Option<(&str, &str)> {
-    change.strip_prefix(ACCOUNT_SET)?.split_once(" to ")
+fn parse_account_change(change: &str) -> Option<(&str, &str)> {
+    change.strip_prefix(ACCOUNT_CHANGE_PREFIX)?.split_once(" to ")
 }

@@ -52,16 +52,19 @@ pub struct Confirmation {
 
 impl Confirmation {
     /// The time for which a confirmation stays valid.
-    pub const LASTS: TimeDelta = TimeDelta::minutes(5);
+    pub const TTL: TimeDelta = TimeDelta::minutes(5);
 
     /// Whether the confirmation is valid at `now`. A future timestamp is accepted too, because server clocks can
     /// differ.
-    pub fn counts(&self, now: Timestamp) -> bool {
-        (now - self.at).abs() <= Self::LASTS
+    pub fn is_valid_at(&self, now: Timestamp) -> bool {
+        (now - self.at).abs() <= Self::TTL
     }
 
     /// Returns the factor of a valid confirmation. Fails with [`Refusal::StepUpRequired`] if it's missing or expired.
-    pub fn of_act(confirmation: Option<Self>, now: Timestamp) -> Result<Factor, Refusal> {
-        confirmation.filter(|given| given.counts(now)).map(|given| given.by).ok_or(Refusal::StepUpRequired)
+    pub fn require(confirmation: Option<Self>, now: Timestamp) -> Result<Factor, Refusal> {
+        confirmation
+            .filter(|confirmed| confirmed.is_valid_at(now))
+            .map(|confirmed| confirmed.by)
+            .ok_or(Refusal::StepUpRequired)
     }
 }

@@ -32,7 +32,7 @@ impl FieldErrors {
     }
 
     /// Returns the first error message for `field`, if any.
-    pub fn of(&self, field: &str) -> Option<&str> {
+    pub fn message_for(&self, field: &str) -> Option<&str> {
         self.0.iter().find(|error| error.field == field).map(|error| error.message.as_str())
     }
 
@@ -71,10 +71,10 @@ pub fn optional_text(errors: &mut FieldErrors, field: &str, text: &str, max: usi
 pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = text.trim();
     let allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_' | '.');
-    let starts_well = text.starts_with(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
+    let has_valid_start = text.starts_with(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
     if text.is_empty() {
         errors.add(field, t!(fields.required));
-    } else if text.len() > 63 || !starts_well || !text.chars().all(allowed) {
+    } else if text.len() > 63 || !has_valid_start || !text.chars().all(allowed) {
         errors.add(field, t!(fields.slug_invalid));
     }
     text.to_owned()

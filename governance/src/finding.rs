@@ -40,8 +40,8 @@ pub struct Finding {
 
 impl Finding {
     /// Creates a finding without nested findings.
-    pub fn new(rule: Rule, holds: bool, says: impl Into<String>) -> Self {
-        Self { rule, holds, says: says.into(), because: Vec::new() }
+    pub fn new(rule: Rule, holds: bool, message: impl Into<String>) -> Self {
+        Self { rule, holds, says: message.into(), because: Vec::new() }
     }
 
     /// Appends nested findings that explain this one.

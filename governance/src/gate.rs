@@ -5,7 +5,7 @@ use crate::action::Action;
 use crate::actor::Actor;
 use crate::facts::Facts;
 use crate::finding::Finding;
-use crate::policy::{Matched, UnknownTrigger, resolve_over};
+use crate::policy::{PolicyMatch, UnknownTrigger, resolve_over};
 use crate::refusal::Violation;
 use crate::resources::Target;
 use crate::sessions::Session;
@@ -43,7 +43,7 @@ impl Gate {
 pub struct GateDecision {
     pub gate: Gate,
     /// The policies that apply, enforced and observed.
-    pub matched: Vec<Matched>,
+    pub matched: Vec<PolicyMatch>,
     /// All violations, if the request is blocked.
     pub violations: Vec<Violation>,
     /// The break-glass session that lets the request through, if it's bypassed.
@@ -78,7 +78,7 @@ pub fn decide_over(
     at: Timestamp,
 ) -> GateDecision {
     let resolution = resolve_over(&facts.policies, action, targets, &facts.directory, facts.settings.timezone, at);
-    let enforced: Vec<&Matched> = resolution.enforced().collect();
+    let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
     let mut violations = reasons_required(&enforced, reason);
     let freezes = freezes(facts, action, targets);
     let gated = !enforced.is_empty();
@@ -100,7 +100,7 @@ pub fn decide_over(
 }
 
 /// Returns a violation for each policy that requires a reason, if `reason` is blank.
-pub(crate) fn reasons_required(enforced: &[&Matched], reason: &str) -> Vec<Violation> {
+pub(crate) fn reasons_required(enforced: &[&PolicyMatch], reason: &str) -> Vec<Violation> {
     if !reason.trim().is_empty() {
         return Vec::new();
     }
@@ -116,23 +116,23 @@ pub(crate) struct JobStarter<'a> {
     /// Whether an ID token identifies the starter.
     pub is_proved: bool,
     /// The name that the caller gave.
-    pub told: Option<&'a str>,
+    pub claimed_name: Option<&'a str>,
 }
 
 /// Returns a violation for each policy that blocks the job because its starter is unknown or unverified.
 pub(crate) fn known_triggers_required<'a>(
-    enforced: impl Iterator<Item = &'a Matched>,
+    enforced: impl Iterator<Item = &'a PolicyMatch>,
     by_service_account: bool,
     starter: JobStarter<'_>,
 ) -> Vec<Violation> {
-    let JobStarter { is_known, is_proved, told } = starter;
-    let violation = |matched: &'a Matched| {
+    let JobStarter { is_known, is_proved, claimed_name: told } = starter;
+    let violation = |matched: &'a PolicyMatch| {
         let policy = &matched.policy;
-        let asked = policy.template.conditions.unknown_trigger;
-        if asked == Some(UnknownTrigger::BlockUnproved) && !is_proved {
+        let setting = policy.template.conditions.unknown_trigger;
+        if setting == Some(UnknownTrigger::BlockUnproved) && !is_proved {
             return Some(Violation::unproved_trigger(policy));
         }
-        let blocks = asked.map_or(by_service_account, |asked| asked != UnknownTrigger::Allow);
+        let blocks = setting.map_or(by_service_account, |setting| setting != UnknownTrigger::Allow);
         (blocks && !is_known).then(|| Violation::unknown_trigger(policy, told))
     };
     enforced.filter_map(violation).collect()

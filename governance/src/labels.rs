@@ -10,20 +10,20 @@ use std::collections::{BTreeMap, BTreeSet};
 pub type Labels = BTreeMap<String, String>;
 
 /// The maximum number of labels on an environment or a cluster.
-pub const MOST: usize = 20;
+pub const MAX_LABELS: usize = 20;
 
 /// The maximum length of a key or a value.
-const LONGEST: usize = 63;
+const MAX_LABEL_CHARS: usize = 63;
 
 /// The characters that a value can't contain, because they separate labels on a line.
-const SIGNS: [char; 4] = [',', ';', ':', '='];
+const SEPARATORS: [char; 4] = [',', ';', ':', '='];
 
 /// Trims and validates a label key.
 pub fn key(text: &str) -> Result<String, String> {
     let key = text.trim();
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.' | '/');
-    if key.is_empty() || key.len() > LONGEST || !key.chars().all(allowed) {
-        return Err(t!(resources.label_key_invalid, key, max = LONGEST));
+    if key.is_empty() || key.len() > MAX_LABEL_CHARS || !key.chars().all(allowed) {
+        return Err(t!(resources.label_key_invalid, key, max = MAX_LABEL_CHARS));
     }
     Ok(key.to_owned())
 }
@@ -33,9 +33,9 @@ pub fn value(key: &str, text: &str) -> Result<String, String> {
     let value = text.trim();
     if value.is_empty() {
         Err(t!(resources.label_needs_value, key))
-    } else if value.chars().count() > LONGEST {
-        Err(t!(resources.label_value_too_long, key, max = LONGEST))
-    } else if value.chars().any(|c| c.is_control() || SIGNS.contains(&c)) {
+    } else if value.chars().count() > MAX_LABEL_CHARS {
+        Err(t!(resources.label_value_too_long, key, max = MAX_LABEL_CHARS))
+    } else if value.chars().any(|c| c.is_control() || SEPARATORS.contains(&c)) {
         Err(t!(resources.label_value_invalid, key))
     } else {
         Ok(value.to_owned())
@@ -43,30 +43,30 @@ pub fn value(key: &str, text: &str) -> Result<String, String> {
 }
 
 /// Returns the labels normalized for storage, and adds an error for each invalid one.
-pub fn checked(errors: &mut FieldErrors, field: &str, labels: &Labels) -> Labels {
-    if labels.len() > MOST {
-        errors.add(field, t!(resources.too_many_labels, max = MOST));
+pub fn validate(errors: &mut FieldErrors, field: &str, labels: &Labels) -> Labels {
+    if labels.len() > MAX_LABELS {
+        errors.add(field, t!(resources.too_many_labels, max = MAX_LABELS));
         return Labels::new();
     }
-    let mut checked = Labels::new();
+    let mut valid = Labels::new();
     for (key_text, value_text) in labels {
         let label = key(key_text).and_then(|key| value(&key, value_text).map(|value| (key, value)));
         match label {
-            Ok((key, _)) if checked.keys().any(|other| names::same(other, &key)) => {
+            Ok((key, _)) if valid.keys().any(|other| names::same(other, &key)) => {
                 errors.add(field, t!(resources.label_twice, key));
             }
             Ok((key, value)) => {
-                checked.insert(key, value);
+                valid.insert(key, value);
             }
-            Err(says) => errors.add(field, says),
+            Err(message) => errors.add(field, message),
         }
     }
-    checked
+    valid
 }
 
 /// Parses `tier: critical` or `tier=critical` labels, separated by line breaks or commas, into the values of each key.
 /// A key can have several comma-separated values. Text that isn't a label becomes a key without a value.
-pub fn typed(text: &str) -> BTreeMap<String, BTreeSet<String>> {
+pub fn parse_multi_valued(text: &str) -> BTreeMap<String, BTreeSet<String>> {
     let mut all: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for line in text.lines() {
         let mut last = None;
@@ -89,9 +89,9 @@ pub fn typed(text: &str) -> BTreeMap<String, BTreeSet<String>> {
 
 /// Parses the labels of an environment or a cluster with [`parse_multi_valued`]. Several values for one key are joined,
 /// so that [`validate`] rejects them.
-pub fn typed_labels(text: &str) -> Labels {
+pub fn parse_labels(text: &str) -> Labels {
     let joined = |values: BTreeSet<String>| values.into_iter().collect::<Vec<_>>().join(", ");
-    typed(text).into_iter().map(|(key, values)| (key, joined(values))).collect()
+    parse_multi_valued(text).into_iter().map(|(key, values)| (key, joined(values))).collect()
 }
 
 /// Formats each label as "tier: critical".
@@ -115,11 +115,11 @@ pub fn changes(before: &Labels, after: &Labels) -> Option<String> {
 
 /// The effective labels of a target, against which conditions are matched.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct LabelsAt<'a>(BTreeMap<String, &'a str>);
+pub struct EffectiveLabels<'a>(BTreeMap<String, &'a str>);
 
-impl<'a> LabelsAt<'a> {
+impl<'a> EffectiveLabels<'a> {
     /// Merges several sets of labels. For a duplicate key, the later set wins.
-    pub fn of(labels: impl IntoIterator<Item = &'a Labels>) -> Self {
+    pub fn merged(labels: impl IntoIterator<Item = &'a Labels>) -> Self {
         let all = labels.into_iter().flatten();
         Self(all.map(|(key, value)| (names::key(key), value.as_str())).collect())
     }
@@ -130,6 +130,9 @@ impl<'a> LabelsAt<'a> {
     }
 }
 
+#[allow(deprecated)]
+pub use crate::deprecated::labels::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -139,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_are_read_however_they_are_typed() {
+    fn labels_are_parsed_in_every_supported_syntax() {
         let both = labels(&[("team", "payments"), ("tier", "critical")]);
         for text in [
             "tier: critical\nteam: payments",
@@ -147,23 +150,23 @@ mod tests {
             "tier:critical, team:payments",
             "team = payments; tier = critical",
         ] {
-            assert_eq!(typed_labels(text), both, "{text:?}");
+            assert_eq!(parse_labels(text), both, "{text:?}");
         }
-        let several = typed("tier: critical, high\nregion: eu\nregion: us");
+        let several = parse_multi_valued("tier: critical, high\nregion: eu\nregion: us");
         let several: Vec<_> = several.iter().map(|(key, values)| (key.as_str(), values.len())).collect();
         assert_eq!(several, [("region", 2), ("tier", 2)]);
     }
 
     #[test]
-    fn what_can_be_no_label_is_refused_with_what_is_allowed() {
-        let refused = |typed: &str| {
+    fn invalid_labels_are_rejected_with_an_explanation() {
+        let error_for = |input: &str| {
             let mut errors = FieldErrors::default();
-            checked(&mut errors, "labels", &typed_labels(typed));
-            errors.of("labels").unwrap_or_default().to_owned()
+            validate(&mut errors, "labels", &parse_labels(input));
+            errors.message_for("labels").unwrap_or_default().to_owned()
         };
         let long = "x".repeat(64);
         let (long_key, long_value) = (format!("{long}: a"), format!("tier: {long}"));
-        for (typed, says) in [
+        for (input, expected) in [
             ("critical", "`critical` needs a value, such as `critical: yes`"),
             ("my tier: critical", "the key `my tier` must have 1 to 63 letters"),
             (long_key.as_str(), "the key `xxx"),
@@ -171,15 +174,15 @@ mod tests {
             ("tier: critical, high", "`tier` must have one value"),
             ("tier: critical\nTier: high", "`tier` appears twice"),
         ] {
-            assert!(refused(typed).starts_with(says), "{typed}: {}", refused(typed));
+            assert!(error_for(input).starts_with(expected), "{input}: {}", error_for(input));
         }
-        assert_eq!(refused("example.com/Tier_1-a: Größe 2"), "");
+        assert_eq!(error_for("example.com/Tier_1-a: Größe 2"), "");
         let many = (0..21).map(|number| format!("key-{number}: a\n")).collect::<String>();
-        assert_eq!(refused(&many), "must be at most 20 labels");
+        assert_eq!(error_for(&many), "must be at most 20 labels");
     }
 
     #[test]
-    fn what_became_of_labels_is_told() {
+    fn label_changes_are_described() {
         let before = labels(&[("env", "eu"), ("team", "payments"), ("tier", "standard")]);
         let after = labels(&[("env", "eu"), ("owner", "ana"), ("tier", "critical")]);
         assert_eq!(
@@ -191,9 +194,9 @@ mod tests {
     }
 
     #[test]
-    fn the_later_labels_count_and_capitals_make_no_difference() {
+    fn later_labels_win_and_keys_ignore_case() {
         let (cluster, own) = (labels(&[("tier", "critical"), ("region", "eu")]), labels(&[("Tier", "standard")]));
-        let at = LabelsAt::of([&cluster, &own]);
+        let at = EffectiveLabels::merged([&cluster, &own]);
         assert_eq!((at.value("TIER"), at.value("region"), at.value("team")), (Some("standard"), Some("eu"), None));
     }
 }

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_letter_has_its_case() {
+    fn case_conversion_handles_non_ascii_letters() {
         for (text, small, large) in [("Api", "api", "API"), ("Größe", "größe", "GRÖSSE"), ("ΟΔΟΣ", "οδος", "ΟΔΟΣ")]
         {
             assert_eq!((lower(text).as_str(), upper(text).as_str()), (small, large));
@@ -98,9 +98,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_first_letter_becomes_a_capital() {
-        for (text, begun) in [("an API", "An API"), ("équipe", "Équipe"), ("ßa", "SSa"), ("1 a", "1 a"), ("", "")] {
-            assert_eq!(capital(text), begun);
+    fn only_the_first_letter_is_capitalized() {
+        for (text, expected) in [("an API", "An API"), ("équipe", "Équipe"), ("ßa", "SSa"), ("1 a", "1 a"), ("", "")]
+        {
+            assert_eq!(capital(text), expected);
         }
     }
 
@@ -111,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn accents_come_apart_and_off() {
+    fn accents_are_decomposed_and_removed() {
         assert_eq!(decomposed("équipe"), "e\u{301}quipe");
         assert_eq!(unaccented("Équipe sécurite\u{301} ß"), "Equipe securite ß");
     }

@@ -62,6 +62,7 @@ pub mod break_glass;
 #[cfg(feature = "cases")]
 pub mod cases;
 pub mod changes;
+mod deprecated;
 #[cfg(feature = "difference")]
 pub mod difference;
 pub mod erasure;

@@ -11,126 +11,126 @@ use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The capacity of [`OutlookCache`], which is cleared when full.
-const MOST: usize = 2_000;
+const MAX_CACHED_OUTLOOKS: usize = 2_000;
 
 /// A policy's ID and version, and the query about that version.
-pub(crate) type Question = (TemplateId, u32, Asked);
+pub(crate) type OutlookKey = (TemplateId, u32, OutlookQuery);
 
 /// A query about whether a policy can be satisfied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Asked {
+pub(crate) enum OutlookQuery {
     /// The reasons why no one could approve a request, either by these requesters or in general.
     Reasons(Requesters),
     /// The descriptions of the requesters whose requests could never be approved.
-    InVain,
+    BlockedRequesters,
 }
 
 /// A cache of messages that explain why a policy can't be satisfied.
 #[derive(Default)]
-pub(crate) struct Memo(Mutex<Answers>);
+pub(crate) struct OutlookCache(Mutex<OutlookEntries>);
 
 /// The cached messages, each with the policy that they were computed for.
-type Answers = BTreeMap<Question, (Box<dyn Any + Send>, Arc<[String]>)>;
+type OutlookEntries = BTreeMap<OutlookKey, (Box<dyn Any + Send>, Arc<[String]>)>;
 
-impl Memo {
+impl OutlookCache {
     /// Returns the cached messages, or computes and caches them.
-    pub(crate) fn recall<P: Any + Clone + PartialEq + Send>(
+    pub(crate) fn get_or_compute<P: Any + Clone + PartialEq + Send>(
         &self,
-        question: Question,
+        key: OutlookKey,
         policy: &P,
-        work: impl FnOnce() -> Vec<String>,
+        compute: impl FnOnce() -> Vec<String>,
     ) -> Arc<[String]> {
-        let known = |all: &Answers| {
+        let known = |all: &OutlookEntries| {
             // Compare the contents too, because a draft has the same version number as the policy that it will replace.
-            all.get(&question)
+            all.get(&key)
                 .filter(|(known, _)| known.downcast_ref::<P>() == Some(policy))
                 .map(|(_, answer)| answer.clone())
         };
         if let Some(answer) = known(&self.0.lock().unwrap_or_else(PoisonError::into_inner)) {
             return answer;
         }
-        let answer: Arc<[String]> = work().into();
+        let answer: Arc<[String]> = compute().into();
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if all.len() >= MOST {
+        if all.len() >= MAX_CACHED_OUTLOOKS {
             all.clear();
         }
-        all.insert(question, (Box::new(policy.clone()), answer.clone()));
+        all.insert(key, (Box::new(policy.clone()), answer.clone()));
         answer
     }
 }
 
 /// The attributes of a member that matter to a set of policies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Peer {
+pub(crate) struct MemberProfile {
     /// The member's teams that a policy names, or all their teams if approvals must come from distinct teams.
     pub teams: BTreeSet<TeamId>,
     /// The member's roles that a policy names.
     pub roles: BTreeSet<OrgRoleId>,
-    pub reviews: bool,
+    pub can_review: bool,
     /// The member's ID, if a policy names them.
-    pub named: Option<MemberId>,
+    pub named_id: Option<MemberId>,
     pub is_requester: bool,
 }
 
 /// All inputs that determine whether a request needs a given member's approval.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Situation {
+pub(crate) struct ApprovalNeedKey {
     /// The policies' IDs and versions, sorted.
     pub policies: Vec<(TemplateId, u32)>,
     /// The members who have approved, sorted.
-    pub approved: Vec<Peer>,
+    pub approved: Vec<MemberProfile>,
     /// The member whose approval is being checked.
-    pub member: Peer,
+    pub member: MemberProfile,
     /// The delegate who would approve for the member, if any.
-    pub delegate: Option<Peer>,
+    pub delegate: Option<MemberProfile>,
 }
 
 /// The capacity of [`ApprovalNeedCache`], which is cleared when full.
-const SITUATIONS: usize = 20_000;
+const MAX_CACHED_APPROVAL_NEEDS: usize = 20_000;
 
 /// Caches whether a request needs a member's approval, across requests with the same inputs.
 #[derive(Default)]
-pub(crate) struct Situations(Mutex<BTreeMap<Situation, bool>>);
+pub(crate) struct ApprovalNeedCache(Mutex<BTreeMap<ApprovalNeedKey, bool>>);
 
-impl Situations {
+impl ApprovalNeedCache {
     /// Returns the cached result, or computes and caches it.
-    pub(crate) fn recall(&self, situation: Situation, work: impl FnOnce() -> bool) -> bool {
-        if let Some(answer) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&situation) {
+    pub(crate) fn get_or_compute(&self, key: ApprovalNeedKey, compute: impl FnOnce() -> bool) -> bool {
+        if let Some(answer) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&key) {
             return *answer;
         }
-        let answer = work();
+        let answer = compute();
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if all.len() >= SITUATIONS {
+        if all.len() >= MAX_CACHED_APPROVAL_NEEDS {
             all.clear();
         }
-        all.insert(situation, answer);
+        all.insert(key, answer);
         answer
     }
 }
 
 /// The capacity of [`RecentResults`]. Small, because each result can list every member.
-const RECENT: usize = 128;
+const MAX_RECENT_RESULTS: usize = 128;
 
 /// A cache of the most recently computed results of any type, each with its key.
 #[derive(Default)]
-pub(crate) struct Recent(Mutex<VecDeque<Box<dyn Any + Send>>>);
+pub(crate) struct RecentResults(Mutex<VecDeque<Box<dyn Any + Send>>>);
 
-impl Recent {
+impl RecentResults {
     /// Returns the cached result, or computes and caches it.
-    pub(crate) fn recall<Q, A>(&self, question: Q, work: impl FnOnce(&Q) -> A) -> A
+    pub(crate) fn get_or_compute<Q, A>(&self, key: Q, compute: impl FnOnce(&Q) -> A) -> A
     where
         Q: Any + PartialEq + Send,
         A: Any + Clone + Send,
     {
         let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let known = lock().iter().find_map(|entry| {
-            entry.downcast_ref::<(Q, A)>().filter(|(asked, _)| *asked == question).map(|(_, answer)| answer.clone())
+            entry.downcast_ref::<(Q, A)>().filter(|(entry_key, _)| *entry_key == key).map(|(_, answer)| answer.clone())
         });
         known.unwrap_or_else(|| {
-            let answer = work(&question);
+            let answer = compute(&key);
             let mut all = lock();
-            all.push_front(Box::new((question, answer.clone())));
-            all.truncate(RECENT);
+            all.push_front(Box::new((key, answer.clone())));
+            all.truncate(MAX_RECENT_RESULTS);
             answer
         })
     }
@@ -138,30 +138,30 @@ impl Recent {
 
 /// All caches of a roster. They don't affect equality, and a clone starts empty, so it can be changed safely.
 #[derive(Default)]
-pub(crate) struct Memos {
-    pub outlooks: Memo,
-    pub situations: Situations,
-    pub recent: Recent,
+pub(crate) struct RosterCaches {
+    pub outlooks: OutlookCache,
+    pub approval_needs: ApprovalNeedCache,
+    pub recent: RecentResults,
     /// The members of each team, sorted by name.
     pub sorted_teams: OnceLock<BTreeMap<TeamId, Vec<MemberId>>>,
 }
 
-impl fmt::Debug for Memos {
+impl fmt::Debug for RosterCaches {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Memos")
     }
 }
 
-impl Clone for Memos {
+impl Clone for RosterCaches {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl PartialEq for Memos {
+impl PartialEq for RosterCaches {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for Memos {}
+impl Eq for RosterCaches {}

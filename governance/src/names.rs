@@ -65,17 +65,17 @@ pub fn has_key(name: &str, key: &str) -> bool {
 
 /// Returns the items whose name equals `text` exactly, or else all whose name has the same [`key`]. `names` returns an
 /// item's names.
-pub fn find<'a, T, N>(things: impl Iterator<Item = &'a T> + Clone, text: &str, names: impl Fn(&'a T) -> N) -> Vec<&'a T>
+pub fn find<'a, T, N>(items: impl Iterator<Item = &'a T> + Clone, text: &str, names: impl Fn(&'a T) -> N) -> Vec<&'a T>
 where
     N: IntoIterator<Item = &'a str>,
 {
     let text = text.trim();
-    let exact: Vec<&T> = things.clone().filter(|&thing| names(thing).into_iter().any(|name| name == text)).collect();
+    let exact: Vec<&T> = items.clone().filter(|&item| names(item).into_iter().any(|name| name == text)).collect();
     if !exact.is_empty() {
         return exact;
     }
     let key = key(text);
-    things.filter(|&thing| names(thing).into_iter().any(|name| has_key(name, &key))).collect()
+    items.filter(|&item| names(item).into_iter().any(|name| has_key(name, &key))).collect()
 }
 
 /// An index of items by name, for repeated lookups.
@@ -83,10 +83,10 @@ pub struct Index<'a, T>(BTreeMap<String, Vec<(&'a str, &'a T)>>);
 
 impl<'a, T> Index<'a, T> {
     /// Indexes items that have one name each.
-    pub fn new(things: &'a [T], name: impl Fn(&'a T) -> &'a str) -> Self {
+    pub fn new(items: &'a [T], name: impl Fn(&'a T) -> &'a str) -> Self {
         let mut all: BTreeMap<String, Vec<(&str, &T)>> = BTreeMap::new();
-        for thing in things {
-            all.entry(key(name(thing))).or_default().push((name(thing), thing));
+        for item in items {
+            all.entry(key(name(item))).or_default().push((name(item), item));
         }
         Self(all)
     }
@@ -110,7 +110,7 @@ pub fn only<'a, T>(found: &[&'a T]) -> Option<&'a T> {
 
 /// Picks the match that an entry in a file refers to: one with exactly this name, or else the only one. Exact
 /// duplicates are reported separately, at their declaration.
-pub fn declared<'a, T>(found: &[&'a T], text: &str, name: impl Fn(&'a T) -> &'a str) -> Option<&'a T> {
+pub fn exact_or_only<'a, T>(found: &[&'a T], text: &str, name: impl Fn(&'a T) -> &'a str) -> Option<&'a T> {
     let exact = found.first().copied().filter(|thing| name(thing) == text.trim());
     exact.or_else(|| only(found))
 }
@@ -128,19 +128,22 @@ pub fn spellings(text: &str) -> BTreeSet<String> {
     if text.is_ascii() {
         return BTreeSet::from([text.to_owned()]);
     }
-    let small = lower(text);
+    let lowercase = lower(text);
     // The text can end in the middle of a Greek word, which has no final sigma at that position.
-    let unfinished = small.replace('ς', "σ");
-    let cases = [text.to_owned(), upper(text), capital(&small), small, capital(&unfinished), unfinished];
+    let unfinished = lowercase.replace('ς', "σ");
+    let cases = [text.to_owned(), upper(text), capital(&lowercase), lowercase, capital(&unfinished), unfinished];
     cases.iter().flat_map(|text| [text.clone(), composed(text), decomposed(text)]).collect()
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::names::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn each_start_of_a_name_is_found_in_it() {
+    fn search_matches_every_prefix_of_a_name() {
         for name in ["Κωνσταντίνος Σάββας", "İsmail Işık", "Jörg Weiß"] {
             for (end, _) in name.char_indices() {
                 assert!(search_key(name).contains(&search_key(&name[..end])), "{}", &name[..end]);
@@ -175,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn an_exact_spelling_wins_and_otherwise_all_with_the_same_name_are_found() {
+    fn find_prefers_exact_spelling_over_equivalent_names() {
         let names = ["Café", "Cafe\u{301}", "Bar"].map(str::to_owned);
         let found = |text: &str| find(names.iter(), text, |name| [name.as_str()]);
         assert_eq!(found("Cafe\u{301}"), [&names[1]]);
@@ -189,16 +192,16 @@ mod tests {
     }
 
     #[test]
-    fn a_database_is_asked_for_every_spelling_that_it_may_hold() {
-        let asked = spellings("équipe");
-        for held in ["équipe", "Équipe", "ÉQUIPE", "e\u{301}quipe", "E\u{301}QUIPE"] {
-            assert!(asked.contains(held), "{held:?} is not in {asked:?}");
+    fn spellings_cover_all_case_and_normalization_variants() {
+        let variants = spellings("équipe");
+        for stored in ["équipe", "Équipe", "ÉQUIPE", "e\u{301}quipe", "E\u{301}QUIPE"] {
+            assert!(variants.contains(stored), "{stored:?} is not in {variants:?}");
         }
         assert_eq!(spellings("api").len(), 1);
     }
 
     #[test]
-    fn names_are_sorted_without_regard_to_capitals_and_accents() {
+    fn sorting_ignores_case_and_accents() {
         let sorted = ["Ærø", "api", "Équipe", "E\u{301}tude", "Eva", "İpek", "Łukasz", "Maß", "Mast", "Øst", "Zoe"];
         let mut names = sorted;
         names.reverse();
@@ -207,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_its_own_key() {
+    fn key_is_idempotent() {
         for name in ["İZMİR", "Größe", "ﬁn", "ŉ", "ΐ", "Ω", "A\u{345}\u{301}", "ǅ", "ẖ"] {
             assert_eq!(key(&key(name)), key(name), "{name:?}");
             assert!(has_key(name, &key(name)), "{name:?}");

@@ -8,23 +8,23 @@ use strsim::generic_levenshtein;
 ///
 /// Ignores accents and case, and accepts a shared prefix: "prod" is close to "production".
 pub fn nearest<'a>(text: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let wanted = letters(text);
-    let most = (wanted.len() / 3).max(1);
+    let input = normalized_chars(text);
+    let max_distance = (input.len() / 3).max(1);
     let score = |name: &'a str| {
-        let letters = letters(name);
-        let distance = generic_levenshtein(&wanted, &letters);
-        let close = distance <= most && distance < wanted.len();
-        let begun = wanted.iter().zip(&letters).take_while(|(wanted, letter)| wanted == letter).count();
-        let begins_alike = begun >= SHORTEST && begun * 3 >= wanted.len() * 2;
-        (close || begins_alike).then_some((!close, distance, name))
+        let letters = normalized_chars(name);
+        let distance = generic_levenshtein(&input, &letters);
+        let close = distance <= max_distance && distance < input.len();
+        let prefix_len = input.iter().zip(&letters).take_while(|(input, letter)| input == letter).count();
+        let shares_prefix = prefix_len >= MIN_PREFIX_CHARS && prefix_len * 3 >= input.len() * 2;
+        (close || shares_prefix).then_some((!close, distance, name))
     };
     known.into_iter().filter_map(score).min().map(|(.., name)| name)
 }
 
 /// The shortest shared prefix that counts as a match.
-const SHORTEST: usize = 3;
+const MIN_PREFIX_CHARS: usize = 3;
 
-fn letters(name: &str) -> Vec<char> {
+fn normalized_chars(name: &str) -> Vec<char> {
     unaccented(&names::key(name)).chars().collect()
 }
 

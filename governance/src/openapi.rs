@@ -11,7 +11,7 @@ use utoipa::openapi::RefOr;
 use utoipa::openapi::schema::{ArrayBuilder, Object, ObjectBuilder, OneOfBuilder, Schema, Type};
 use utoipa::{PartialSchema, ToSchema};
 
-fn text() -> ObjectBuilder {
+fn string_schema() -> ObjectBuilder {
     ObjectBuilder::new().schema_type(Type::String)
 }
 
@@ -25,7 +25,7 @@ macro_rules! keyed {
         impl PartialSchema for $name {
             fn schema() -> RefOr<Schema> {
                 let keys = $all.iter().map(|one| one.key());
-                schema(text().description(Some($says)).enum_values(Some(keys)))
+                schema(string_schema().description(Some($says)).enum_values(Some(keys)))
             }
         }
 
@@ -44,8 +44,12 @@ keyed! {
 
 impl PartialSchema for Action {
     fn schema() -> RefOr<Schema> {
-        let says = "The key of a protected action: a built-in one, or one that the organization defined.";
-        schema(text().description(Some(says)).examples(Self::BUILT_IN.map(|action| action.to_string())))
+        let description_text = "The key of a protected action: a built-in one, or one that the organization defined.";
+        schema(
+            string_schema()
+                .description(Some(description_text))
+                .examples(Self::BUILT_IN.map(|action| action.to_string())),
+        )
     }
 }
 
@@ -57,8 +61,8 @@ impl ToSchema for Action {
 
 impl PartialSchema for Digest {
     fn schema() -> RefOr<Schema> {
-        let says = "The SHA-256 of the text's UTF-8 bytes, or of the JSON in canonical form (RFC 8785, but with all digits of every number). Without a payload, that of the empty text.";
-        schema(text().description(Some(says)).pattern(Some("^sha256:[0-9a-fA-F]{64}$")))
+        let description_text = "The SHA-256 of the text's UTF-8 bytes, or of the JSON in canonical form (RFC 8785, but with all digits of every number). Without a payload, that of the empty text.";
+        schema(string_schema().description(Some(description_text)).pattern(Some("^sha256:[0-9a-fA-F]{64}$")))
     }
 }
 
@@ -70,8 +74,12 @@ impl ToSchema for Digest {
 
 impl PartialSchema for LabelValues {
     fn schema() -> RefOr<Schema> {
-        let says = "A value that the label can have, or a list of them.";
-        OneOfBuilder::new().description(Some(says)).item(text()).item(ArrayBuilder::new().items(text())).into()
+        let description_text = "A value that the label can have, or a list of them.";
+        OneOfBuilder::new()
+            .description(Some(description_text))
+            .item(string_schema())
+            .item(ArrayBuilder::new().items(string_schema()))
+            .into()
     }
 }
 

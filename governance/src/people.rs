@@ -3,7 +3,7 @@
 mod accounts;
 mod delegation;
 mod duplicates;
-mod typed;
+mod list_parser;
 
 pub use crate::permission::Permission;
 pub use crate::requesters::Requesters;
@@ -11,11 +11,11 @@ pub(crate) use accounts::starter_name;
 pub use accounts::{CodeHost, ServiceAccount, account_name};
 pub use delegation::Delegation;
 pub use duplicates::Identifiers;
-pub use typed::typed_list;
+pub use list_parser::parse_people_list;
 
 use crate::action::Action;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::memo::Memos;
+use crate::memo::RosterCaches;
 use crate::names;
 use crate::shared::Shared;
 use std::collections::{BTreeMap, BTreeSet};
@@ -68,13 +68,13 @@ pub struct Member {
 /// A snapshot of the people in one organization. Clones share their data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
-    everyone: Shared<Everyone>,
+    data: Shared<RosterData>,
     /// The delegations that are currently in effect.
     delegations: Shared<Vec<Delegation>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Everyone {
+struct RosterData {
     members: BTreeMap<MemberId, Member>,
     teams: BTreeMap<TeamId, Team>,
     roles: BTreeMap<OrgRoleId, OrgRole>,
@@ -83,7 +83,7 @@ struct Everyone {
     with_role: BTreeMap<OrgRoleId, Vec<MemberId>>,
     reviewers: Vec<MemberId>,
     /// The number of members with each role, active or not.
-    holders: BTreeMap<OrgRoleId, usize>,
+    holder_counts: BTreeMap<OrgRoleId, usize>,
     /// The members of each team, active or not.
     all_in_team: BTreeMap<TeamId, Vec<MemberId>>,
     accounts: BTreeMap<MemberId, ServiceAccount>,
@@ -91,7 +91,7 @@ struct Everyone {
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
     /// Maps each duplicate to the member who counts in their place.
     duplicates: BTreeMap<MemberId, MemberId>,
-    memos: Memos,
+    caches: RosterCaches,
 }
 
 impl Roster {
@@ -100,49 +100,49 @@ impl Roster {
         teams: impl IntoIterator<Item = Team>,
         roles: impl IntoIterator<Item = OrgRole>,
     ) -> Self {
-        let mut everyone = Everyone {
+        let mut data = RosterData {
             members: members.into_iter().map(|member| (member.id, member)).collect(),
             teams: teams.into_iter().map(|team| (team.id, team)).collect(),
             roles: roles.into_iter().map(|role| (role.id, role)).collect(),
-            ..Everyone::default()
+            ..RosterData::default()
         };
-        let reviews = |role: &OrgRole| role.permissions.contains(&Permission::RequestsReview);
+        let can_review = |role: &OrgRole| role.permissions.contains(&Permission::RequestsReview);
         let reviewing: BTreeSet<OrgRoleId> =
-            everyone.roles.values().filter(|role| reviews(role)).map(|r| r.id).collect();
-        for member in everyone.members.values().filter(|member| member.active) {
+            data.roles.values().filter(|role| can_review(role)).map(|r| r.id).collect();
+        for member in data.members.values().filter(|member| member.active) {
             for team in &member.teams {
-                everyone.in_team.entry(*team).or_default().push(member.id);
+                data.in_team.entry(*team).or_default().push(member.id);
             }
             for role in &member.roles {
-                everyone.with_role.entry(*role).or_default().push(member.id);
+                data.with_role.entry(*role).or_default().push(member.id);
             }
             if !member.roles.is_disjoint(&reviewing) {
-                everyone.reviewers.push(member.id);
+                data.reviewers.push(member.id);
             }
         }
-        for member in everyone.members.values() {
+        for member in data.members.values() {
             for team in &member.teams {
-                everyone.all_in_team.entry(*team).or_default().push(member.id);
+                data.all_in_team.entry(*team).or_default().push(member.id);
             }
             for role in &member.roles {
-                *everyone.holders.entry(*role).or_default() += 1;
+                *data.holder_counts.entry(*role).or_default() += 1;
             }
         }
-        Self { everyone: Shared::from(everyone), delegations: Shared::default() }
+        Self { data: Shared::from(data), delegations: Shared::default() }
     }
 
     /// Returns the roster with these delegations in effect, except any whose delegator or delegate is inactive.
     #[must_use]
     pub fn with_delegations(self, delegations: impl IntoIterator<Item = Delegation>) -> Self {
         let active = |id| self.active(id).is_some();
-        let holds = |delegation: &Delegation| active(delegation.from) && active(delegation.to);
-        let delegations: Vec<Delegation> = delegations.into_iter().filter(holds).collect();
+        let is_valid = |delegation: &Delegation| active(delegation.from) && active(delegation.to);
+        let delegations: Vec<Delegation> = delegations.into_iter().filter(is_valid).collect();
         Self { delegations: Shared::from(delegations), ..self }
     }
 
     /// Whether both rosters share their data and have equal delegations. A cheap check that doesn't compare members.
     pub fn is_copy_of(&self, other: &Self) -> bool {
-        self.everyone.is_copy_of(&other.everyone) && self.delegations == other.delegations
+        self.data.is_copy_of(&other.data) && self.delegations == other.delegations
     }
 
     /// Returns the delegations that are currently in effect.
@@ -162,20 +162,20 @@ impl Roster {
 
     /// Returns all members, active or not.
     pub fn members(&self) -> impl Iterator<Item = &Member> + Clone {
-        self.everyone.members.values()
+        self.data.members.values()
     }
 
     pub fn teams(&self) -> impl Iterator<Item = &Team> + Clone {
-        self.everyone.teams.values()
+        self.data.teams.values()
     }
 
     pub fn roles(&self) -> impl Iterator<Item = &OrgRole> + Clone {
-        self.everyone.roles.values()
+        self.data.roles.values()
     }
 
     /// Returns the member, active or not.
     pub fn member(&self, id: MemberId) -> Option<&Member> {
-        self.everyone.members.get(&id)
+        self.data.members.get(&id)
     }
 
     /// Returns the member only if they're active.
@@ -184,27 +184,27 @@ impl Roster {
     }
 
     pub fn team(&self, id: TeamId) -> Option<&Team> {
-        self.everyone.teams.get(&id)
+        self.data.teams.get(&id)
     }
 
     pub fn role(&self, id: OrgRoleId) -> Option<&OrgRole> {
-        self.everyone.roles.get(&id)
+        self.data.roles.get(&id)
     }
 
     /// Returns the active members of a team, ordered by ID.
     pub fn in_team(&self, id: TeamId) -> &[MemberId] {
-        self.everyone.in_team.get(&id).map_or(&[], Vec::as_slice)
+        self.data.in_team.get(&id).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the members of a team, active or not, ordered by ID.
     pub fn all_in_team(&self, id: TeamId) -> &[MemberId] {
-        self.everyone.all_in_team.get(&id).map_or(&[], Vec::as_slice)
+        self.data.all_in_team.get(&id).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the members of a team, active or not, ordered by name. All teams are sorted once per roster.
     pub fn all_in_team_by_name(&self, id: TeamId) -> &[MemberId] {
-        let sorted = self.memos().sorted_teams.get_or_init(|| {
-            let mut teams = self.everyone.all_in_team.clone();
+        let sorted = self.caches().sorted_teams.get_or_init(|| {
+            let mut teams = self.data.all_in_team.clone();
             for members in teams.values_mut() {
                 members.sort_by_cached_key(|member| names::sort_key(self.member_name(*member)));
             }
@@ -215,22 +215,22 @@ impl Roster {
 
     /// Returns the active members who hold an org role, ordered by ID.
     pub fn with_role(&self, id: OrgRoleId) -> &[MemberId] {
-        self.everyone.with_role.get(&id).map_or(&[], Vec::as_slice)
+        self.data.with_role.get(&id).map_or(&[], Vec::as_slice)
     }
 
     /// Counts the members who hold an org role, active or not.
     pub fn count_holders(&self, id: OrgRoleId) -> usize {
-        self.everyone.holders.get(&id).copied().unwrap_or_default()
+        self.data.holder_counts.get(&id).copied().unwrap_or_default()
     }
 
     /// Returns the active members who can review requests, ordered by ID.
     pub fn reviewers(&self) -> &[MemberId] {
-        &self.everyone.reviewers
+        &self.data.reviewers
     }
 
     /// Returns the cached analyses of policies and requests for this roster.
-    pub(crate) fn memos(&self) -> &Memos {
-        &self.everyone.memos
+    pub(crate) fn caches(&self) -> &RosterCaches {
+        &self.data.caches
     }
 
     /// Returns the permissions of an active service account, or the union over an active member's roles. Empty for
@@ -242,27 +242,27 @@ impl Roster {
         self.active(id)
             .into_iter()
             .flat_map(|member| &member.roles)
-            .filter_map(|role| self.everyone.roles.get(role))
+            .filter_map(|role| self.data.roles.get(role))
             .flat_map(|role| role.permissions.iter().copied())
             .collect()
     }
 
     /// Whether an active member or service account holds the permission.
-    pub fn may(&self, id: MemberId, permission: Permission) -> bool {
+    pub fn has_permission(&self, id: MemberId, permission: Permission) -> bool {
         if let Some(account) = self.service_account(id) {
             return account.active && account.permissions.contains(&permission);
         }
-        self.active(id).is_some_and(|member| self.roles_give(member, permission))
+        self.active(id).is_some_and(|member| self.roles_grant(member, permission))
     }
 
     /// Whether one of a member's org roles has the permission.
-    pub(crate) fn roles_give(&self, member: &Member, permission: Permission) -> bool {
+    pub(crate) fn roles_grant(&self, member: &Member, permission: Permission) -> bool {
         member.roles.iter().filter_map(|role| self.role(*role)).any(|role| role.permissions.contains(&permission))
     }
 
     /// Whether an active member has the permissions to request an action.
-    pub fn may_ask_for(&self, id: MemberId, action: Action) -> bool {
-        action.needs().iter().all(|needed| self.may(id, *needed))
+    pub fn can_request(&self, id: MemberId, action: Action) -> bool {
+        action.required_permissions().iter().all(|needed| self.has_permission(id, *needed))
     }
 
     /// Finds a member by ID, email address (also `Name <a@example.com>`) or name, as people write them in policies.
@@ -285,36 +285,36 @@ impl Roster {
     }
 
     /// Whether the text matches several members.
-    pub fn names_several(&self, text: &str) -> bool {
+    pub fn is_ambiguous_member(&self, text: &str) -> bool {
         self.members_named(text).len() > 1
     }
 
     /// Explains why [`Self::find_member`] finds nothing.
-    pub fn no_member(&self, text: &str) -> String {
+    pub fn member_lookup_error(&self, text: &str) -> String {
         let named = self.members_named(text).into_iter();
         let found = named.map(|member| (member.name.as_str(), member.email.clone())).collect();
-        missing(t!(people.member_not_found, text), t!(people.members), text, found)
+        lookup_error(t!(people.member_not_found, text), t!(people.members), text, found)
     }
 
     /// Explains why [`Self::find_team`] finds nothing.
-    pub fn no_team(&self, text: &str) -> String {
+    pub fn team_lookup_error(&self, text: &str) -> String {
         let named = self.teams_named(text).into_iter();
         let found = named.map(|team| (team.name.as_str(), team.id.to_string())).collect();
-        missing(t!(people.team_not_found, text), t!(people.teams), text, found)
+        lookup_error(t!(people.team_not_found, text), t!(people.teams), text, found)
     }
 
     /// Explains why [`Self::find_role`] finds nothing.
-    pub fn no_role(&self, text: &str) -> String {
+    pub fn role_lookup_error(&self, text: &str) -> String {
         let named = self.roles_named(text).into_iter();
         let found = named.map(|role| (role.name.as_str(), role.id.to_string())).collect();
-        missing(t!(people.role_not_found, text), t!(people.roles), text, found)
+        lookup_error(t!(people.role_not_found, text), t!(people.roles), text, found)
     }
 
     fn members_named(&self, text: &str) -> Vec<&Member> {
         if let Some(member) = text.trim().parse().ok().and_then(|id| self.member(id)) {
             return vec![member];
         }
-        let text = typed::address(text).unwrap_or(text);
+        let text = list_parser::extract_email(text).unwrap_or(text);
         let by_email = names::find(self.members(), text, |member| [member.email.as_str()]);
         if by_email.is_empty() { names::find(self.members(), text, |member| [member.name.as_str()]) } else { by_email }
     }
@@ -346,12 +346,12 @@ impl Roster {
 }
 
 /// Returns the message for a failed lookup, which had either no match or several.
-fn missing(not_found: String, kind: &str, text: &str, found: Vec<(&str, String)>) -> String {
+fn lookup_error(not_found: String, kind: &str, text: &str, found: Vec<(&str, String)>) -> String {
     if found.is_empty() { not_found } else { names::ambiguous(kind, text, &found) }
 }
 
 /// Summarizes `count` members, given the first names in the list: "Ana", "Ana and Bo", "Ana, Bo and 2 others".
-pub fn in_words<'a>(names: impl IntoIterator<Item = &'a str>, count: u64) -> String {
+pub fn summarize_names<'a>(names: impl IntoIterator<Item = &'a str>, count: u64) -> String {
     let first: Vec<&str> = names.into_iter().take(3).collect();
     match (first.as_slice(), count) {
         ([], _) => t!(people.no_one).to_owned(),
@@ -362,12 +362,15 @@ pub fn in_words<'a>(names: impl IntoIterator<Item = &'a str>, count: u64) -> Str
     }
 }
 
+#[allow(deprecated)]
+pub use crate::deprecated::people::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn an_admin_may_do_all_but_break_the_glass() {
+    fn admin_has_every_permission_except_starting_break_glass() {
         let [(_, owner), (_, admin), ..] = built_in_roles();
         let missing: Vec<_> = owner.difference(&admin).collect();
         assert_eq!(missing, [&Permission::BreakGlassInitiate]);

@@ -14,7 +14,7 @@ macro_rules! permissions {
             /// Returns the key that the API and the CLI use.
             pub const fn key(self) -> &'static str { match self { $(Self::$variant => $key),+ } }
             /// Returns a short description of what the permission allows.
-            pub const fn says(self) -> &'static str { match self { $(Self::$variant => $says),+ } }
+            pub const fn description(self) -> &'static str { match self { $(Self::$variant => $says),+ } }
         }
     };
 }

@@ -128,7 +128,7 @@ impl CodeHost {
     }
 
     /// Returns the identities of the person who started a job, most reliable first.
-    fn started_by(self, claims: &JobClaims) -> Vec<String> {
+    fn starter_identities(self, claims: &JobClaims) -> Vec<String> {
         let at = |name: &Option<String>| name.as_ref().map(|name| format!("{}:{name}", self.word()));
         let names = match self {
             Self::GitHub if claims.is_rerun_by_another() => [None, None],
@@ -142,7 +142,7 @@ impl CodeHost {
 
 impl TrustedPipeline {
     /// Returns a short description: "acme/shop, branch main, environment production".
-    pub fn says(&self) -> String {
+    pub fn describe(&self) -> String {
         let branch = self.branch.as_ref().map(|branch| t!(people.trusted_branch, branch)).unwrap_or_default();
         let environment =
             self.environment.as_ref().map(|name| t!(people.trusted_environment, name)).unwrap_or_default();
@@ -162,23 +162,26 @@ impl TrustedPipeline {
             CodeHost::GitLab => (&claims.project_path, gitlab_ref(claims)),
         };
         let is_environment = |pattern: &str, name: &str| match self.host {
-            CodeHost::GitHub => matches(&lower(pattern), &lower(name)),
-            CodeHost::GitLab => matches(pattern, name),
+            CodeHost::GitHub => matches_glob(&lower(pattern), &lower(name)),
+            CodeHost::GitLab => matches_glob(pattern, name),
         };
         let fits = self.is_issued_by(&claims.iss)
             && (self.allow_outside_events != Some(false) || claims.outside_event().is_none())
-            && !claims.runs_elsewhere()
-            && repository.as_ref().is_some_and(|name| matches(&lower(&self.repository), &lower(name)))
-            && self.branch.as_ref().is_none_or(|branch| full_ref.is_some_and(|name| matches(&full(branch), &name)))
+            && !claims.runs_in_other_project()
+            && repository.as_ref().is_some_and(|name| matches_glob(&lower(&self.repository), &lower(name)))
+            && self
+                .branch
+                .as_ref()
+                .is_none_or(|branch| full_ref.is_some_and(|name| matches_glob(&qualified_ref(branch), &name)))
             && self.environment.as_ref().is_none_or(|environment| {
                 claims.environment.as_ref().is_some_and(|name| is_environment(environment, name))
             });
-        fits.then(|| self.host.started_by(claims))
+        fits.then(|| self.host.starter_identities(claims))
     }
 }
 
 /// Prefixes a branch name with `refs/heads/`, so a branch can't be mistaken for a tag.
-fn full(branch: &str) -> String {
+fn qualified_ref(branch: &str) -> String {
     if branch.starts_with("refs/") { branch.to_owned() } else { format!("refs/heads/{branch}") }
 }
 
@@ -193,7 +196,7 @@ fn gitlab_ref(claims: &JobClaims) -> Option<String> {
 }
 
 /// Whether `text` matches a pattern in which `*` matches any text.
-fn matches(pattern: &str, text: &str) -> bool {
+fn matches_glob(pattern: &str, text: &str) -> bool {
     let mut parts: Vec<&str> = pattern.split('*').collect();
     let Some(last) = parts.pop() else { return false };
     let Some((first, between)) = parts.split_first() else { return last == text };
@@ -220,7 +223,7 @@ mod tests {
         body.check().unwrap()
     }
 
-    fn at_github(git_ref: &str) -> JobClaims {
+    fn github_claims(git_ref: &str) -> JobClaims {
         JobClaims {
             iss: "https://token.actions.githubusercontent.com".into(),
             jti: "1".into(),
@@ -233,9 +236,9 @@ mod tests {
     }
 
     #[test]
-    fn a_job_is_trusted_if_every_pattern_fits() {
+    fn job_is_trusted_if_every_pattern_matches() {
         let admits = |repository: &str, branch: Option<&str>, environment: Option<&str>, git_ref: &str| {
-            pipeline(CodeHost::GitHub, repository, branch, environment).admits(&at_github(git_ref)).is_some()
+            pipeline(CodeHost::GitHub, repository, branch, environment).admits(&github_claims(git_ref)).is_some()
         };
         assert!(admits("acme/shop", None, None, "refs/heads/x"));
         assert!(admits("acme/*", Some("release/*"), Some("prod*"), "refs/heads/release/7"));
@@ -248,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pattern_holds_from_the_first_letter_to_the_last() {
+    fn pattern_must_match_the_whole_text() {
         for (pattern, text, fits) in [
             ("a*b*c", "abc", true),
             ("a*b*c", "a-b-b-c", true),
@@ -257,36 +260,36 @@ mod tests {
             ("*", "", true),
             ("", "a", false),
         ] {
-            assert_eq!(matches(pattern, text), fits, "{pattern} {text}");
+            assert_eq!(matches_glob(pattern, text), fits, "{pattern} {text}");
         }
     }
 
     #[test]
     fn a_rerun_counts_for_the_first_starter_only_if_the_job_confirms_them() {
         let trusted = pipeline(CodeHost::GitHub, "acme/shop", None, None);
-        for (attempt, told, is_known) in [
+        for (attempt, reported_starter, is_known) in [
             ("1", None, true),
             ("2", Some("github:OctoCat"), true),
             ("2", Some("github:hubot"), false),
             ("2", None, false),
         ] {
-            let (run_attempt, triggered_by) = (Some(attempt.to_owned()), told.map(str::to_owned));
+            let (run_attempt, triggered_by) = (Some(attempt.to_owned()), reported_starter.map(str::to_owned));
             let names =
-                trusted.admits(&JobClaims { run_attempt, triggered_by, ..at_github("refs/heads/main") }).unwrap();
-            assert_eq!(names, Vec::from_iter(is_known.then_some("github:octocat")), "{attempt} {told:?}");
+                trusted.admits(&JobClaims { run_attempt, triggered_by, ..github_claims("refs/heads/main") }).unwrap();
+            assert_eq!(names, Vec::from_iter(is_known.then_some("github:octocat")), "{attempt} {reported_starter:?}");
         }
     }
 
     #[test]
-    fn an_issuer_speaks_for_itself_alone() {
+    fn tokens_from_another_issuer_are_not_trusted() {
         let trusted = pipeline(CodeHost::GitHub, "acme/shop", None, None);
-        let foreign = JobClaims { iss: "https://evil.example.com".into(), ..at_github("refs/heads/main") };
+        let foreign = JobClaims { iss: "https://evil.example.com".into(), ..github_claims("refs/heads/main") };
         assert_eq!(trusted.admits(&foreign), None);
-        assert_eq!(trusted.admits(&at_github("refs/heads/main")), Some(vec!["github:octocat".to_owned()]));
+        assert_eq!(trusted.admits(&github_claims("refs/heads/main")), Some(vec!["github:octocat".to_owned()]));
     }
 
     #[test]
-    fn a_job_at_gitlab_is_known_by_its_project_and_by_the_address_of_who_started_it() {
+    fn gitlab_job_matches_by_project_and_identifies_starter_by_email() {
         let claims = JobClaims {
             iss: "https://gitlab.com".into(),
             project_path: Some("acme/web/shop".into()),
@@ -303,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_merge_request_at_gitlab_passes_for_no_branch_and_a_fork_for_no_project() {
+    fn gitlab_merge_request_matches_no_branch_and_fork_matches_no_project() {
         let on_main = JobClaims {
             iss: "https://gitlab.com".into(),
             project_path: Some("acme/shop".into()),
@@ -322,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn the_owner_of_a_repository_is_named() {
+    fn repository_pattern_must_name_an_exact_owner() {
         for repository in ["shop", "*/shop", "a*/shop", "/shop", "acme/"] {
             let body = TrustedPipelineBody {
                 host: CodeHost::GitHub,
@@ -333,7 +336,7 @@ mod tests {
             };
             let errors = body.check().unwrap_err();
             assert_eq!(
-                errors.of("repository"),
+                errors.message_for("repository"),
                 Some("must name the owner, such as acme/shop or acme/*"),
                 "{repository}"
             );

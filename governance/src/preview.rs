@@ -1,12 +1,12 @@
 //! Previews what an unsaved policy would do. The server and the browser compute the same result.
 
 use crate::action::Actions;
-use crate::evaluation::{Outlook, finish, for_every_requester, outlook};
+use crate::evaluation::{FeasibilityOutlook, blocked_requesters, outlook, suggest_approvers};
 use crate::fields::FieldErrors;
 use crate::ids::TemplateId;
 use crate::names::sort_key;
 use crate::people::{Permission, Roster};
-use crate::policy::approvers::{Ground, eligible};
+use crate::policy::approvers::{EligibilityReason, eligible};
 use crate::policy::clocks::{Clocks, ZoneDatabase};
 use crate::policy::next_days::{LocalTime, clock_changes, next_days};
 use crate::policy::week::{Week, WeekLine};
@@ -18,47 +18,51 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// The number of days that the preview looks ahead.
-const DAYS: u32 = 7;
+const PREVIEW_DAYS: u32 = 7;
 
 /// The preview of a policy form, with the validation errors that prevent saving it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Draft {
+pub struct DraftPreview {
     /// `None` while a field that the preview depends on is invalid.
     pub preview: Option<Preview>,
     pub problems: FieldErrors,
 }
 
-impl Draft {
+impl DraftPreview {
     /// Validates a policy form and previews it. A missing name or scope is reported but doesn't prevent the preview,
     /// because neither affects when the policy applies or who can approve. Invalid reminders are left out of the
     /// preview.
-    pub fn of(body: &PolicyBody, roster: &Roster, known: &Actions, organization_zone: Tz, now: Timestamp) -> Self {
-        Self::by(&ZoneDatabase, body, roster, known, organization_zone, now)
+    pub fn new(body: &PolicyBody, roster: &Roster, actions: &Actions, organization_zone: Tz, now: Timestamp) -> Self {
+        Self::with_clocks(&ZoneDatabase, body, roster, actions, organization_zone, now)
     }
 
     /// Like [`Self::new`], but takes local times from `clocks` instead of the built-in zone database.
-    pub fn by(
+    pub fn with_clocks(
         clocks: &impl Clocks,
         body: &PolicyBody,
         roster: &Roster,
-        known: &Actions,
+        actions: &Actions,
         organization_zone: Tz,
         now: Timestamp,
     ) -> Self {
-        let draw = |template: &Template| Some(Preview::of(template, roster, known, organization_zone, clocks, now));
-        match body.check_for_save(roster, known) {
-            Ok(template) => Self { preview: draw(&template), problems: FieldErrors::default() },
+        let build_preview =
+            |template: &Template| Some(Preview::new(template, roster, actions, organization_zone, clocks, now));
+        match body.check_for_save(roster, actions) {
+            Ok(template) => Self { preview: build_preview(&template), problems: FieldErrors::default() },
             Err(problems) => {
                 // Invalid reminders don't prevent the preview either.
-                let unread = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
-                let drawn = PolicyBody {
-                    reminders: body.reminders.clone().filter(|_| !unread),
+                let has_invalid_reminders = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
+                let previewable = PolicyBody {
+                    reminders: body.reminders.clone().filter(|_| !has_invalid_reminders),
                     name: "draft".to_owned(),
                     description: String::new(),
                     scope: Scope::Organization.word().to_owned(),
                     ..body.clone()
                 };
-                Self { preview: drawn.check_for_save(roster, known).ok().as_ref().and_then(draw), problems }
+                Self {
+                    preview: previewable.check_for_save(roster, actions).ok().as_ref().and_then(build_preview),
+                    problems,
+                }
             }
         }
     }
@@ -69,9 +73,9 @@ impl Draft {
 pub struct Preview {
     /// The whole policy in one sentence.
     pub sentence: String,
-    pub when: When,
+    pub when: SchedulePreview,
     /// The members who can approve now, grouped by the reason they're eligible.
-    pub approvers: Vec<Approving>,
+    pub approvers: Vec<ApproverGroup>,
     /// The reasons why the current members can't satisfy the policy. Empty if they can.
     pub infeasible: Vec<String>,
     /// Sentences that name the members whose requests no one could approve.
@@ -84,7 +88,7 @@ pub struct Preview {
 
 /// The days and hours at which a policy's time conditions apply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct When {
+pub struct SchedulePreview {
     pub zone: Tz,
     pub week: Week,
     pub lines: Vec<WeekLine>,
@@ -102,7 +106,7 @@ pub struct When {
 
 /// Members who are eligible to approve for the same reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Approving {
+pub struct ApproverGroup {
     /// The reason, such as "member of SRE".
     pub ground: String,
     /// The members' names, in alphabetical order.
@@ -111,28 +115,29 @@ pub struct Approving {
 
 impl Preview {
     /// Previews `template` at `now` with the current roster.
-    pub fn of(
+    pub fn new(
         template: &Template,
         roster: &Roster,
-        known: &Actions,
+        actions: &Actions,
         organization_zone: Tz,
         clocks: &impl Clocks,
         now: Timestamp,
     ) -> Self {
         // An unsaved policy has no id, and the preview doesn't depend on one.
         let policy = Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() };
-        let Outlook { infeasible, in_vain } = outlook(&policy, roster);
-        let openers = || roster.members().filter(|member| roster.may(member.id, Permission::RequestsOpen)).count();
-        let in_vain_for_all = !in_vain.is_empty() && for_every_requester(&policy, roster).len() == openers();
-        let smallest = finish(&[&policy], &BTreeSet::new(), None, roster).map(|finish| finish.says());
+        let FeasibilityOutlook { infeasible, in_vain } = outlook(&policy, roster);
+        let count_requesters =
+            || roster.members().filter(|member| roster.has_permission(member.id, Permission::RequestsOpen)).count();
+        let in_vain_for_all = !in_vain.is_empty() && blocked_requesters(&policy, roster).len() == count_requesters();
+        let smallest = suggest_approvers(&[&policy], &BTreeSet::new(), None, roster).map(|finish| finish.describe());
         Self {
-            sentence: template.sentence(roster, known, organization_zone),
-            when: When::of(template, organization_zone, clocks, now),
-            approvers: approving(&policy, roster),
+            sentence: template.sentence(roster, actions, organization_zone),
+            when: SchedulePreview::new(template, organization_zone, clocks, now),
+            approvers: group_approvers(&policy, roster),
             infeasible,
             in_vain,
             in_vain_for_all,
-            smallest: smallest.filter(|says| !says.is_empty()),
+            smallest: smallest.filter(|description| !description.is_empty()),
         }
     }
 
@@ -142,12 +147,12 @@ impl Preview {
     }
 }
 
-impl When {
-    fn of(template: &Template, organization_zone: Tz, clocks: &impl Clocks, now: Timestamp) -> Self {
+impl SchedulePreview {
+    fn new(template: &Template, organization_zone: Tz, clocks: &impl Clocks, now: Timestamp) -> Self {
         let conditions = &template.conditions;
         let zone = conditions.zone(organization_zone);
-        let week = Week::of(conditions);
-        let local = LocalTime::of(now, zone, clocks);
+        let week = Week::from_conditions(conditions);
+        let local = LocalTime::new(now, zone, clocks);
         let (day, hour) = local.day_and_hour();
         let applies = conditions.covers(day, hour);
         let (day, time, offset) = (local.day(), local.clock(), local.utc());
@@ -156,33 +161,37 @@ impl When {
         } else {
             t!(policy.does_not_apply_now, day, time, offset)
         };
-        let spans = next_days(conditions, now, DAYS, organization_zone, clocks);
+        let spans = next_days(conditions, now, PREVIEW_DAYS, organization_zone, clocks);
         Self {
             zone,
             week,
             lines: week.lines(),
             time_match: conditions.time_match,
-            other: Week::of_the_other_match(conditions),
+            other: Week::for_opposite_time_match(conditions),
             now: right_now,
-            spans: spans.iter().map(|span| (span.says(), span.lasts())).collect(),
-            changes: clock_changes(zone, now, DAYS, clocks).iter().map(|change| change.says()).collect(),
+            spans: spans.iter().map(|span| (span.describe(), span.format_duration())).collect(),
+            changes: clock_changes(zone, now, PREVIEW_DAYS, clocks).iter().map(|change| change.describe()).collect(),
         }
     }
 }
 
 /// Groups all eligible approvers by the reason they're eligible, smallest group first.
-fn approving(policy: &Policy, roster: &Roster) -> Vec<Approving> {
-    let mut groups: Vec<(Ground, Approving)> = Vec::new();
+fn group_approvers(policy: &Policy, roster: &Roster) -> Vec<ApproverGroup> {
+    let mut groups: Vec<(EligibilityReason, ApproverGroup)> = Vec::new();
     for (member, ground) in eligible(policy, None, roster) {
         match groups.iter_mut().find(|(known, _)| *known == ground) {
             Some((_, group)) => group.names.push(member.name.clone()),
-            None => groups.push((ground, Approving { ground: ground.says(roster), names: vec![member.name.clone()] })),
+            None => groups
+                .push((ground, ApproverGroup { ground: ground.describe(roster), names: vec![member.name.clone()] })),
         }
     }
-    let mut groups: Vec<Approving> = groups.into_iter().map(|(_, group)| group).collect();
+    let mut groups: Vec<ApproverGroup> = groups.into_iter().map(|(_, group)| group).collect();
     for group in &mut groups {
         group.names.sort_by_cached_key(|name| sort_key(name));
     }
     groups.sort_by_key(|group| group.names.len());
     groups
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::preview::*;

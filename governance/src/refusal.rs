@@ -5,7 +5,7 @@ use crate::ids::RequestId;
 use crate::people::Permission;
 use crate::policy::Policy;
 use crate::resources::{Environment, Freeze};
-use crate::sessions::Owed;
+use crate::sessions::OwedReview;
 use crate::state::StateName;
 use crate::time::length_in_words;
 use chrono::TimeDelta;
@@ -33,37 +33,37 @@ impl Violation {
         }
     }
 
-    const REASON: &str = "reason-required";
+    const REASON_REQUIRED_CODE: &str = "reason-required";
 
     /// A matched policy requires a reason, and none was given.
     pub fn reason_required(policy: &Policy) -> Self {
-        let says = t!(refusals.reason_required, policy = policy.template.name);
-        Self::new(Self::REASON, says, Some(policy))
+        let message = t!(refusals.reason_required, policy = policy.template.name);
+        Self::new(Self::REASON_REQUIRED_CODE, message, Some(policy))
     }
 
     /// Returns whether giving a reason would resolve this violation.
-    pub fn is_of_reason(&self) -> bool {
-        self.code == Self::REASON
+    pub fn is_reason_required(&self) -> bool {
+        self.code == Self::REASON_REQUIRED_CODE
     }
 
     /// The code for a job whose starter is unknown or unproved.
-    const TRIGGER: &str = "unknown-trigger";
+    const UNKNOWN_TRIGGER_CODE: &str = "unknown-trigger";
 
     /// A matched policy blocks jobs that no known member started. `reported_name` is the starter that the caller named.
-    pub fn unknown_trigger(policy: &Policy, told: Option<&str>) -> Self {
-        let why = match told {
+    pub fn unknown_trigger(policy: &Policy, reported_name: Option<&str>) -> Self {
+        let why = match reported_name {
             Some("") => t!(refusals.trigger_not_in_token).to_owned(),
             Some(name) => t!(refusals.trigger_not_a_member, name),
             None => t!(refusals.trigger_not_given).to_owned(),
         };
-        let says = t!(refusals.unknown_trigger, policy = policy.template.name, why);
-        Self::new(Self::TRIGGER, says, Some(policy))
+        let message = t!(refusals.unknown_trigger, policy = policy.template.name, why);
+        Self::new(Self::UNKNOWN_TRIGGER_CODE, message, Some(policy))
     }
 
     /// A matched policy blocks jobs that don't prove who started them.
     pub fn unproved_trigger(policy: &Policy) -> Self {
-        let says = t!(refusals.unproved_trigger, policy = policy.template.name);
-        Self::new(Self::TRIGGER, says, Some(policy))
+        let message = t!(refusals.unproved_trigger, policy = policy.template.name);
+        Self::new(Self::UNKNOWN_TRIGGER_CODE, message, Some(policy))
     }
 
     /// The environment is frozen. `event::frozen` parses this message in stored events, so its text is hard-coded.
@@ -79,33 +79,33 @@ impl Violation {
 
     /// A policy that was satisfied no longer is.
     pub fn quorum_lost(policy: &Policy, missing: &str) -> Self {
-        let says = t!(refusals.quorum_lost, policy = policy.template.name, missing);
-        Self::new("quorum-lost", says, Some(policy))
+        let message = t!(refusals.quorum_lost, policy = policy.template.name, missing);
+        Self::new("quorum-lost", message, Some(policy))
     }
 
     /// A policy applies now that didn't apply when the request was opened.
     pub fn policy_added(policy: &Policy) -> Self {
-        let says = t!(refusals.policy_added, policy = policy.template.name);
-        Self::new("policy-added", says, Some(policy))
+        let message = t!(refusals.policy_added, policy = policy.template.name);
+        Self::new("policy-added", message, Some(policy))
     }
 
     /// A newer request for the same action and target has run since this one was approved.
     pub fn newer_released(newer: u64) -> Self {
-        let says = t!(refusals.newer_released, newer);
-        Self::new(Self::NEWER_RELEASED, says, None)
+        let message = t!(refusals.newer_released, newer);
+        Self::new(Self::NEWER_RELEASED_CODE, message, None)
     }
 
-    const NEWER_RELEASED: &str = "newer-released";
+    const NEWER_RELEASED_CODE: &str = "newer-released";
 
     /// Returns whether this is [`Violation::newer_released`], which someone can override to run the request anyway.
     pub fn is_newer_released(&self) -> bool {
-        self.code == Self::NEWER_RELEASED
+        self.code == Self::NEWER_RELEASED_CODE
     }
 
     /// The break-glass session that approved the request has ended or no longer covers it.
     pub fn session_over() -> Self {
-        let says = t!(refusals.break_glass_over);
-        Self::new("break-glass-over", says, None)
+        let message = t!(refusals.break_glass_over);
+        Self::new("break-glass-over", message, None)
     }
 
     /// The request's target was deleted.
@@ -114,13 +114,13 @@ impl Violation {
     }
 
     /// A webhook executor runs the request, so no one else can claim it.
-    pub fn executor_in_charge(of: &str) -> Self {
-        let refusal = Refusal::ExecutorInCharge(of.to_owned());
+    pub fn executor_in_charge(place: &str) -> Self {
+        let refusal = Refusal::ExecutorInCharge(place.to_owned());
         Self::new(refusal.code(), refusal.to_string(), None)
     }
 
     /// Returns whether the violation can clear without a change to the request: a freeze ends, or people approve again.
-    pub fn can_pass(&self) -> bool {
+    pub fn is_temporary(&self) -> bool {
         matches!(self.code.as_str(), "environment-frozen" | "quorum-lost")
     }
 
@@ -193,8 +193,8 @@ pub enum Refusal {
     SessionPause(TimeDelta),
     /// Overdue reviews of the member's earlier break-glass sessions block the next one. Holds those sessions, oldest
     /// first.
-    #[error("{}", overdue_in_words(.0, t!(refusals.whose_yours)))]
-    ReviewsOwed(Vec<Owed>),
+    #[error("{}", describe_overdue_reviews(.0, t!(refusals.whose_yours)))]
+    ReviewsOwed(Vec<OwedReview>),
     /// The break-glass session has already ended, so it can't be revoked.
     #[error("{}", t!(refusals.session_over))]
     SessionOver,
@@ -218,13 +218,13 @@ pub enum Refusal {
 impl Refusal {
     /// Explains to other readers why `member` can't start a break-glass session. The message names the member instead
     /// of saying "you".
-    pub fn about(&self, member: &str) -> String {
+    pub fn message_about(&self, member: &str) -> String {
         match self {
             Self::SessionActive(left) => {
                 t!(refusals.member_session_active, member, duration = length_in_words(*left))
             }
             Self::SessionPause(left) => t!(refusals.member_session_pause, member, duration = length_in_words(*left)),
-            Self::ReviewsOwed(owed) => overdue_in_words(owed, &t!(refusals.whose_member, member)),
+            Self::ReviewsOwed(owed) => describe_overdue_reviews(owed, &t!(refusals.whose_member, member)),
             Self::MayNot(permission) => t!(refusals.member_missing_permission, member, permission = permission.key()),
             other => other.to_string(),
         }
@@ -263,7 +263,7 @@ impl Refusal {
 }
 
 /// Formats the message for overdue session reviews. `whose` is a possessive, such as "your" or "Ana's".
-fn overdue_in_words(owed: &[Owed], whose: &str) -> String {
+fn describe_overdue_reviews(owed: &[OwedReview], whose: &str) -> String {
     let ended = owed.iter().map(|owed| owed.ended_at.format("%-d %B %Y at %H:%M UTC").to_string());
     let ended = ended.collect::<Vec<_>>().join(" and ");
     t!(refusals.reviews_overdue, count = owed.len(), whose, ended)

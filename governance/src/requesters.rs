@@ -7,32 +7,35 @@ use crate::ids::MemberId;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Requesters {
     requester: Option<MemberId>,
-    other: Option<MemberId>,
+    token_owner: Option<MemberId>,
 }
 
 impl Requesters {
     /// Adds the API token's owner, unless the owner is the requester.
     #[must_use]
     pub fn and(self, owner: Option<MemberId>) -> Self {
-        Self { other: owner.filter(|id| self.requester != Some(*id)), ..self }
+        Self { token_owner: owner.filter(|id| self.requester != Some(*id)), ..self }
     }
 
     pub fn contains(self, id: MemberId) -> bool {
-        self.requester == Some(id) || self.other == Some(id)
+        self.requester == Some(id) || self.token_owner == Some(id)
     }
 
     pub fn iter(self) -> impl Iterator<Item = MemberId> {
-        self.requester.into_iter().chain(self.other)
+        self.requester.into_iter().chain(self.token_owner)
     }
 
     #[must_use]
     pub fn map(self, replace: impl Fn(MemberId) -> MemberId) -> Self {
-        Self::from(self.requester.map(&replace)).and(self.other.map(replace))
+        Self::from(self.requester.map(&replace)).and(self.token_owner.map(replace))
     }
 
     #[must_use]
-    pub fn filter(self, holds: impl Fn(MemberId) -> bool) -> Self {
-        Self { requester: self.requester.filter(|id| holds(*id)), other: self.other.filter(|id| holds(*id)) }
+    pub fn filter(self, predicate: impl Fn(MemberId) -> bool) -> Self {
+        Self {
+            requester: self.requester.filter(|id| predicate(*id)),
+            token_owner: self.token_owner.filter(|id| predicate(*id)),
+        }
     }
 }
 
@@ -44,6 +47,6 @@ impl From<MemberId> for Requesters {
 
 impl From<Option<MemberId>> for Requesters {
     fn from(requester: Option<MemberId>) -> Self {
-        Self { requester, other: None }
+        Self { requester, token_owner: None }
     }
 }

@@ -1,7 +1,7 @@
 //! Projects, environments and clusters, and the targets that refer to them.
 
-mod finding;
 mod labels;
+mod lookup;
 mod place;
 
 pub use crate::scope::Scope;
@@ -73,7 +73,7 @@ impl Target {
     /// The organization as a whole.
     pub const ORGANIZATION: Self = Self { project: None, environment: None, cluster: None };
 
-    pub const fn of(environment: &Environment) -> Self {
+    pub const fn for_environment(environment: &Environment) -> Self {
         Self { project: Some(environment.project), environment: Some(environment.id), cluster: None }
     }
 }
@@ -192,7 +192,7 @@ impl Directory {
 
     /// Returns the target with its cluster filled in, as events store it.
     #[must_use]
-    pub fn placed(&self, target: Target) -> Target {
+    pub fn resolve_cluster(&self, target: Target) -> Target {
         Target { cluster: self.cluster_of(&target), ..target }
     }
 
@@ -257,7 +257,7 @@ impl Directory {
     fn check_kind(&self, definition: &Definition, target: &Target, errors: &mut FieldErrors) {
         let name = &definition.name;
         let [kind] = *definition.targets else {
-            if !definition.targets.iter().any(|kind| self.is_of(*kind, target)) {
+            if !definition.targets.iter().any(|kind| self.matches_kind(*kind, target)) {
                 let kinds: Vec<&str> = definition.targets.iter().map(|kind| kind.word()).collect();
                 errors.add("target", t!(resources.needs_one_of, action = name, targets = kinds.join(", ")));
             }
@@ -292,7 +292,7 @@ impl Directory {
     }
 
     /// Returns whether the target is valid for an action that accepts only this kind of target.
-    fn is_of(&self, kind: Scope, target: &Target) -> bool {
+    fn matches_kind(&self, kind: Scope, target: &Target) -> bool {
         match kind {
             Scope::Organization => *target == Target::ORGANIZATION,
             Scope::Project => target.project.is_some() && target.environment.is_none() && target.cluster.is_none(),

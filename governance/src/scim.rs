@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// The maximum length of a user name, a group name or an external id.
-const LONGEST: usize = 256;
+const MAX_IDENTIFIER_CHARS: usize = 256;
 
-const LONGEST_MEMBER_NAME: usize = 100;
+const MAX_MEMBER_NAME_CHARS: usize = 100;
 
 /// The maximum number of a user's email addresses that are compared with those of members.
 const MAX_ADDRESSES: usize = 100;
@@ -50,20 +50,20 @@ impl User {
     /// first one, then the user name.
     pub fn email(&self) -> String {
         let is_for_work = |email: &Email| email.kind.as_deref().is_some_and(|kind| kind.eq_ignore_ascii_case("work"));
-        let given =
+        let non_empty =
             self.emails.iter().filter(|email| email.value.as_deref().is_some_and(|text| !text.trim().is_empty()));
-        let best = given.min_by_key(|email| (email.primary != Some(true), !is_for_work(email)));
+        let best = non_empty.min_by_key(|email| (email.primary != Some(true), !is_for_work(email)));
         best.and_then(|email| email.value.as_deref()).unwrap_or(&self.user_name).trim().to_lowercase()
     }
 
     /// Returns the user's email addresses in lower case: the main one, the user name if it's an address, and the first
     /// `MAX_ADDRESSES` listed ones.
     pub fn addresses(&self) -> BTreeSet<String> {
-        let given = self.emails.iter().filter_map(|email| email.value.as_deref()).take(MAX_ADDRESSES);
+        let candidates = self.emails.iter().filter_map(|email| email.value.as_deref()).take(MAX_ADDRESSES);
         let main = self.email();
-        let given = given.chain([self.user_name.as_str(), &main]);
+        let candidates = candidates.chain([self.user_name.as_str(), &main]);
         let is_address = |text: &&str| text.contains('@') && !text.contains(char::is_control);
-        given.map(str::trim).filter(is_address).map(str::to_lowercase).collect()
+        candidates.map(str::trim).filter(is_address).map(str::to_lowercase).collect()
     }
 
     /// Returns the member's name, if the provider sent a usable one. Never fails, because the same SCIM call can
@@ -73,7 +73,7 @@ impl User {
         let line = |parts: [&Option<String>; 2]| {
             let words = parts.into_iter().flatten().flat_map(|part| part.split_whitespace());
             let line = words.collect::<Vec<_>>().join(" ");
-            let line: String = line.chars().filter(|letter| !letter.is_control()).take(LONGEST_MEMBER_NAME).collect();
+            let line: String = line.chars().filter(|letter| !letter.is_control()).take(MAX_MEMBER_NAME_CHARS).collect();
             line.trim().to_owned()
         };
         let names = [[&self.display_name, &None], [given_name, family_name], [formatted, &None]];
@@ -83,7 +83,7 @@ impl User {
 
     /// Validates `userName` and `externalId`, which identify a user.
     pub fn errors(&self) -> FieldErrors {
-        errors("userName", &self.user_name, self.external_id.as_deref())
+        validate_identifiers("userName", &self.user_name, self.external_id.as_deref())
     }
 }
 
@@ -103,15 +103,15 @@ impl Group {
 
     /// Validates `displayName` and `externalId`, which identify a group.
     pub fn errors(&self) -> FieldErrors {
-        errors("displayName", &self.display_name, self.external_id.as_deref())
+        validate_identifiers("displayName", &self.display_name, self.external_id.as_deref())
     }
 }
 
-fn errors(field: &str, name: &str, external_id: Option<&str>) -> FieldErrors {
+fn validate_identifiers(field: &str, name: &str, external_id: Option<&str>) -> FieldErrors {
     let mut errors = FieldErrors::default();
-    required_line(&mut errors, field, name, LONGEST);
+    required_line(&mut errors, field, name, MAX_IDENTIFIER_CHARS);
     if let Some(id) = external_id {
-        required_line(&mut errors, "externalId", id, LONGEST);
+        required_line(&mut errors, "externalId", id, MAX_IDENTIFIER_CHARS);
     }
     errors
 }
@@ -132,7 +132,7 @@ impl KnownGroups {
     /// groups.
     pub fn all(self, any_group_was_sent: bool) -> Option<BTreeSet<String>> {
         let is_known = self.at_login.is_some() || self.sent.is_some() && (any_group_was_sent || !self.left.is_empty());
-        let kept = self.at_login.into_iter().flatten().filter(|group| !self.left.contains(group));
-        is_known.then(|| kept.chain(self.sent.into_iter().flatten()).collect())
+        let remaining = self.at_login.into_iter().flatten().filter(|group| !self.left.contains(group));
+        is_known.then(|| remaining.chain(self.sent.into_iter().flatten()).collect())
     }
 }

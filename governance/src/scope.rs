@@ -30,7 +30,7 @@ impl Scope {
     }
 
     /// Prefixes `name` with the scope, as in "environment api / production". The organization gets no prefix.
-    pub fn named(self, name: &str) -> String {
+    pub fn qualify_name(self, name: &str) -> String {
         match self {
             Self::Organization => name.to_owned(),
             level => format!("{} {name}", level.word()),

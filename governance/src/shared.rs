@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_change_of_one_copy_leaves_the_others() {
+    fn modifying_a_clone_leaves_the_original_unchanged() {
         let first = Shared::from(vec![1]);
         let mut second = first.clone();
         second.push(2);

@@ -2,13 +2,13 @@
 //! [`Request::review`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;
-use crate::evaluation::{Finding, Finish, PolicyVerdict, evaluate, feasibility};
+use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict, evaluate, feasibility};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision};
 use crate::ids::{MemberId, OrgRoleId};
 use crate::people::{OrgRole, Permission, Roster};
 use crate::policy::Approval;
-use crate::policy::approvers::{Ground, eligible};
+use crate::policy::approvers::{EligibilityReason, eligible};
 use crate::policy::{Binding, Mode, Policy};
 use crate::refusal::Refusal;
 use crate::request::{Request, RequestInput, StateName, Verdict};
@@ -17,7 +17,7 @@ use uuid::Uuid;
 
 /// The raw results of opening and reviewing a simulated request.
 #[derive(Clone, Debug)]
-pub struct Played {
+pub struct DryRun {
     pub decision: GateDecision,
     /// The request after the reviews, or the refusal to open it.
     pub opened: Result<Request, Refusal>,
@@ -27,28 +27,28 @@ pub struct Played {
 
 /// Opens the request and applies the reviews in order, all at the same instant. Ignores whether the requester is active
 /// and has the permissions to open it: see [`missing_permission`].
-pub fn play(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> Played {
+pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> DryRun {
     let decision = gate::decide(facts, &input.actor(), input.action, &input.target, &input.reason, at);
     let mut opened =
-        Request::open(input.clone(), &where_the_requester_may_open(input, facts), at).map(|outcome| outcome.request);
-    let mut received = Vec::new();
+        Request::open(input.clone(), &facts_with_authorized_requester(input, facts), at).map(|outcome| outcome.request);
+    let mut results = Vec::new();
     for (by, verdict) in reviews {
         let reviewed = opened.clone().and_then(|request| request.review(facts, *by, *verdict, "", at));
-        received.push(reviewed.map(|outcome| opened = Ok(outcome.request)));
+        results.push(reviewed.map(|outcome| opened = Ok(outcome.request)));
     }
-    Played { decision, opened, reviews: received }
+    DryRun { decision, opened, reviews: results }
 }
 
 /// Returns facts in which the requester is active and has the permissions needed to open the request. These facts are
 /// used only for opening, so no one's eligibility changes.
-fn where_the_requester_may_open(input: &RequestInput, facts: &Facts) -> Facts {
-    if facts.roster.active(input.requester).is_some() && lacks(input, &facts.roster).is_none() {
+fn facts_with_authorized_requester(input: &RequestInput, facts: &Facts) -> Facts {
+    if facts.roster.active(input.requester).is_some() && missing_permission(input, &facts.roster).is_none() {
         return facts.clone();
     }
     let role = OrgRole {
         id: OrgRoleId(Uuid::max()),
         name: String::new(),
-        permissions: input.action.needs().iter().copied().collect(),
+        permissions: input.action.required_permissions().iter().copied().collect(),
         built_in: false,
     };
     let members = facts.roster.members().cloned().map(|mut member| {
@@ -64,40 +64,45 @@ fn where_the_requester_may_open(input: &RequestInput, facts: &Facts) -> Facts {
 }
 
 /// Returns the first permission that the requester lacks to open the request.
-pub fn lacks(input: &RequestInput, roster: &Roster) -> Option<Permission> {
-    input.action.needs().iter().copied().find(|permission| !roster.may(input.requester, *permission))
+pub fn missing_permission(input: &RequestInput, roster: &Roster) -> Option<Permission> {
+    input
+        .action
+        .required_permissions()
+        .iter()
+        .copied()
+        .find(|permission| !roster.has_permission(input.requester, *permission))
 }
 
 /// The result of a simulation, with an explanation for each policy.
 #[derive(Clone, Debug)]
 pub struct Simulation {
     /// The gate decision, the request and the result of each review.
-    pub played: Played,
+    pub played: DryRun,
     /// A permission that the requester lacks. The other fields assume that the requester has it.
     pub lacks: Option<Permission>,
     /// Every policy, whether it applies or not, sorted by name.
-    pub policies: Vec<Tried>,
+    pub policies: Vec<PolicySimulation>,
     /// A smallest set of members whose approvals would complete the request, if it's pending and such a set exists.
-    pub finish: Option<Finish>,
+    pub finish: Option<ApproverSuggestion>,
 }
 
 /// A policy and its result in a simulation.
 #[derive(Clone, Debug)]
-pub struct Tried {
+pub struct PolicySimulation {
     pub policy: Policy,
     /// The reason why the policy applies or doesn't.
     pub why: Finding,
     /// The policy's status after the reviews. `None` if it doesn't apply.
-    pub standing: Option<Standing>,
+    pub standing: Option<SimulatedPolicyStatus>,
 }
 
 /// The status of an applicable policy after the simulated reviews.
 #[derive(Clone, Debug)]
-pub struct Standing {
+pub struct SimulatedPolicyStatus {
     pub mode: Mode,
     pub bindings: Vec<Binding>,
     /// The members who can approve, each with the reason they're eligible.
-    pub eligible: Vec<(MemberId, Ground)>,
+    pub eligible: Vec<(MemberId, EligibilityReason)>,
     pub verdict: PolicyVerdict,
     /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,
@@ -105,26 +110,26 @@ pub struct Standing {
 
 /// Simulates a request and its reviews, and explains the result for each policy.
 pub fn simulate(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> Simulation {
-    let played = play(input, reviews, facts, at);
+    let played = dry_run(input, reviews, facts, at);
     let requester = Some(input.requester);
     let roster = &facts.roster;
     let approved: BTreeSet<Approval> = played.opened.iter().flat_map(Request::approvals).collect();
     // The decision has one finding per policy, in the order of the policy names.
     let findings = facts.policies.by_name().into_iter().zip(&played.decision.findings);
-    let tried = findings.map(|(policy, why)| {
+    let simulated = findings.map(|(policy, why)| {
         let matched = played.decision.matched.iter().find(|matched| matched.policy.id == policy.id);
-        let standing = matched.map(|matched| Standing {
+        let standing = matched.map(|matched| SimulatedPolicyStatus {
             mode: matched.mode,
             bindings: matched.bindings.clone(),
             eligible: eligible(policy, requester, roster).map(|(member, ground)| (member.id, ground)).collect(),
             verdict: evaluate(policy, approved.iter().copied(), requester, roster),
             infeasible: feasibility(policy, requester, roster).reasons,
         });
-        Tried { policy: policy.clone(), why: why.clone(), standing }
+        PolicySimulation { policy: policy.clone(), why: why.clone(), standing }
     });
     let pending = played.opened.as_ref().ok().filter(|request| request.state.name() == StateName::Pending);
-    let finish = pending.and_then(|request| request.finish(roster));
-    Simulation { policies: tried.collect(), finish, lacks: lacks(input, roster), played }
+    let finish = pending.and_then(|request| request.smallest_approver_set(roster));
+    Simulation { policies: simulated.collect(), finish, lacks: missing_permission(input, roster), played }
 }
 
 impl Simulation {
@@ -134,12 +139,12 @@ impl Simulation {
     }
 
     /// Summarizes the result in a sentence without a final period.
-    pub fn says(&self, facts: &Facts) -> String {
-        let enforced = || self.policies.iter().filter(|tried| tried.enforced());
+    pub fn summary(&self, facts: &Facts) -> String {
+        let enforced = || self.policies.iter().filter(|policy| policy.is_enforced());
         match (&self.played.opened, self.played.decision.gate) {
             (Err(_), _) => {
-                let says = self.played.decision.violations.iter().map(|violation| violation.message.as_str());
-                t!(simulation.blocked, reasons = says.collect::<Vec<_>>().join("; "))
+                let messages = self.played.decision.violations.iter().map(|violation| violation.message.as_str());
+                t!(simulation.blocked, reasons = messages.collect::<Vec<_>>().join("; "))
             }
             (Ok(_), Gate::Allowed) => t!(simulation.no_policy_applies).to_owned(),
             (Ok(_), Gate::Bypassed) => t!(simulation.break_glass).to_owned(),
@@ -151,8 +156,8 @@ impl Simulation {
                     t!(simulation.approved, count = enforced().count())
                 }
                 _ => {
-                    let open = enforced().filter(|tried| !tried.satisfied());
-                    t!(simulation.approval_required, policies = names(open))
+                    let unsatisfied = enforced().filter(|policy| !policy.is_satisfied());
+                    t!(simulation.approval_required, policies = join_policy_names(unsatisfied))
                 }
             },
         }
@@ -160,7 +165,7 @@ impl Simulation {
 }
 
 /// Lists the policy names, as in "Off-Hours Gate, Production Gate and Release Gate".
-fn names<'a>(tried: impl Iterator<Item = &'a Tried>) -> String {
+fn join_policy_names<'a>(tried: impl Iterator<Item = &'a PolicySimulation>) -> String {
     let names: Vec<&str> = tried.map(|tried| tried.policy.template.name.as_str()).collect();
     match names.as_slice() {
         [others @ .., last] if !others.is_empty() => {
@@ -170,14 +175,17 @@ fn names<'a>(tried: impl Iterator<Item = &'a Tried>) -> String {
     }
 }
 
-impl Tried {
+impl PolicySimulation {
     /// Returns whether the policy applies and is enforced.
-    pub fn enforced(&self) -> bool {
+    pub fn is_enforced(&self) -> bool {
         self.standing.as_ref().is_some_and(|standing| standing.mode == Mode::Enforce)
     }
 
     /// Returns whether the policy applies and is satisfied.
-    pub fn satisfied(&self) -> bool {
+    pub fn is_satisfied(&self) -> bool {
         self.standing.as_ref().is_some_and(|standing| standing.verdict.satisfied)
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::simulation::*;

@@ -47,7 +47,7 @@ pub struct GroupRule {
 
 /// A person's identity, as reported by their provider.
 #[derive(Clone, Copy, Debug)]
-pub struct Described<'a> {
+pub struct ProviderIdentity<'a> {
     pub issuer: &'a str,
     /// The verified email address, in lower case.
     pub email: &'a str,
@@ -55,8 +55,8 @@ pub struct Described<'a> {
     pub groups: Option<&'a BTreeSet<String>>,
 }
 
-impl Described<'_> {
-    fn is_in(&self, group: &str) -> bool {
+impl ProviderIdentity<'_> {
+    fn is_in_group(&self, group: &str) -> bool {
         self.groups.is_some_and(|groups| groups.contains(group))
     }
 }
@@ -71,16 +71,16 @@ pub struct Memberships {
 impl SignOnRules {
     /// Returns the org roles with which a person can join, one for each matching rule. If there are none, the person
     /// can't join. The rules must name only existing roles ([`Self::without_deleted`]).
-    pub fn joins_with(&self, person: &Described<'_>) -> BTreeSet<OrgRoleId> {
+    pub fn roles_on_join(&self, person: &ProviderIdentity<'_>) -> BTreeSet<OrgRoleId> {
         let domain = person.email.rsplit_once('@').map(|(_, domain)| domain);
-        let fits = |rule: &&JoiningRule| {
+        let matches_person = |rule: &&JoiningRule| {
             rule.issuer == person.issuer
                 && match &rule.people {
-                    Joiners::Domain(wanted) => domain == Some(wanted.as_str()),
-                    Joiners::Group(group) => person.is_in(group),
+                    Joiners::Domain(rule_domain) => domain == Some(rule_domain.as_str()),
+                    Joiners::Group(group) => person.is_in_group(group),
                 }
         };
-        self.joining.iter().filter(fits).map(|rule| rule.role).collect()
+        self.joining.iter().filter(matches_person).map(|rule| rule.role).collect()
     }
 
     /// Returns the issuer of each rule, including duplicates.
@@ -91,7 +91,7 @@ impl SignOnRules {
 
     /// Removes deleted teams and org roles, and the rules that then grant nothing.
     #[must_use]
-    pub fn present(mut self, roster: &Roster) -> Self {
+    pub fn without_deleted(mut self, roster: &Roster) -> Self {
         self.joining.retain(|rule| roster.role(rule.role).is_some());
         for rule in &mut self.groups {
             rule.teams.retain(|team| roster.team(*team).is_some());
@@ -104,7 +104,7 @@ impl SignOnRules {
     /// Renames a group in the rules, unless the new name already has a rule of the same kind. Returns whether any rule
     /// changed.
     pub fn rename_group(&mut self, issuer: &str, from: &str, to: &str) -> bool {
-        let giving = self.groups.iter_mut().filter(|rule| rule.issuer == issuer).map(|rule| &mut rule.group);
+        let granting = self.groups.iter_mut().filter(|rule| rule.issuer == issuer).map(|rule| &mut rule.group);
         let joining = self.joining.iter_mut().filter(|rule| rule.issuer == issuer);
         let joining = joining.filter_map(|rule| match &mut rule.people {
             Joiners::Group(group) => Some(group),
@@ -115,35 +115,38 @@ impl SignOnRules {
             let old = names.iter_mut().find(|name| is_free && **name == from);
             old.map(|name| to.clone_into(name)).is_some()
         };
-        rename(giving.collect()) | rename(joining.collect())
+        rename(granting.collect()) | rename(joining.collect())
     }
 
     /// Returns the teams and org roles that the provider manages.
     pub fn managed(&self, issuer: &str) -> Memberships {
-        self.named(issuer, |_| true)
+        self.memberships_for_groups(issuer, |_| true)
     }
 
     /// Returns the member with the teams and org roles that their groups map to. Changes nothing if the provider sends
     /// no groups.
-    pub fn applied(&self, member: &Member, person: &Described<'_>) -> Member {
+    pub fn apply_to_member(&self, member: &Member, person: &ProviderIdentity<'_>) -> Member {
         if person.groups.is_none() {
             return member.clone();
         }
         let managed = self.managed(person.issuer);
-        let given = self.named(person.issuer, |group| person.is_in(group));
+        let granted = self.memberships_for_groups(person.issuer, |group| person.is_in_group(group));
         Member {
-            teams: member.teams.difference(&managed.teams).copied().chain(given.teams).collect(),
-            roles: member.roles.difference(&managed.roles).copied().chain(given.roles).collect(),
+            teams: member.teams.difference(&managed.teams).copied().chain(granted.teams).collect(),
+            roles: member.roles.difference(&managed.roles).copied().chain(granted.roles).collect(),
             ..member.clone()
         }
     }
 
-    fn named(&self, issuer: &str, wanted: impl Fn(&str) -> bool) -> Memberships {
-        let mut named = Memberships::default();
-        for rule in self.groups.iter().filter(|rule| rule.issuer == issuer && wanted(&rule.group)) {
-            named.teams.extend(&rule.teams);
-            named.roles.extend(&rule.roles);
+    fn memberships_for_groups(&self, issuer: &str, include_group: impl Fn(&str) -> bool) -> Memberships {
+        let mut memberships = Memberships::default();
+        for rule in self.groups.iter().filter(|rule| rule.issuer == issuer && include_group(&rule.group)) {
+            memberships.teams.extend(&rule.teams);
+            memberships.roles.extend(&rule.roles);
         }
-        named
+        memberships
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::single_sign_on::*;

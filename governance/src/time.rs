@@ -11,8 +11,8 @@ use serde::{Deserialize, Deserializer};
 pub fn start_of_day(day: NaiveDate, zone: Tz) -> Timestamp {
     let midnight = day.and_time(NaiveTime::MIN);
     let minutes = (0..2 * 24 * 60).map(|minute| midnight + TimeDelta::minutes(minute));
-    let mut there = minutes.filter_map(|minute| zone.from_local_datetime(&minute).earliest());
-    there.next().map_or_else(|| midnight.and_utc(), |start| start.to_utc())
+    let mut existing = minutes.filter_map(|minute| zone.from_local_datetime(&minute).earliest());
+    existing.next().map_or_else(|| midnight.and_utc(), |start| start.to_utc())
 }
 
 /// Deserializes a date, with an error message that explains the format.
@@ -33,17 +33,17 @@ pub fn day_in_words(day: NaiveDate) -> String {
 }
 
 /// Durations of at least this length are shown without seconds.
-const SECONDS_UNTIL: TimeDelta = TimeDelta::minutes(10);
+const SHOW_SECONDS_BELOW: TimeDelta = TimeDelta::minutes(10);
 
 /// Formats an elapsed time: to the second below ten minutes ("4 minutes 12 seconds"), and like [`length_in_words`] from
 /// ten minutes on.
 pub fn duration_in_words(length: TimeDelta) -> String {
-    if length >= SECONDS_UNTIL {
+    if length >= SHOW_SECONDS_BELOW {
         return length_in_words(length);
     }
     let seconds = length.num_seconds().max(0);
     let units = [(seconds / 60, Unit::Minute), (seconds % 60, Unit::Second)];
-    let words = counted(&units);
+    let words = format_units(&units);
     if words.is_empty() { t!(time.less_than_a_second).to_owned() } else { words }
 }
 
@@ -56,7 +56,7 @@ pub fn length_in_words(length: TimeDelta) -> String {
         let hours = (minutes + 59) / 60;
         [(hours / 24, Unit::Day), (hours % 24, Unit::Hour)]
     };
-    counted(&units)
+    format_units(&units)
 }
 
 #[derive(Clone, Copy)]
@@ -68,12 +68,12 @@ enum Unit {
 }
 
 /// Joins the units whose count isn't zero, as in "3 hours 20 minutes".
-fn counted(units: &[(i64, Unit)]) -> String {
-    let one = |&(count, unit): &(i64, Unit)| match unit {
+fn format_units(units: &[(i64, Unit)]) -> String {
+    let format_unit = |&(count, unit): &(i64, Unit)| match unit {
         Unit::Second => t!(time.seconds, count),
         Unit::Minute => t!(time.minutes, count),
         Unit::Hour => t!(time.hours, count),
         Unit::Day => t!(time.days, count),
     };
-    units.iter().filter(|(number, _)| *number > 0).map(one).collect::<Vec<_>>().join(" ")
+    units.iter().filter(|(number, _)| *number > 0).map(format_unit).collect::<Vec<_>>().join(" ")
 }

@@ -4,26 +4,26 @@
 //! A character can be deceptive in one place and legitimate in another, so each is judged by its neighbours: using UAX
 //! #9 for direction, UAX #31 for joiners and UTS #51 for emoji.
 
-mod near;
+mod neighbours;
 
-use near::{Near, from_right};
+use neighbours::{Neighbours, is_rtl_letter};
 
 /// Removes deceptive characters, and replaces control characters, including line breaks, with spaces.
-pub fn shown(text: &str) -> String {
-    honest(text).chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
+pub fn sanitize(text: &str) -> String {
+    strip_deceptive(text).chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
 /// Sanitizes `text`, collapses its whitespace, and truncates it to `max_chars`.
-pub fn one_line(text: &str, most: usize) -> String {
-    cut(&shown(text).split_whitespace().collect::<Vec<_>>().join(" "), most)
+pub fn one_line(text: &str, max_chars: usize) -> String {
+    cut(&sanitize(text).split_whitespace().collect::<Vec<_>>().join(" "), max_chars)
 }
 
 /// Truncates `text` to at most `max_chars` characters. Truncated text ends in an ellipsis.
-pub fn cut(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
+pub fn cut(text: &str, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
         return text.to_owned();
     }
-    text.chars().take(most - 1).chain(['…']).collect()
+    text.chars().take(max_chars - 1).chain(['…']).collect()
 }
 
 /// Returns whether a character is invisible, or changes the shape or order of its neighbours: joiners, fillers,
@@ -40,103 +40,106 @@ pub fn is_hidden(c: char) -> bool {
 }
 
 /// Returns whether a character opens or closes a bidirectional embedding, override or isolate.
-fn turns(c: char) -> bool {
+fn is_bidi_delimiter(c: char) -> bool {
     matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// Removes deceptive characters, for emails and chat messages. Also removes all embeddings and isolates, because
 /// truncation could split a pair.
-pub fn honest(text: &str) -> String {
-    let mut marked = deceiving(text).into_iter().peekable();
-    let kept = text.char_indices().filter(|(at, c)| marked.next_if_eq(at).is_none() && !turns(*c));
-    kept.map(|(_, c)| c).collect()
+pub fn strip_deceptive(text: &str) -> String {
+    let mut deceptive = find_deceptive(text).into_iter().peekable();
+    let remaining = text.char_indices().filter(|(at, c)| deceptive.next_if_eq(at).is_none() && !is_bidi_delimiter(*c));
+    remaining.map(|(_, c)| c).collect()
 }
 
 /// Returns the byte offsets of deceptive hidden characters, in ascending order: overrides, unbalanced embeddings,
 /// direction controls in text that has only one direction, and invisible characters that no script or emoji needs.
-pub fn deceiving(text: &str) -> Vec<usize> {
-    let mut found = Vec::new();
+pub fn find_deceptive(text: &str) -> Vec<usize> {
+    let mut offsets = Vec::new();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
         if !line.is_ascii() {
-            let first = found.len();
-            judge(line, &mut found);
-            found[first..].sort_unstable();
-            found[first..].iter_mut().for_each(|at| *at += start);
+            let first = offsets.len();
+            scan_line(line, &mut offsets);
+            offsets[first..].sort_unstable();
+            offsets[first..].iter_mut().for_each(|at| *at += start);
         }
         start += line.len();
     }
-    found
+    offsets
 }
 
 /// The maximum nesting of embeddings and isolates. Deeper ones have no effect (UAX #9, max_depth).
-const DEPTH_MOST: usize = 125;
+const MAX_BIDI_DEPTH: usize = 125;
 
 /// Appends the offsets of the line's deceptive characters, unsorted.
-fn judge(line: &str, found: &mut Vec<usize>) {
+fn scan_line(line: &str, offsets: &mut Vec<usize>) {
     // The embeddings and isolates that haven't been closed yet.
     let mut open: Vec<(usize, char)> = Vec::new();
     let mut last = None;
     let mut next: Option<(usize, Option<bool>)> = None;
-    let mut both_ways = None;
+    let mut has_rtl = None;
     // Tag characters before this offset belong to a flag emoji.
-    let mut flag = 0;
+    let mut flag_end = 0;
     for (at, c) in line.char_indices() {
         if !is_hidden(c) {
-            last = from_right(c).or(last);
+            last = is_rtl_letter(c).or(last);
             continue;
         }
-        let near = Near::new(line, at, c);
+        let neighbours = Neighbours::new(line, at, c);
         let needed = match c {
             '\u{202d}' | '\u{202e}' => false,
-            c if turns(c) => {
-                let both_ways = *both_ways.get_or_insert_with(|| line.chars().any(|c| from_right(c) == Some(true)));
-                both_ways && paired(&mut open, at, c, found)
+            c if is_bidi_delimiter(c) => {
+                let has_rtl = *has_rtl.get_or_insert_with(|| line.chars().any(|c| is_rtl_letter(c) == Some(true)));
+                has_rtl && track_bidi_pair(&mut open, at, c, offsets)
             }
             '\u{200e}' | '\u{200f}' | '\u{61c}' => {
                 let next = match next {
                     Some((until, next)) if at < until => next,
                     _ => {
-                        let letter = line[at..].char_indices().find_map(|(i, c)| Some((at + i, from_right(c)?)));
+                        let letter = line[at..].char_indices().find_map(|(i, c)| Some((at + i, is_rtl_letter(c)?)));
                         next.insert(letter.map_or((usize::MAX, None), |(at, right)| (at, Some(right)))).1
                     }
                 };
-                (last == Some(true) || next == Some(true)) && !near.within_word()
+                (last == Some(true) || next == Some(true)) && !neighbours.is_inside_identifier()
             }
             '\u{e0020}'..='\u{e007f}' => {
-                if at >= flag {
-                    flag = at + near.flag().unwrap_or(0);
+                if at >= flag_end {
+                    flag_end = at + neighbours.flag_tags_len().unwrap_or(0);
                 }
-                at < flag
+                at < flag_end
             }
-            _ => near.needs(c),
+            _ => neighbours.needs(c),
         };
         if !needed {
-            found.push(at);
+            offsets.push(at);
         }
     }
-    found.extend(open.into_iter().map(|(at, _)| at));
+    offsets.extend(open.into_iter().map(|(at, _)| at));
 }
 
 /// Tracks a character that opens or closes an embedding or isolate, and returns whether it's valid at this position.
 /// Inner ones that are still open when an outer one closes are added to `offsets`.
-fn paired(open: &mut Vec<(usize, char)>, at: usize, c: char, found: &mut Vec<usize>) -> bool {
-    let isolates = |c: char| matches!(c, '\u{2066}'..='\u{2068}');
-    let begins = match c {
-        '\u{202c}' => open.len().checked_sub(1).filter(|last| !isolates(open[*last].1)),
-        '\u{2069}' => open.iter().rposition(|(_, c)| isolates(*c)),
-        _ if open.len() == DEPTH_MOST => return false,
+fn track_bidi_pair(open: &mut Vec<(usize, char)>, at: usize, c: char, offsets: &mut Vec<usize>) -> bool {
+    let is_isolate = |c: char| matches!(c, '\u{2066}'..='\u{2068}');
+    let opener = match c {
+        '\u{202c}' => open.len().checked_sub(1).filter(|last| !is_isolate(open[*last].1)),
+        '\u{2069}' => open.iter().rposition(|(_, c)| is_isolate(*c)),
+        _ if open.len() == MAX_BIDI_DEPTH => return false,
         _ => {
             open.push((at, c));
             return true;
         }
     };
-    let Some(begins) = begins else { return false };
-    let empty = open[begins].0 + open[begins].1.len_utf8() == at;
-    found.extend(open.drain(begins + usize::from(!empty)..).map(|(at, _)| at));
-    open.truncate(begins);
+    let Some(opener) = opener else { return false };
+    let empty = open[opener].0 + open[opener].1.len_utf8() == at;
+    offsets.extend(open.drain(opener + usize::from(!empty)..).map(|(at, _)| at));
+    open.truncate(opener);
     !empty
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::visible::*;
 
 #[cfg(test)]
 mod tests {
@@ -144,17 +147,17 @@ mod tests {
     use proptest::prelude::*;
 
     /// Replaces each deceptive character with its code point.
-    fn told(text: &str) -> String {
-        let marked = deceiving(text);
-        let tell = |(at, c): (usize, char)| match marked.binary_search(&at) {
+    fn mark_deceptive(text: &str) -> String {
+        let marked = find_deceptive(text);
+        let render = |(at, c): (usize, char)| match marked.binary_search(&at) {
             Ok(_) => format!("<{:X}>", u32::from(c)),
             Err(_) => c.to_string(),
         };
-        text.char_indices().map(tell).collect()
+        text.char_indices().map(render).collect()
     }
 
     #[test]
-    fn ordinary_text_of_every_language_stands_as_it_is() {
+    fn ordinary_text_in_any_language_is_not_flagged() {
         for text in [
             // Joined emoji with skin tones and selectors, tag flags, and keycaps.
             "🧑‍💻 👩🏽‍🚀 👨‍👩‍👧‍👦 ❤️‍🔥 🏳️‍🌈 🏴‍☠️ 🙂‍↔️ 🐦‍⬛ 👁️‍🗨️ ☎︎ 1️⃣ #️⃣ ©️",
@@ -172,13 +175,13 @@ mod tests {
             // An ideograph variant in a name, Mongolian, and old Korean.
             "葛\u{e0100}城 ᠮᠣᠩᠭᠣᠯ\u{180e}ᠠ ᄀ\u{1160}ᆨ \u{115f}ᅡ",
         ] {
-            assert_eq!(told(text), text);
+            assert_eq!(mark_deceptive(text), text);
         }
     }
 
     #[test]
-    fn what_turns_text_deceives_where_it_overrides_is_not_balanced_or_has_nothing_to_turn() {
-        for (text, shown) in [
+    fn overrides_and_unbalanced_or_needless_bidi_controls_are_flagged() {
+        for (text, expected) in [
             ("if admin\u{202e} \u{2066}// check", "if admin<202E> <2066>// check"),
             ("\u{202e}שלום\u{202c}", "<202E>שלום<202C>"),
             ("/* \u{2067}שלום */ x", "/* <2067>שלום */ x"),
@@ -188,16 +191,16 @@ mod tests {
             ("role: \u{2066}admin\u{2069}\u{200e}", "role: <2066>admin<2069><200E>"),
             ("ad\u{200e}min שלום", "ad<200E>min שלום"),
         ] {
-            assert_eq!(told(text), shown);
+            assert_eq!(mark_deceptive(text), expected);
         }
         let nested = |levels: usize| format!("א{}a{}", "\u{202b}".repeat(levels), "\u{202c}".repeat(levels));
-        assert!(deceiving(&nested(DEPTH_MOST)).is_empty());
-        assert_eq!(deceiving(&nested(DEPTH_MOST + 1)).len(), 2, "one that is too deep, and one end too many");
+        assert!(find_deceptive(&nested(MAX_BIDI_DEPTH)).is_empty());
+        assert_eq!(find_deceptive(&nested(MAX_BIDI_DEPTH + 1)).len(), 2, "one that is too deep, and one end too many");
     }
 
     #[test]
-    fn what_is_invisible_deceives_where_nothing_needs_it() {
-        for (text, shown) in [
+    fn needless_invisible_characters_are_flagged() {
+        for (text, expected) in [
             ("ad\u{200b}min ad\u{200d}min ad\u{200c}min ad\u{ad}min", "ad<200B>min ad<200D>min ad<200C>min ad<AD>min"),
             ("user_pass\u{ad}word 10\u{ad}000", "user_pass<AD>word 10<AD>000"),
             ("1\u{200c}0 ۱\u{200c}۲ 1\u{fe0f}0", "1<200C>0 ۱<200C>۲ 1<FE0F>0"),
@@ -206,23 +209,23 @@ mod tests {
             ("x\u{e0061}\u{e007f} 🏴\u{e0067}\u{e0062}", "x<E0061><E007F> 🏴<E0067><E0062>"),
             ("\u{feff}a\u{3164}\u{2063}\u{2028}b\u{ffa0}", "<FEFF>a<3164><2063><2028>b<FFA0>"),
         ] {
-            assert_eq!(told(text), shown);
+            assert_eq!(mark_deceptive(text), expected);
         }
     }
 
     #[test]
-    fn what_mail_and_chat_tell_has_the_joiners_and_can_be_cut_anywhere() {
-        assert_eq!(shown("🧑‍💻\tعلی‌رضا a\u{200b}b"), "🧑‍💻 علی‌رضا ab");
-        assert_eq!(shown("\u{2067}שלום\u{2069}\n!"), "שלום !");
+    fn sanitized_text_keeps_joiners_and_drops_isolates() {
+        assert_eq!(sanitize("🧑‍💻\tعلی‌رضا a\u{200b}b"), "🧑‍💻 علی‌رضا ab");
+        assert_eq!(sanitize("\u{2067}שלום\u{2069}\n!"), "שלום !");
     }
 
     proptest! {
         #[test]
-        fn nothing_that_can_be_seen_is_taken_away(text in "[a1 \nשبക്🙂🏴\u{ad}\u{200b}-\u{200f}\u{202a}-\u{202e}\u{2066}-\u{2069}\u{fe0f}\u{e0067}\u{e007f}]{0,24}") {
-            let marked = deceiving(&text);
+        fn visible_characters_are_never_removed(text in "[a1 \nשبക്🙂🏴\u{ad}\u{200b}-\u{200f}\u{202a}-\u{202e}\u{2066}-\u{2069}\u{fe0f}\u{e0067}\u{e007f}]{0,24}") {
+            let marked = find_deceptive(&text);
             prop_assert!(marked.is_sorted() && marked.iter().all(|at| text[*at..].starts_with(is_hidden)));
             let visible = |text: &str| text.chars().filter(|c| !is_hidden(*c)).collect::<String>();
-            prop_assert_eq!(visible(&honest(&text)), visible(&text));
+            prop_assert_eq!(visible(&strip_deceptive(&text)), visible(&text));
         }
     }
 }

@@ -6,7 +6,7 @@ use governance::cases;
 use std::path::{Path, PathBuf};
 
 /// Returns the YAML and JSON files in a folder, sorted by path.
-fn files(folder: &Path) -> Vec<PathBuf> {
+fn policy_test_files(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
     let mut files: Vec<PathBuf> =
         entries.filter(|path| path.extension().is_some_and(|ending| ending == "yaml" || ending == "json")).collect();
@@ -16,37 +16,37 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Runs every policy test file in a folder, and panics with a list of all failures.
-fn all_pass(folder: &Path) {
-    let mut wrong = String::new();
-    for file in files(folder) {
+fn assert_all_pass(folder: &Path) {
+    let mut failures = String::new();
+    for file in policy_test_files(folder) {
         let name = file.display();
         match cases::run(&std::fs::read_to_string(&file).unwrap()) {
             Ok(report) => {
                 assert!(!report.cases.is_empty(), "{name} holds no case");
                 for case in report.failures() {
-                    wrong += &format!("\n{name}, document {}, {}:", case.document, case.name);
+                    failures += &format!("\n{name}, document {}, {}:", case.document, case.name);
                     for difference in &case.differences {
                         let cases::Difference { key, expected, came, why } = difference;
-                        wrong += &format!("\n  {key}: expected {expected}, came {came} ({})", why.join("; "));
+                        failures += &format!("\n  {key}: expected {expected}, came {came} ({})", why.join("; "));
                     }
                 }
             }
             Err(problems) => {
                 for problem in problems {
-                    wrong += &format!("\n{name}:{problem}");
+                    failures += &format!("\n{name}:{problem}");
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "{wrong}");
+    assert!(failures.is_empty(), "{failures}");
 }
 
 #[test]
-fn our_own_examples_pass() {
-    all_pass(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/files"));
+fn own_examples_pass() {
+    assert_all_pass(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/files"));
 }
 
 #[test]
-fn the_cases_collected_from_other_projects_pass() {
-    all_pass(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/collected"));
+fn cases_collected_from_other_projects_pass() {
+    assert_all_pass(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/collected"));
 }

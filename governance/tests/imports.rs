@@ -7,31 +7,31 @@ use std::fs;
 use std::path::Path;
 
 /// Maps each top-level module to the modules that it imports.
-type Imports = BTreeMap<String, BTreeSet<String>>;
+type ImportGraph = BTreeMap<String, BTreeSet<String>>;
 
 #[test]
-fn no_modules_import_each_other_in_a_circle() {
-    let mut left = imports(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
-    assert!(left["request"].contains("policy"), "imports are found");
+fn modules_have_no_import_cycles() {
+    let mut remaining = build_import_graph(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+    assert!(remaining["request"].contains("policy"), "imports are found");
     // Repeatedly remove the modules that import no remaining module, since they can't be in a cycle.
     loop {
-        let modules: BTreeSet<String> = left.keys().cloned().collect();
-        left.retain(|_, imports| !imports.is_disjoint(&modules));
-        if left.len() == modules.len() {
+        let modules: BTreeSet<String> = remaining.keys().cloned().collect();
+        remaining.retain(|_, imports| !imports.is_disjoint(&modules));
+        if remaining.len() == modules.len() {
             break;
         }
     }
     assert!(
-        left.is_empty(),
+        remaining.is_empty(),
         "these modules import each other in a circle: {}. Move what they share to a module below them.",
-        circle(&left).join(" → ")
+        find_cycle(&remaining).join(" → ")
     );
 }
 
 /// Finds a cycle in a graph in which every module imports at least one other.
-fn circle(left: &Imports) -> Vec<&str> {
-    let mut path: Vec<&str> = left.keys().take(1).map(String::as_str).collect();
-    while let Some(next) = path.last().and_then(|last| left[*last].iter().find(|name| left.contains_key(*name))) {
+fn find_cycle(graph: &ImportGraph) -> Vec<&str> {
+    let mut path: Vec<&str> = graph.keys().take(1).map(String::as_str).collect();
+    while let Some(next) = path.last().and_then(|last| graph[*last].iter().find(|name| graph.contains_key(*name))) {
         let seen = path.iter().position(|name| name == next);
         path.push(next);
         if let Some(start) = seen {
@@ -41,15 +41,15 @@ fn circle(left: &Imports) -> Vec<&str> {
     path
 }
 
-fn imports(src: &Path) -> Imports {
-    let passed_on = passed_on(&fs::read_to_string(src.join("lib.rs")).unwrap());
-    let mut imports = Imports::new();
+fn build_import_graph(src: &Path) -> ImportGraph {
+    let passed_on = parse_reexports(&fs::read_to_string(src.join("lib.rs")).unwrap());
+    let mut imports = ImportGraph::new();
     for entry in fs::read_dir(src).unwrap() {
         let path = entry.unwrap().path();
         let module = path.file_stem().unwrap().to_str().unwrap().to_owned();
         if module != "lib" {
             // A file such as `resources.rs` and its folder `resources` count as one module.
-            imports.entry(module).or_default().extend(named(&code(&path)));
+            imports.entry(module).or_default().extend(imported_names(&read_source(&path)));
         }
     }
     let modules: BTreeSet<String> = imports.keys().cloned().collect();
@@ -61,7 +61,7 @@ fn imports(src: &Path) -> Imports {
 }
 
 /// Maps each name that the crate root re-exports to its module, such as `Facts` to `facts`.
-fn passed_on(root: &str) -> BTreeMap<String, String> {
+fn parse_reexports(root: &str) -> BTreeMap<String, String> {
     let lines = root.lines().filter_map(|line| line.strip_prefix("pub use ")?.strip_suffix(';')?.split_once("::"));
     let names = |(module, names): (&str, &str)| {
         let names = names.trim_matches(['{', '}']).split(", ").map(str::to_owned);
@@ -71,24 +71,24 @@ fn passed_on(root: &str) -> BTreeMap<String, String> {
 }
 
 /// Reads the source of a file or folder, without comments and tests.
-fn code(path: &Path) -> String {
+fn read_source(path: &Path) -> String {
     if path.file_name().is_some_and(|name| name == "tests") {
         return String::new();
     }
     if path.is_dir() {
-        return fs::read_dir(path).unwrap().map(|entry| code(&entry.unwrap().path())).collect();
+        return fs::read_dir(path).unwrap().map(|entry| read_source(&entry.unwrap().path())).collect();
     }
     let text = fs::read_to_string(path).unwrap();
-    let tested = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
-    tested.lines().map(|line| format!("{}\n", line.split("//").next().unwrap_or_default())).collect()
+    let without_tests = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
+    without_tests.lines().map(|line| format!("{}\n", line.split("//").next().unwrap_or_default())).collect()
 }
 
 /// Returns the first path segment after each `crate::`, such as `a` and `c` for `crate::{a::b, c}`.
-fn named(code: &str) -> BTreeSet<String> {
-    code.split("crate::").skip(1).flat_map(firsts).collect()
+fn imported_names(code: &str) -> BTreeSet<String> {
+    code.split("crate::").skip(1).flat_map(first_segments).collect()
 }
 
-fn firsts(path: &str) -> Vec<String> {
+fn first_segments(path: &str) -> Vec<String> {
     let first = |text: &str| text.chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect::<String>();
     let Some(list) = path.strip_prefix('{') else { return vec![first(path)] };
     let (mut found, mut depth, mut begins) = (Vec::new(), 1, true);

@@ -1,6 +1,6 @@
 //! The REST API's request and response types for webhooks and their deliveries.
 
-use crate::outgoing::{CdEventsVersion, Chat, Endpoint, EventFilter, Format, Network, WebhookSettings};
+use crate::outgoing::{AllowedNetwork, CdEventsVersion, Chat, Endpoint, EventFilter, Format, WebhookSettings};
 use governance::Timestamp;
 use governance::event::EventKind;
 use governance::fields::{FieldErrors, check_hours, required_line};
@@ -41,10 +41,10 @@ const fn yes() -> bool {
 
 impl WebhookBody {
     /// Validates the body. `allow` are the networks that the configuration allows webhooks to call.
-    pub fn check(&self, allow: &[Network]) -> Result<WebhookSettings, FieldErrors> {
+    pub fn validate(&self, allow: &[AllowedNetwork]) -> Result<WebhookSettings, FieldErrors> {
         let mut errors = FieldErrors::default();
-        let name = required_line(&mut errors, "name", &self.name, NAME_MOST);
-        let endpoint = Endpoint::check("url", &self.url, allow);
+        let name = required_line(&mut errors, "name", &self.name, MAX_NAME_CHARS);
+        let endpoint = Endpoint::validate("url", &self.url, allow);
         let events = EventFilter::parse("events", &self.events);
         let format = self.format.unwrap_or_default();
         if self.cdevents.is_some() && format.is_chat() {
@@ -67,7 +67,7 @@ impl WebhookBody {
     }
 }
 
-const NAME_MOST: usize = 100;
+const MAX_NAME_CHARS: usize = 100;
 
 /// A webhook. Its secret is only returned when it's created.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -146,7 +146,7 @@ pub struct RotateBody {
 
 impl RotateBody {
     /// Validates and returns the number of hours for which the previous secret stays valid.
-    pub fn check(&self) -> Result<u32, FieldErrors> {
+    pub fn validate(&self) -> Result<u32, FieldErrors> {
         let mut errors = FieldErrors::default();
         let hours = check_hours(&mut errors, "keepPreviousHours", self.keep_previous_hours);
         errors.or(hours)

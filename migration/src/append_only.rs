@@ -6,7 +6,7 @@ use sea_orm_migration::sea_orm::DatabaseBackend;
 
 /// The columns that an erasure must not change. An erasure replaces the event's subject and details, and also its id if
 /// it has no salt.
-const KEPT: [&str; 13] = [
+const IMMUTABLE_COLUMNS: [&str; 13] = [
     "organization_id",
     "sequence",
     "at",
@@ -24,15 +24,16 @@ const KEPT: [&str; 13] = [
 
 /// Returns the SQL condition that allows an erasure, or `None` if the table allows no updates. An erasure removes the
 /// salt and keeps the data that verifies the event.
-async fn exception(manager: &SchemaManager<'_>, table: &str) -> Result<Option<String>, DbErr> {
+async fn erasure_condition(manager: &SchemaManager<'_>, table: &str) -> Result<Option<String>, DbErr> {
     // Until a migration adds the `erased` column, all updates are forbidden.
     if table != "events" || !manager.has_column(table, "erased").await? {
         return Ok(None);
     }
-    let same = if manager.get_database_backend() == DatabaseBackend::Postgres { "IS NOT DISTINCT FROM" } else { "IS" };
-    let row = |row: &str| KEPT.map(|column| format!("{row}.{column}")).join(", ");
+    let equals =
+        if manager.get_database_backend() == DatabaseBackend::Postgres { "IS NOT DISTINCT FROM" } else { "IS" };
+    let row = |row: &str| IMMUTABLE_COLUMNS.map(|column| format!("{row}.{column}")).join(", ");
     Ok(Some(format!(
-        "NEW.erased IS NOT NULL AND NEW.salt IS NULL AND ({}) {same} ({}) \
+        "NEW.erased IS NOT NULL AND NEW.salt IS NULL AND ({}) {equals} ({}) \
          AND (NEW.id = OLD.id OR (OLD.salt IS NULL AND OLD.erased IS NULL))",
         row("NEW"),
         row("OLD")
@@ -41,13 +42,13 @@ async fn exception(manager: &SchemaManager<'_>, table: &str) -> Result<Option<St
 
 /// Creates the triggers that forbid updates and deletes on `table`.
 pub async fn forbid(manager: &SchemaManager<'_>, table: &str) -> Result<(), DbErr> {
-    let says = format!("{} are append-only", table.replace('_', " "));
-    let exception = exception(manager, table).await?;
+    let message = format!("{} are append-only", table.replace('_', " "));
+    let exception = erasure_condition(manager, table).await?;
     let statements = match manager.get_database_backend() {
         DatabaseBackend::Postgres => vec![
             format!(
                 "CREATE FUNCTION {table}_are_append_only() RETURNS trigger LANGUAGE plpgsql AS \
-                 $$ BEGIN {} RAISE EXCEPTION '{says}'; END $$",
+                 $$ BEGIN {} RAISE EXCEPTION '{message}'; END $$",
                 exception.map_or_else(String::new, |exception| {
                     format!("IF TG_OP = 'UPDATE' THEN IF {exception} THEN RETURN NEW; END IF; END IF;")
                 })
@@ -64,15 +65,15 @@ pub async fn forbid(manager: &SchemaManager<'_>, table: &str) -> Result<(), DbEr
         _ => vec![
             format!(
                 "CREATE TRIGGER {table}_no_update BEFORE UPDATE ON {table} {}\
-                 BEGIN SELECT RAISE(ABORT, '{says}'); END",
+                 BEGIN SELECT RAISE(ABORT, '{message}'); END",
                 exception.map_or_else(String::new, |exception| format!("WHEN NOT ({exception}) "))
             ),
             format!(
-                "CREATE TRIGGER {table}_no_delete BEFORE DELETE ON {table} BEGIN SELECT RAISE(ABORT, '{says}'); END"
+                "CREATE TRIGGER {table}_no_delete BEFORE DELETE ON {table} BEGIN SELECT RAISE(ABORT, '{message}'); END"
             ),
         ],
     };
-    run(manager, &statements).await
+    execute_all(manager, &statements).await
 }
 
 /// Drops the triggers, so that a migration can change rows. The migration must call [`forbid`] afterwards.
@@ -88,10 +89,10 @@ pub async fn allow(manager: &SchemaManager<'_>, table: &str) -> Result<(), DbErr
             format!("DROP TRIGGER IF EXISTS {table}_no_delete"),
         ],
     };
-    run(manager, &statements).await
+    execute_all(manager, &statements).await
 }
 
-async fn run(manager: &SchemaManager<'_>, statements: &[String]) -> Result<(), DbErr> {
+async fn execute_all(manager: &SchemaManager<'_>, statements: &[String]) -> Result<(), DbErr> {
     for statement in statements {
         manager.get_connection().execute_unprepared(statement).await?;
     }

@@ -23,12 +23,12 @@ pub async fn table(
 
 /// Creates an index named after its table and columns.
 pub async fn index(manager: &SchemaManager<'_>, table: &'static str, columns: &[&'static str]) -> Result<(), DbErr> {
-    manager.create_index(on(table, columns)).await
+    manager.create_index(index_statement(table, columns)).await
 }
 
 /// Creates a unique index named after its table and columns.
 pub async fn unique(manager: &SchemaManager<'_>, table: &'static str, columns: &[&'static str]) -> Result<(), DbErr> {
-    manager.create_index(on(table, columns).unique().to_owned()).await
+    manager.create_index(index_statement(table, columns).unique().to_owned()).await
 }
 
 /// Creates a unique index over the rows for which `condition` holds.
@@ -67,7 +67,7 @@ pub async fn keyed(
     manager.create_table(table).await
 }
 
-fn on(table: &'static str, columns: &[&'static str]) -> IndexCreateStatement {
+fn index_statement(table: &'static str, columns: &[&'static str]) -> IndexCreateStatement {
     let mut index = Index::create();
     index.name(format!("{table}_{}", columns.join("_"))).table(table);
     for column in columns {

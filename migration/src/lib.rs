@@ -129,36 +129,36 @@ impl MigratorTrait for Migrator {
 
 /// Takes an advisory lock until the transaction ends. The key is arbitrary, but nothing else in the database can use
 /// it.
-const POSTGRES_LOCK: &str = "SELECT pg_advisory_xact_lock(7261948023571)";
+const POSTGRES_LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(7261948023571)";
 
 /// The time to wait for another process that is migrating a SQLite database.
-const PATIENCE: Duration = Duration::from_secs(60);
+const SQLITE_BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Migrates the database at `url` atomically. Processes that start together wait for each other, and an older server
 /// that is still running waits with its writes.
 pub async fn up(url: &str) -> Result<(), DbErr> {
     let database = connect(url).await?;
     // Skip the lock if there is nothing to migrate.
-    if pending(&database).await? == 0 {
+    if pending_count(&database).await? == 0 {
         return database.close().await;
     }
     // On SQLite, a process that waits to begin holds no lock that could block the writer. The exclusive mode also
     // blocks reads of a new file, so other processes wait here and then find nothing to do. A file that a server is
     // using stays readable.
-    let postgres = database.get_database_backend() == DatabaseBackend::Postgres;
+    let is_postgres = database.get_database_backend() == DatabaseBackend::Postgres;
     let options = TransactionOptions {
         sqlite_transaction_mode: Some(SqliteTransactionMode::Exclusive),
         // After waiting for the lock, a process must see the migrations that ran meanwhile, whatever the default
         // isolation level is.
-        isolation_level: postgres.then_some(IsolationLevel::ReadCommitted),
+        isolation_level: is_postgres.then_some(IsolationLevel::ReadCommitted),
         ..TransactionOptions::default()
     };
-    let alone = database.begin_with_options(options).await?;
-    if postgres {
-        alone.execute_unprepared(POSTGRES_LOCK).await?;
+    let transaction = database.begin_with_options(options).await?;
+    if is_postgres {
+        transaction.execute_unprepared(POSTGRES_LOCK_SQL).await?;
     }
-    Migrator::up(&alone, None).await?;
-    alone.commit().await?;
+    Migrator::up(&transaction, None).await?;
+    transaction.commit().await?;
     database.close().await
 }
 
@@ -166,7 +166,7 @@ pub async fn up(url: &str) -> Result<(), DbErr> {
 /// Fails if a newer release migrated the database.
 pub async fn is_outdated(url: &str) -> Result<bool, DbErr> {
     let database = connect(url).await?;
-    let pending = pending(&database).await?;
+    let pending = pending_count(&database).await?;
     database.close().await?;
     Ok((1..Migrator::migrations().len()).contains(&pending))
 }
@@ -174,11 +174,11 @@ pub async fn is_outdated(url: &str) -> Result<bool, DbErr> {
 async fn connect(url: &str) -> Result<DatabaseConnection, DbErr> {
     let mut options = ConnectOptions::new(url);
     options.max_connections(1).sqlx_logging(false);
-    options.map_sqlx_sqlite_opts(|sqlite| sqlite.create_if_missing(true).busy_timeout(PATIENCE));
+    options.map_sqlx_sqlite_opts(|sqlite| sqlite.create_if_missing(true).busy_timeout(SQLITE_BUSY_TIMEOUT));
     Database::connect(options).await
 }
 
 /// Returns the number of pending migrations. Read-only. Fails if a newer release migrated the database.
-pub async fn pending(database: &impl ConnectionTrait) -> Result<usize, DbErr> {
+pub async fn pending_count(database: &impl ConnectionTrait) -> Result<usize, DbErr> {
     Ok(Migrator::get_pending_migrations_read_only(database).await?.len())
 }

@@ -28,33 +28,33 @@ impl FromRequestParts<AppState> for Visit {
         let session = Session::from_request_parts(parts, state).await?;
         let cookies = Cookies::from_request_parts(parts, state).await?;
         let agent = parts.headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok()).unwrap_or_default();
-        let browser = Browser::new(agent, address(parts, &state.config));
+        let browser = Browser::new(agent, client_ip(parts, &state.config));
         Ok(Visit::new(state.system.clone(), session, cookies, browser))
     }
 }
 
 /// The scheme of the `Authorization` header that carries an API token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Scheme {
+enum AuthScheme {
     Bearer,
     /// The token is the password. For clients that only accept a URL: `https://token:csn_…@host/…`.
     Basic,
 }
 
-fn credentials(headers: &HeaderMap) -> Option<(Scheme, &str)> {
+fn parse_authorization(headers: &HeaderMap) -> Option<(AuthScheme, &str)> {
     let (scheme, credentials) = headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
     let scheme = match scheme.to_ascii_lowercase().as_str() {
-        "bearer" => Scheme::Bearer,
-        "basic" => Scheme::Basic,
+        "bearer" => AuthScheme::Bearer,
+        "basic" => AuthScheme::Basic,
         _ => return None,
     };
     Some((scheme, credentials.trim()))
 }
 
-pub fn token(headers: &HeaderMap) -> Option<Cow<'_, str>> {
-    match credentials(headers)? {
-        (Scheme::Bearer, token) => Some(token.into()),
-        (Scheme::Basic, encoded) => {
+pub fn api_token(headers: &HeaderMap) -> Option<Cow<'_, str>> {
+    match parse_authorization(headers)? {
+        (AuthScheme::Bearer, token) => Some(token.into()),
+        (AuthScheme::Basic, encoded) => {
             let decoded = String::from_utf8(STANDARD.decode(encoded).ok()?).ok()?;
             decoded.split_once(':').map(|(_, password)| password.to_owned().into())
         }
@@ -66,10 +66,10 @@ pub fn token(headers: &HeaderMap) -> Option<Cow<'_, str>> {
 ///
 /// For a bearer token, also removes `Origin` and `Sec-Fetch-Site`, because browsers never send such a token
 /// automatically. Browsers can remember basic credentials, so those requests keep both headers for the origin check.
-pub fn token_alone<B>(mut request: Request<B>) -> Request<B> {
-    let Some((scheme, _)) = credentials(request.headers()) else { return request };
+pub fn strip_browser_headers_if_token<B>(mut request: Request<B>) -> Request<B> {
+    let Some((scheme, _)) = parse_authorization(request.headers()) else { return request };
     request.headers_mut().remove(COOKIE);
-    if scheme == Scheme::Bearer {
+    if scheme == AuthScheme::Bearer {
         request.headers_mut().remove(ORIGIN);
         request.headers_mut().remove(FETCH_SITE);
     }
@@ -78,19 +78,19 @@ pub fn token_alone<B>(mut request: Request<B>) -> Request<B> {
 
 /// Parses an IP address as proxies write it: bare, with a port, in brackets, or as
 /// `for="[2001:db8::7]:4711";proto=https`.
-fn forwarded(text: &str) -> Option<IpAddr> {
-    let named = |part: &&str| part.trim().get(..4).is_some_and(|name| name.eq_ignore_ascii_case("for="));
-    let text = text.split(';').find(named).map_or(text, |part| &part.trim()[4..]).trim().trim_matches('"');
+fn parse_forwarded_ip(text: &str) -> Option<IpAddr> {
+    let is_for_parameter = |part: &&str| part.trim().get(..4).is_some_and(|name| name.eq_ignore_ascii_case("for="));
+    let text = text.split(';').find(is_for_parameter).map_or(text, |part| &part.trim()[4..]).trim().trim_matches('"');
     let in_brackets = || text.strip_prefix('[')?.strip_suffix(']')?.parse().ok();
     let with_port = || text.parse().ok().map(|address: SocketAddr| address.ip());
     text.parse().ok().or_else(in_brackets).or_else(with_port).map(|address: IpAddr| address.to_canonical())
 }
 
 /// Returns the last `X-Forwarded-For` entry if the proxy is trusted, and otherwise the peer's IP address.
-fn address(parts: &Parts, config: &Config) -> IpAddr {
+fn client_ip(parts: &Parts, config: &Config) -> IpAddr {
     let forwarded = || {
         let last = parts.headers.get_all(FORWARDED_FOR).iter().next_back()?;
-        forwarded(last.to_str().ok()?.rsplit(',').next()?)
+        parse_forwarded_ip(last.to_str().ok()?.rsplit(',').next()?)
     };
     let peer = || parts.extensions.get::<ConnectInfo<SocketAddr>>().map(|peer| peer.0.ip());
     let trusted = config.trust_proxy.then(forwarded).flatten();
@@ -103,8 +103,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_understood_however_a_proxy_writes_it() {
-        for (written, read) in [
+    fn forwarded_ip_is_parsed_in_every_proxy_format() {
+        for (input, expected) in [
             ("203.0.113.9", Some("203.0.113.9")),
             (" 203.0.113.9:51234", Some("203.0.113.9")),
             ("2001:db8::7", Some("2001:db8::7")),
@@ -117,7 +117,11 @@ mod tests {
             ("for=_hidden", None),
             ("", None),
         ] {
-            assert_eq!(forwarded(written), read.map(|address| address.parse::<IpAddr>().unwrap()), "{written}");
+            assert_eq!(
+                parse_forwarded_ip(input),
+                expected.map(|address| address.parse::<IpAddr>().unwrap()),
+                "{input}"
+            );
         }
     }
 }

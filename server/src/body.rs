@@ -4,27 +4,27 @@ use axum::body::{Body, Bytes};
 use futures::StreamExt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unread {
+pub enum BodyReadError {
     TooLarge,
     /// The stream failed before the body was complete.
-    Broken,
+    Interrupted,
 }
 
 /// Reads a whole body of at most `max_bytes`. An oversized body is still drained, because browsers and most other
 /// clients don't read the response until they've sent everything.
-pub async fn whole(body: Body, most: usize) -> Result<Bytes, Unread> {
-    let (mut kept, mut size) = (Vec::<u8>::new(), 0);
+pub async fn read_with_limit(body: Body, max_bytes: usize) -> Result<Bytes, BodyReadError> {
+    let (mut buffer, mut size) = (Vec::<u8>::new(), 0);
     let mut chunks = body.into_data_stream();
     while let Some(chunk) = chunks.next().await {
-        let chunk = chunk.map_err(|_| Unread::Broken)?;
+        let chunk = chunk.map_err(|_| BodyReadError::Interrupted)?;
         size += chunk.len();
-        if size <= most {
-            kept.extend_from_slice(&chunk);
+        if size <= max_bytes {
+            buffer.extend_from_slice(&chunk);
         } else {
-            kept = Vec::new();
+            buffer = Vec::new();
         }
     }
-    if size <= most { Ok(kept.into()) } else { Err(Unread::TooLarge) }
+    if size <= max_bytes { Ok(buffer.into()) } else { Err(BodyReadError::TooLarge) }
 }
 
 #[cfg(test)]
@@ -36,17 +36,17 @@ mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
 
     #[tokio::test]
-    async fn a_body_that_is_too_large_is_read_to_its_end() {
-        let read = Arc::new(AtomicUsize::new(0));
-        let counted = read.clone();
+    async fn oversized_body_is_drained() {
+        let chunks_read = Arc::new(AtomicUsize::new(0));
+        let counter = chunks_read.clone();
         let chunks = stream::iter(["ab", "cd", "ef"]).inspect(move |_| {
-            counted.fetch_add(1, Ordering::Relaxed);
+            counter.fetch_add(1, Ordering::Relaxed);
         });
         let body = Body::from_stream(chunks.map(Ok::<_, io::Error>));
-        assert_eq!(whole(body, 3).await, Err(Unread::TooLarge));
-        assert_eq!(read.load(Ordering::Relaxed), 3);
-        assert_eq!(whole(Body::from("abc"), 3).await, Ok("abc".into()));
+        assert_eq!(read_with_limit(body, 3).await, Err(BodyReadError::TooLarge));
+        assert_eq!(chunks_read.load(Ordering::Relaxed), 3);
+        assert_eq!(read_with_limit(Body::from("abc"), 3).await, Ok("abc".into()));
         let broken = Body::from_stream(stream::iter([Ok("ab"), Err(io::Error::other("reset"))]));
-        assert_eq!(whole(broken, 3).await, Err(Unread::Broken));
+        assert_eq!(read_with_limit(broken, 3).await, Err(BodyReadError::Interrupted));
     }
 }

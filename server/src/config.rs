@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::builder::FalseyValueParser;
 use clap::{Args, Parser, Subcommand, ValueEnum};
-use messages::outgoing::Network;
+use messages::outgoing::AllowedNetwork;
 use secrecy::{ExposeSecret, SecretString};
 
 use crate::outgoing::Proxies;
@@ -13,7 +13,7 @@ use crate::public_url::PublicUrl;
 
 /// The command line. Its help texts are in `words/help.toml`.
 #[derive(Debug, Parser)]
-#[command(name = "server", about = t!(help.about), version, long_version = version())]
+#[command(name = "server", about = t!(help.about), version, long_version = long_version_text())]
 pub struct Cli {
     /// The settings that all subcommands share.
     #[command(flatten)]
@@ -24,7 +24,7 @@ pub struct Cli {
 }
 
 /// Returns the text for `--version`, which adds the edition of the time zone data to the output of `-V`.
-fn version() -> String {
+fn long_version_text() -> String {
     t!(help.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
 }
 
@@ -36,14 +36,14 @@ pub enum Command {
     #[command(about = t!(help.migrate))]
     Migrate,
     #[command(subcommand, about = t!(help.admin))]
-    Admin(Admin),
+    Admin(AdminCommand),
     #[command(about = t!(help.backup))]
     Backup {
         #[arg(help = t!(help.backup_file))]
         file: PathBuf,
     },
     #[command(subcommand, about = t!(help.audit))]
-    Audit(Audit),
+    Audit(AuditCommand),
     #[command(about = t!(help.restore))]
     Restore {
         #[arg(help = t!(help.restore_file))]
@@ -66,14 +66,14 @@ pub enum Command {
 
 /// The subcommands of `audit`.
 #[derive(Debug, Clone, Subcommand)]
-pub enum Audit {
+pub enum AuditCommand {
     #[command(about = t!(help.audit_key))]
     Key,
 }
 
 /// The subcommands of `admin`.
 #[derive(Debug, Clone, Subcommand)]
-pub enum Admin {
+pub enum AdminCommand {
     #[command(about = t!(help.admin_setup_link))]
     SetupLink,
     #[command(about = t!(help.admin_organization))]
@@ -112,7 +112,7 @@ pub enum Admin {
     },
 }
 
-pub const DATABASE_URL: &str = "sqlite://data/countersign.db";
+pub const DEFAULT_DATABASE_URL: &str = "sqlite://data/countersign.db";
 
 /// The server's settings.
 #[derive(Debug, Clone, Args)]
@@ -120,7 +120,7 @@ pub struct Config {
     #[arg(
         long,
         env = "DATABASE_URL",
-        default_value = DATABASE_URL,
+        default_value = DEFAULT_DATABASE_URL,
         hide_env_values = true,
         global = true
     )]
@@ -165,7 +165,7 @@ pub struct Config {
     pub token_requests_per_minute: u32,
     #[arg(long, env = "COUNTERSIGN_WEBHOOK_NETWORKS", value_delimiter = ',', global = true)]
     #[arg(help = t!(help.webhook_networks))]
-    pub webhook_networks: Vec<Network>,
+    pub webhook_networks: Vec<AllowedNetwork>,
     #[arg(long, env = "COUNTERSIGN_WEBHOOK_PROXY", hide_env_values = true, global = true)]
     #[arg(help = t!(help.webhook_proxy))]
     pub webhook_proxy: Option<SecretString>,
@@ -177,18 +177,18 @@ pub struct Config {
     pub site_root: Option<PathBuf>,
     /// Email settings.
     #[command(flatten)]
-    pub mail: Mail,
+    pub mail: MailConfig,
     /// Single sign-on settings.
     #[command(flatten)]
-    pub single_sign_on: SingleSignOn,
+    pub single_sign_on: SingleSignOnConfig,
     /// Settings for an unattended first start.
     #[command(flatten)]
-    pub bootstrap: Bootstrap,
+    pub bootstrap: BootstrapConfig,
 }
 
 /// Settings for outgoing email. No emails are sent if they're unset.
 #[derive(Debug, Clone, Default, Args)]
-pub struct Mail {
+pub struct MailConfig {
     #[arg(long, env = "COUNTERSIGN_SMTP_URL", hide_env_values = true, global = true)]
     #[arg(help = t!(help.smtp_url))]
     pub smtp_url: Option<SecretString>,
@@ -202,7 +202,7 @@ pub struct Mail {
 
 /// Settings for OIDC identity providers. Without a provider, users log in with passwords.
 #[derive(Debug, Clone, Default, Args)]
-pub struct SingleSignOn {
+pub struct SingleSignOnConfig {
     #[arg(long, env = "COUNTERSIGN_OIDC_ISSUER", global = true)]
     #[arg(help = t!(help.oidc_issuer))]
     pub oidc_issuer: Option<String>,
@@ -235,7 +235,7 @@ pub struct SingleSignOn {
     pub oidc_providers_file: Option<PathBuf>,
     #[arg(long, env = "COUNTERSIGN_OIDC_NETWORKS", value_delimiter = ',', global = true)]
     #[arg(help = t!(help.oidc_networks))]
-    pub oidc_networks: Vec<Network>,
+    pub oidc_networks: Vec<AllowedNetwork>,
     #[arg(long, env = "COUNTERSIGN_OIDC_SESSION_HOURS", global = true, default_value_t = 24)]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=168))]
     #[arg(help = t!(help.oidc_session_hours))]
@@ -247,7 +247,7 @@ pub struct SingleSignOn {
 
 /// The first organization and its owner, created at the first start and ignored afterwards.
 #[derive(Debug, Clone, Default, Args)]
-pub struct Bootstrap {
+pub struct BootstrapConfig {
     #[arg(long, env = "COUNTERSIGN_BOOTSTRAP_ORGANIZATION", global = true)]
     #[arg(help = t!(help.bootstrap_organization))]
     pub bootstrap_organization: Option<String>,
@@ -277,20 +277,20 @@ pub enum LogFormat {
 impl Config {
     /// Returns the URL at which users reach this server, without a trailing slash.
     pub fn public_url(&self) -> String {
-        self.named_url().map_or_else(|| format!("http://{}", self.listen), ToString::to_string)
+        self.configured_url().map_or_else(|| format!("http://{}", self.listen), ToString::to_string)
     }
 
     /// Returns the origin of the public URL, as browsers send it.
     pub fn public_origin(&self) -> String {
-        self.named_url().map_or_else(|| self.public_url(), |url| url.origin().to_owned())
+        self.configured_url().map_or_else(|| self.public_url(), |url| url.origin().to_owned())
     }
 
     /// Returns the path of the public URL, without a trailing slash. It's usually empty.
     pub fn public_path(&self) -> &str {
-        self.named_url().map_or("", PublicUrl::path)
+        self.configured_url().map_or("", PublicUrl::path)
     }
 
-    fn named_url(&self) -> Option<&PublicUrl> {
+    fn configured_url(&self) -> Option<&PublicUrl> {
         self.public_url.as_ref().filter(|url| !url.is_empty())
     }
 
@@ -314,29 +314,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_flags_are_consistent() {
+    fn clap_definition_is_valid() {
         Cli::command().debug_assert();
     }
 
     #[test]
-    fn the_version_is_told_with_the_edition_of_the_time_zone_data() {
-        let told = Cli::try_parse_from(["server", "--version"]).unwrap_err().to_string();
-        let start = concat!("server ", env!("CARGO_PKG_VERSION"), " (time zone data 20");
-        assert!(told.starts_with(start), "{told}");
+    fn long_version_includes_time_zone_data_edition() {
+        let output = Cli::try_parse_from(["server", "--version"]).unwrap_err().to_string();
+        let prefix = concat!("server ", env!("CARGO_PKG_VERSION"), " (time zone data 20");
+        assert!(output.starts_with(prefix), "{output}");
         let short = Cli::try_parse_from(["server", "-V"]).unwrap_err().to_string();
         assert_eq!(short.trim_end(), concat!("server ", env!("CARGO_PKG_VERSION")));
     }
 
     #[test]
-    fn an_empty_public_address_is_none() {
+    fn empty_public_url_counts_as_unset() {
         let config = Cli::parse_from(["server", "--public-url", ""]).config;
-        let told = (config.public_url(), config.public_origin(), config.public_path(), config.is_https());
-        assert_eq!(told, ("http://127.0.0.1:3000".to_owned(), "http://127.0.0.1:3000".to_owned(), "", false));
+        let actual = (config.public_url(), config.public_origin(), config.public_path(), config.is_https());
+        assert_eq!(actual, ("http://127.0.0.1:3000".to_owned(), "http://127.0.0.1:3000".to_owned(), "", false));
         assert!(config.public_url.unwrap().warning().unwrap().contains("is empty"));
     }
 
     #[test]
-    fn flags_may_stand_after_the_subcommand() {
+    fn flags_can_follow_the_subcommand() {
         let cli = Cli::parse_from(["server", "demo", "--listen", "127.0.0.1:4000", "--log", "json"]);
         assert_eq!(cli.config.public_url(), "http://127.0.0.1:4000");
         assert_eq!(cli.config.log, LogFormat::Json);

@@ -13,7 +13,7 @@ use server::config::Cli;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// How often freed memory is returned to the OS. Returning it immediately would make requests a fifth slower.
-const RELEASE_INTERVAL: Duration = Duration::from_secs(1);
+const MEMORY_RELEASE_INTERVAL: Duration = Duration::from_secs(1);
 
 #[tokio::main]
 async fn main() -> ExitCode {
@@ -30,7 +30,7 @@ async fn main() -> ExitCode {
 /// The allocator only returns memory while it's busy, so an idle server would stay at its peak usage.
 fn release_freed_memory() {
     loop {
-        thread::sleep(RELEASE_INTERVAL);
+        thread::sleep(MEMORY_RELEASE_INTERVAL);
         mimalloc::collect(true);
     }
 }

@@ -1,12 +1,13 @@
 //! Prometheus metrics: HTTP requests by method, route and status, and their durations. Labels use route patterns
 //! instead of paths, so they never contain ids. Approval metrics are in [`approvals`].
 
-mod waiting;
+mod approvals;
 
 use std::fmt;
 use std::sync::Arc;
 use std::time::Instant;
 
+use approvals::ApprovalMetrics;
 use axum::Router;
 use axum::extract::{MatchedPath, Request, State};
 use axum::http::{Method, header};
@@ -22,30 +23,29 @@ use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
 use service::System;
 use service::store::Store;
-use waiting::Waiting;
 
 /// Histogram buckets in seconds. The last bucket is the maximum duration of a long poll.
-const BUCKETS: [f64; 11] = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0, 60.0];
+const DURATION_BUCKETS: [f64; 11] = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0, 60.0];
 
 /// The server's metrics. Cheap to clone.
 #[derive(Clone)]
 pub struct Metrics {
     registry: Arc<Registry>,
-    requests: Family<Answered, Counter>,
-    durations: Family<Asked, Histogram>,
-    open: Gauge,
-    waiting: Waiting,
+    requests: Family<ResponseLabels, Counter>,
+    durations: Family<DurationLabels, Histogram>,
+    in_flight: Gauge,
+    approvals: ApprovalMetrics,
     system: System,
 }
 
 #[derive(Clone, Debug, Hash, PartialEq, Eq, EncodeLabelSet)]
-struct Asked {
+struct DurationLabels {
     method: String,
     route: String,
 }
 
 #[derive(Clone, Debug, Hash, PartialEq, Eq, EncodeLabelSet)]
-struct Answered {
+struct ResponseLabels {
     method: String,
     route: String,
     status: u16,
@@ -54,25 +54,25 @@ struct Answered {
 impl Metrics {
     pub fn new(system: System) -> Self {
         let requests = Family::default();
-        let durations = Family::new_with_constructor((|| Histogram::new(BUCKETS)) as fn() -> Histogram);
+        let durations = Family::new_with_constructor((|| Histogram::new(DURATION_BUCKETS)) as fn() -> Histogram);
         let open = Gauge::default();
         let mut registry = Registry::with_prefix("countersign");
         registry.register("http_requests", "Requests answered", requests.clone());
         registry.register("http_request_duration_seconds", "Duration of answered requests", durations.clone());
         registry.register("http_requests_open", "Requests being answered", open.clone());
-        registry.register_collector(Box::new(Statements(system.store.clone())));
-        let waiting = Waiting::register(&mut registry);
-        Self { registry: Arc::new(registry), requests, durations, open, waiting, system }
+        registry.register_collector(Box::new(StatementCollector(system.store.clone())));
+        let waiting = ApprovalMetrics::register(&mut registry);
+        Self { registry: Arc::new(registry), requests, durations, in_flight: open, approvals: waiting, system }
     }
 }
 
 /// Exports the store's own count of SQL statements.
 #[derive(Debug)]
-struct Statements(Store);
+struct StatementCollector(Store);
 
-impl Collector for Statements {
+impl Collector for StatementCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
-        let count = ConstCounter::new(self.0.statements());
+        let count = ConstCounter::new(self.0.statement_count());
         let kind = count.metric_type();
         count.encode(encoder.encode_descriptor("database_statements", "Statements sent to the database", None, kind)?)
     }
@@ -85,46 +85,48 @@ impl fmt::Debug for Metrics {
 }
 
 /// Middleware that counts and times every request.
-pub async fn count(State(metrics): State<Metrics>, request: Request, next: Next) -> Response {
+pub async fn track_request(State(metrics): State<Metrics>, request: Request, next: Next) -> Response {
     // Group nonstandard methods, so that clients can't create an unlimited number of series.
-    let known = [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE, Method::OPTIONS];
-    let method = if known.contains(request.method()) { request.method().as_str() } else { "other" }.to_owned();
+    let standard_methods =
+        [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE, Method::OPTIONS];
+    let method =
+        if standard_methods.contains(request.method()) { request.method().as_str() } else { "other" }.to_owned();
     let route = request.extensions().get::<MatchedPath>().map_or("other", MatchedPath::as_str).to_owned();
-    let begun = Instant::now();
-    let open = Open::new(&metrics.open);
+    let started_at = Instant::now();
+    let open = InFlightGuard::new(&metrics.in_flight);
     let response = next.run(request).await;
     drop(open);
     let status = response.status().as_u16();
-    let asked = Asked { method: method.clone(), route: route.clone() };
-    metrics.durations.get_or_create(&asked).observe(begun.elapsed().as_secs_f64());
-    metrics.requests.get_or_create(&Answered { method, route, status }).inc();
+    let labels = DurationLabels { method: method.clone(), route: route.clone() };
+    metrics.durations.get_or_create(&labels).observe(started_at.elapsed().as_secs_f64());
+    metrics.requests.get_or_create(&ResponseLabels { method, route, status }).inc();
     response
 }
 
 /// Builds the router for the separate metrics listener, which only serves `GET /metrics`.
 pub fn router(metrics: Metrics) -> Router {
-    Router::new().route("/metrics", get(show)).with_state(metrics)
+    Router::new().route("/metrics", get(serve_metrics)).with_state(metrics)
 }
 
-async fn show(State(metrics): State<Metrics>) -> impl IntoResponse {
-    let _whole = metrics.waiting.look(&metrics.system).await;
+async fn serve_metrics(State(metrics): State<Metrics>) -> impl IntoResponse {
+    let _guard = metrics.approvals.refresh(&metrics.system).await;
     let mut text = String::new();
     let encoded = encode(&mut text, &metrics.registry);
-    let kind = [(header::CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")];
-    encoded.map(|()| (kind, text)).map_err(|_| axum::http::StatusCode::INTERNAL_SERVER_ERROR)
+    let headers = [(header::CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")];
+    encoded.map(|()| (headers, text)).map_err(|_| axum::http::StatusCode::INTERNAL_SERVER_ERROR)
 }
 
 /// Counts a request as in flight until the guard is dropped, which also happens if the client disconnects.
-struct Open(Gauge);
+struct InFlightGuard(Gauge);
 
-impl Open {
+impl InFlightGuard {
     fn new(gauge: &Gauge) -> Self {
         gauge.inc();
         Self(gauge.clone())
     }
 }
 
-impl Drop for Open {
+impl Drop for InFlightGuard {
     fn drop(&mut self) {
         self.0.dec();
     }

@@ -7,11 +7,11 @@ use std::str::FromStr;
 use reqwest::Url;
 
 /// The URL that messages suggest when the intended one can't be guessed.
-const EXAMPLE: &str = "https://countersign.example.com";
+const EXAMPLE_URL: &str = "https://countersign.example.com";
 
 /// The first segments of the server's own routes. The public URL's path can't start with one of them, because the
 /// server couldn't tell whether a proxy had already stripped the prefix.
-pub const OWN: [&str; 27] = [
+pub const RESERVED_PATH_SEGMENTS: [&str; 27] = [
     "account",
     "api",
     "approval-policies",
@@ -50,7 +50,7 @@ pub struct PublicUrl {
     origin: String,
     path: String,
     /// Whether the URL was configured without `https://` or `http://`.
-    guessed: bool,
+    is_scheme_guessed: bool,
 }
 
 impl PublicUrl {
@@ -71,9 +71,9 @@ impl PublicUrl {
     /// Returns a warning to log at startup if the URL is empty or has no scheme.
     pub fn warning(&self) -> Option<String> {
         if self.is_empty() {
-            return Some(t!(settings.url_empty, example = EXAMPLE));
+            return Some(t!(settings.url_empty, example = EXAMPLE_URL));
         }
-        self.guessed.then(|| t!(settings.url_without_scheme, url = self))
+        self.is_scheme_guessed.then(|| t!(settings.url_without_scheme, url = self))
     }
 }
 
@@ -91,8 +91,8 @@ impl FromStr for PublicUrl {
         if text.is_empty() {
             return Ok(Self::default());
         }
-        if let Some(meant) = mistyped(text) {
-            return Err(t!(settings.use_url, url = meant));
+        if let Some(suggestion) = fix_mistyped_scheme(text) {
+            return Err(t!(settings.use_url, url = suggestion));
         }
         let parse = |text: &str| Url::parse(text).ok().filter(Url::has_host);
         let guessed = !text.contains("://");
@@ -103,31 +103,36 @@ impl FromStr for PublicUrl {
             parse(text)
         };
         let url = url.filter(|url| matches!(url.scheme(), "https" | "http") && !text.starts_with('/'));
-        let url = url.ok_or_else(|| t!(settings.use_example, example = EXAMPLE))?;
+        let url = url.ok_or_else(|| t!(settings.use_example, example = EXAMPLE_URL))?;
 
         let (origin, path) = (url.origin().ascii_serialization(), url.path().trim_end_matches('/'));
-        let first = path.split('/').nth(1).unwrap_or_default();
-        let is_own = OWN.contains(&first);
+        let first_segment = path.split('/').nth(1).unwrap_or_default();
+        let is_reserved = RESERVED_PATH_SEGMENTS.contains(&first_segment);
         if url.query().is_some() || url.fragment().is_some() || !url.username().is_empty() || url.password().is_some() {
-            return Err(t!(settings.use_origin, origin, path = if is_own { "" } else { path }));
+            return Err(t!(settings.use_origin, origin, path = if is_reserved { "" } else { path }));
         }
-        if is_own {
-            return Err(t!(settings.path_is_taken, path = first, origin));
+        if is_reserved {
+            return Err(t!(settings.path_is_taken, path = first_segment, origin));
         }
         if guessed && path.starts_with("//") {
-            return Err(t!(settings.use_example, example = EXAMPLE));
+            return Err(t!(settings.use_example, example = EXAMPLE_URL));
         }
-        let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~/".contains(&byte);
-        if path.contains("//") || !path.bytes().all(plain) {
+        let is_plain_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~/".contains(&byte);
+        if path.contains("//") || !path.bytes().all(is_plain_byte) {
             return Err(t!(settings.use_plain_path, origin));
         }
         let scheme = if guessed { format!("{}://", url.scheme()) } else { String::new() };
-        Ok(Self { text: format!("{scheme}{}", text.trim_end_matches('/')), path: path.to_owned(), origin, guessed })
+        Ok(Self {
+            text: format!("{scheme}{}", text.trim_end_matches('/')),
+            path: path.to_owned(),
+            origin,
+            is_scheme_guessed: guessed,
+        })
     }
 }
 
 /// Returns the corrected URL if the scheme is mistyped, as in `https//example.com` or `http:/example.com`.
-fn mistyped(text: &str) -> Option<String> {
+fn fix_mistyped_scheme(text: &str) -> Option<String> {
     ["https", "http"].into_iter().find_map(|scheme| {
         let rest = text
             .get(..scheme.len())
@@ -148,22 +153,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_stays_as_it_is_written_and_its_origin_is_as_browsers_write_it() {
-        for (written, origin, path) in [
+    fn url_keeps_its_spelling_and_origin_is_normalized() {
+        for (input, origin, path) in [
             ("https://countersign.example.com", "https://countersign.example.com", ""),
             ("HTTPS://Countersign.Example.com:443", "https://countersign.example.com", ""),
             ("http://10.0.0.7:3000", "http://10.0.0.7:3000", ""),
             ("https://tools.example.com/countersign", "https://tools.example.com", "/countersign"),
         ] {
-            let url: PublicUrl = format!("{written}/").parse().unwrap();
-            assert_eq!((url.to_string().as_str(), url.origin(), url.path()), (written, origin, path));
+            let url: PublicUrl = format!("{input}/").parse().unwrap();
+            assert_eq!((url.to_string().as_str(), url.origin(), url.path()), (input, origin, path));
             assert_eq!(url.warning(), None);
         }
     }
 
     #[test]
-    fn without_a_scheme_it_is_https_but_on_this_machine_and_the_start_warns() {
-        for (written, read) in [
+    fn missing_scheme_warns_and_defaults_to_https_except_on_loopback() {
+        for (input, expected) in [
             ("countersign.example.com", "https://countersign.example.com"),
             ("tools.example.com:8443/sign", "https://tools.example.com:8443/sign"),
             ("http.example.com", "https://http.example.com"),
@@ -171,29 +176,29 @@ mod tests {
             ("127.0.0.1:3000", "http://127.0.0.1:3000"),
             ("[::1]:3000", "http://[::1]:3000"),
         ] {
-            let url: PublicUrl = written.parse().unwrap();
-            assert_eq!(url.to_string(), read);
-            assert!(url.warning().unwrap().contains(read));
+            let url: PublicUrl = input.parse().unwrap();
+            assert_eq!(url.to_string(), expected);
+            assert!(url.warning().unwrap().contains(expected));
         }
     }
 
     #[test]
-    fn a_typing_error_is_refused_with_what_to_write() {
-        for (written, write) in [
+    fn invalid_url_is_rejected_with_a_suggestion() {
+        for (input, suggestion) in [
             ("https//example.com", "use https://example.com"),
             ("http:/example.com", "use http://example.com"),
             ("htps//example.com", "use a URL such as https://countersign.example.com"),
-            ("htps://example.com", EXAMPLE),
-            ("//example.com", EXAMPLE),
-            ("https://", EXAMPLE),
+            ("htps://example.com", EXAMPLE_URL),
+            ("//example.com", EXAMPLE_URL),
+            ("https://", EXAMPLE_URL),
             ("https://example.com/login?x=1", "use https://example.com"),
             ("https://example.com/sign#top", "use https://example.com/sign"),
             ("https://di@example.com", "use https://example.com"),
             ("https://example.com/settings", "https://example.com/countersign"),
             ("https://example.com/a b", "https://example.com/countersign"),
         ] {
-            let refused = written.parse::<PublicUrl>().unwrap_err();
-            assert!(refused.ends_with(write) || refused.contains(&format!("{write},")), "{written}: {refused}");
+            let error = input.parse::<PublicUrl>().unwrap_err();
+            assert!(error.ends_with(suggestion) || error.contains(&format!("{suggestion},")), "{input}: {error}");
         }
     }
 }

@@ -6,7 +6,7 @@ use axum::http::{HeaderName, Request};
 use axum::middleware::{from_fn, from_fn_with_state, map_response_with_state};
 use axum::response::Response;
 use axum::routing::{get, post};
-use governance::wire::requests::PAYLOAD_MOST;
+use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use leptos_axum::{LeptosRoutes, generate_route_list};
 use tower::ServiceBuilder;
 use tower_http::ServiceBuilderExt;
@@ -19,14 +19,14 @@ use tower_http::trace::TraceLayer;
 use crate::config::Config;
 use crate::state::AppState;
 use crate::web::{
-    account, base, files, forms, headers, health, live, manual, outage, pages, payload, shortcuts, single_sign_on,
+    account, base_path, files, forms, headers, health, live, manual, outage, pages, payload, shortcuts, single_sign_on,
     theme,
 };
 use crate::{auth, metrics, rest, scim, sessions};
 
 /// The size limit for HTTP bodies that carry a payload. It fits a payload and a `before` of the maximum size, plus 1
 /// MiB for other fields. Form and JSON encoding can each triple the size of a character.
-pub const MAX_BODY: usize = 2 * 3 * PAYLOAD_MOST + 1024 * 1024;
+pub const MAX_PAYLOAD_BODY_BYTES: usize = 2 * 3 * MAX_PAYLOAD_BYTES + 1024 * 1024;
 
 pub fn router(state: AppState) -> Router {
     let site = {
@@ -36,52 +36,52 @@ pub fn router(state: AppState) -> Router {
     let id = HeaderName::from_static("x-request-id");
 
     let site = Router::new()
-        .route("/live", get(live::follow))
-        .route("/login/with/{provider}", get(single_sign_on::begin))
-        .route("/login/callback", get(single_sign_on::finish))
+        .route("/live", get(live::live_updates))
+        .route("/login/with/{provider}", get(single_sign_on::begin_login))
+        .route("/login/callback", get(single_sign_on::handle_callback))
         .route("/logout", post(account::log_out))
         .route("/organization", post(account::switch_organization))
-        .route("/theme", post(theme::choose))
-        .route("/shortcuts", post(shortcuts::choose))
-        .route("/forms/{*form}", post(forms::submit).layer(DefaultBodyLimit::max(MAX_BODY)))
+        .route("/theme", post(theme::save_setting))
+        .route("/shortcuts", post(shortcuts::save_setting))
+        .route("/forms/{*form}", post(forms::submit).layer(DefaultBodyLimit::max(MAX_PAYLOAD_BODY_BYTES)))
         .route("/approvals/{id}/payload", get(payload::download))
         .nest("/api", rest::router())
-        .leptos_routes_with_handler(site, get(pages::show))
-        .route_layer(from_fn(outage::look_first))
+        .leptos_routes_with_handler(site, get(pages::serve_page))
+        .route_layer(from_fn(outage::fail_fast))
         // The routes below need no session.
-        .route("/healthz", get(health::alive))
-        .route("/readyz", get(health::ready))
+        .route("/healthz", get(health::liveness))
+        .route("/readyz", get(health::readiness))
         .nest(scim::PATH, scim::router())
-        .merge(manual::files())
-        .nest_service("/pkg", files::built(&state.options))
-        .fallback_service(files::public(&state.options, get(pages::show).with_state(state.clone())))
+        .merge(manual::file_routes())
+        .nest_service("/pkg", files::serve_built_assets(&state.options))
+        .fallback_service(files::serve_public_files(&state.options, get(pages::serve_page).with_state(state.clone())))
         .layer(
             ServiceBuilder::new()
                 .set_request_id(id.clone(), MakeRequestUuid)
-                .layer(TraceLayer::new_for_http().make_span_with(span))
-                .layer(from_fn_with_state(state.clone(), metrics::count))
+                .layer(TraceLayer::new_for_http().make_span_with(request_span))
+                .layer(from_fn_with_state(state.clone(), metrics::track_request))
                 .propagate_request_id(id)
-                .layer(map_response_with_state(state.clone(), headers::secure))
+                .layer(map_response_with_state(state.clone(), headers::add_security_headers))
                 .layer(CompressionLayer::new().no_br().quality(CompressionLevel::Precise(3)))
-                .layer(from_fn_with_state(state.clone(), base::answer))
-                .layer(CatchPanicLayer::custom(pages::panicked))
-                .map_request(auth::token_alone)
-                .layer(forgery(&state.config))
-                .layer(from_fn(outage::tell))
+                .layer(from_fn_with_state(state.clone(), base_path::rewrite_response))
+                .layer(CatchPanicLayer::custom(pages::panic_response))
+                .map_request(auth::strip_browser_headers_if_token)
+                .layer(csrf_layer(&state.config))
+                .layer(from_fn(outage::explain_errors))
                 .layer(sessions::layer(&state.config, &state.system)),
         )
         .with_state(state.clone());
-    base::below(state.config.public_path(), site)
+    base_path::mount(state.config.public_path(), site)
 }
 
 /// Builds the CSRF layer, which rejects cross-site requests by `Sec-Fetch-Site`, or else by comparing `Origin` with
 /// `Host`. The public origin is also trusted, in case a proxy rewrites `Host`.
-fn forgery(config: &Config) -> CsrfLayer<fn(ProtectionError) -> Response> {
+fn csrf_layer(config: &Config) -> CsrfLayer<fn(ProtectionError) -> Response> {
     let layer = CsrfLayer::new().add_trusted_origin(config.public_origin()).unwrap_or_default();
-    layer.with_rejection_response(rest::problem::cross_site)
+    layer.with_rejection_response(rest::problem::cross_site_response)
 }
 
-fn span<B>(request: &Request<B>) -> tracing::Span {
+fn request_span<B>(request: &Request<B>) -> tracing::Span {
     let id = request.extensions().get::<RequestId>().and_then(|id| id.header_value().to_str().ok()).unwrap_or_default();
     // Log the route pattern instead of the path, because the paths of one-time links contain secrets.
     let route = request.extensions().get::<MatchedPath>().map(MatchedPath::as_str).unwrap_or_default();

@@ -6,7 +6,7 @@
 use std::cell::Cell;
 use std::collections::HashMap;
 
-use app::session::{Visit, Who};
+use app::session::{SessionUser, Visit};
 use async_trait::async_trait;
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -23,39 +23,39 @@ use tower_sessions::{Expiry, SessionManagerLayer, SessionStore};
 use crate::config::Config;
 
 /// A session expires after this long without use.
-pub const IDLE: TimeDelta = TimeDelta::hours(12);
+pub const IDLE_TIMEOUT: TimeDelta = TimeDelta::hours(12);
 /// A session expires this long after it began, even if it's in use.
-pub const ABSOLUTE: TimeDelta = TimeDelta::days(7);
+pub const MAX_SESSION_LIFETIME: TimeDelta = TimeDelta::days(7);
 /// The idle timeout if no one is logged in. It's short, because such a session only carries a notice to the next page.
-pub const ANONYMOUS: TimeDelta = TimeDelta::hours(1);
+pub const ANONYMOUS_IDLE_TIMEOUT: TimeDelta = TimeDelta::hours(1);
 
 /// Builds the layer that attaches a session to every HTTP request.
-pub fn layer(config: &Config, system: &System) -> SessionManagerLayer<Sessions> {
+pub fn layer(config: &Config, system: &System) -> SessionManagerLayer<DatabaseSessionStore> {
     // Browsers let only this exact host set a `__Host-` cookie, and require the cookie's path to be `/`.
-    let whole_host = config.public_path().is_empty();
-    let name = if config.is_https() && whole_host { "__Host-countersign" } else { "countersign" };
-    let with_provider = TimeDelta::hours(config.single_sign_on.oidc_session_hours.into());
-    SessionManagerLayer::new(Sessions { system: system.clone(), with_provider })
+    let is_at_root_path = config.public_path().is_empty();
+    let name = if config.is_https() && is_at_root_path { "__Host-countersign" } else { "countersign" };
+    let sso_lifetime = TimeDelta::hours(config.single_sign_on.oidc_session_hours.into());
+    SessionManagerLayer::new(DatabaseSessionStore { system: system.clone(), sso_lifetime })
         .with_name(name)
         .with_path("/")
         .with_secure(config.is_https())
         .with_http_only(true)
         .with_same_site(SameSite::Lax)
-        .with_expiry(Expiry::OnInactivity(Duration::seconds(IDLE.num_seconds())))
+        .with_expiry(Expiry::OnInactivity(Duration::seconds(IDLE_TIMEOUT.num_seconds())))
 }
 
 #[derive(Clone, Debug)]
-pub struct Sessions {
+pub struct DatabaseSessionStore {
     system: System,
     /// The maximum lifetime of a session that began with single sign-on.
-    with_provider: TimeDelta,
+    sso_lifetime: TimeDelta,
 }
 
 #[async_trait]
-impl SessionStore for Sessions {
+impl SessionStore for DatabaseSessionStore {
     async fn create(&self, record: &mut Record) -> Result<()> {
         let now = self.system.now();
-        while !kept::create(&self.system, &self.row(record, now, now)?).await.map_err(backend)? {
+        while !kept::create(&self.system, &self.build_row(record, now, now)?).await.map_err(to_store_error)? {
             record.id = Id::default();
         }
         Ok(())
@@ -64,10 +64,10 @@ impl SessionStore for Sessions {
     async fn save(&self, record: &Record) -> Result<()> {
         // Don't recreate a session that was deleted in the meantime.
         let Some(before) = self.find(&record.id).await? else { return Ok(()) };
-        match kept::save(&self.system, &self.row(record, before.created_at, self.system.now())?).await {
+        match kept::save(&self.system, &self.build_row(record, before.created_at, self.system.now())?).await {
             // If the database can't be written and only last-use data would be lost, let the user keep reading.
-            Err(service::Error::Unavailable(_)) if has_all(&before, record) => Ok(()),
-            done => done.map_err(backend),
+            Err(service::Error::Unavailable(_)) if is_already_stored(&before, record) => Ok(()),
+            done => done.map_err(to_store_error),
         }
     }
 
@@ -80,47 +80,51 @@ impl SessionStore for Sessions {
     }
 
     async fn delete(&self, id: &Id) -> Result<()> {
-        kept::delete(&self.system, &id.to_string()).await.map_err(backend)
+        kept::delete(&self.system, &id.to_string()).await.map_err(to_store_error)
     }
 }
 
-impl Sessions {
+impl DatabaseSessionStore {
     async fn find(&self, id: &Id) -> Result<Option<kept::Record>> {
-        kept::load(&self.system, &id.to_string()).await.map_err(backend)
+        kept::load(&self.system, &id.to_string()).await.map_err(to_store_error)
     }
 
     /// Builds the database row for a session that was created at `created_at` and last used at `now`.
-    fn row(&self, record: &Record, began: Timestamp, now: Timestamp) -> Result<kept::Record> {
-        let who = record.data.get(Who::KEY).map(|who| serde_json::from_value::<Who>(who.clone())).transpose();
+    fn build_row(&self, record: &Record, created_at: Timestamp, now: Timestamp) -> Result<kept::Record> {
+        let who =
+            record.data.get(SessionUser::KEY).map(|who| serde_json::from_value::<SessionUser>(who.clone())).transpose();
         let signed_in = who.map_err(|error| Error::Encode(error.to_string()))?.map(|who| who.login);
-        let idle = if signed_in.is_some() { IDLE } else { ANONYMOUS };
+        let idle = if signed_in.is_some() { IDLE_TIMEOUT } else { ANONYMOUS_IDLE_TIMEOUT };
         // Count from the provider login, because a later second factor starts a new session without the provider.
-        let asked = |provider: &Value| serde_json::from_value::<Timestamp>(provider["at"].clone()).unwrap_or(began);
-        let end =
-            record.data.get(Visit::PROVIDER).map_or(began + ABSOLUTE, |provider| asked(provider) + self.with_provider);
+        let provider_login_time =
+            |provider: &Value| serde_json::from_value::<Timestamp>(provider["at"].clone()).unwrap_or(created_at);
+        let end = record
+            .data
+            .get(Visit::PROVIDER_KEY)
+            .map_or(created_at + MAX_SESSION_LIFETIME, |provider| provider_login_time(provider) + self.sso_lifetime);
         Ok(kept::Record {
             key: kept::key(&record.id.to_string()),
             // Link a pending second-factor session to its login, so that it ends with the login's other sessions.
-            login: signed_in.or_else(|| record.data.get(Visit::SECOND_STEP).and_then(Visit::awaits)),
+            login: signed_in.or_else(|| record.data.get(Visit::SECOND_STEP_KEY).and_then(Visit::parse_pending_login)),
             data: serde_json::to_vec(&record.data).map_err(|error| Error::Encode(error.to_string()))?,
-            created_at: began,
+            created_at,
             expires_at: (now + idle).min(end),
         })
     }
 }
 
 /// Returns whether the stored session has all the data in `record`, ignoring the time and browser of its last use.
-fn has_all(kept: &kept::Record, record: &Record) -> bool {
+fn is_already_stored(kept: &kept::Record, record: &Record) -> bool {
     let kept: HashMap<String, Value> = serde_json::from_slice(&kept.data).unwrap_or_default();
-    let timeless = |value: &Value| {
+    let without_last_seen = |value: &Value| {
         let mut value = value.clone();
         if let Some(fields) = value.as_object_mut() {
             fields.remove("seen");
         }
         value
     };
-    let mut lasting = record.data.iter().filter(|(name, _)| *name != Visit::BROWSER);
-    lasting.all(|(name, value)| kept.get(name).map(timeless) == Some(timeless(value)))
+    let mut entries = record.data.iter().filter(|(name, _)| *name != Visit::BROWSER_KEY);
+    entries.all(|(name, value)| kept.get(name).map(without_last_seen) == Some(without_last_seen(value)))
 }
 
 tokio::task_local! {
@@ -130,24 +134,24 @@ tokio::task_local! {
 }
 
 /// Runs a request, and also returns any database outage that its session store ran into.
-pub async fn watched<T>(request: impl Future<Output = T>) -> (T, Option<Outage>) {
+pub async fn track_outage<T>(request: impl Future<Output = T>) -> (T, Option<Outage>) {
     let run = async {
-        let answer = request.await;
-        (answer, outage())
+        let response = request.await;
+        (response, current_outage())
     };
     OUTAGE.scope(Cell::new(None), run).await
 }
 
 /// Returns the database outage that the current request's session store has run into so far, if any.
-pub fn outage() -> Option<Outage> {
+pub fn current_outage() -> Option<Outage> {
     OUTAGE.try_with(Cell::get).ok().flatten()
 }
 
 /// Converts a service error to a session store error, and records any outage for [`track_outage`].
-fn backend(error: service::Error) -> Error {
+fn to_store_error(error: service::Error) -> Error {
     if let service::Error::Unavailable(outage) = error {
         // The task-local isn't set outside a request, so ignore that error.
-        let _ = OUTAGE.try_with(|met| met.set(Some(outage)));
+        let _ = OUTAGE.try_with(|cell| cell.set(Some(outage)));
     }
     let cause = std::error::Error::source(&error).map(ToString::to_string);
     Error::Backend(cause.unwrap_or_else(|| error.to_string()))

@@ -1,6 +1,6 @@
 //! Locates the built site assets (styles, wasm and fonts), which are either in a folder or embedded in the binary.
 
-pub mod inside;
+pub mod embedded;
 
 use std::path::{Path, PathBuf};
 
@@ -12,12 +12,12 @@ use crate::config::Config;
 const OUTPUT_NAME: &str = "countersign";
 
 /// Builds the Leptos options that pages need to link to the built assets.
-pub fn options(config: &Config) -> LeptosOptions {
-    let folder = folder(config);
+pub fn leptos_options(config: &Config) -> LeptosOptions {
+    let folder = site_folder(config);
     LeptosOptions::builder()
-        .output_name(if folder.is_some() { OUTPUT_NAME } else { inside::NAME })
+        .output_name(if folder.is_some() { OUTPUT_NAME } else { embedded::NAME })
         // The list of hashed file names is next to the executable. A test binary has no such list.
-        .hash_files(folder.is_some() && beside_program("hash.txt").is_some())
+        .hash_files(folder.is_some() && find_next_to_executable("hash.txt").is_some())
         .site_root(folder.unwrap_or_default().to_string_lossy().into_owned())
         .site_pkg_dir("pkg")
         .reload_port(std::env::var("LEPTOS_RELOAD_PORT").ok().and_then(|port| port.parse().ok()).unwrap_or(3001))
@@ -25,33 +25,35 @@ pub fn options(config: &Config) -> LeptosOptions {
 }
 
 /// Returns the folder with the built site, or `None` if the embedded site is used.
-fn folder(config: &Config) -> Option<PathBuf> {
-    if config.site_root.is_some() || !inside::FILES.is_empty() {
+fn site_folder(config: &Config) -> Option<PathBuf> {
+    if config.site_root.is_some() || !embedded::FILES.is_empty() {
         return config.site_root.clone();
     }
-    Some(beside_program("site").unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/site")))
+    Some(
+        find_next_to_executable("site").unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/site")),
+    )
 }
 
 /// Returns whether the site is served from the binary instead of a folder.
-pub fn is_inside(options: &LeptosOptions) -> bool {
+pub fn is_embedded(options: &LeptosOptions) -> bool {
     options.site_root.is_empty()
 }
 
 /// Returns whether pages can load wasm. A binary built by `cargo install` has no wasm.
 pub fn has_wasm() -> bool {
-    inside::HAS_WASM || inside::FILES.is_empty()
+    embedded::HAS_WASM || embedded::FILES.is_empty()
 }
 
 /// Returns a warning for the administrator if the site folder or the wasm is missing.
-pub fn warning(config: &Config) -> Option<String> {
-    match folder(config) {
+pub fn startup_warning(config: &Config) -> Option<String> {
+    match site_folder(config) {
         Some(folder) if !folder.is_dir() => Some(t!(settings.site_missing, folder = folder.display())),
         None if !has_wasm() => Some(t!(settings.no_wasm).to_owned()),
         _ => None,
     }
 }
 
-fn beside_program(name: &str) -> Option<PathBuf> {
+fn find_next_to_executable(name: &str) -> Option<PathBuf> {
     let path = std::env::current_exe().ok()?.parent()?.join(name);
     path.exists().then_some(path)
 }

@@ -9,12 +9,12 @@ use service::System;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
-use crate::id_tokens::IdTokens;
-use crate::issuers::Issuers;
+use crate::id_tokens::JobTokenVerifier;
+use crate::issuers::IssuerCache;
 use crate::metrics::Metrics;
 use crate::outgoing::Proxies;
-use crate::outgoing::connections::{Connections, Unresolved};
-use crate::single_sign_on::SignOn;
+use crate::outgoing::connections::{EgressClient, UnresolvedHostPolicy};
+use crate::single_sign_on::SignOnProviders;
 use crate::site;
 
 /// The server's shared state. Cheap to clone.
@@ -26,12 +26,12 @@ pub struct AppState {
     /// The location and names of the built site assets.
     pub options: LeptosOptions,
     /// Cancelled when the server starts to shut down, so that handlers end their long-running responses.
-    pub closing: CancellationToken,
+    pub shutdown: CancellationToken,
     pub metrics: Metrics,
     /// The single sign-on providers.
-    pub sign_on: SignOn,
+    pub sign_on: SignOnProviders,
     /// Verifies the ID tokens of pipeline jobs.
-    pub id_tokens: IdTokens,
+    pub id_tokens: JobTokenVerifier,
     /// The demo accounts that the login page offers. Empty outside demo mode.
     #[from_ref(skip)]
     pub demo: Arc<DemoLogins>,
@@ -40,28 +40,29 @@ pub struct AppState {
 impl AppState {
     pub fn new(config: Config, system: System) -> Self {
         // Organization admins enter the job issuers' URLs, so plain HTTP needs an allowed network here too.
-        let unresolved = if system.egress().is_empty() { Unresolved::AllowHttps } else { Unresolved::Allow };
-        let code_hosts = Connections::new(system.egress(), Proxies::from_env(), unresolved);
+        let unresolved =
+            if system.egress().is_empty() { UnresolvedHostPolicy::AllowHttps } else { UnresolvedHostPolicy::Allow };
+        let code_hosts = EgressClient::new(system.egress(), Proxies::from_env(), unresolved);
         Self {
-            options: site::options(&config),
+            options: site::leptos_options(&config),
             config: Arc::new(config),
             metrics: Metrics::new(system.clone()),
-            id_tokens: IdTokens::new(Issuers::new(code_hosts)),
+            id_tokens: JobTokenVerifier::new(IssuerCache::new(code_hosts)),
             system,
-            closing: CancellationToken::new(),
-            sign_on: SignOn::default(),
+            shutdown: CancellationToken::new(),
+            sign_on: SignOnProviders::default(),
             demo: Arc::default(),
         }
     }
 
     /// Sets the single sign-on providers. They must already be registered with `system`.
     #[must_use]
-    pub fn with_sign_on(self, sign_on: SignOn) -> Self {
+    pub fn with_sign_on(self, sign_on: SignOnProviders) -> Self {
         Self { sign_on, ..self }
     }
 
     #[must_use]
-    pub fn with_demo(self, logins: DemoLogins) -> Self {
+    pub fn with_demo_logins(self, logins: DemoLogins) -> Self {
         Self { demo: Arc::new(logins), ..self }
     }
 }

@@ -5,16 +5,16 @@ use std::error::Error;
 use rustls::CertificateError as Bad;
 
 /// Finds the TLS error in an error's chain of sources, at any depth.
-pub fn cause<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a rustls::Error> {
+pub fn find_tls_error<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a rustls::Error> {
     // `io::Error::source` skips the error that it wraps, so unwrap that error explicitly.
-    let wrapped = || cause(error.downcast_ref::<std::io::Error>()?.get_ref()?);
-    error.downcast_ref().or_else(wrapped).or_else(|| cause(error.source()?))
+    let wrapped = || find_tls_error(error.downcast_ref::<std::io::Error>()?.get_ref()?);
+    error.downcast_ref().or_else(wrapped).or_else(|| find_tls_error(error.source()?))
 }
 
 /// Describes a TLS error, with advice for certificate errors. The message has no final period.
-pub fn in_words(error: &rustls::Error) -> String {
+pub fn describe_error(error: &rustls::Error) -> String {
     let rustls::Error::InvalidCertificate(bad) = error else { return error.to_string() };
-    let says = match bad {
+    let message = match bad {
         Bad::UnknownIssuer => {
             t!(email.certificate_unknown)
         }
@@ -28,7 +28,7 @@ pub fn in_words(error: &rustls::Error) -> String {
         // The remaining errors already say what was expected.
         other => return other.to_string(),
     };
-    says.to_owned()
+    message.to_owned()
 }
 
 #[cfg(test)]
@@ -41,16 +41,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_administrator_reads_what_to_do_about_a_certificate() {
-        let says = |bad: Bad| {
+    fn certificate_error_message_includes_advice() {
+        let message_for = |bad: Bad| {
             // Connections report a TLS error wrapped in two layers of I/O errors.
             let error = io::Error::other(io::Error::other(rustls::Error::InvalidCertificate(bad)));
-            in_words(cause(&error).unwrap())
+            describe_error(find_tls_error(&error).unwrap())
         };
-        let unknown = says(Bad::UnknownIssuer);
+        let unknown = message_for(Bad::UnknownIssuer);
         assert!(unknown.contains("unknown authority") && unknown.contains("SSL_CERT_FILE"), "{unknown}");
-        let own = says(Bad::Other(OtherError(Arc::new(io::Error::other("CaUsedAsEndEntity")))));
-        assert!(own.contains("CA:FALSE") && !own.contains("OtherError"), "{own}");
-        assert!(cause(&io::Error::other("refused")).is_none());
+        let ca_as_leaf = message_for(Bad::Other(OtherError(Arc::new(io::Error::other("CaUsedAsEndEntity")))));
+        assert!(ca_as_leaf.contains("CA:FALSE") && !ca_as_leaf.contains("OtherError"), "{ca_as_leaf}");
+        assert!(find_tls_error(&io::Error::other("refused")).is_none());
     }
 }

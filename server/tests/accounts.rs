@@ -1,7 +1,7 @@
 //! Setup, login, invitations and account settings, in a browser without JavaScript.
 
-use crate::site::codes::code;
-use crate::site::{PASSWORD, Site, organization, secret, session_cookie, sign_in, site_with, value};
+use crate::site::codes::totp_code;
+use crate::site::{PASSWORD, Site, current_organization, secret, session_cookie, sign_in, site_with, value};
 use axum::http::{StatusCode, header};
 use axum_test::{TestResponse, TestServer};
 use governance::wire::directory::InvitationBody;
@@ -32,7 +32,7 @@ async fn setup_page(site: &Site) -> (String, String) {
 }
 
 #[tokio::test]
-async fn the_printed_address_sets_up_the_installation_once_and_signs_the_owner_in() {
+async fn setup_link_works_once_and_signs_in_the_owner() {
     let site = crate::site::site().await;
     let (page, secret) = setup_page(&site).await;
     let browser = site.browser();
@@ -60,16 +60,16 @@ async fn the_printed_address_sets_up_the_installation_once_and_signs_the_owner_i
     home.assert_status_ok();
     home.assert_text_contains("Countersign is set up");
     home.assert_text_contains("0 of 5 steps done");
-    assert_eq!(organization(&browser).await.as_deref(), Some("Acme & Söhne"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme & Söhne"));
 
     let late = site.browser();
     late.get(&page).await.assert_text_contains("expire after 30 minutes");
     submit(&late, &page, "accounts/set-up", &fields(PASSWORD)).await.assert_header("location", &page);
-    assert_eq!(organization(&late).await, None);
+    assert_eq!(current_organization(&late).await, None);
 }
 
 #[tokio::test]
-async fn an_address_for_setting_up_ends_after_half_an_hour() {
+async fn setup_link_expires_after_30_minutes() {
     let site = crate::site::site().await;
     let (page, _) = setup_page(&site).await;
     site.clock.advance(chrono::TimeDelta::minutes(30));
@@ -77,7 +77,7 @@ async fn an_address_for_setting_up_ends_after_half_an_hour() {
 }
 
 #[tokio::test]
-async fn logging_in_leads_to_the_page_that_was_asked_for() {
+async fn login_redirects_to_the_requested_page() {
     let site = crate::site::site().await;
     site.owner().await;
     let browser = site.browser();
@@ -92,11 +92,11 @@ async fn logging_in_leads_to_the_page_that_was_asked_for() {
 
     let done = submit(&browser, page, "accounts/log-in", &login(PASSWORD)).await;
     done.assert_header("location", "/settings?all=yes");
-    assert_eq!(organization(&browser).await.as_deref(), Some("Acme"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme"));
 }
 
 #[tokio::test]
-async fn logging_in_never_leads_to_another_site() {
+async fn login_never_redirects_to_another_site() {
     let site = crate::site::site().await;
     site.owner().await;
     for elsewhere in ["https://evil.example/", "//evil.example", "/\\evil.example"] {
@@ -106,7 +106,7 @@ async fn logging_in_never_leads_to_another_site() {
 }
 
 #[tokio::test]
-async fn somebody_who_is_invited_joins_and_is_signed_in() {
+async fn accepting_an_invitation_signs_in_the_new_member() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     let body = InvitationBody { email: "bo@example.com".into(), org_roles: vec!["member".into()], teams: Vec::new() };
@@ -116,11 +116,11 @@ async fn somebody_who_is_invited_joins_and_is_signed_in() {
     browser.get(&page).await.assert_text_contains("bo@example.com");
     let fields = [("secret", secret(&url)), ("name", "Bo"), ("password", PASSWORD)];
     submit(&browser, &page, "invitations/accept", &fields).await;
-    assert_eq!(organization(&browser).await.as_deref(), Some("Acme"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme"));
 }
 
 #[tokio::test]
-async fn other_sessions_are_ended_one_by_one_or_all_at_once_and_this_one_stays() {
+async fn ending_one_or_all_other_sessions_keeps_the_current_session() {
     let site = crate::site::site().await;
     site.owner().await;
     let desk = site.signed_in("di@example.com").await;
@@ -136,26 +136,26 @@ async fn other_sessions_are_ended_one_by_one_or_all_at_once_and_this_one_stays()
     one.assert_header("location", "/account#sessions");
     let mut left = 0;
     for other in &others {
-        left += usize::from(organization(other).await.is_some());
+        left += usize::from(current_organization(other).await.is_some());
     }
     assert_eq!(left, 2);
 
     submit(&desk, "/account", "accounts/end-other-sessions", &[]).await;
     for other in &others {
-        assert_eq!(organization(other).await, None);
+        assert_eq!(current_organization(other).await, None);
     }
-    assert_eq!(organization(&desk).await.as_deref(), Some("Acme"));
+    assert_eq!(current_organization(&desk).await.as_deref(), Some("Acme"));
 }
 
 /// Returns a site with email configured, and its owner.
-async fn mailing() -> (Site, Caller) {
+async fn site_with_mail() -> (Site, Caller) {
     let site = site_with(&["--smtp-url", "file:///nowhere", "--mail-from", "countersign@example.com"]).await;
     let owner = site.owner().await;
     (site, owner)
 }
 
 /// Leases the due account emails. Returns the subject and first link of each.
-async fn letters(site: &Site) -> Vec<(String, String)> {
+async fn lease_due_mails(site: &Site) -> Vec<(String, String)> {
     let parcels = AccountMails.lease_due(&site.system, &[]).await.unwrap();
     let letter = |parcel: &OutgoingMail| {
         let text = &parcel.letter.text;
@@ -166,8 +166,8 @@ async fn letters(site: &Site) -> Vec<(String, String)> {
 }
 
 #[tokio::test]
-async fn somebody_who_forgot_their_password_gets_back_in_by_email() {
-    let (site, _) = mailing().await;
+async fn forgotten_password_is_reset_by_email() {
+    let (site, _) = site_with_mail().await;
     let (browser, before) = (site.browser(), site.signed_in("di@example.com").await);
     browser.get("/login").await.assert_text_contains("Forgot your password?");
     let page = "/login/forgot-password";
@@ -178,7 +178,7 @@ async fn somebody_who_forgot_their_password_gets_back_in_by_email() {
         let login = browser.get("/login").await.text();
         assert!(login.contains(&format!("If {email} has an account, we've sent it a link.")), "{login}");
     }
-    let letters = letters(&site).await;
+    let letters = lease_due_mails(&site).await;
     let [(_, page)] = &letters[..] else { panic!("one: {letters:?}") };
     browser.get(page).await.assert_text_contains("di@example.com");
     let fields = |password| [("secret", secret(page)), ("password", password)];
@@ -187,13 +187,13 @@ async fn somebody_who_forgot_their_password_gets_back_in_by_email() {
     let done = submit(&browser, page, "accounts/reset-password", &fields("battery staple")).await;
     done.assert_header("location", "/login");
     browser.get("/login").await.assert_text_contains("Password changed. Log in with your new password.");
-    assert_eq!(organization(&before).await, None);
+    assert_eq!(current_organization(&before).await, None);
     sign_in(&browser, "di@example.com", "battery staple").await.assert_status(StatusCode::CREATED);
     browser.get(page).await.assert_status_not_found();
 }
 
 #[tokio::test]
-async fn without_email_the_page_says_whom_to_ask_and_an_administrator_makes_the_link() {
+async fn without_email_an_admin_creates_the_password_reset_link() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     let bo = site.join(&owner, "bo@example.com").await.member;
@@ -211,8 +211,8 @@ async fn without_email_the_page_says_whom_to_ask_and_an_administrator_makes_the_
 }
 
 #[tokio::test]
-async fn an_address_is_changed_by_the_link_in_an_email_and_a_click() {
-    let (site, _) = mailing().await;
+async fn email_change_is_confirmed_through_an_emailed_link() {
+    let (site, _) = site_with_mail().await;
     let browser = site.signed_in("di@example.com").await;
     let page = browser.get("/account").await.text();
     assert!(page.contains("Not verified") && page.contains("Change email address"), "{page}");
@@ -220,7 +220,7 @@ async fn an_address_is_changed_by_the_link_in_an_email_and_a_click() {
     submit(&browser, "/account", "accounts/change-email", &fields("wrong")).await;
     browser.get("/account").await.assert_text_contains("your current password.");
     submit(&browser, "/account", "accounts/change-email", &fields(PASSWORD)).await;
-    let letters = letters(&site).await;
+    let letters = lease_due_mails(&site).await;
     let (_, link) = &letters[0];
     site.browser().get(link).await.assert_status(StatusCode::FOUND);
     browser.get(link).await.assert_text_contains("di@new.example");
@@ -231,14 +231,14 @@ async fn an_address_is_changed_by_the_link_in_an_email_and_a_click() {
 }
 
 #[tokio::test]
-async fn a_browser_is_known_by_its_cookie_and_told_of_when_it_is_new() {
-    let (site, _) = mailing().await;
+async fn login_from_an_unknown_browser_sends_an_email() {
+    let (site, _) = site_with_mail().await;
     let firefox = value("Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0");
     let log_in = async |browser: &TestServer| {
         let body = json!({ "email": "di@example.com", "password": PASSWORD });
         let answer = browser.post("/api/v1/session").add_header(header::USER_AGENT, firefox.clone()).json(&body).await;
         answer.assert_status(StatusCode::CREATED);
-        letters(&site).await
+        lease_due_mails(&site).await
     };
     let (desk, phone) = (site.browser(), site.browser());
     assert!(log_in(&desk).await.is_empty(), "the first one");
@@ -253,22 +253,22 @@ async fn a_browser_is_known_by_its_cookie_and_told_of_when_it_is_new() {
 }
 
 #[tokio::test]
-async fn a_new_password_ends_the_other_sessions_and_keeps_this_one() {
+async fn password_change_ends_all_sessions_but_the_current_one() {
     let site = crate::site::site().await;
     site.owner().await;
     let (desk, phone) = (site.signed_in("di@example.com").await, site.signed_in("di@example.com").await);
     let fields = [("oldPassword", PASSWORD), ("newPassword", "battery staple")];
     submit(&desk, "/account", "accounts/change-password", &fields).await.assert_header("location", "/account");
-    assert_eq!(organization(&desk).await.as_deref(), Some("Acme"));
-    assert_eq!(organization(&phone).await, None);
+    assert_eq!(current_organization(&desk).await.as_deref(), Some("Acme"));
+    assert_eq!(current_organization(&phone).await, None);
 }
 
 #[tokio::test]
-async fn the_demos_login_page_offers_its_logins_and_no_other_one_does() {
+async fn login_page_lists_demo_logins_only_in_demo_mode() {
     let mut site = crate::site::site().await;
     let demo = server::demo::seed(&site.system).await.unwrap();
     assert!(!site.browser().get("/login").await.text().contains("northwind"));
-    site.state = site.state.clone().with_demo(demo.logins.clone());
+    site.state = site.state.clone().with_demo_logins(demo.logins.clone());
     let page = site.browser().get("/login").await.text();
     for login in &demo.logins.0 {
         assert!(page.contains(&login.email) && page.contains(&login.role), "{page}");
@@ -276,42 +276,42 @@ async fn the_demos_login_page_offers_its_logins_and_no_other_one_does() {
 }
 
 /// Returns the text between the first `opening_tag` and the next closing tag.
-fn within<'a>(page: &'a str, opens: &str) -> &'a str {
-    let rest = page.split_once(opens).unwrap_or_else(|| panic!("no {opens} in {page}")).1;
+fn element_text<'a>(page: &'a str, opening_tag: &str) -> &'a str {
+    let rest = page.split_once(opening_tag).unwrap_or_else(|| panic!("no {opening_tag} in {page}")).1;
     rest.split_once("</").unwrap().0.trim_end_matches("<!>")
 }
 
 #[tokio::test]
-async fn who_adds_an_authenticator_app_logs_in_with_its_codes_or_a_recovery_code() {
+async fn login_with_authenticator_app_takes_a_code_or_a_recovery_code() {
     let site = crate::site::site().await;
     site.owner().await;
     let browser = site.signed_in("di@example.com").await;
     let page = "/account/authenticator";
     let shown = browser.get(page).await.text();
-    let secret = within(&shown, r#"<code class="secret">"#).replace(' ', "");
+    let secret = element_text(&shown, r#"<code class="secret">"#).replace(' ', "");
     submit(&browser, page, "factors/add-app", &[("code", "000000"), ("name", "Phone")]).await;
     let again = browser.get(page).await.text();
-    assert_eq!(within(&again, r#"<code class="secret">"#).replace(' ', ""), secret);
+    assert_eq!(element_text(&again, r#"<code class="secret">"#).replace(' ', ""), secret);
     assert!(again.contains("Enter the newest code that the app shows"), "{again}");
-    let right = code(&secret, site.system.now());
+    let right = totp_code(&secret, site.system.now());
     let fields = [("code", right.as_str()), ("name", "Phone")];
     submit(&browser, page, "factors/add-app", &fields).await.assert_header("location", "/account/recovery-codes");
     let codes = browser.get("/account/recovery-codes").await.text();
-    let recovery_code = within(&codes, r#"<pre class="secret">"#).lines().next().unwrap().to_owned();
+    let recovery_code = element_text(&codes, r#"<pre class="secret">"#).lines().next().unwrap().to_owned();
     browser.get("/account/recovery-codes").await.assert_header("location", "/account#second-factor");
     browser.get("/account").await.assert_text_contains("You have 10 recovery codes left.");
 
     site.clock.advance(chrono::TimeDelta::seconds(30));
-    for right in [code(&secret, site.system.now()), recovery_code] {
+    for right in [totp_code(&secret, site.system.now()), recovery_code] {
         let (browser, page) = (site.browser(), "/login?next=%2Fsettings");
         let login = [("email", "di@example.com"), ("password", PASSWORD), ("next", "/settings")];
         submit(&browser, page, "accounts/log-in", &login).await;
-        assert_eq!(organization(&browser).await, None);
+        assert_eq!(current_organization(&browser).await, None);
         browser.get(page).await.assert_text_contains("Confirm it's you");
         let wrong = [("code", "000000"), ("next", "/settings")];
         submit(&browser, page, "factors/finish-login", &wrong).await.assert_header("location", page);
         let step = [("code", right.as_str()), ("next", "/settings")];
         submit(&browser, page, "factors/finish-login", &step).await.assert_header("location", "/settings");
-        assert_eq!(organization(&browser).await.as_deref(), Some("Acme"));
+        assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme"));
     }
 }

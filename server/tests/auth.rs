@@ -1,6 +1,6 @@
 //! Authentication and browser security: CSRF protection, login rate limits, API tokens and security headers.
 
-use crate::site::{PASSWORD, organization, sign_in, site_with, value};
+use crate::site::{PASSWORD, current_organization, sign_in, site_with, value};
 use axum::http::StatusCode;
 use axum_test::{TestRequest, TestServer};
 use base64::Engine as _;
@@ -12,7 +12,7 @@ use service::tokens;
 
 /// Returns requests that another site could make a browser send: plain forms, a server function, and REST calls with
 /// the session cookie.
-fn forgeable(browser: &TestServer) -> Vec<TestRequest> {
+fn forgeable_requests(browser: &TestServer) -> Vec<TestRequest> {
     let host = |request: TestRequest| request.add_header("host", value("countersign.test"));
     vec![
         host(browser.post("/logout")),
@@ -26,26 +26,26 @@ fn forgeable(browser: &TestServer) -> Vec<TestRequest> {
 }
 
 #[tokio::test]
-async fn what_another_site_sends_is_refused_wherever_a_cookie_counts() {
+async fn cross_site_requests_with_a_cookie_are_refused() {
     let site = crate::site::site().await;
     site.owner().await;
     let browser = site.signed_in("di@example.com").await;
     for foreign in ["cross-site", "same-site"] {
-        for request in forgeable(&browser) {
+        for request in forgeable_requests(&browser) {
             request.add_header("sec-fetch-site", value(foreign)).await.assert_status_forbidden();
         }
     }
     // Browsers that don't send `Sec-Fetch-Site` still send `Origin`.
     for foreign in ["https://evil.example", "http://countersign.test:8080", "null"] {
-        for request in forgeable(&browser) {
+        for request in forgeable_requests(&browser) {
             request.add_header("origin", value(foreign)).await.assert_status_forbidden();
         }
     }
-    assert_eq!(organization(&browser).await.as_deref(), Some("Acme"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme"));
 }
 
 #[tokio::test]
-async fn what_the_site_itself_sends_passes() {
+async fn same_origin_requests_are_accepted() {
     let site = site_with(&["--public-url", "https://countersign.example"]).await;
     let browser = site.browser();
     let theme = || browser.post("/theme").add_header("host", value("proxied.internal")).form(&[("theme", "dark")]);
@@ -57,7 +57,7 @@ async fn what_the_site_itself_sends_passes() {
 }
 
 #[tokio::test]
-async fn a_token_is_enough_from_wherever_it_is_sent_and_never_mixes_with_a_cookie() {
+async fn bearer_token_works_from_any_origin_and_never_falls_back_to_the_cookie() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     let body = TokenBody { name: "ci".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
@@ -79,7 +79,7 @@ async fn a_token_is_enough_from_wherever_it_is_sent_and_never_mixes_with_a_cooki
 }
 
 #[tokio::test]
-async fn a_token_may_be_the_password_of_basic_authentication_but_a_browser_that_remembers_it_may_not_be_used() {
+async fn token_works_as_basic_auth_password_except_cross_site() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     let body = TokenBody { name: "ci".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
@@ -104,7 +104,7 @@ async fn a_token_may_be_the_password_of_basic_authentication_but_a_browser_that_
 }
 
 #[tokio::test]
-async fn passwords_cannot_be_guessed_at_speed_and_the_answer_does_not_tell_who_exists() {
+async fn login_is_rate_limited_without_revealing_which_accounts_exist() {
     let site = crate::site::site().await;
     site.owner().await;
     let browser = site.browser();
@@ -127,7 +127,7 @@ async fn passwords_cannot_be_guessed_at_speed_and_the_answer_does_not_tell_who_e
 }
 
 #[tokio::test]
-async fn the_address_in_front_of_the_proxy_counts_only_when_a_proxy_is_trusted() {
+async fn forwarded_ip_is_used_only_if_the_proxy_is_trusted() {
     for (flags, last) in [(vec![], StatusCode::TOO_MANY_REQUESTS), (vec!["--trust-proxy"], StatusCode::UNAUTHORIZED)] {
         let site = site_with(&flags).await;
         let browser = site.browser();
@@ -145,7 +145,7 @@ async fn the_address_in_front_of_the_proxy_counts_only_when_a_proxy_is_trusted()
 }
 
 #[tokio::test]
-async fn a_page_for_members_leads_to_the_login_page_and_back() {
+async fn protected_page_redirects_to_login_with_a_return_path() {
     let site = crate::site::site().await;
     site.owner().await;
     let answer = site.browser().get("/approvals?status=pending").await;
@@ -153,7 +153,7 @@ async fn a_page_for_members_leads_to_the_login_page_and_back() {
 }
 
 #[tokio::test]
-async fn every_answer_is_protected_and_no_page_runs_foreign_or_inline_script() {
+async fn responses_have_security_headers_that_forbid_inline_scripts() {
     let site = site_with(&["--public-url", "https://countersign.example"]).await;
     site.owner().await;
     let browser = site.browser();

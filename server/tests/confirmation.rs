@@ -9,20 +9,20 @@ use governance::wire::policies::BindBody;
 use service::directory::{members, teams};
 use service::{bindings, policies};
 
-async fn post(browser: &TestServer, form: &str, from: &str, fields: &[(&str, &str)]) {
+async fn submit_form(browser: &TestServer, form: &str, page: &str, fields: &[(&str, &str)]) {
     let answer = browser
         .post(form)
         .add_header(header::ACCEPT, value("text/html"))
         .add_header(header::HOST, value("countersign.test"))
         .add_header(header::ORIGIN, value("http://countersign.test"))
-        .add_header(header::REFERER, value(&format!("http://countersign.test{from}")))
+        .add_header(header::REFERER, value(&format!("http://countersign.test{page}")))
         .form(fields)
         .await;
     answer.assert_status(StatusCode::SEE_OTHER);
 }
 
 #[tokio::test]
-async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed() {
+async fn deactivating_a_member_or_emptying_a_team_needs_confirmation() {
     let site = site().await;
     let owner = site.owner().await;
     let bo = site.join(&owner, "bo@example.com").await;
@@ -45,7 +45,7 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     let asked = browser.get(&page).await.text();
     assert!(asked.contains("needs 1 more member of SRE"), "the question names it beforehand: {asked}");
     let id = bo.member.to_string();
-    post(&browser, "/forms/members/deactivate", &page, &[("id", &id)]).await;
+    submit_form(&browser, "/forms/members/deactivate", &page, &[("id", &id)]).await;
     let back = browser.get(&page).await.text();
     assert!(back.contains("The member is still active") && back.contains("Deactivate anyway"), "{back}");
     assert!(!back.contains("The member wasn't deactivated"), "a preview is no error: {back}");
@@ -54,7 +54,7 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     let page = format!("/settings/teams/{team}");
     let emptied = [("id", team.to_string()), ("name", "Reliability".to_owned())];
     let emptied: Vec<(&str, &str)> = emptied.iter().map(|(name, value)| (*name, value.as_str())).collect();
-    post(&browser, "/forms/teams/update", &page, &emptied).await;
+    submit_form(&browser, "/forms/teams/update", &page, &emptied).await;
     let back = browser.get(&page).await.text();
     assert!(back.contains("Make this change anyway"), "{back}");
     assert!(!back.contains("Fix 1 field") && !back.contains("submit this form"), "a preview is no error: {back}");
@@ -63,11 +63,11 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     let seen = members::impact_of_deactivation(&site.system, &owner, bo.member).await.unwrap().digest().to_string();
     let page = format!("{member_page}/deactivate");
     let other = format!("sha256:{}", "0".repeat(64));
-    post(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &other)]).await;
+    submit_form(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &other)]).await;
     assert!(members::show(&site.system, &owner, bo.member).await.unwrap().active, "that is not what was seen");
     let asked = browser.get(&page).await.text();
     assert!(asked.contains(&seen), "{asked}");
-    post(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &seen)]).await;
+    submit_form(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &seen)]).await;
     assert!(!members::show(&site.system, &owner, bo.member).await.unwrap().active);
 
     // The confirmation page redirects if the member is already deactivated or is the caller.

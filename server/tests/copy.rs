@@ -5,19 +5,19 @@ use std::path::Path;
 
 use crate::operation::run;
 use crate::site::database::Database;
-use crate::upgrades::first_release;
+use crate::upgrades::first_release_folder;
 use clap::Parser;
 use sea_orm::prelude::Uuid;
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseBackend, Statement};
-use server::commands::{self, Failure, database};
+use server::commands::{self, CommandError, database};
 use server::config::Cli;
 use service::store::copy::tables;
 
-fn address(folder: &Path, name: &str) -> String {
+fn sqlite_url(folder: &Path, name: &str) -> String {
     format!("sqlite://{}", folder.join(name).display())
 }
 
-async fn copy(from: &str, to: &str) -> Result<(), Failure> {
+async fn copy(from: &str, to: &str) -> Result<(), CommandError> {
     commands::run(Cli::parse_from(["server", "--database-url", from, "copy", "--to", to])).await
 }
 
@@ -39,10 +39,10 @@ async fn define_action(url: &str) {
 }
 
 #[tokio::test]
-async fn everything_comes_back_from_another_database_as_it_was() {
-    let (folder, there) = (first_release(), Database::empty().await);
+async fn round_trip_through_another_database_preserves_every_row() {
+    let (folder, there) = (first_release_folder(), Database::empty().await);
     let folder = folder.path();
-    let (first, back) = (address(folder, "data/countersign.db"), address(folder, "back.db"));
+    let (first, back) = (sqlite_url(folder, "data/countersign.db"), sqlite_url(folder, "back.db"));
     run(folder, &["migrate"]).await.unwrap();
     define_action(&first).await;
     copy(&first, &there.url).await.unwrap();
@@ -71,9 +71,9 @@ async fn everything_comes_back_from_another_database_as_it_was() {
 }
 
 #[tokio::test]
-async fn the_copy_notices_changes_of_people() {
-    let (folder, there) = (first_release(), Database::empty().await);
-    copy(&address(folder.path(), "data/countersign.db"), &there.url).await.unwrap();
+async fn member_change_updates_facts_version_in_the_copied_database() {
+    let (folder, there) = (first_release_folder(), Database::empty().await);
+    copy(&sqlite_url(folder.path(), "data/countersign.db"), &there.url).await.unwrap();
     let connection = sea_orm::Database::connect(&there.url).await.unwrap();
     let version = async || {
         let sql = "SELECT facts_version FROM organizations ORDER BY id LIMIT 1";
@@ -88,25 +88,25 @@ async fn the_copy_notices_changes_of_people() {
 }
 
 #[tokio::test]
-async fn a_database_with_data_is_no_target() {
-    let (folder, there) = (first_release(), Database::empty().await);
+async fn copy_refuses_a_target_that_contains_data() {
+    let (folder, there) = (first_release_folder(), Database::empty().await);
     let folder = folder.path();
-    let first = address(folder, "data/countersign.db");
+    let first = sqlite_url(folder, "data/countersign.db");
     copy(&first, &there.url).await.unwrap();
     let no = copy(&first, &there.url).await.unwrap_err().to_string();
     assert_eq!(no, "Nothing was copied: the table logins already contains data");
     let no = copy(&first, &first).await.unwrap_err().to_string();
     assert_eq!(no, "The new database is the same as the current one. Choose another one.");
 
-    let earlier = first_release();
-    let no = copy(&first, &address(earlier.path(), "data/countersign.db")).await.unwrap_err().to_string();
+    let earlier = first_release_folder();
+    let no = copy(&first, &sqlite_url(earlier.path(), "data/countersign.db")).await.unwrap_err().to_string();
     assert_eq!(no, "The new database contains data from an earlier release. Choose an empty one.");
 }
 
 #[tokio::test]
-async fn a_log_that_was_changed_before_is_copied_as_it_is() {
-    let (folder, there) = (first_release(), Database::empty().await);
-    let first = address(folder.path(), "data/countersign.db");
+async fn tampered_audit_log_does_not_prevent_copying() {
+    let (folder, there) = (first_release_folder(), Database::empty().await);
+    let first = sqlite_url(folder.path(), "data/countersign.db");
     let connection = sea_orm::Database::connect(&first).await.unwrap();
     for statement in ["DROP TRIGGER events_no_update", "UPDATE events SET subject = 'nothing' WHERE sequence = 5"] {
         connection.execute_unprepared(statement).await.unwrap();
@@ -116,22 +116,22 @@ async fn a_log_that_was_changed_before_is_copied_as_it_is() {
 }
 
 #[tokio::test]
-async fn a_server_that_was_started_but_not_set_up_is_a_target() {
-    let (folder, there) = (first_release(), Database::empty().await);
+async fn copy_accepts_a_target_that_was_started_but_not_set_up() {
+    let (folder, there) = (first_release_folder(), Database::empty().await);
     let start = ["server", "--database-url", &there.url, "admin", "setup-link"];
     commands::run(Cli::parse_from(start)).await.unwrap();
-    copy(&address(folder.path(), "data/countersign.db"), &there.url).await.unwrap();
+    copy(&sqlite_url(folder.path(), "data/countersign.db"), &there.url).await.unwrap();
 }
 
 #[tokio::test]
-async fn nothing_is_copied_under_a_server_or_from_nowhere() {
+async fn copy_refuses_a_source_that_is_missing_or_in_use() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let (first, second) = (address(folder, "data/countersign.db"), address(folder, "second.db"));
+    let (first, second) = (sqlite_url(folder, "data/countersign.db"), sqlite_url(folder, "second.db"));
     let no = copy(&first, &second).await.unwrap_err().to_string();
     assert!(no.starts_with("No database found at"), "{no}");
     run(folder, &["migrate"]).await.unwrap();
-    let _server = database::hold(&first, database::Hold::Shared).unwrap();
+    let _server = database::acquire_lock(&first, database::DatabaseLockMode::Shared).unwrap();
     let no = copy(&first, &second).await.unwrap_err().to_string();
     assert!(no.contains("Stop it first"), "{no}");
 }

@@ -9,8 +9,8 @@ use governance::wire::break_glass::Debt;
 use server::demo;
 use service::accounts::login;
 use service::break_glass::{self, SessionFilter};
-use service::page::Seek;
-use service::requests::{self, Filter};
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter};
 use service::{audit, directory, policies, tokens};
 
 #[tokio::test]
@@ -35,8 +35,8 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
         assert_eq!(role == "Auditor", waiting == 0, "{waiting} wait for {role}");
     }
 
-    let all = Seek { after: None, limit: Some(200) };
-    let requests = requests::list(system, &owner, &Filter::default(), &all).await.unwrap().items;
+    let all = PageRequest { after: None, limit: Some(200) };
+    let requests = requests::list(system, &owner, &RequestListFilter::default(), &all).await.unwrap().items;
     assert!(requests.len() >= 30, "{}", requests.len());
     let states: BTreeSet<StateName> = requests.iter().map(|request| request.state).collect();
     assert_eq!(states, StateName::ALL.into_iter().collect());
@@ -63,8 +63,9 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     assert_eq!((sessions.len(), debts), (4, BTreeSet::from(["reviewed", "overdue", "owed"])));
     assert!(requests.iter().any(|request| request.gate == Gate::Bypassed));
 
-    let events =
-        audit::list(system, &owner, &audit::Filter::default(), &Seek { limit: Some(100), ..all }).await.unwrap();
+    let events = audit::list(system, &owner, &audit::AuditFilter::default(), &PageRequest { limit: Some(100), ..all })
+        .await
+        .unwrap();
     assert!(events.next.is_some(), "more than one page");
     let mut times: Vec<_> = events.items.iter().map(|event| event.at).collect();
     assert!(times[0] <= system.now());
@@ -73,7 +74,7 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
 }
 
 #[tokio::test]
-async fn no_token_of_the_demo_is_used_later_than_its_last_use() {
+async fn demo_tokens_have_no_events_after_their_last_used_time() {
     let site = site().await;
     let (system, demo) = (&site.system, demo::seed(&site.system).await.unwrap());
     let offered = &demo.logins.0[0];
@@ -82,9 +83,9 @@ async fn no_token_of_the_demo_is_used_later_than_its_last_use() {
     let owner = login::caller(system, signed_in.login, None).await.unwrap();
     let listed = tokens::list(system, &owner).await.unwrap();
     let last_used: BTreeMap<_, _> = listed.into_iter().map(|token| (token.name, token.last_used_at)).collect();
-    let (mut seek, mut uses) = (Seek::first(), 0);
+    let (mut seek, mut uses) = (PageRequest::first(), 0);
     loop {
-        let page = audit::list(system, &owner, &audit::Filter::default(), &seek).await.unwrap();
+        let page = audit::list(system, &owner, &audit::AuditFilter::default(), &seek).await.unwrap();
         for event in &page.items {
             let Some(token) = &event.token else { continue };
             assert!(last_used[token] >= Some(event.at), "{token} {} at {}", event.sentence, event.at);
@@ -99,7 +100,7 @@ async fn no_token_of_the_demo_is_used_later_than_its_last_use() {
 }
 
 #[tokio::test]
-async fn the_demo_can_be_made_at_any_hour_of_the_week() {
+async fn demo_can_be_seeded_at_any_time_of_the_week() {
     // The clock starts on a Wednesday at 15:00 in Istanbul. The offsets reach the end of a workday, the start of the
     // next one, and a Saturday.
     for minutes in [3 * 60 + 5, 18 * 60 + 5, 3 * 24 * 60] {

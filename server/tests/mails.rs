@@ -8,7 +8,7 @@ use crate::site::{Site, config, site_with};
 use axum::http::StatusCode;
 use chrono::TimeDelta;
 use governance::wire::directory::InvitationBody;
-use server::mail::Mailing;
+use server::mail::Mailer;
 use server::workers::outbox;
 use service::Caller;
 use service::System;
@@ -20,15 +20,15 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-const FROM: &str = "Countersign <countersign@example.com>";
+const MAIL_FROM: &str = "Countersign <countersign@example.com>";
 
-async fn site(url: &str) -> (Site, Caller) {
-    let site = site_with(&["--smtp-url", url, "--mail-from", FROM]).await;
+async fn site_with_smtp_url(url: &str) -> (Site, Caller) {
+    let site = site_with(&["--smtp-url", url, "--mail-from", MAIL_FROM]).await;
     let owner = site.owner().await;
     (site, owner)
 }
 
-async fn run_mail_outboxes(system: System, mailing: Mailing, closing: CancellationToken) {
+async fn run_mail_outboxes(system: System, mailing: Mailer, closing: CancellationToken) {
     tokio::join!(
         outbox::run(AccountMails, mailing.clone(), system.clone(), closing.clone()),
         outbox::run(Mails::Urgent, mailing.clone(), system.clone(), closing.clone()),
@@ -38,7 +38,7 @@ async fn run_mail_outboxes(system: System, mailing: Mailing, closing: Cancellati
 
 /// Runs the mail workers until `done` returns true.
 async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
-    let mailing = Mailing::of(&site.state.config).unwrap().unwrap();
+    let mailing = Mailer::from_config(&site.state.config).unwrap().unwrap();
     let closing = CancellationToken::new();
     let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailing, closing.clone()));
     let wait = async {
@@ -51,22 +51,22 @@ async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
     timeout(Duration::from_secs(30), worker).await.expect("the worker didn't stop in time").unwrap();
 }
 
-async fn sent(site: &Site, owner: &Caller) -> bool {
+async fn has_sent_one_mail(site: &Site, owner: &Caller) -> bool {
     overview(&site.system, owner).await.unwrap().sent == 1
 }
 
-fn mails(folder: &Path) -> Vec<String> {
+fn read_mails(folder: &Path) -> Vec<String> {
     let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().path());
     files.map(|path| std::fs::read_to_string(path).unwrap()).collect()
 }
 
 #[tokio::test]
-async fn a_folder_gets_one_file_a_mail() {
+async fn file_transport_writes_one_file_per_mail() {
     let folder = tempfile::tempdir().unwrap();
-    let (site, owner) = site(&format!("file://{}/mails", folder.path().display())).await;
+    let (site, owner) = site_with_smtp_url(&format!("file://{}/mails", folder.path().display())).await;
     test(&site.system, &owner).await.unwrap();
-    send_until(&site, async || sent(&site, &owner).await).await;
-    let [mail] = &mails(&folder.path().join("mails"))[..] else { panic!("one") };
+    send_until(&site, async || has_sent_one_mail(&site, &owner).await).await;
+    let [mail] = &read_mails(&folder.path().join("mails"))[..] else { panic!("one") };
     for header in [
         "From: Countersign <countersign@example.com>\r\n",
         "To: Di <di@example.com>\r\n",
@@ -82,24 +82,24 @@ async fn a_folder_gets_one_file_a_mail() {
 }
 
 /// The commands and the message data that the mock server received.
-type Heard = Arc<Mutex<(Vec<String>, String)>>;
+type SmtpTranscript = Arc<Mutex<(Vec<String>, String)>>;
 
 /// Starts a mock SMTP server that rejects the first `refused_greetings` greetings. It rejects the recipient `nobody@`
 /// and hangs for `stalled@`.
-async fn mail_server(refused: usize) -> (String, Heard) {
-    let heard = Heard::default();
+async fn start_smtp_server(refused_greetings: usize) -> (String, SmtpTranscript) {
+    let heard = SmtpTranscript::default();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("smtp://{}", listener.local_addr().unwrap());
     let hears = heard.clone();
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            tokio::spawn(converse(stream, hears.clone(), refused));
+            tokio::spawn(handle_smtp_connection(stream, hears.clone(), refused_greetings));
         }
     });
     (url, heard)
 }
 
-async fn converse(stream: TcpStream, heard: Heard, refused: usize) {
+async fn handle_smtp_connection(stream: TcpStream, transcript: SmtpTranscript, refused_greetings: usize) {
     let (read, mut write) = stream.into_split();
     let mut lines = BufReader::new(read).lines();
     let mut in_data = false;
@@ -110,13 +110,15 @@ async fn converse(stream: TcpStream, heard: Heard, refused: usize) {
                 in_data = false;
                 write.write_all(b"250 taken\r\n").await.unwrap();
             } else {
-                heard.lock().unwrap().1.push_str(&format!("{line}\n"));
+                transcript.lock().unwrap().1.push_str(&format!("{line}\n"));
             }
             continue;
         }
-        heard.lock().unwrap().0.push(line.clone());
+        transcript.lock().unwrap().0.push(line.clone());
         let answer: &[u8] = match line.split([' ', ':']).next().unwrap() {
-            "EHLO" if greetings(&heard).len() <= refused => b"550 Access denied - Invalid HELO name\r\n",
+            "EHLO" if ehlo_names(&transcript).len() <= refused_greetings => {
+                b"550 Access denied - Invalid HELO name\r\n"
+            }
             "EHLO" => b"250-hello\r\n250 8BITMIME\r\n",
             "DATA" => {
                 in_data = true;
@@ -132,47 +134,47 @@ async fn converse(stream: TcpStream, heard: Heard, refused: usize) {
 }
 
 /// Returns the host names from the received `EHLO` commands.
-fn greetings(heard: &Heard) -> Vec<String> {
-    heard.lock().unwrap().0.iter().filter_map(|command| command.strip_prefix("EHLO ")).map(str::to_owned).collect()
+fn ehlo_names(transcript: &SmtpTranscript) -> Vec<String> {
+    transcript.lock().unwrap().0.iter().filter_map(|command| command.strip_prefix("EHLO ")).map(str::to_owned).collect()
 }
 
 #[tokio::test]
-async fn a_mail_server_is_greeted_with_the_public_host_unless_its_address_names_another_one() {
+async fn ehlo_uses_the_public_host_unless_the_smtp_url_overrides_it() {
     let public = "https://countersign.example.org";
     for (public, path, name) in [
         (public, "", "countersign.example.org"),
         (public, "/mx.example.net", "mx.example.net"),
         ("http://127.0.0.1:3000", "", "example.com"),
     ] {
-        let (url, heard) = mail_server(0).await;
+        let (url, heard) = start_smtp_server(0).await;
         let url = format!("{url}{path}");
-        let site = site_with(&["--smtp-url", &url, "--mail-from", FROM, "--public-url", public]).await;
+        let site = site_with(&["--smtp-url", &url, "--mail-from", MAIL_FROM, "--public-url", public]).await;
         let owner = site.owner().await;
         test(&site.system, &owner).await.unwrap();
-        send_until(&site, async || sent(&site, &owner).await).await;
-        assert_eq!(greetings(&heard), [name]);
+        send_until(&site, async || has_sent_one_mail(&site, &owner).await).await;
+        assert_eq!(ehlo_names(&heard), [name]);
     }
 }
 
 #[tokio::test]
-async fn a_mail_outlives_a_refused_greeting() {
-    let (url, heard) = mail_server(1).await;
-    let (site, owner) = site(&url).await;
+async fn mail_is_retried_after_a_refused_greeting() {
+    let (url, heard) = start_smtp_server(1).await;
+    let (site, owner) = site_with_smtp_url(&url).await;
     test(&site.system, &owner).await.unwrap();
     send_until(&site, async || !overview(&site.system, &owner).await.unwrap().failures.is_empty()).await;
     let failure = overview(&site.system, &owner).await.unwrap().failures.remove(0);
     assert!(!failure.given_up && failure.error.contains("Invalid HELO name"), "{failure:?}");
     site.clock.advance(TimeDelta::minutes(1));
-    send_until(&site, async || sent(&site, &owner).await).await;
-    assert_eq!(greetings(&heard).len(), 2);
+    send_until(&site, async || has_sent_one_mail(&site, &owner).await).await;
+    assert_eq!(ehlo_names(&heard).len(), 2);
 }
 
 #[tokio::test]
-async fn a_mail_server_gets_the_mail() {
-    let (url, heard) = mail_server(0).await;
-    let (site, owner) = site(&url).await;
+async fn mail_is_delivered_over_smtp() {
+    let (url, heard) = start_smtp_server(0).await;
+    let (site, owner) = site_with_smtp_url(&url).await;
     test(&site.system, &owner).await.unwrap();
-    send_until(&site, async || sent(&site, &owner).await).await;
+    send_until(&site, async || has_sent_one_mail(&site, &owner).await).await;
     let (commands, mail) = heard.lock().unwrap().clone();
     let said = |start: &str| commands.iter().any(|command| command.starts_with(start));
     assert!(said("MAIL FROM:<countersign@example.com>") && said("RCPT TO:<di@example.com>"), "{commands:?}");
@@ -180,9 +182,9 @@ async fn a_mail_server_gets_the_mail() {
 }
 
 #[tokio::test]
-async fn what_a_mail_server_refuses_for_good_is_given_up_and_what_cannot_be_reached_is_tried_again() {
-    let (url, _) = mail_server(0).await;
-    let (site, owner) = site(&url).await;
+async fn permanent_smtp_error_is_final_but_connection_error_is_retried() {
+    let (url, _) = start_smtp_server(0).await;
+    let (site, owner) = site_with_smtp_url(&url).await;
     let system = &site.system;
     let nobody = site.join(&owner, "nobody@example.com").await;
     let promote = governance::wire::directory::MemberBody {
@@ -197,7 +199,7 @@ async fn what_a_mail_server_refuses_for_good_is_given_up_and_what_cannot_be_reac
     assert!(failure.given_up && failure.error.contains("no such user"), "{failure:?}");
 
     let closed = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
-    let (site, owner) = self::site(&format!("smtp://{closed}")).await;
+    let (site, owner) = self::site_with_smtp_url(&format!("smtp://{closed}")).await;
     test(&site.system, &owner).await.unwrap();
     send_until(&site, async || !overview(&site.system, &owner).await.unwrap().failures.is_empty()).await;
     let failure = overview(&site.system, &owner).await.unwrap().failures.remove(0);
@@ -206,9 +208,9 @@ async fn what_a_mail_server_refuses_for_good_is_given_up_and_what_cannot_be_reac
 
 #[tokio::test]
 async fn a_stalled_recipient_delays_no_other_mail() {
-    let (url, heard) = mail_server(0).await;
-    let (site, owner) = site(&url).await;
-    let mailing = Mailing::of(&site.state.config).unwrap().unwrap();
+    let (url, heard) = start_smtp_server(0).await;
+    let (site, owner) = site_with_smtp_url(&url).await;
+    let mailing = Mailer::from_config(&site.state.config).unwrap().unwrap();
     let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailing, CancellationToken::new()));
     let until = async |done: &dyn Fn() -> bool| {
         while !done() {
@@ -234,33 +236,33 @@ async fn a_stalled_recipient_delays_no_other_mail() {
 }
 
 #[tokio::test]
-async fn settings_that_cannot_be_used_are_told_without_the_password() {
-    let says = |flags: &[&str]| Mailing::of(&config(flags)).unwrap_err().to_string();
+async fn invalid_smtp_settings_are_reported_without_the_password() {
+    let says = |flags: &[&str]| Mailer::from_config(&config(flags)).unwrap_err().to_string();
     assert!(says(&["--smtp-url", "smtp://mail.example.com"]).contains("needs COUNTERSIGN_MAIL_FROM"));
-    assert!(says(&["--mail-from", FROM]).contains("needs COUNTERSIGN_SMTP_URL"));
+    assert!(says(&["--mail-from", MAIL_FROM]).contains("needs COUNTERSIGN_SMTP_URL"));
     assert!(
         says(&["--smtp-url", "smtp://mail.example.com", "--mail-from", "no address"]).contains("must be an address")
     );
     for url in ["http://me:hunter2@mail.example.com", "smtps//me:hunter2@mail.example.com", "file://mails"] {
-        let says = says(&["--smtp-url", url, "--mail-from", FROM]);
+        let says = says(&["--smtp-url", url, "--mail-from", MAIL_FROM]);
         assert!(says.starts_with("COUNTERSIGN_SMTP_URL must be ") && !says.contains("hunter2"), "{says}");
     }
-    assert!(Mailing::of(&config(&[])).unwrap().is_none());
+    assert!(Mailer::from_config(&config(&[])).unwrap().is_none());
     let fine = ["smtps://me%40example.com:hunter2@mail.example.com", "smtp://mail.example.com:587?tls=required"];
     for url in fine {
-        let mailing = Mailing::of(&config(&["--smtp-url", url, "--mail-from", FROM])).unwrap().unwrap();
+        let mailing = Mailer::from_config(&config(&["--smtp-url", url, "--mail-from", MAIL_FROM])).unwrap().unwrap();
         assert!(!format!("{mailing:?}").contains("hunter2"));
     }
 }
 
 #[tokio::test]
-async fn a_password_may_stand_in_a_file() {
+async fn smtp_password_can_be_read_from_a_file() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("password");
     std::fs::write(&file, "hunter2\n").unwrap();
     let of = |url: &str, file: &Path| {
         let file = file.display().to_string();
-        Mailing::of(&config(&["--smtp-url", url, "--mail-from", FROM, "--smtp-password-file", &file]))
+        Mailer::from_config(&config(&["--smtp-url", url, "--mail-from", MAIL_FROM, "--smtp-password-file", &file]))
     };
     assert!(of("smtps://me@mail.example.com", &file).unwrap().is_some());
     assert!(of("smtps://mail.example.com", &file).unwrap_err().to_string().contains("needs a user"));
@@ -269,9 +271,9 @@ async fn a_password_may_stand_in_a_file() {
 }
 
 #[tokio::test]
-async fn the_forms_are_for_those_who_manage_the_organization() {
+async fn email_forms_require_permission_to_manage_the_organization() {
     let folder = tempfile::tempdir().unwrap();
-    let (site, owner) = site(&format!("file://{}", folder.path().display())).await;
+    let (site, owner) = site_with_smtp_url(&format!("file://{}", folder.path().display())).await;
     site.join(&owner, "bo@example.com").await;
     let (nobody, bo, di) =
         (site.browser(), site.signed_in("bo@example.com").await, site.signed_in("di@example.com").await);

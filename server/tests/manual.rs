@@ -27,7 +27,7 @@ async fn everyone_can_read_and_search_the_manual() {
 }
 
 #[tokio::test]
-async fn images_and_recipes_are_beside_the_pages() {
+async fn manual_serves_images_and_example_files() {
     let site = site().await;
     let browser = site.browser();
     for (path, kind) in
@@ -41,7 +41,7 @@ async fn images_and_recipes_are_beside_the_pages() {
 }
 
 #[tokio::test]
-async fn pages_lead_to_the_part_that_helps() {
+async fn help_links_point_to_the_matching_manual_page() {
     let site = site().await;
     site.owner().await;
     let browser = site.signed_in("di@example.com").await;

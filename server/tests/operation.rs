@@ -4,35 +4,35 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use crate::site::database::Database;
-use crate::site::{PASSWORD, secret, site, site_over};
+use crate::site::{PASSWORD, secret, site, site_with_database};
 use clap::Parser;
 use governance::audit::SigningKey;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
-use server::commands::{self, Failure, bootstrap, database};
-use server::config::{Bootstrap, Cli};
+use server::commands::{self, CommandError, bootstrap, database};
+use server::config::{BootstrapConfig, Cli};
 use server::metrics;
 use service::accounts::{login, setup};
 use service::{audit, tokens};
 
 #[tokio::test]
-async fn a_process_is_alive_before_it_is_ready() {
+async fn server_is_healthy_but_not_ready_during_shutdown() {
     let site = site().await;
     let browser = site.browser();
     browser.get("/healthz").await.assert_text("ok\n");
     browser.get("/readyz").await.assert_text("ready\n");
-    site.state.closing.cancel();
+    site.state.shutdown.cancel();
     browser.get("/readyz").await.assert_status_service_unavailable();
     browser.get("/healthz").await.assert_status_ok();
 }
 
 #[tokio::test]
-async fn a_process_whose_database_is_not_migrated_is_not_ready() {
-    let site = site_over(Database::empty().await, &[]).await;
+async fn server_is_not_ready_with_an_unmigrated_database() {
+    let site = site_with_database(Database::empty().await, &[]).await;
     site.browser().get("/readyz").await.assert_status_service_unavailable();
 }
 
 #[tokio::test]
-async fn metrics_name_routes_and_never_what_was_asked_for() {
+async fn metrics_use_route_patterns_instead_of_requested_urls() {
     let site = site().await;
     let browser = site.browser();
     browser.get("/healthz").await;
@@ -49,7 +49,7 @@ async fn metrics_name_routes_and_never_what_was_asked_for() {
 }
 
 #[tokio::test]
-async fn metrics_tell_how_long_requests_wait() {
+async fn metrics_include_request_and_break_glass_statistics() {
     let site = site().await;
     site.owner().await;
     let metrics = axum_test::TestServer::new(metrics::router(site.state.metrics.clone()));
@@ -69,59 +69,59 @@ async fn metrics_tell_how_long_requests_wait() {
 }
 
 #[tokio::test]
-async fn the_first_start_gives_a_one_time_address_and_later_ones_give_none() {
+async fn bootstrap_returns_a_new_setup_link_until_an_owner_exists() {
     let site = site().await;
-    let address = bootstrap(&site.system, &Bootstrap::default()).await.unwrap().unwrap();
+    let address = bootstrap(&site.system, &BootstrapConfig::default()).await.unwrap().unwrap();
     assert!(address.starts_with("http://127.0.0.1:3000/setup/"), "{address}");
     setup::check(&site.system, secret(&address)).await.unwrap();
-    let newer = bootstrap(&site.system, &Bootstrap::default()).await.unwrap().unwrap();
+    let newer = bootstrap(&site.system, &BootstrapConfig::default()).await.unwrap().unwrap();
     setup::check(&site.system, secret(&address)).await.unwrap_err();
     setup::check(&site.system, secret(&newer)).await.unwrap();
     site.owner().await;
-    assert_eq!(bootstrap(&site.system, &Bootstrap::default()).await.unwrap(), None);
+    assert_eq!(bootstrap(&site.system, &BootstrapConfig::default()).await.unwrap(), None);
 }
 
 #[tokio::test]
-async fn the_configuration_makes_the_first_owner_once() {
+async fn bootstrap_settings_create_the_first_owner_once() {
     let site = site().await;
     let file = site.folder.path().join("password");
     std::fs::write(&file, format!("{PASSWORD}\n")).unwrap();
-    let wanted = Bootstrap {
+    let wanted = BootstrapConfig {
         bootstrap_organization: Some("Acme".into()),
         bootstrap_email: Some("ops@example.com".into()),
         bootstrap_password_file: Some(file),
         bootstrap_token: Some("a-token-of-some-length".into()),
-        ..Bootstrap::default()
+        ..BootstrapConfig::default()
     };
     assert_eq!(bootstrap(&site.system, &wanted).await.unwrap(), None);
     site.signed_in("ops@example.com").await;
     assert!(tokens::authenticate(&site.system, "a-token-of-some-length").await.unwrap().token.is_some());
 
-    let other = Bootstrap { bootstrap_organization: Some("Other".into()), ..wanted };
+    let other = BootstrapConfig { bootstrap_organization: Some("Other".into()), ..wanted };
     assert_eq!(bootstrap(&site.system, &other).await.unwrap(), None);
     let signed_in = login::login(&site.system, "ops@example.com", &PASSWORD.into(), [127, 0, 0, 1].into()).await;
     assert_eq!(login::memberships(&site.system, signed_in.unwrap().login).await.unwrap().len(), 1);
 }
 
 #[tokio::test]
-async fn a_configuration_that_asks_for_half_an_owner_is_refused_in_words() {
+async fn invalid_bootstrap_settings_fail_with_a_clear_message() {
     let site = site().await;
-    let no = |wanted: Bootstrap| {
+    let no = |wanted: BootstrapConfig| {
         let system = site.system.clone();
         async move { bootstrap(&system, &wanted).await.unwrap_err().to_string() }
     };
-    let half = Bootstrap { bootstrap_email: Some("ops@example.com".into()), ..Bootstrap::default() };
+    let half = BootstrapConfig { bootstrap_email: Some("ops@example.com".into()), ..BootstrapConfig::default() };
     assert_eq!(
         no(half.clone()).await,
         "Set both COUNTERSIGN_BOOTSTRAP_ORGANIZATION and COUNTERSIGN_BOOTSTRAP_EMAIL, or neither."
     );
-    let short = Bootstrap {
+    let short = BootstrapConfig {
         bootstrap_organization: Some("Acme".into()),
         bootstrap_password: Some("short".into()),
         ..half.clone()
     };
     assert_eq!(no(short).await, "Bootstrap: password must have at least 8 characters");
-    let lost = Bootstrap {
+    let lost = BootstrapConfig {
         bootstrap_organization: Some("Acme".into()),
         bootstrap_password_file: Some("/nowhere/password".into()),
         ..half
@@ -130,13 +130,13 @@ async fn a_configuration_that_asks_for_half_an_owner_is_refused_in_words() {
 }
 
 /// Runs a `server` command against a SQLite database in `folder`.
-pub async fn run(folder: &Path, arguments: &[&str]) -> Result<(), Failure> {
+pub async fn run(folder: &Path, arguments: &[&str]) -> Result<(), CommandError> {
     let url = format!("sqlite://{}", folder.join("data/countersign.db").display());
     commands::run(Cli::parse_from(["server", "--database-url", &url].iter().chain(arguments))).await
 }
 
 #[tokio::test]
-async fn the_audit_key_is_made_at_the_first_start_or_taken_from_a_file() {
+async fn audit_key_is_generated_on_first_start_or_read_from_a_file() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     let file = folder.join("audit.key");
@@ -144,7 +144,7 @@ async fn the_audit_key_is_made_at_the_first_start_or_taken_from_a_file() {
     let url = format!("sqlite://{}", folder.join("data/countersign.db").display());
     let key = async |more: &[&str]| {
         let config = Cli::parse_from(["server", "--database-url", &url].iter().chain(more)).config;
-        audit::installation_key(&database::open(&config).await?).await.map_err(commands::explain)
+        audit::installation_key(&database::open(&config).await?).await.map_err(commands::to_command_error)
     };
     run(folder, &["migrate"]).await.unwrap();
     let made = key(&[]).await.unwrap();
@@ -167,7 +167,7 @@ async fn the_audit_key_is_made_at_the_first_start_or_taken_from_a_file() {
 }
 
 #[tokio::test]
-async fn every_command_leaves_all_data_in_the_one_file() {
+async fn commands_leave_no_wal_file_behind() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     let copy = folder.join("backup.db");
@@ -180,7 +180,7 @@ async fn every_command_leaves_all_data_in_the_one_file() {
 }
 
 #[tokio::test]
-async fn the_administrator_unbinds_on_the_command_line_what_is_named() {
+async fn admin_unbind_fails_for_an_unknown_organization_or_policy() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     assert_eq!(run(folder, &["admin", "unbind"]).await.unwrap_err().to_string(), "organization not found");
@@ -191,7 +191,7 @@ async fn the_administrator_unbinds_on_the_command_line_what_is_named() {
 }
 
 #[tokio::test]
-async fn the_administrator_prints_a_link_for_a_new_password() {
+async fn admin_password_link_fails_for_an_unknown_account() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     let no = run(folder, &["admin", "password-link", "di@example.com"]).await.unwrap_err().to_string();
@@ -199,7 +199,7 @@ async fn the_administrator_prints_a_link_for_a_new_password() {
 }
 
 #[tokio::test]
-async fn the_administrator_removes_the_second_factors_of_a_person_who_exists() {
+async fn admin_remove_factors_fails_for_a_pending_invitation() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     run(folder, &["admin", "organization", "Acme", "--owner", "di@example.com"]).await.unwrap();
@@ -208,7 +208,7 @@ async fn the_administrator_removes_the_second_factors_of_a_person_who_exists() {
 }
 
 #[tokio::test]
-async fn the_demo_refuses_a_database_that_it_would_erase_and_names_the_flag_for_its_own() {
+async fn demo_refuses_to_erase_a_real_database() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     run(folder, &["migrate"]).await.unwrap();
@@ -230,7 +230,7 @@ async fn the_demo_refuses_a_database_that_it_would_erase_and_names_the_flag_for_
 }
 
 #[tokio::test]
-async fn a_backup_comes_back_as_it_was() {
+async fn backup_can_be_restored() {
     let folder = tempfile::tempdir().unwrap();
     let (folder, backup) = (folder.path(), folder.path().join("backup.db"));
     let file = backup.to_str().unwrap();
@@ -274,7 +274,7 @@ async fn a_backup_that_fails_leaves_no_file() {
 }
 
 #[tokio::test]
-async fn a_restore_leaves_the_backup_as_it_was() {
+async fn restore_does_not_modify_the_backup() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     run(folder, &["migrate"]).await.unwrap();
@@ -293,7 +293,7 @@ async fn a_restore_leaves_the_backup_as_it_was() {
 }
 
 #[tokio::test]
-async fn nothing_but_a_backup_is_restored_and_never_under_a_server() {
+async fn restore_refuses_other_files_and_a_database_in_use() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     run(folder, &["migrate"]).await.unwrap();
@@ -318,13 +318,13 @@ async fn nothing_but_a_backup_is_restored_and_never_under_a_server() {
     );
 
     let url = format!("sqlite://{}", folder.join("data/countersign.db").display());
-    let _server = database::hold(&url, database::Hold::Shared).unwrap();
+    let _server = database::acquire_lock(&url, database::DatabaseLockMode::Shared).unwrap();
     let no = run(folder, &["restore", text.to_str().unwrap(), "--force"]).await.unwrap_err().to_string();
     assert!(no.contains("Stop it first"), "{no}");
 }
 
 #[tokio::test]
-async fn the_demo_stays_on_this_machine() {
+async fn demo_listens_on_loopback_only() {
     let folder = tempfile::tempdir().unwrap();
     let database = folder.path().join("demo.db");
     for flags in [["--listen", "0.0.0.0:0"], ["--metrics-listen", "0.0.0.0:0"]] {

@@ -15,18 +15,18 @@ use tokio_util::sync::CancellationToken;
 use crate::site::site;
 
 /// The only receiver that responds immediately. All others hang until they are released.
-const WORKING: u32 = 0;
+const RESPONSIVE_RECEIVER: u32 = 0;
 
 #[derive(Debug, Default)]
 struct Progress {
     polls: usize,
     /// The receiver of each call in flight.
     in_flight: Vec<u32>,
-    peak: usize,
+    peak_in_flight: usize,
     settled: Vec<u32>,
 }
 
-struct State {
+struct MemoryOutboxState {
     /// The receiver of each message that isn't leased yet.
     queue: Mutex<Vec<u32>>,
     progress: watch::Sender<Progress>,
@@ -34,7 +34,7 @@ struct State {
 }
 
 #[derive(Clone, Copy)]
-struct MemoryOutbox(&'static State);
+struct MemoryOutbox(&'static MemoryOutboxState);
 
 impl Outbox for MemoryOutbox {
     const NAME: &'static str = "memory";
@@ -82,9 +82,9 @@ impl Transport<u32> for MemoryOutbox {
     async fn send(&self, _: &System, receiver: &u32) {
         self.0.progress.send_modify(|progress| {
             progress.in_flight.push(*receiver);
-            progress.peak = progress.peak.max(progress.in_flight.len());
+            progress.peak_in_flight = progress.peak_in_flight.max(progress.in_flight.len());
         });
-        if *receiver != WORKING {
+        if *receiver != RESPONSIVE_RECEIVER {
             drop(self.0.release.acquire().await.unwrap());
         }
     }
@@ -115,7 +115,8 @@ impl MemoryOutbox {
 #[tokio::test]
 async fn loop_keeps_its_limits_and_hanging_receivers_delay_no_other() {
     let site = site().await;
-    let state = State { queue: Mutex::default(), progress: watch::Sender::default(), release: Semaphore::new(0) };
+    let state =
+        MemoryOutboxState { queue: Mutex::default(), progress: watch::Sender::default(), release: Semaphore::new(0) };
     let memory = MemoryOutbox(Box::leak(Box::new(state)));
     let closing = CancellationToken::new();
     let worker = tokio::spawn(outbox::run(memory, memory, site.system.clone(), closing.clone()));
@@ -123,15 +124,15 @@ async fn loop_keeps_its_limits_and_hanging_receivers_delay_no_other() {
     memory.enqueue(1..=4);
     assert_eq!(memory.steady_calls().await, [1, 1, 1, 2, 2, 2, 3, 4], "three each, and one each beyond six");
 
-    memory.enqueue([WORKING]);
-    memory.wait_for(|progress| progress.settled == [WORKING; 5]).await;
+    memory.enqueue([RESPONSIVE_RECEIVER]);
+    memory.wait_for(|progress| progress.settled == [RESPONSIVE_RECEIVER; 5]).await;
 
     memory.enqueue(5..=20);
     assert_eq!(memory.steady_calls().await.len(), 10);
 
     memory.0.release.add_permits(1);
     memory.wait_for(|progress| progress.settled.len() == 21 * 5).await;
-    assert_eq!(memory.0.progress.borrow().peak, 10);
+    assert_eq!(memory.0.progress.borrow().peak_in_flight, 10);
     closing.cancel();
     worker.await.unwrap();
 }

@@ -10,40 +10,40 @@ use service::accounts::login;
 use service::{Caller, Error};
 
 use crate::site::passkey::{Passkey, ed25519_key, es256_key, rs256_key};
-use crate::site::{PASSWORD, Site, organization, site_with, value};
+use crate::site::{PASSWORD, Site, current_organization, site_with, value};
 
 const ORIGIN: &str = "https://countersign.example";
-const BACKUP_STATE: u8 = 1 << 4;
+const BACKUP_STATE_FLAG: u8 = 1 << 4;
 
-type Fault = fn(&mut Passkey);
+type PasskeyMutation = fn(&mut Passkey);
 
-struct Scene {
+struct PasskeyFixture {
     site: Site,
     owner: Caller,
     login: LoginId,
 }
 
-async fn scene() -> Scene {
+async fn passkey_fixture() -> PasskeyFixture {
     let site = site_with(&["--public-url", ORIGIN]).await;
     let owner = site.owner().await;
     let here = std::net::Ipv4Addr::LOCALHOST.into();
     let login = login::login(&site.system, "di@example.com", &PASSWORD.to_owned().into(), here).await.unwrap().login;
-    Scene { site, owner, login }
+    PasskeyFixture { site, owner, login }
 }
 
-impl Scene {
-    async fn add(&self, passkey: &mut Passkey) -> Result<(), Error> {
+impl PasskeyFixture {
+    async fn add_passkey(&self, passkey: &mut Passkey) -> Result<(), Error> {
         passkey.owner = Some(self.login);
-        let (system, made) = (&self.site.system, passkey.created("challenge"));
+        let (system, made) = (&self.site.system, passkey.legacy_registration_response("challenge"));
         let proof = Some(Proof { at: system.now(), by: None });
         factors::add_passkey(system, self.login, proof, "Key", ("challenge", &made)).await.map(drop)
     }
 
     /// Returns whether the passkey can log in without a password.
-    async fn logs_in(&self, passkey: &mut Passkey) -> bool {
+    async fn can_log_in(&self, passkey: &mut Passkey) -> bool {
         let browser = self.site.browser();
         submit_signed(&browser, "factors/log-in", passkey, &[]).await;
-        organization(&browser).await.is_some()
+        current_organization(&browser).await.is_some()
     }
 
     /// Returns a browser that logged in with the password, and with the passkey as the second step.
@@ -51,12 +51,12 @@ impl Scene {
         let browser = self.site.browser();
         submit(&browser, "accounts/log-in", &[("email", "di@example.com"), ("password", PASSWORD)]).await;
         let asked = submit_signed(&browser, "factors/finish-login", passkey, &[]).await;
-        assert_eq!((asked.as_str(), organization(&browser).await.as_deref()), ("preferred", Some("Acme")));
+        assert_eq!((asked.as_str(), current_organization(&browser).await.as_deref()), ("preferred", Some("Acme")));
         browser
     }
 
     /// Opens a request that the owner must approve with a second factor. Returns its id.
-    async fn strict_request(&self, owner: &TestServer) -> String {
+    async fn open_step_up_request(&self, owner: &TestServer) -> String {
         let post = async |browser: &TestServer, path: &str, body: Value| {
             let answer = browser.post(&format!("/api/v1{path}")).json(&body).await;
             answer.assert_status_success();
@@ -83,12 +83,12 @@ async fn submit(browser: &TestServer, form: &str, fields: &[(&str, &str)]) -> Te
 /// Submits a form with a signature. Returns the `userVerification` that the server asked for.
 async fn submit_signed(browser: &TestServer, form: &str, passkey: &mut Passkey, fields: &[(&str, &str)]) -> String {
     let options: Value = submit(browser, "factors/passkey-to-use", &[]).await.json();
-    let signed = passkey.signed(options["challenge"].as_str().unwrap());
+    let signed = passkey.assertion_response(options["challenge"].as_str().unwrap());
     submit(browser, form, &[fields, &[("passkey", &signed)]].concat()).await;
     options["userVerification"].as_str().unwrap().to_owned()
 }
 
-async fn state(browser: &TestServer, request: &str) -> Value {
+async fn request_state(browser: &TestServer, request: &str) -> Value {
     browser.get(&format!("/api/v1/requests/{request}")).await.json::<Value>()["state"].clone()
 }
 
@@ -98,37 +98,42 @@ async fn can_change_factors(browser: &TestServer) -> bool {
 
 #[tokio::test]
 async fn a_passkey_confirms_only_if_it_verifies_the_user() {
-    let (scene, mut passkey) = (scene().await, Passkey::new());
-    scene.add(&mut passkey).await.unwrap();
+    let (scene, mut passkey) = (passkey_fixture().await, Passkey::new());
+    scene.add_passkey(&mut passkey).await.unwrap();
     let browser = scene.log_in_with_password(&mut passkey).await;
-    let request = scene.strict_request(&browser).await;
+    let request = scene.open_step_up_request(&browser).await;
     scene.site.clock.advance(TimeDelta::minutes(6));
 
     // A laptop with its lid closed signs after one click.
-    passkey.verifies = false;
+    passkey.verifies_user = false;
     let approval = [("request", request.as_str()), ("verdict", "approve")];
     let asked = submit_signed(&browser, "requests/review", &mut passkey, &approval).await;
-    assert_eq!((asked.as_str(), state(&browser, &request).await), ("required", json!("pending")));
+    assert_eq!((asked.as_str(), request_state(&browser, &request).await), ("required", json!("pending")));
     submit_signed(&browser, "factors/confirm", &mut passkey, &[]).await;
     assert!(!can_change_factors(&browser).await);
 
-    passkey.verifies = true;
+    passkey.verifies_user = true;
     submit_signed(&browser, "requests/review", &mut passkey, &approval).await;
-    assert_eq!(state(&browser, &request).await, "approved");
+    assert_eq!(request_state(&browser, &request).await, "approved");
 }
 
 #[tokio::test]
-async fn a_key_without_a_pin_is_a_second_step_and_confirms_no_approval() {
-    let (scene, mut key) = (scene().await, Passkey::new());
-    (key.verifies, key.owner) = (false, Some(scene.login));
+async fn key_without_pin_works_as_second_factor_but_cannot_confirm_approvals() {
+    let (scene, mut key) = (passkey_fixture().await, Passkey::new());
+    (key.verifies_user, key.owner) = (false, Some(scene.login));
     let adding = scene.site.signed_in("di@example.com").await;
-    let request = scene.strict_request(&adding).await;
+    let request = scene.open_step_up_request(&adding).await;
     let options: Value = submit(&adding, "factors/passkey-to-create", &[]).await.json();
-    submit(&adding, "factors/add-passkey", &[("passkey", &key.created(options["challenge"].as_str().unwrap()))]).await;
+    submit(
+        &adding,
+        "factors/add-passkey",
+        &[("passkey", &key.legacy_registration_response(options["challenge"].as_str().unwrap()))],
+    )
+    .await;
 
     for browser in [adding, scene.log_in_with_password(&mut key).await] {
         submit(&browser, "requests/review", &[("request", &request), ("verdict", "approve")]).await;
-        assert_eq!(state(&browser, &request).await, "pending");
+        assert_eq!(request_state(&browser, &request).await, "pending");
         assert!(can_change_factors(&browser).await, "the password was just typed");
         browser.get("/account").await.assert_text_contains("This key can't confirm approvals");
     }
@@ -136,41 +141,41 @@ async fn a_key_without_a_pin_is_a_second_step_and_confirms_no_approval() {
 
 #[tokio::test]
 async fn a_passkey_is_added_from_its_attestation_object() {
-    let (scene, mut passkey) = (scene().await, Passkey::new());
+    let (scene, mut passkey) = (passkey_fixture().await, Passkey::new());
     let browser = scene.site.signed_in("di@example.com").await;
     let options: Value = submit(&browser, "factors/passkey-to-create", &[]).await.json();
-    let attested = passkey.attested(options["challenge"].as_str().unwrap());
+    let attested = passkey.registration_response(options["challenge"].as_str().unwrap());
     submit(&browser, "factors/add-passkey", &[("passkey", &attested)]).await;
     passkey.owner = Some(scene.login);
-    assert!(scene.logs_in(&mut passkey).await);
+    assert!(scene.can_log_in(&mut passkey).await);
     assert!(!browser.get("/account").await.text().contains("This key can't confirm approvals"));
 }
 
 #[tokio::test]
-async fn a_signature_that_skips_a_step_of_the_standard_is_refused() {
-    let scene = scene().await;
-    let faults: [(&str, Fault); 4] = [
+async fn assertion_that_fails_a_webauthn_check_is_refused() {
+    let scene = passkey_fixture().await;
+    let faults: [(&str, PasskeyMutation); 4] = [
         ("a lower count than when it was added", |passkey| passkey.counter = 2),
         ("no user handle", |passkey| passkey.owner = None),
-        ("backed up, but not eligible for backups", |passkey| passkey.flags = BACKUP_STATE),
+        ("backed up, but not eligible for backups", |passkey| passkey.flags = BACKUP_STATE_FLAG),
         ("in a frame of another site", |passkey| passkey.top_origin = Some("https://other.example")),
     ];
     let mut accepted = Vec::new();
     for (fault, apply) in faults {
         let mut passkey = Passkey::new();
         passkey.counter = 500;
-        scene.add(&mut passkey).await.unwrap();
+        scene.add_passkey(&mut passkey).await.unwrap();
         apply(&mut passkey);
-        accepted.extend(scene.logs_in(&mut passkey).await.then_some(fault));
+        accepted.extend(scene.can_log_in(&mut passkey).await.then_some(fault));
         (passkey.counter, passkey.owner, passkey.flags, passkey.top_origin) = (600, Some(scene.login), 0, None);
-        assert!(scene.logs_in(&mut passkey).await, "{fault}");
+        assert!(scene.can_log_in(&mut passkey).await, "{fault}");
     }
     assert_eq!(accepted, [""; 0]);
 }
 
 #[tokio::test]
-async fn a_public_key_that_can_never_verify_is_not_added() {
-    let scene = scene().await;
+async fn malformed_public_key_is_refused() {
+    let scene = passkey_fixture().await;
     let (modulus, exponent) = ([0xff; 256], [1, 0, 1]);
     for (fault, key) in [
         ("a zero before the modulus", rs256_key(&[&[0][..], &modulus].concat(), &exponent)),
@@ -182,13 +187,13 @@ async fn a_public_key_that_can_never_verify_is_not_added() {
     ] {
         let mut passkey = Passkey::new();
         passkey.public_key = key;
-        assert!(matches!(scene.add(&mut passkey).await, Err(Error::Invalid(_))), "{fault}");
+        assert!(matches!(scene.add_passkey(&mut passkey).await, Err(Error::Invalid(_))), "{fault}");
     }
 }
 
 #[tokio::test]
-async fn authenticator_apps_tell_servers_apart() {
-    let scene = scene().await;
+async fn authenticator_app_label_includes_the_server_host() {
+    let scene = passkey_fixture().await;
     let address = factors::new_app(&scene.site.system, scene.login, None).await.unwrap().address;
     assert!(address.starts_with("otpauth://totp/Countersign:di@example.com%20%28countersign.example%29?"), "{address}");
 }

@@ -1,18 +1,18 @@
 //! Payload downloads, and pages and forms with large payloads.
 
 use crate::site::{Site, site, value};
-use app::Refused;
+use app::AppError;
 use axum::http::{StatusCode, header};
 use axum_test::{TestResponse, TestServer};
 use governance::Digest;
 use governance::wire::directory::{EnvironmentBody, ProjectBody};
-use governance::wire::requests::{OpenBody, PAYLOAD_MOST, PayloadBody, RequestView, TargetBody};
+use governance::wire::requests::{MAX_PAYLOAD_BYTES, OpenBody, PayloadBody, RequestView, TargetBody};
 use serde_json::json;
-use server::router::MAX_BODY;
+use server::router::MAX_PAYLOAD_BODY_BYTES;
 use service::{Caller, directory, requests};
 
 /// Opens a deploy request as the owner, creating its project and environment if needed.
-async fn opened(site: &Site, owner: &Caller, payload: Option<PayloadBody>) -> RequestView {
+async fn open_request(site: &Site, owner: &Caller, payload: Option<PayloadBody>) -> RequestView {
     let system = &site.system;
     let project = ProjectBody { slug: "api".into(), name: "API".into(), aliases: None };
     directory::projects::create(system, owner, project, None).await.ok();
@@ -35,7 +35,7 @@ async fn opened(site: &Site, owner: &Caller, payload: Option<PayloadBody>) -> Re
     requests::open(system, owner, body, None).await.unwrap().request
 }
 
-fn text(media_type: &str, text: &str, before: Option<&str>) -> Option<PayloadBody> {
+fn text_payload(media_type: &str, text: &str, before: Option<&str>) -> Option<PayloadBody> {
     Some(PayloadBody {
         media_type: Some(media_type.into()),
         text: Some(text.into()),
@@ -45,11 +45,11 @@ fn text(media_type: &str, text: &str, before: Option<&str>) -> Option<PayloadBod
 }
 
 #[tokio::test]
-async fn a_download_has_the_bytes_that_the_digest_is_of_and_is_never_a_page() {
+async fn download_matches_the_digest_and_is_never_served_as_html() {
     let site = site().await;
     let owner = site.owner().await;
     let html = "<script>alert(1)</script>\r\n\u{202e}\u{feff}é";
-    let request = opened(&site, &owner, text("text/html", html, Some("was"))).await;
+    let request = open_request(&site, &owner, text_payload("text/html", html, Some("was"))).await;
     let browser = site.signed_in("di@example.com").await;
     let address = format!("/approvals/{}/payload", request.id);
     let answer = browser.get(&address).await;
@@ -62,19 +62,19 @@ async fn a_download_has_the_bytes_that_the_digest_is_of_and_is_never_a_page() {
     assert_eq!((before.status_code(), before.text()), (StatusCode::OK, "was".to_owned()));
 
     let json = Some(PayloadBody { json: Some(json!({ "b": 1.0, "a": "é" }).into()), ..PayloadBody::default() });
-    let request = opened(&site, &owner, json).await;
+    let request = open_request(&site, &owner, json).await;
     let answer = browser.get(&format!("/approvals/{}/payload", request.id)).await;
-    assert_eq!(Digest::of(answer.as_bytes()), request.payload.digest);
+    assert_eq!(Digest::compute(answer.as_bytes()), request.payload.digest);
     assert_eq!(answer.header(header::CONTENT_DISPOSITION), "attachment; filename=\"request-2.json\"");
     let before = browser.get(&format!("/approvals/{}/payload?side=before", request.id)).await;
     before.assert_status_not_found();
 }
 
 #[tokio::test]
-async fn a_payload_is_for_those_who_may_see_its_request() {
+async fn download_requires_access_to_the_request() {
     let site = site().await;
     let owner = site.owner().await;
-    let request = opened(&site, &owner, text("text/plain", "secret", None)).await;
+    let request = open_request(&site, &owner, text_payload("text/plain", "secret", None)).await;
     let address = format!("/approvals/{}/payload", request.id);
     let stranger = site.browser().get(&address).await;
     assert_eq!(stranger.status_code(), StatusCode::SEE_OTHER);
@@ -88,18 +88,18 @@ async fn a_payload_is_for_those_who_may_see_its_request() {
     zoe.get(&address).await.assert_status_not_found();
     zoe.get("/approvals/nonsense/payload").await.assert_status_not_found();
 
-    let none = opened(&site, &owner, None).await;
+    let none = open_request(&site, &owner, None).await;
     let browser = site.signed_in("di@example.com").await;
     browser.get(&format!("/approvals/{}/payload", none.id)).await.assert_status_not_found();
 }
 
 #[tokio::test]
-async fn the_page_of_a_payload_of_five_megabytes_is_as_small_as_others() {
+async fn request_page_stays_small_with_a_five_megabyte_payload() {
     let site = site().await;
     let owner = site.owner().await;
     let before: String = (0..150_000).map(|line| format!("key-{line}: a value of {line}\n")).collect();
     let after = before.replace("a value of 75000\n", "another value of 75000\n");
-    let request = opened(&site, &owner, text("application/yaml", &after, Some(&before))).await;
+    let request = open_request(&site, &owner, text_payload("application/yaml", &after, Some(&before))).await;
     let browser = site.signed_in("di@example.com").await;
     for query in ["", "?diff=split", "?as=whole", "?as=whole&part=50", "?line=A75001", "?context=all&line=B120000"] {
         let answer = browser.get(&format!("/approvals/{}{query}", request.id)).await;
@@ -121,35 +121,35 @@ async fn submit(browser: &TestServer, accept: &str, payload: &str) -> TestRespon
 }
 
 #[tokio::test]
-async fn a_form_takes_the_largest_payload_in_any_language() {
+async fn form_accepts_a_maximum_size_payload_of_multibyte_characters() {
     let site = site().await;
     let owner = site.owner().await;
-    opened(&site, &owner, None).await;
+    open_request(&site, &owner, None).await;
     let browser = site.signed_in("di@example.com").await;
     // Each character is two bytes.
-    let letters = "%C3%A9".repeat(PAYLOAD_MOST / 2);
+    let letters = "%C3%A9".repeat(MAX_PAYLOAD_BYTES / 2);
     submit(&browser, "application/json", &letters).await.assert_status_success();
     let refused = submit(&browser, "application/json", &(letters + "%C3%A9")).await;
     refused.assert_status(StatusCode::UNPROCESSABLE_ENTITY);
-    assert_eq!(refused.json::<Refused>().errors["payload.text"], "Must be at most 5 MiB.");
+    assert_eq!(refused.json::<AppError>().errors["payload.text"], "Must be at most 5 MiB.");
 }
 
 #[tokio::test]
-async fn a_form_that_is_too_large_is_answered_in_words() {
+async fn oversized_form_gets_a_clear_error() {
     let site = site().await;
     site.owner().await;
-    let payload = "x".repeat(MAX_BODY);
+    let payload = "x".repeat(MAX_PAYLOAD_BODY_BYTES);
     let browser = site.signed_in("di@example.com").await;
     let island = submit(&browser, "application/json", &payload).await;
     island.assert_status(StatusCode::PAYLOAD_TOO_LARGE);
     let says = "The form is too large to submit. A payload can be at most 5 MiB.";
-    assert_eq!(island.json::<Refused>().message, says);
+    assert_eq!(island.json::<AppError>().message, says);
     submit(&browser, "text/html", &payload).await.assert_header("location", "/requests/new");
     browser.get("/requests/new").await.assert_text_contains(says);
 
     let stranger = site.browser();
     let island = submit(&stranger, "application/json", &payload).await;
     island.assert_status_unauthorized();
-    assert_eq!(island.json::<Refused>().message, "You're logged out.");
+    assert_eq!(island.json::<AppError>().message, "You're logged out.");
     submit(&stranger, "text/html", &payload).await.assert_header("location", "/login?next=%2Frequests%2Fnew");
 }

@@ -23,24 +23,24 @@ use service::{directory, service_accounts};
 use tokio::net::TcpListener;
 
 /// A mock issuer of ID tokens, like GitHub's.
-struct Issuer {
+struct MockIssuer {
     url: String,
     /// The initial key ID, followed by one entry per key fetch or rotation. The last entry is the current ID.
-    kids: Arc<Mutex<Vec<&'static str>>>,
+    key_ids: Arc<Mutex<Vec<&'static str>>>,
     /// Whether the key endpoint responds with an error.
-    away: Arc<AtomicBool>,
+    is_down: Arc<AtomicBool>,
 }
 
 /// Returns the signing key under the given ID. The key material is always the same.
-fn key(kid: &str) -> CoreRsaPrivateSigningKey {
+fn signing_key(kid: &str) -> CoreRsaPrivateSigningKey {
     CoreRsaPrivateSigningKey::from_pem(include_str!("issuer.pem"), Some(JsonWebKeyId::new(kid.to_owned()))).unwrap()
 }
 
-fn last(kids: &Mutex<Vec<&'static str>>) -> &'static str {
+fn current_key_id(kids: &Mutex<Vec<&'static str>>) -> &'static str {
     kids.lock().unwrap().last().copied().unwrap()
 }
 
-async fn issuer() -> Issuer {
+async fn start_mock_issuer() -> MockIssuer {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let kids = Arc::new(Mutex::new(vec!["first"]));
@@ -48,23 +48,23 @@ async fn issuer() -> Issuer {
     let (known, away) = (kids.clone(), Arc::new(AtomicBool::new(false)));
     let is_away = away.clone();
     let keys = move || async move {
-        let kid = last(&known);
+        let kid = current_key_id(&known);
         known.lock().unwrap().push(kid);
         if is_away.load(Ordering::SeqCst) {
             return Err(StatusCode::SERVICE_UNAVAILABLE);
         }
-        Ok(Json(CoreJsonWebKeySet::new(vec![key(kid).as_verification_key()])))
+        Ok(Json(CoreJsonWebKeySet::new(vec![signing_key(kid).as_verification_key()])))
     };
     let router = Router::new()
         .route("/.well-known/openid-configuration", get(move || async move { Json(about) }))
         .route("/keys", get(keys));
     tokio::spawn(axum::serve(listener, router).into_future());
-    Issuer { url, kids, away }
+    MockIssuer { url, key_ids: kids, is_down: away }
 }
 
-impl Issuer {
-    fn fetched(&self) -> usize {
-        self.kids.lock().unwrap().len() - 1
+impl MockIssuer {
+    fn key_fetch_count(&self) -> usize {
+        self.key_ids.lock().unwrap().len() - 1
     }
 
     /// Returns an ID token for a job that Bo started on the `main` branch of acme/shop. `claims` override the defaults.
@@ -75,16 +75,16 @@ impl Issuer {
             "iat": now, "exp": now + 300, "repository": "acme/shop", "ref": "refs/heads/main", "actor": "octocat",
         });
         all.as_object_mut().unwrap().extend(claims.as_object().unwrap().clone());
-        let kid = last(&self.kids);
+        let kid = current_key_id(&self.key_ids);
         let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
         let text = format!("{}.{}", part(&json!({ "alg": "RS256", "typ": "JWT", "kid": kid })), part(&all));
-        let signature = key(kid).sign(&CoreJwsSigningAlgorithm::RsaSsaPkcs1V15Sha256, text.as_bytes()).unwrap();
+        let signature = signing_key(kid).sign(&CoreJwsSigningAlgorithm::RsaSsaPkcs1V15Sha256, text.as_bytes()).unwrap();
         format!("{text}.{}", URL_SAFE_NO_PAD.encode(signature))
     }
 }
 
 /// Creates an organization with a service account that trusts `issuer`.
-async fn scene(issuer: &str) -> Site {
+async fn site_trusting_issuer(issuer: &str) -> Site {
     let site = site_with(&["--webhook-networks", "127.0.0.0/8"]).await;
     let owner = site.owner().await;
     let bo = site.join(&owner, "bo@example.com").await;
@@ -107,16 +107,16 @@ async fn scene(issuer: &str) -> Site {
     site
 }
 
-async fn present(job: &TestServer, id_token: &str) -> TestResponse {
+async fn exchange_id_token(job: &TestServer, id_token: &str) -> TestResponse {
     job.post("/api/v1/session/pipeline").json(&json!({ "idToken": id_token })).await
 }
 
 #[tokio::test]
-async fn a_job_gets_an_api_token_and_asks_for_who_started_it() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn job_gets_an_api_token_and_opens_requests_for_its_starter() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     let job = site.browser();
-    let answer = present(&job, &issuer.id_token(&site, "1", &json!({}))).await;
+    let answer = exchange_id_token(&job, &issuer.id_token(&site, "1", &json!({}))).await;
     answer.assert_status(StatusCode::CREATED);
     let session: Value = answer.json();
     assert_eq!(
@@ -142,9 +142,9 @@ async fn a_job_gets_an_api_token_and_asks_for_who_started_it() {
 }
 
 #[tokio::test]
-async fn an_id_token_that_is_not_genuine_or_not_for_this_is_refused() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn invalid_untrusted_or_reused_id_token_is_refused() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     let job = site.browser();
     let id_token = |claims: Value| issuer.id_token(&site, "1", &claims);
     let genuine = id_token(json!({}));
@@ -167,84 +167,88 @@ async fn an_id_token_that_is_not_genuine_or_not_for_this_is_refused() {
         (id_token(json!({ "ref": "refs/tags/main" })), "no service account trusts this job"),
     ];
     for (id_token, says) in table {
-        let answer = present(&job, &id_token).await;
+        let answer = exchange_id_token(&job, &id_token).await;
         answer.assert_status(StatusCode::UNAUTHORIZED);
         let problem: Value = answer.json();
         assert!(problem["type"].as_str().unwrap().ends_with("#problem-id-token-refused"), "{problem}");
         assert!(problem["detail"].as_str().unwrap().contains(says), "{says}: {problem}");
     }
     // The failed attempts didn't consume the valid token, which works exactly once.
-    present(&job, &genuine).await.assert_status(StatusCode::CREATED);
-    let again: Value = present(&job, &genuine).await.json();
+    exchange_id_token(&job, &genuine).await.assert_status(StatusCode::CREATED);
+    let again: Value = exchange_id_token(&job, &genuine).await.json();
     assert!(again["detail"].as_str().unwrap().contains("already used"), "{again}");
 }
 
 #[tokio::test]
-async fn keys_are_kept_and_fetched_again_for_one_that_is_new() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn issuer_keys_are_cached_and_refetched_for_an_unknown_key_id() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     let job = site.browser();
     for id in ["1", "2"] {
-        present(&job, &issuer.id_token(&site, id, &json!({}))).await.assert_status(StatusCode::CREATED);
+        exchange_id_token(&job, &issuer.id_token(&site, id, &json!({}))).await.assert_status(StatusCode::CREATED);
     }
-    assert_eq!(issuer.fetched(), 1);
-    issuer.kids.lock().unwrap().push("second");
-    let before = issuer.fetched();
+    assert_eq!(issuer.key_fetch_count(), 1);
+    issuer.key_ids.lock().unwrap().push("second");
+    let before = issuer.key_fetch_count();
     // Refetching is throttled, so no one can force a fetch on every call.
-    present(&job, &issuer.id_token(&site, "3", &json!({}))).await.assert_status(StatusCode::UNAUTHORIZED);
-    assert_eq!(issuer.fetched(), before);
+    exchange_id_token(&job, &issuer.id_token(&site, "3", &json!({}))).await.assert_status(StatusCode::UNAUTHORIZED);
+    assert_eq!(issuer.key_fetch_count(), before);
     site.clock.advance(TimeDelta::seconds(10));
-    present(&job, &issuer.id_token(&site, "3", &json!({}))).await.assert_status(StatusCode::CREATED);
-    assert_eq!(issuer.fetched(), before + 1);
+    exchange_id_token(&job, &issuer.id_token(&site, "3", &json!({}))).await.assert_status(StatusCode::CREATED);
+    assert_eq!(issuer.key_fetch_count(), before + 1);
 }
 
 #[tokio::test]
-async fn while_an_issuer_is_away_its_old_keys_count_for_a_day() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn cached_keys_stay_valid_for_a_day_while_the_issuer_is_down() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     let job = site.browser();
-    let present = async |id: &str| present(&job, &issuer.id_token(&site, id, &json!({}))).await.status_code();
-    assert_eq!((present("1").await, issuer.fetched()), (StatusCode::CREATED, 1));
-    issuer.away.store(true, Ordering::SeqCst);
+    let present = async |id: &str| exchange_id_token(&job, &issuer.id_token(&site, id, &json!({}))).await.status_code();
+    assert_eq!((present("1").await, issuer.key_fetch_count()), (StatusCode::CREATED, 1));
+    issuer.is_down.store(true, Ordering::SeqCst);
     site.clock.advance(TimeDelta::hours(2));
-    assert_eq!((present("2").await, issuer.fetched()), (StatusCode::CREATED, 2));
-    assert_eq!((present("3").await, issuer.fetched()), (StatusCode::CREATED, 2), "it isn't asked again at once");
+    assert_eq!((present("2").await, issuer.key_fetch_count()), (StatusCode::CREATED, 2));
+    assert_eq!(
+        (present("3").await, issuer.key_fetch_count()),
+        (StatusCode::CREATED, 2),
+        "it isn't asked again at once"
+    );
     site.clock.advance(TimeDelta::minutes(1));
-    assert_eq!((present("4").await, issuer.fetched()), (StatusCode::CREATED, 3));
+    assert_eq!((present("4").await, issuer.key_fetch_count()), (StatusCode::CREATED, 3));
     site.clock.advance(TimeDelta::hours(22));
     assert_eq!(present("5").await, StatusCode::BAD_GATEWAY);
-    issuer.away.store(false, Ordering::SeqCst);
+    issuer.is_down.store(false, Ordering::SeqCst);
     assert_eq!(present("5").await, StatusCode::CREATED);
 }
 
 #[tokio::test]
-async fn attempts_from_one_address_are_limited() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn token_exchange_is_rate_limited_per_ip() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     let job = site.browser();
     for _ in 0..60 {
-        present(&job, "nonsense").await.assert_status(StatusCode::UNAUTHORIZED);
+        exchange_id_token(&job, "nonsense").await.assert_status(StatusCode::UNAUTHORIZED);
     }
-    present(&job, "nonsense").await.assert_status(StatusCode::TOO_MANY_REQUESTS);
+    exchange_id_token(&job, "nonsense").await.assert_status(StatusCode::TOO_MANY_REQUESTS);
     site.clock.advance(TimeDelta::seconds(2));
-    present(&job, &issuer.id_token(&site, "1", &json!({}))).await.assert_status(StatusCode::CREATED);
+    exchange_id_token(&job, &issuer.id_token(&site, "1", &json!({}))).await.assert_status(StatusCode::CREATED);
 }
 
 #[tokio::test]
-async fn an_issuer_that_does_not_answer_is_named() {
-    let issuer = issuer().await;
+async fn error_names_the_unavailable_issuer() {
+    let issuer = start_mock_issuer().await;
     // The mock issuer serves nothing at this path.
-    let site = scene(&format!("{}/none", issuer.url)).await;
+    let site = site_trusting_issuer(&format!("{}/none", issuer.url)).await;
     let claims = json!({ "iss": format!("{}/none", issuer.url) });
-    let answer = present(&site.browser(), &issuer.id_token(&site, "1", &claims)).await;
+    let answer = exchange_id_token(&site.browser(), &issuer.id_token(&site, "1", &claims)).await;
     answer.assert_status(StatusCode::BAD_GATEWAY);
     assert!(answer.json::<Value>()["detail"].as_str().unwrap().contains(&issuer.url), "{}", answer.text());
 }
 
 #[tokio::test]
 async fn a_rerun_by_someone_else_has_no_known_starter() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     for (id, told, starter) in [("1", "github:octocat", Some("Bo")), ("2", "github:hubot", None)] {
         let body =
             json!({ "idToken": issuer.id_token(&site, id, &json!({ "run_attempt": "2" })), "triggeredBy": told });
@@ -255,13 +259,13 @@ async fn a_rerun_by_someone_else_has_no_known_starter() {
 }
 
 /// Exchanges an ID token with these claims. Returns the error detail if it's refused.
-async fn refusal(site: &Site, issuer: &Issuer, claims: Value) -> Option<String> {
+async fn exchange_error(site: &Site, issuer: &MockIssuer, claims: Value) -> Option<String> {
     let id_token = issuer.id_token(site, &uuid::Uuid::now_v7().to_string(), &claims);
-    present(&site.browser(), &id_token).await.json::<Value>()["detail"].as_str().map(str::to_owned)
+    exchange_id_token(&site.browser(), &id_token).await.json::<Value>()["detail"].as_str().map(str::to_owned)
 }
 
 /// Adds a trusted pipeline from this issuer to the service account. Returns the owner's browser.
-async fn trust(site: &Site, issuer: &Issuer, mut pipeline: Value) -> TestServer {
+async fn trust_pipeline(site: &Site, issuer: &MockIssuer, mut pipeline: Value) -> TestServer {
     let di = site.signed_in("di@example.com").await;
     let account = di.get("/api/v1/service-accounts").await.json::<Value>()["items"][0]["id"].clone();
     pipeline["issuer"] = json!(issuer.url);
@@ -271,21 +275,22 @@ async fn trust(site: &Site, issuer: &Issuer, mut pipeline: Value) -> TestServer 
 }
 
 #[tokio::test]
-async fn a_job_for_a_pull_request_is_on_no_branch() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
-    let refused = refusal(&site, &issuer, json!({ "event_name": "pull_request_target" })).await;
+async fn pull_request_job_does_not_match_a_branch_restriction() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
+    let refused = exchange_error(&site, &issuer, json!({ "event_name": "pull_request_target" })).await;
     assert!(refused.is_some_and(|why| why.contains("for a pull request")));
-    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/shop" })).await;
-    assert_eq!(refusal(&site, &issuer, json!({ "event_name": "pull_request_target" })).await, None);
+    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/shop" })).await;
+    assert_eq!(exchange_error(&site, &issuer, json!({ "event_name": "pull_request_target" })).await, None);
 }
 
 #[tokio::test]
-async fn events_that_outsiders_can_cause_work_unless_the_entry_turns_them_off() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
-    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/old" })).await;
-    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/new", "allowOutsideEvents": false })).await;
+async fn outside_events_are_trusted_unless_the_pipeline_disallows_them() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
+    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/old" })).await;
+    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/new", "allowOutsideEvents": false }))
+        .await;
     for (repository, event, is_trusted) in [
         ("acme/shop", "workflow_run", true),
         ("acme/old", "issue_comment", true),
@@ -294,17 +299,17 @@ async fn events_that_outsiders_can_cause_work_unless_the_entry_turns_them_off() 
         ("acme/new", "pull_request_target", false),
         ("acme/new", "push", true),
     ] {
-        let refused = refusal(&site, &issuer, json!({ "repository": repository, "event_name": event })).await;
+        let refused = exchange_error(&site, &issuer, json!({ "repository": repository, "event_name": event })).await;
         assert_eq!(refused.is_none(), is_trusted, "{repository} {event}");
         assert!(refused.is_none_or(|why| why.contains(event) || why.contains("for a pull request")));
     }
 }
 
 #[tokio::test]
-async fn a_name_that_passed_to_someone_else_is_refused_until_an_admin_resets_its_id() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
-    let di = trust(&site, &issuer, json!({ "host": "gitlab", "repository": "shop/*" })).await;
+async fn code_host_name_with_a_new_id_is_refused_until_an_admin_resets_it() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
+    let di = trust_pipeline(&site, &issuer, json!({ "host": "gitlab", "repository": "shop/*" })).await;
     let github = |owner: &str, actor: &str| json!({ "repository_owner_id": owner, "actor_id": actor });
     let gitlab = |project: &str, namespace: u32| json!({ "repository": null, "project_path": project, "namespace_id": namespace.to_string() });
     for (claims, changed) in [
@@ -318,7 +323,7 @@ async fn a_name_that_passed_to_someone_else_is_refused_until_an_admin_resets_its
         (gitlab("shop/team/api", 73), None),
         (gitlab("shop/api", 901), Some("shop")),
     ] {
-        let refused = refusal(&site, &issuer, claims.clone()).await;
+        let refused = exchange_error(&site, &issuer, claims.clone()).await;
         let named = |why: &String| changed.is_some_and(|name| why.starts_with(&format!("{name} has another ID")));
         assert!(refused.as_ref().map_or(changed.is_none(), named), "{claims}: {refused:?}");
     }
@@ -329,8 +334,8 @@ async fn a_name_that_passed_to_someone_else_is_refused_until_an_admin_resets_its
     let path = format!("/api/v1/code-host-ids/{}", acme["id"].as_str().unwrap());
     site.signed_in("bo@example.com").await.delete(&path).await.assert_status_forbidden();
     di.delete(&path).await.assert_status(StatusCode::NO_CONTENT);
-    assert_eq!(refusal(&site, &issuer, github("901", "7")).await, None);
-    assert!(refusal(&site, &issuer, github("100", "7")).await.is_some());
+    assert_eq!(exchange_error(&site, &issuer, github("901", "7")).await, None);
+    assert!(exchange_error(&site, &issuer, github("100", "7")).await.is_some());
     let page = di.get("/settings/service-accounts/ids?q=Octo").await.text();
     assert!(page.contains("Reset the ID of octocat") && !page.contains("Reset the ID of acme"), "{page}");
     di.get("/audit").await.assert_text_contains("reset the ID of github:acme, which was 100");
@@ -338,29 +343,30 @@ async fn a_name_that_passed_to_someone_else_is_refused_until_an_admin_resets_its
 
 #[tokio::test]
 async fn github_ignores_the_case_of_environments() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
-    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/web", "environment": "Production" })).await;
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
+    trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/web", "environment": "Production" }))
+        .await;
     let claims = json!({ "repository": "acme/web", "environment": "production" });
-    assert_eq!(refusal(&site, &issuer, claims).await, None);
+    assert_eq!(exchange_error(&site, &issuer, claims).await, None);
 }
 
 #[tokio::test]
-async fn jobs_and_people_at_one_address_do_not_lock_each_other_out() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn failed_exchanges_do_not_block_valid_jobs_or_logins_from_the_same_ip() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     for _ in 0..70 {
-        present(&site.browser(), "nonsense").await;
+        exchange_id_token(&site.browser(), "nonsense").await;
     }
-    assert_eq!(refusal(&site, &issuer, json!({})).await, None);
+    assert_eq!(exchange_error(&site, &issuer, json!({})).await, None);
     sign_in(&site.browser(), "di@example.com", PASSWORD).await.assert_status(StatusCode::CREATED);
 }
 
 #[tokio::test]
-async fn jobs_that_come_at_once_share_one_fetch_of_the_keys() {
-    let issuer = issuer().await;
-    let site = scene(&issuer.url).await;
+async fn concurrent_jobs_share_one_key_fetch() {
+    let issuer = start_mock_issuer().await;
+    let site = site_trusting_issuer(&issuer.url).await;
     let (job, id_token) = (site.browser(), issuer.id_token(&site, "1", &json!({})));
-    futures::future::join_all((0..20).map(|_| present(&job, &id_token))).await;
-    assert_eq!(issuer.fetched(), 1);
+    futures::future::join_all((0..20).map(|_| exchange_id_token(&job, &id_token))).await;
+    assert_eq!(issuer.key_fetch_count(), 1);
 }

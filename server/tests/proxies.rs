@@ -19,13 +19,13 @@ use crate::site::PASSWORD;
 const ISSUER: &str = "http://idp.invalid";
 
 /// A mock proxy that responds to plain requests as the issuer would, and refuses tunnels.
-struct Proxy {
+struct MockProxy {
     url: String,
     /// The head of each request, in lower case.
     requests: Arc<Mutex<Vec<String>>>,
 }
 
-impl Proxy {
+impl MockProxy {
     async fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://ana:secret@{}", listener.local_addr().unwrap());
@@ -53,13 +53,13 @@ impl Proxy {
     }
 
     /// Returns the head of the first request that starts with `line`.
-    fn request(&self, line: &str) -> Option<String> {
+    fn find_request(&self, line: &str) -> Option<String> {
         self.requests.lock().unwrap().iter().find(|head| head.starts_with(line)).cloned()
     }
 }
 
 /// A running server process with its owner's session.
-struct Server {
+struct ServerProcess {
     process: Child,
     url: String,
     client: Client,
@@ -67,14 +67,14 @@ struct Server {
     _folder: TempDir,
 }
 
-impl Drop for Server {
+impl Drop for ServerProcess {
     fn drop(&mut self) {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
-impl Server {
+impl ServerProcess {
     async fn start(variables: &[(&str, &str)]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let mut command = Command::new(env!("CARGO_BIN_EXE_server"));
@@ -125,34 +125,34 @@ impl Server {
     }
 }
 
-async fn server_with_provider(issuer: &str, more: &[(&str, &str)]) -> Server {
+async fn server_with_provider(issuer: &str, extra_variables: &[(&str, &str)]) -> ServerProcess {
     let provider = [
         ("COUNTERSIGN_OIDC_ISSUER", issuer),
         ("COUNTERSIGN_OIDC_NAME", "Idp"),
         ("COUNTERSIGN_OIDC_CLIENT_ID", "countersign"),
         ("COUNTERSIGN_OIDC_CLIENT_SECRET", "secret"),
     ];
-    Server::start(&[&provider, more].concat()).await
+    ServerProcess::start(&[&provider, extra_variables].concat()).await
 }
 
 #[tokio::test]
-async fn providers_are_called_through_the_proxy_of_the_environment() {
-    let proxy = Proxy::start().await;
+async fn environment_proxy_is_used_for_identity_providers() {
+    let proxy = MockProxy::start().await;
     let excepted = server_with_provider(ISSUER, &[("HTTP_PROXY", &proxy.url), ("NO_PROXY", "a.test,.invalid")]).await;
-    assert_eq!((excepted.start_login().await.as_str(), proxy.request("")), ("/login?next=%2F", None));
+    assert_eq!((excepted.start_login().await.as_str(), proxy.find_request("")), ("/login?next=%2F", None));
 
     let plain = server_with_provider(ISSUER, &[("HTTP_PROXY", &proxy.url)]).await;
     assert!(plain.start_login().await.starts_with("http://idp.invalid/authorize?"));
 
     server_with_provider("https://idp.invalid", &[("https_proxy", &proxy.url)]).await.start_login().await;
-    let tunnel = proxy.request("connect idp.invalid:443 ").unwrap();
+    let tunnel = proxy.find_request("connect idp.invalid:443 ").unwrap();
     assert!(tunnel.contains("proxy-authorization: basic"), "{tunnel}");
 }
 
 #[tokio::test]
-async fn code_hosts_are_called_through_the_proxy_of_the_environment_and_webhooks_are_not() {
-    let proxy = Proxy::start().await;
-    let server = Server::start(&[("HTTPS_PROXY", &proxy.url)]).await;
+async fn environment_proxy_is_used_for_code_hosts_but_not_for_webhooks() {
+    let proxy = MockProxy::start().await;
+    let server = ServerProcess::start(&[("HTTPS_PROXY", &proxy.url)]).await;
     let account = json!({ "name": "Deployments", "scopes": ["requests.open"] });
     let account = server.api(Method::POST, "/service-accounts", account).await["id"].clone();
     let pipeline = json!({ "host": "gitlab", "issuer": "https://gitlab.invalid", "repository": "acme/shop" });
@@ -160,30 +160,31 @@ async fn code_hosts_are_called_through_the_proxy_of_the_environment_and_webhooks
     let parts = [json!({ "alg": "RS256" }), json!({ "iss": "https://gitlab.invalid", "aud": server.url }), json!(0)];
     let id_token = parts.map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
     server.api(Method::POST, "/session/pipeline", json!({ "idToken": id_token })).await;
-    assert!(proxy.request("connect gitlab.invalid:443 ").is_some());
+    assert!(proxy.find_request("connect gitlab.invalid:443 ").is_some());
 
     server.try_webhook("https://hooks.invalid/").await;
-    assert_eq!(proxy.request("connect hooks"), None);
+    assert_eq!(proxy.find_request("connect hooks"), None);
 }
 
 #[tokio::test]
-async fn webhooks_use_their_own_proxy_only_for_addresses_that_they_can_call() {
-    let proxy = Proxy::start().await;
-    let closed = Server::start(&[("COUNTERSIGN_WEBHOOK_PROXY", &proxy.url)]).await;
+async fn webhook_proxy_is_used_only_for_allowed_addresses() {
+    let proxy = MockProxy::start().await;
+    let closed = ServerProcess::start(&[("COUNTERSIGN_WEBHOOK_PROXY", &proxy.url)]).await;
     for (url, why) in [("https://localhost:9/", "can't be called"), ("https://hooks.invalid/", "hooks.invalid")] {
         let attempt = closed.try_webhook(url).await;
         assert!(attempt["error"].as_str().unwrap().contains(why), "{attempt}");
     }
-    assert_eq!(proxy.request(""), None);
+    assert_eq!(proxy.find_request(""), None);
 
     let variables =
         [("COUNTERSIGN_WEBHOOK_PROXY", proxy.url.as_str()), ("COUNTERSIGN_WEBHOOK_NETWORKS", "127.0.0.1,::1")];
-    let open = Server::start(&variables).await;
+    let open = ServerProcess::start(&variables).await;
     let refused = open.try_webhook("https://localhost:9/").await;
     assert!(refused["error"].as_str().unwrap().contains("the proxy can't be reached, or refused"), "{refused}");
-    assert!(proxy.request("connect localhost:9 ").is_some());
+    assert!(proxy.find_request("connect localhost:9 ").is_some());
     // Without TLS, the proxy gets the validated IP address instead of the host name.
     open.try_webhook("http://localhost:9/plain").await;
-    let plain = proxy.request("post http://127.0.0.1:9/plain ").or(proxy.request("post http://[::1]:9/plain "));
+    let plain =
+        proxy.find_request("post http://127.0.0.1:9/plain ").or(proxy.find_request("post http://[::1]:9/plain "));
     assert!(plain.is_some_and(|head| head.contains("host: localhost:9\r\n")));
 }

@@ -1,7 +1,7 @@
 //! Browser sessions: their lifetime and their cookie.
 
-use crate::site::codes::code;
-use crate::site::{PASSWORD, config, organization, secret, session_cookie, sign_in, site_with, value};
+use crate::site::codes::totp_code;
+use crate::site::{PASSWORD, config, current_organization, secret, session_cookie, sign_in, site_with, value};
 use axum::http::StatusCode;
 use axum_test::TestResponse;
 use chrono::TimeDelta;
@@ -11,12 +11,12 @@ use service::accounts::{login, organizations, recovery};
 use service::directory::{self, members};
 
 /// Returns the `name=value` part of a response's session cookie.
-fn cookie(answer: &TestResponse) -> String {
-    session_cookie(answer).unwrap().split(';').next().unwrap().to_owned()
+fn cookie_pair(response: &TestResponse) -> String {
+    session_cookie(response).unwrap().split(';').next().unwrap().to_owned()
 }
 
 #[tokio::test]
-async fn the_cookie_is_for_this_site_only_and_out_of_reach_of_scripts() {
+async fn cookie_is_http_only_and_same_site() {
     let site = crate::site::site().await;
     site.owner().await;
     let cookie = session_cookie(&sign_in(&site.browser(), "di@example.com", PASSWORD).await).unwrap();
@@ -29,7 +29,7 @@ async fn the_cookie_is_for_this_site_only_and_out_of_reach_of_scripts() {
 }
 
 #[tokio::test]
-async fn over_tls_the_cookie_insists_on_it_and_on_this_very_host() {
+async fn cookie_is_secure_and_host_only_over_https() {
     let site = site_with(&["--public-url", "https://countersign.example"]).await;
     site.owner().await;
     let cookie = session_cookie(&sign_in(&site.browser(), "di@example.com", PASSWORD).await).unwrap();
@@ -49,7 +49,7 @@ async fn a_visitor_who_is_not_signed_in_leaves_no_session_behind() {
     browser.post("/theme").form(&[("theme", "dark")]).await;
     browser.post("/logout").await;
     sign_in(&browser, "di@example.com", "wrong password").await.assert_status_unauthorized();
-    assert_eq!(site.forget_sessions().await, 0);
+    assert_eq!(site.purge_sessions().await, 0);
 }
 
 #[tokio::test]
@@ -57,12 +57,12 @@ async fn signing_in_gives_a_new_session_id_and_ends_the_old_one() {
     let site = crate::site::site().await;
     site.owner().await;
     let browser = site.browser();
-    let old = cookie(&sign_in(&browser, "di@example.com", PASSWORD).await);
-    let new = cookie(&sign_in(&browser, "di@example.com", PASSWORD).await);
+    let old = cookie_pair(&sign_in(&browser, "di@example.com", PASSWORD).await);
+    let new = cookie_pair(&sign_in(&browser, "di@example.com", PASSWORD).await);
     assert_ne!(old, new);
     site.browser().get("/api/v1/session").add_header("cookie", value(&old)).await.assert_status_unauthorized();
-    assert_eq!(organization(&browser).await.as_deref(), Some("Acme"));
-    assert_eq!(site.forget_sessions().await, 1);
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme"));
+    assert_eq!(site.purge_sessions().await, 1);
 }
 
 #[tokio::test]
@@ -71,11 +71,11 @@ async fn an_unused_session_ends_after_twelve_hours() {
     site.owner().await;
     let browser = site.signed_in("di@example.com").await;
     site.clock.advance(TimeDelta::hours(11));
-    assert!(organization(&browser).await.is_some());
+    assert!(current_organization(&browser).await.is_some());
     site.clock.advance(TimeDelta::hours(11));
-    assert!(organization(&browser).await.is_some(), "it was used in between");
+    assert!(current_organization(&browser).await.is_some(), "it was used in between");
     site.clock.advance(TimeDelta::hours(12));
-    assert!(organization(&browser).await.is_none());
+    assert!(current_organization(&browser).await.is_none());
 }
 
 #[tokio::test]
@@ -85,48 +85,48 @@ async fn a_session_ends_after_seven_days_however_much_it_is_used() {
     let browser = site.signed_in("di@example.com").await;
     for _ in 0..15 {
         site.clock.advance(TimeDelta::hours(11));
-        assert!(organization(&browser).await.is_some());
+        assert!(current_organization(&browser).await.is_some());
     }
     site.clock.advance(TimeDelta::hours(3));
-    assert!(organization(&browser).await.is_none());
+    assert!(current_organization(&browser).await.is_none());
 }
 
 #[tokio::test]
-async fn logging_out_ends_the_session_also_for_who_copied_the_cookie() {
+async fn logout_invalidates_copies_of_the_cookie() {
     let site = crate::site::site().await;
     site.owner().await;
     let browser = site.browser();
-    let copied = cookie(&sign_in(&browser, "di@example.com", PASSWORD).await);
+    let copied = cookie_pair(&sign_in(&browser, "di@example.com", PASSWORD).await);
     let thief = || site.browser().get("/api/v1/session").add_header("cookie", value(&copied));
     thief().await.assert_status_ok();
     let answer = browser.post("/logout").await;
     answer.assert_status(StatusCode::SEE_OTHER);
     answer.assert_header("location", "/login");
-    assert!(organization(&browser).await.is_none());
+    assert!(current_organization(&browser).await.is_none());
     thief().await.assert_status_unauthorized();
-    assert_eq!(site.forget_sessions().await, 0);
+    assert_eq!(site.purge_sessions().await, 0);
 }
 
 #[tokio::test]
-async fn a_member_who_is_deactivated_is_out_at_once() {
+async fn deactivated_member_is_logged_out_immediately() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     let bo = site.join(&owner, "bo@example.com").await;
     let browser = site.signed_in("bo@example.com").await;
-    assert!(organization(&browser).await.is_some());
+    assert!(current_organization(&browser).await.is_some());
     let body = MemberBody { active: Some(false), ..MemberBody::default() };
     members::update(&site.system, &owner, bo.member, body, None).await.unwrap();
-    assert!(organization(&browser).await.is_none());
+    assert!(current_organization(&browser).await.is_none());
 }
 
 #[tokio::test]
-async fn a_member_of_two_organizations_switches_between_them_and_to_no_other() {
+async fn member_can_switch_only_to_their_own_organizations() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     site.verify("di@example.com").await;
     organizations::create(&site.system, "Branch", "di@example.com").await.unwrap();
     let browser = site.signed_in("di@example.com").await;
-    assert_eq!(organization(&browser).await.as_deref(), Some("Acme"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Acme"));
     let login = login::login(&site.system, "di@example.com", &PASSWORD.into(), [127, 0, 0, 1].into()).await.unwrap();
     let all = login::memberships(&site.system, login.login).await.unwrap();
     let branch = all.iter().find(|held| held.organization.name == "Branch").unwrap().organization.id;
@@ -134,16 +134,16 @@ async fn a_member_of_two_organizations_switches_between_them_and_to_no_other() {
     let answer = browser.post("/organization").form(&[("organization", branch.to_string())]).await;
     answer.assert_status(StatusCode::SEE_OTHER);
     answer.assert_header("location", "/");
-    assert_eq!(organization(&browser).await.as_deref(), Some("Branch"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Branch"));
 
     let bo = site.join(&owner, "bo@example.com").await;
     let other = site.signed_in("bo@example.com").await;
     other.post("/organization").form(&[("organization", branch.to_string())]).await;
-    assert_eq!(organization(&other).await.as_deref(), Some("Acme"), "{bo:?} is no member of Branch");
+    assert_eq!(current_organization(&other).await.as_deref(), Some("Acme"), "{bo:?} is no member of Branch");
 }
 
 #[tokio::test]
-async fn who_has_no_second_factor_opens_an_organization_that_requires_none() {
+async fn user_without_a_second_factor_can_open_organizations_that_require_none() {
     let site = crate::site::site().await;
     let owner = site.owner().await;
     site.verify("di@example.com").await;
@@ -164,22 +164,22 @@ async fn who_has_no_second_factor_opens_an_organization_that_requires_none() {
     assert!(page.contains("Add a second factor") && page.contains("Open Branch"), "{page}");
     assert!(!page.contains("Open Acme"), "{page}");
     let login = login::login(&site.system, "di@example.com", &PASSWORD.into(), [127, 0, 0, 1].into()).await.unwrap();
-    let open = factors::open_without(&site.system, login.login).await.unwrap();
+    let open = factors::memberships_not_requiring_factor(&site.system, login.login).await.unwrap();
     let branch = open[0].organization.id.to_string();
     assert!(page.contains(&format!("value=\"{branch}\"")), "{page}");
     browser.post("/organization").form(&[("organization", branch)]).await.assert_header("location", "/");
-    assert_eq!(organization(&browser).await.as_deref(), Some("Branch"));
+    assert_eq!(current_organization(&browser).await.as_deref(), Some("Branch"));
 }
 
 #[tokio::test]
-async fn a_log_in_that_waits_for_its_second_factor_is_no_session_and_ends_with_them() {
+async fn login_awaiting_second_factor_is_unlisted_and_ends_on_password_reset() {
     let site = crate::site::site().await;
     site.owner().await;
     let system = &site.system;
     let there = site.signed_in("di@example.com").await;
     let di = login::login(system, "di@example.com", &PASSWORD.into(), [127, 0, 0, 1].into()).await.unwrap().login;
     let app = factors::new_app(system, di, None).await.unwrap();
-    let (shown, proof) = (code(&app.secret, system.now()), Proof { at: system.now(), by: None });
+    let (shown, proof) = (totp_code(&app.secret, system.now()), Proof { at: system.now(), by: None });
     factors::add_app(system, di, Some(proof), "Phone", (&app.secret, &shown)).await.unwrap();
     let listed = async || there.get("/account").await.text().matches("Unknown browser").count();
     let before = listed().await;
@@ -195,7 +195,7 @@ async fn a_log_in_that_waits_for_its_second_factor_is_no_session_and_ends_with_t
 }
 
 #[tokio::test]
-async fn without_a_session_there_is_nothing_to_log_out_of_or_to_switch() {
+async fn logout_and_switch_without_a_session_redirect_to_login() {
     let site = crate::site::site().await;
     let browser = site.browser();
     browser.post("/logout").await.assert_header("location", "/login");
@@ -204,7 +204,7 @@ async fn without_a_session_there_is_nothing_to_log_out_of_or_to_switch() {
 }
 
 #[test]
-fn the_origin_of_the_public_address_has_no_path() {
+fn public_origin_has_no_path() {
     assert_eq!(config(&["--public-url", "https://a.example/sign/"]).public_origin(), "https://a.example");
     assert_eq!(config(&["--listen", "127.0.0.1:4000"]).public_origin(), "http://127.0.0.1:4000");
 }

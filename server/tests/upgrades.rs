@@ -11,7 +11,7 @@ use tempfile::TempDir;
 const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
 /// Returns a working folder that contains a copy of the first release's database.
-pub fn first_release() -> TempDir {
+pub fn first_release_folder() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("data")).unwrap();
     let database = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/1/demo.db");
@@ -20,7 +20,7 @@ pub fn first_release() -> TempDir {
 }
 
 /// Returns the sorted names of the backups in the database's folder.
-fn backups(folder: &Path) -> Vec<String> {
+fn backup_names(folder: &Path) -> Vec<String> {
     let files = fs::read_dir(folder.join("data")).unwrap();
     let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
     let mut backups: Vec<_> = names.filter(|name| name.ends_with(".bak")).collect();
@@ -29,7 +29,7 @@ fn backups(folder: &Path) -> Vec<String> {
 }
 
 /// Returns the name of the first backup that this release creates.
-fn backup() -> String {
+fn first_backup_name() -> String {
     format!("countersign.db.before-{RELEASE}.bak")
 }
 
@@ -42,13 +42,13 @@ async fn is_outdated(database: PathBuf) -> bool {
 }
 
 #[tokio::test]
-async fn an_update_keeps_the_database_as_it_was() {
-    let folder = first_release();
+async fn migration_creates_a_restorable_backup_of_the_old_database() {
+    let folder = first_release_folder();
     let folder = folder.path();
     run(folder, &["migrate"]).await.unwrap();
     run(folder, &["migrate"]).await.unwrap();
-    assert_eq!(backups(folder), [backup()]);
-    let kept = folder.join("data").join(backup());
+    assert_eq!(backup_names(folder), [first_backup_name()]);
+    let kept = folder.join("data").join(first_backup_name());
     assert_eq!(kept.metadata().unwrap().mode() & 0o777, 0o600);
     assert!(is_outdated(kept.clone()).await);
     assert!(!is_outdated(folder.join("data/countersign.db")).await);
@@ -57,24 +57,24 @@ async fn an_update_keeps_the_database_as_it_was() {
 }
 
 #[tokio::test]
-async fn servers_that_start_together_keep_one_backup() {
-    let folder = first_release();
+async fn concurrent_starts_create_one_backup() {
+    let folder = first_release_folder();
     let start = || run(folder.path(), &["migrate"]);
     let (first, second, third) = tokio::join!(start(), start(), start());
     first.and(second).and(third).unwrap();
-    assert_eq!(backups(folder.path()), [backup()]);
+    assert_eq!(backup_names(folder.path()), [first_backup_name()]);
 }
 
 #[tokio::test]
 async fn a_new_database_needs_no_backup() {
     let folder = tempfile::tempdir().unwrap();
     run(folder.path(), &["migrate"]).await.unwrap();
-    assert_eq!(backups(folder.path()), [""; 0]);
+    assert_eq!(backup_names(folder.path()), [""; 0]);
 }
 
 #[tokio::test]
-async fn no_backup_is_overwritten_and_none_is_kept_twice() {
-    let folder = first_release();
+async fn backups_are_never_overwritten_or_duplicated() {
+    let folder = first_release_folder();
     let folder = folder.path();
     let change = async |statement: &str| {
         let connection = connect(folder.join("data/countersign.db")).await;
@@ -86,16 +86,16 @@ async fn no_backup_is_overwritten_and_none_is_kept_twice() {
     for _ in 0..2 {
         let no = run(folder, &["migrate"]).await.unwrap_err().to_string();
         assert!(no.starts_with("Can't update the database"), "{no}");
-        assert_eq!(backups(folder), [backup()]);
+        assert_eq!(backup_names(folder), [first_backup_name()]);
     }
     change("UPDATE logins SET name = 'Somebody else'").await;
     run(folder, &["migrate"]).await.unwrap_err();
-    assert_eq!(backups(folder), [format!("countersign.db.before-{RELEASE}-2.bak"), backup()]);
+    assert_eq!(backup_names(folder), [format!("countersign.db.before-{RELEASE}-2.bak"), first_backup_name()]);
 }
 
 #[tokio::test]
-async fn without_a_backup_nothing_is_updated_unless_that_is_wanted() {
-    let folder = first_release();
+async fn failed_backup_blocks_migration_unless_backups_are_skipped() {
+    let folder = first_release_folder();
     let folder = folder.path();
     // A folder at the temporary file's path makes the backup fail.
     fs::create_dir(folder.join("data/countersign.db.unfinished")).unwrap();
@@ -105,5 +105,5 @@ async fn without_a_backup_nothing_is_updated_unless_that_is_wanted() {
     assert!(is_outdated(folder.join("data/countersign.db")).await);
     run(folder, &["migrate", "--skip-migration-backup"]).await.unwrap();
     assert!(!is_outdated(folder.join("data/countersign.db")).await);
-    assert_eq!(backups(folder), [""; 0]);
+    assert_eq!(backup_names(folder), [""; 0]);
 }

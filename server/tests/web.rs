@@ -1,7 +1,7 @@
 //! The web layer, through the in-process router: pages, forms without JavaScript, static files and headers.
 
 use app::form;
-use app::{Refused, page};
+use app::{AppError, page};
 use axum::Router;
 use axum::body::Body;
 use axum::http::{HeaderValue, Request, StatusCode, header};
@@ -15,12 +15,15 @@ use tower_sessions::Session;
 
 /// A sample server function behind the test form.
 #[server(endpoint = "test/rename")]
-pub async fn rename(id: u32, name: String, password: String) -> Result<(), Refused> {
+pub async fn rename(id: u32, name: String, password: String) -> Result<(), AppError> {
     match name.trim() {
-        "" => Err(Refused::invalid().field("name", "Give it a name.")),
-        "secret" => Err(Refused::unauthenticated()),
+        "" => Err(AppError::invalid().field("name", "Give it a name.")),
+        "secret" => Err(AppError::unauthenticated()),
         name => {
-            form::done(&format!("/things/{id}"), &format!("Renamed to {name} with {} letters.", password.len()));
+            form::redirect_with_notice(
+                &format!("/things/{id}"),
+                &format!("Renamed to {name} with {} letters.", password.len()),
+            );
             Ok(())
         }
     }
@@ -28,7 +31,7 @@ pub async fn rename(id: u32, name: String, password: String) -> Result<(), Refus
 
 #[component]
 fn Form() -> impl IntoView {
-    let form = form::of::<Rename>();
+    let form = form::state_for::<Rename>();
     view! {
         <p id="notice">{form::notice()}</p>
         <form method="post" action={form::action::<Rename>()}>
@@ -77,7 +80,7 @@ async fn form_site() -> (TestServer, crate::site::Site) {
             page::load(
                 async {
                     tokio::task::yield_now().await;
-                    Err::<u8, _>(Refused::not_found())
+                    Err::<u8, _>(AppError::not_found())
                 },
                 |_| "never",
             )
@@ -108,7 +111,7 @@ async fn submit(site: &TestServer, accept: &'static str, fields: &[(&str, &str)]
 }
 
 #[tokio::test]
-async fn a_plain_form_that_is_done_redirects_and_shows_its_notice_once() {
+async fn successful_plain_form_redirects_and_shows_its_notice_once() {
     let (site, _held) = form_site().await;
     let answer = submit(&site, "text/html", &[("id", "1"), ("name", "blue"), ("password", "hunter2")]).await;
     answer.assert_status(StatusCode::SEE_OTHER);
@@ -118,7 +121,7 @@ async fn a_plain_form_that_is_done_redirects_and_shows_its_notice_once() {
 }
 
 #[tokio::test]
-async fn a_plain_form_that_is_refused_comes_back_once_with_what_was_typed_and_why() {
+async fn refused_plain_form_shows_its_input_and_errors_once() {
     let (site, _held) = form_site().await;
     let answer = submit(&site, "text/html", &[("id", "1"), ("name", " "), ("password", "hunter2")]).await;
     answer.assert_status(StatusCode::SEE_OTHER);
@@ -132,7 +135,7 @@ async fn a_plain_form_that_is_refused_comes_back_once_with_what_was_typed_and_wh
 }
 
 #[tokio::test]
-async fn a_plain_form_that_cannot_be_read_is_refused_like_any_other() {
+async fn unparsable_plain_form_shows_its_input_and_an_error() {
     let (site, _held) = form_site().await;
     submit(&site, "text/html", &[("id", "one"), ("name", "blue")]).await.assert_status(StatusCode::SEE_OTHER);
     let page = site.get("/things/1").await.text();
@@ -141,23 +144,23 @@ async fn a_plain_form_that_cannot_be_read_is_refused_like_any_other() {
 }
 
 #[tokio::test]
-async fn a_plain_form_of_somebody_who_is_not_signed_in_leads_to_the_login_page_and_back() {
+async fn unauthenticated_plain_form_redirects_to_login_with_a_return_path() {
     let answer = submit(&form_site().await.0, "text/html", &[("id", "1"), ("name", "secret"), ("password", "")]).await;
     answer.assert_header("location", "/login?next=%2Fthings%2F1%3Ftab%3Dname");
 }
 
 #[tokio::test]
-async fn an_island_gets_the_refusal_itself_with_its_status() {
+async fn island_submission_gets_the_error_as_json_with_its_status() {
     let (site, _held) = form_site().await;
     let answer = submit(&site, "application/json", &[("id", "1"), ("name", ""), ("password", "")]).await;
     answer.assert_status(StatusCode::UNPROCESSABLE_ENTITY);
-    assert_eq!(answer.json::<Refused>().errors["name"], "Give it a name.");
+    assert_eq!(answer.json::<AppError>().errors["name"], "Give it a name.");
     let answer = submit(&site, "application/json", &[("name", "blue")]).await;
     answer.assert_status(StatusCode::UNPROCESSABLE_ENTITY);
 }
 
 #[tokio::test]
-async fn a_refused_page_has_the_status_of_its_refusal_and_no_script() {
+async fn error_page_has_the_error_status_and_no_scripts() {
     let answer = form_site().await.0.get("/missing").await;
     answer.assert_status(StatusCode::NOT_FOUND);
     answer.assert_text_contains("Not found");
@@ -179,7 +182,7 @@ async fn an_unknown_address_is_404_whatever_the_method() {
 }
 
 #[tokio::test]
-async fn every_answer_carries_the_security_headers_and_pages_name_their_own_nonce() {
+async fn responses_have_security_headers_and_pages_have_a_unique_nonce() {
     let (site, _held) = visitor().await;
     for path in ["/healthz", "/nowhere", "/"] {
         let answer = site.get(path).await;
@@ -194,7 +197,7 @@ async fn every_answer_carries_the_security_headers_and_pages_name_their_own_nonc
 }
 
 #[tokio::test]
-async fn a_browser_keeps_a_script_only_in_the_version_that_it_asked_for() {
+async fn script_is_cached_as_immutable_only_if_its_version_matches() {
     let public = concat!(env!("CARGO_MANIFEST_DIR"), "/../public");
     let site = crate::site::site_with(&["--site-root", public]).await;
     site.owner().await;
@@ -234,7 +237,7 @@ async fn a_form_survives_a_proxy_that_changes_the_host() {
 }
 
 #[tokio::test]
-async fn the_shortcuts_are_switched_off_in_this_browser_and_on_again() {
+async fn keyboard_shortcuts_are_toggled_with_a_cookie() {
     let (site, _held) = visitor().await;
     let post = async |choice: &str, back: &str| {
         site.post("/shortcuts").form(&[("shortcuts", choice), ("return_to", back)]).await
@@ -248,7 +251,7 @@ async fn the_shortcuts_are_switched_off_in_this_browser_and_on_again() {
 }
 
 #[tokio::test]
-async fn the_theme_is_remembered_and_in_the_first_paint() {
+async fn theme_is_remembered_and_rendered_on_the_server() {
     let (site, _held) = visitor().await;
     let answer = site.post("/theme").form(&[("theme", "dark"), ("return_to", "https://elsewhere.example")]).await;
     answer.assert_header("location", "/");

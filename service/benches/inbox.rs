@@ -12,14 +12,14 @@ mod history;
 mod support;
 
 use governance::ids::MemberId;
-use governance::policy::{Matched, Mode, PolicyBody};
+use governance::policy::{Mode, PolicyBody, PolicyMatch};
 use governance::resources::Target;
 use governance::samples::{noon, production_gate_body};
 use history::History;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, Set};
-use service::page::Seek;
-use service::requests::{self, Filter, Status};
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter, StatusFilter};
 use service::search::search;
 use service::store::entities::{logins, member_roles, members, org_roles, organizations, team_members};
 use service::store::facts;
@@ -29,17 +29,17 @@ use support::{Cast, World, world_with_cast};
 use uuid::Uuid;
 
 /// Number of requests in the small and the large organization.
-const COUNTS: [u32; 2] = [2_000, 100_000];
+const REQUEST_COUNTS: [u32; 2] = [2_000, 100_000];
 
 /// Number of members in addition to those of the standard fixture.
-const MEMBERS: usize = 195;
+const EXTRA_MEMBERS: usize = 195;
 
 /// Number of timed runs per query.
 const ROUNDS: usize = 300;
 
 /// An inbox query to measure: a request list, the tab counts, or a global search.
-enum Question {
-    List(Filter),
+enum InboxBenchCase {
+    List(RequestListFilter),
     Counts,
     Search(&'static str),
 }
@@ -48,26 +48,26 @@ enum Question {
 async fn main() {
     let rounds = std::env::var("ROUNDS").ok().and_then(|rounds| rounds.parse().ok()).unwrap_or(ROUNDS);
     let mut worlds = Vec::new();
-    for count in COUNTS {
-        worlds.push(organization(count).await);
+    for count in REQUEST_COUNTS {
+        worlds.push(seed_organization(count).await);
     }
     println!("{:36} {:>9} {:>9} {:>9} {:>9} {:>7}", "", "small p50", "p99", "large p50", "p99", "ratio");
-    for (name, question) in questions() {
+    for (name, query) in queries() {
         // Alternate between the organizations, so that background load affects both equally.
-        let mut took = [Vec::new(), Vec::new()];
+        let mut timings = [Vec::new(), Vec::new()];
         for round in 0..rounds + rounds / 10 {
-            for ((world, cast), took) in worlds.iter().zip(&mut took) {
+            for ((world, cast), timings) in worlds.iter().zip(&mut timings) {
                 let caller = if name.ends_with("(none)") { &cast.el } else { &cast.ana };
                 let start = Instant::now();
-                ask(world, caller, &question).await;
+                run_query(world, caller, &query).await;
                 if round >= rounds / 10 {
-                    took.push(start.elapsed());
+                    timings.push(start.elapsed());
                 }
             }
         }
-        let [small, large] = took.map(|mut took| {
-            took.sort();
-            [took[took.len() / 2], took[took.len() * 99 / 100]]
+        let [small, large] = timings.map(|mut timings| {
+            timings.sort();
+            [timings[timings.len() / 2], timings[timings.len() * 99 / 100]]
         });
         let ms = |time: Duration| format!("{:.2} ms", time.as_secs_f64() * 1_000.0);
         let ratio = large[1].as_secs_f64() / small[1].as_secs_f64();
@@ -76,43 +76,44 @@ async fn main() {
     }
 }
 
-fn questions() -> Vec<(&'static str, Question)> {
-    let list = Question::List;
-    let pending = Filter { status: Some(Status::Pending), ..Filter::default() };
-    let decided = Filter { status: Some(Status::Decided), ..Filter::default() };
-    let waiting = Filter { can_approve: Some(true), ..pending.clone() };
-    let narrowed = Filter { project: Some("api".into()), text: Some("part 13 of".into()), ..pending.clone() };
+fn queries() -> Vec<(&'static str, InboxBenchCase)> {
+    let list = InboxBenchCase::List;
+    let pending = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
+    let decided = RequestListFilter { status: Some(StatusFilter::Decided), ..RequestListFilter::default() };
+    let waiting = RequestListFilter { can_approve: Some(true), ..pending.clone() };
+    let narrowed =
+        RequestListFilter { project: Some("api".into()), text: Some("part 13 of".into()), ..pending.clone() };
     vec![
         ("waiting for me", list(waiting.clone())),
         ("waiting for me (none)", list(waiting)),
         ("all pending", list(pending)),
         ("decided", list(decided.clone())),
         ("pending, project and text", list(narrowed)),
-        ("decided, project", list(Filter { project: Some("api".into()), ..decided })),
-        ("counts", Question::Counts),
-        ("counts (none)", Question::Counts),
-        ("search", Question::Search("part 13")),
-        ("search (none)", Question::Search("nothing like it")),
+        ("decided, project", list(RequestListFilter { project: Some("api".into()), ..decided })),
+        ("counts", InboxBenchCase::Counts),
+        ("counts (none)", InboxBenchCase::Counts),
+        ("search", InboxBenchCase::Search("part 13")),
+        ("search (none)", InboxBenchCase::Search("nothing like it")),
     ]
 }
 
-async fn ask(world: &World, caller: &Caller, question: &Question) {
-    match question {
-        Question::List(filter) => {
-            requests::list(&world.system, caller, filter, &Seek::default()).await.unwrap();
+async fn run_query(world: &World, caller: &Caller, query: &InboxBenchCase) {
+    match query {
+        InboxBenchCase::List(filter) => {
+            requests::list(&world.system, caller, filter, &PageRequest::default()).await.unwrap();
         }
-        Question::Counts => {
+        InboxBenchCase::Counts => {
             requests::counts(&world.system, caller).await.unwrap();
         }
-        Question::Search(text) => {
+        InboxBenchCase::Search(text) => {
             search(&world.system, caller, text).await.unwrap();
         }
     }
 }
 
-async fn organization(count: u32) -> (World, Cast) {
+async fn seed_organization(count: u32) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
-    let everyone = join(&world, &cast).await;
+    let everyone = add_members(&world, &cast).await;
     let second = PolicyBody { name: "Second".into(), ..production_gate_body() };
     for body in [production_gate_body(), second] {
         let named = governance::policy::draft::ApproversBody { teams: vec!["SRE".into()], ..Default::default() };
@@ -122,21 +123,21 @@ async fn organization(count: u32) -> (World, Cast) {
     let mut targets = Vec::new();
     for number in 0..9 {
         let slug = format!("service-{number}");
-        let project = world.project(&cast.di, &slug).await;
-        let environment = world.environment(&cast.di, &slug, "production", None).await;
+        let project = world.create_project(&cast.di, &slug).await;
+        let environment = world.create_environment(&cast.di, &slug, "production", None).await;
         targets.push(Target { project: Some(project), environment: Some(environment), cluster: None });
     }
     targets.push(Target { project: Some(cast.api), environment: Some(cast.production), cluster: Some(cast.eu_1) });
     let facts = facts::load(&world.system.store.read().await.unwrap(), cast.organization).await.unwrap();
     let policies = facts.policies.policies.iter().cloned();
-    let matched = policies.map(|policy| Matched { policy, bindings: Vec::new(), mode: Mode::Enforce });
+    let matched = policies.map(|policy| PolicyMatch { policy, bindings: Vec::new(), mode: Mode::Enforce });
     History {
         organization: cast.organization,
         requesters: &everyone,
         targets: &targets,
         matched: &matched.collect::<Vec<_>>(),
         count,
-        pending: |newer| newer < 2_000 && newer % 2 == 0,
+        is_pending: |newer| newer < 2_000 && newer % 2 == 0,
         until: noon(),
     }
     .write(&world.system.store)
@@ -157,7 +158,7 @@ async fn organization(count: u32) -> (World, Cast) {
 }
 
 /// Adds members in bulk. Every tenth member joins a team.
-async fn join(world: &World, cast: &Cast) -> Vec<MemberId> {
+async fn add_members(world: &World, cast: &Cast) -> Vec<MemberId> {
     let tx = world.system.store.write().await.unwrap();
     let first = logins::Entity::find().all(&*tx).await.unwrap().remove(0);
     let member = org_roles::Entity::find()
@@ -168,7 +169,7 @@ async fn join(world: &World, cast: &Cast) -> Vec<MemberId> {
         .unwrap()
         .unwrap();
     let mut everyone = Vec::new();
-    for number in 0..MEMBERS {
+    for number in 0..EXTRA_MEMBERS {
         let (login, id) = (Uuid::now_v7(), Uuid::now_v7());
         let email = format!("member-{number}@example.com");
         let mut row: logins::ActiveModel = first.clone().into();

@@ -11,7 +11,7 @@ mod support;
 
 use governance::Target;
 use governance::policy::draft::ApproversBody;
-use governance::policy::{Matched, Mode};
+use governance::policy::{Mode, PolicyMatch};
 use governance::samples::{noon, production_gate_body};
 use governance::wire::policies::BindBody;
 use governance::wire::replays::{ReplayBody, ReplayView};
@@ -22,7 +22,7 @@ use service::{bindings, policies, replay};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-const COUNT: u32 = 100_000;
+const REQUEST_COUNT: u32 = 100_000;
 
 /// Number of runs per measurement. The fastest is reported.
 const ROUNDS: usize = 5;
@@ -43,9 +43,9 @@ async fn main() {
         organization: cast.organization,
         requesters: &[cast.el.member, cast.ana.member, cast.bo.member, cast.cy.member],
         targets: &[Target { project: Some(cast.api), environment: Some(cast.production), ..Target::default() }],
-        matched: &[Matched { policy: frozen, bindings, mode: Mode::Enforce }],
-        count: COUNT,
-        pending: |_| false,
+        matched: &[PolicyMatch { policy: frozen, bindings, mode: Mode::Enforce }],
+        count: REQUEST_COUNT,
+        is_pending: |_| false,
         until: noon(),
     }
     .write(&world.system.store)
@@ -59,12 +59,12 @@ async fn main() {
     draft.conditions.timezone = Some("Europe/Istanbul".into());
     let body = ReplayBody { days: Some(365), policy: Some(draft), ..ReplayBody::default() };
 
-    let (mut replayed, mut scanned) = (Duration::MAX, Duration::MAX);
-    let mut told: Option<ReplayView> = None;
+    let (mut replay_time, mut scan_time) = (Duration::MAX, Duration::MAX);
+    let mut report: Option<ReplayView> = None;
     for _ in 0..ROUNDS {
         let start = Instant::now();
-        told = Some(replay::of_policy(&world.system, &cast.di, policy, &body).await.unwrap());
-        replayed = replayed.min(start.elapsed());
+        report = Some(replay::replay_policy(&world.system, &cast.di, policy, &body).await.unwrap());
+        replay_time = replay_time.min(start.elapsed());
 
         let start = Instant::now();
         let tx = world.system.store.read().await.unwrap();
@@ -82,14 +82,16 @@ async fn main() {
             .all(&*tx)
             .await
             .unwrap();
-        assert!(rows.len() >= COUNT as usize);
-        scanned = scanned.min(start.elapsed());
+        assert!(rows.len() >= REQUEST_COUNT as usize);
+        scan_time = scan_time.min(start.elapsed());
     }
-    let told = told.unwrap();
-    assert!(told.requests >= COUNT.into());
-    for group in &told.differences {
+    let report = report.unwrap();
+    assert!(report.requests >= REQUEST_COUNT.into());
+    for group in &report.differences {
         println!("{:?}: {}", group.difference, group.count);
     }
-    let ratio = replayed.as_secs_f64() / scanned.as_secs_f64();
-    println!("replay of {COUNT} requests: {replayed:.0?}; a plain scan of them: {scanned:.0?}; ratio {ratio:.1}");
+    let ratio = replay_time.as_secs_f64() / scan_time.as_secs_f64();
+    println!(
+        "replay of {REQUEST_COUNT} requests: {replay_time:.0?}; a plain scan of them: {scan_time:.0?}; ratio {ratio:.1}"
+    );
 }

@@ -40,7 +40,7 @@ impl Caller {
     }
 
     /// Requires a token to have the `needed` scope. Callers without a token always pass.
-    pub fn scope(&self, needed: TokenScope) -> Result<(), Error> {
+    pub fn require_scope(&self, needed: TokenScope) -> Result<(), Error> {
         match &self.token {
             Some(token) if !token.scopes.contains(&needed) => {
                 Err(Error::TokenForbidden(t!(errors.token_needs_scope, scope = needed.key())))
@@ -50,30 +50,30 @@ impl Caller {
     }
 
     /// Rejects callers that use a token. `action` describes the operation in the error message.
-    pub fn in_person(&self, what: &str) -> Result<(), Error> {
+    pub fn require_in_person(&self, action: &str) -> Result<(), Error> {
         match self.token {
-            Some(_) => Err(Error::TokenForbidden(t!(errors.tokens_cannot, action = what))),
+            Some(_) => Err(Error::TokenForbidden(t!(errors.tokens_cannot, action))),
             None => Ok(()),
         }
     }
 
     /// Requires the scope that lets a token use its owner's `permission`. [`crate::store::Tx::authorize`] checks inside
     /// the transaction that the owner has the permission.
-    pub(crate) fn scope_for(&self, permission: Permission) -> Result<(), Error> {
+    pub(crate) fn require_scope_for(&self, permission: Permission) -> Result<(), Error> {
         match permission {
-            Permission::RequestsOpen => self.scope(TokenScope::RequestsOpen),
-            Permission::RequestsManage => self.scope(TokenScope::RequestsClaim),
-            Permission::PoliciesManage => self.scope(TokenScope::PoliciesManage),
+            Permission::RequestsOpen => self.require_scope(TokenScope::RequestsOpen),
+            Permission::RequestsManage => self.require_scope(TokenScope::RequestsClaim),
+            Permission::PoliciesManage => self.require_scope(TokenScope::PoliciesManage),
             Permission::ResourcesManage | Permission::MembersManage | Permission::OrganizationManage => {
-                self.scope(TokenScope::DirectoryManage)
+                self.require_scope(TokenScope::DirectoryManage)
             }
-            Permission::AuditRead => self.scope(TokenScope::AuditRead),
-            Permission::TokensManage => self.scope(TokenScope::TokensManage),
+            Permission::AuditRead => self.require_scope(TokenScope::AuditRead),
+            Permission::TokensManage => self.require_scope(TokenScope::TokensManage),
             Permission::RequestsReview
             | Permission::BreakGlassInitiate
             | Permission::BreakGlassRevoke
             | Permission::BreakGlassReview
-            | Permission::SecurityAlerts => self.in_person(t!(errors.use_permission)),
+            | Permission::SecurityAlerts => self.require_in_person(t!(errors.use_permission)),
         }
     }
 }

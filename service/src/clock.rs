@@ -22,9 +22,9 @@ impl Clock for SystemClock {
 
 /// A clock that only moves when it's set or advanced, for tests and generated histories.
 #[derive(Clone, Debug)]
-pub struct SetClock(Arc<Mutex<Timestamp>>);
+pub struct ManualClock(Arc<Mutex<Timestamp>>);
 
-impl SetClock {
+impl ManualClock {
     /// Creates a clock that is stopped at the given time.
     pub fn at(at: Timestamp) -> Self {
         Self(Arc::new(Mutex::new(at)))
@@ -39,8 +39,11 @@ impl SetClock {
     }
 }
 
-impl Clock for SetClock {
+impl Clock for ManualClock {
     fn now(&self) -> Timestamp {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::clock::*;

@@ -7,10 +7,10 @@ use crate::store::{Store, audit, copy, organizations};
 /// number of rows. Neither database can be in use meanwhile, because concurrent writes to the source aren't copied.
 ///
 /// Fails with [`Error::Conflict`] if the target has data, or if the copied audit log differs from the source.
-pub async fn installation(from: &Store, to: &Store) -> Result<u64, Error> {
+pub async fn copy_installation(from: &Store, to: &Store) -> Result<u64, Error> {
     let (from, to) = (from.read().await?, to.write().await?);
-    let rows = copy::everything(&from, &to).await?;
-    for organization in organizations::all(&to).await? {
+    let rows = copy::copy_all_tables(&from, &to).await?;
+    for organization in organizations::list_ids(&to).await? {
         let Some(fault) = audit::first_fault(&to, organization).await? else { continue };
         // A log that was already broken is copied unchanged, so that its fault stays visible.
         if audit::first_fault(&from, organization).await?.as_ref() != Some(&fault) {
@@ -21,3 +21,6 @@ pub async fn installation(from: &Store, to: &Store) -> Result<u64, Error> {
     to.commit().await?;
     Ok(rows)
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::copy::*;

@@ -53,7 +53,7 @@ pub enum Error {
     Busy,
     /// The change would make policies or requests impossible to satisfy, or affect memberships that it doesn't name.
     /// The caller must confirm this exact impact.
-    #[error("{}", t!(errors.unconfirmed, impact = .0.says()))]
+    #[error("{}", t!(errors.unconfirmed, impact = .0.summary()))]
     Unconfirmed(Impact),
     /// Too many attempts. Holds the seconds to wait.
     #[error("{}", t!(errors.too_many_attempts, count = *.0))]
@@ -163,9 +163,9 @@ mod tests {
 
     #[derive(Debug, thiserror::Error)]
     #[error("failed to read the key")]
-    struct Outer(#[source] std::io::Error);
+    struct WrapperError(#[source] std::io::Error);
 
-    fn line_of(result: Result<(), Error>) -> u32 {
+    fn error_line(result: Result<(), Error>) -> u32 {
         let Err(Error::Internal(internal)) = result else { panic!("{result:?}") };
         assert_eq!(internal.location.file(), file!());
         internal.location.line()
@@ -173,20 +173,20 @@ mod tests {
 
     #[test]
     fn internal_error_keeps_its_causes_but_does_not_show_them() {
-        let error = Error::internal(Outer(std::io::Error::other("disk on fire")));
+        let error = Error::internal(WrapperError(std::io::Error::other("disk on fire")));
         assert_eq!(error.causes(), "failed to read the key: disk on fire");
         assert!(!error.to_string().contains("key"), "{error}");
     }
 
     #[test]
-    fn internal_error_remembers_the_line_that_failed() {
-        assert_eq!(line_of(Err("failed").or_internal()), line!());
+    fn internal_error_captures_the_line_that_failed() {
+        assert_eq!(error_line(Err("failed").or_internal()), line!());
         let (query, line) = (|| Ok(Err(DbErr::Custom("failed".into()))?), line!());
-        assert_eq!(line_of(query()), line);
+        assert_eq!(error_line(query()), line);
     }
 
     #[test]
-    fn one_second_to_wait_is_told_as_one() {
+    fn wait_time_uses_singular_for_one_second() {
         assert_eq!(Error::TooMany(1).to_string(), "too many attempts. Try again in 1 second");
         assert_eq!(Error::RateLimited(30).to_string(), "this token sent too many requests. Try again in 30 seconds");
     }

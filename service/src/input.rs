@@ -40,7 +40,7 @@ pub fn zone(errors: &mut FieldErrors, field: &str, text: &str) -> Tz {
 /// Validates the name of a person, team, role, token or organization.
 pub fn name(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = required_line(errors, field, text, 100);
-    no_id(errors, field, &text);
+    reject_uuid(errors, field, &text);
     text
 }
 
@@ -50,7 +50,7 @@ pub fn environment_name(errors: &mut FieldErrors, field: &str, text: &str) -> St
     if text.contains('/') {
         errors.add(field, t!(errors.name_has_slash));
     }
-    no_id(errors, field, &text);
+    reject_uuid(errors, field, &text);
     text
 }
 
@@ -62,22 +62,22 @@ pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     if let Some(error) = errors.0.get_mut(before).filter(|_| text.contains(['/', ':', '@'])) {
         error.message.push_str(t!(errors.use_an_alias));
     }
-    no_id(errors, field, &text);
+    reject_uuid(errors, field, &text);
     text
 }
 
-const ALIASES_MOST: usize = 50;
+const MAX_ALIASES: usize = 50;
 
 /// Validates the aliases of the resource called `name`. Drops empty entries, duplicates and `name` itself.
 pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &str) -> Vec<String> {
-    if texts.len() > ALIASES_MOST {
-        errors.add(field, t!(errors.too_many_aliases, most = ALIASES_MOST));
+    if texts.len() > MAX_ALIASES {
+        errors.add(field, t!(errors.too_many_aliases, most = MAX_ALIASES));
         return Vec::new();
     }
     let mut aliases: Vec<String> = Vec::new();
     for text in texts.iter().filter(|text| !text.trim().is_empty()) {
         let alias = required_line(errors, field, text, 255);
-        no_id(errors, field, &alias);
+        reject_uuid(errors, field, &alias);
         let same = |other: &str| governance::names::same(other, &alias);
         if !same(name) && !aliases.iter().any(|other| same(other)) {
             aliases.push(alias);
@@ -87,15 +87,15 @@ pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &s
 }
 
 /// Validates the labels of an environment or a cluster. `None` keeps the current labels.
-pub fn labels(errors: &mut FieldErrors, place: Place, typed: Option<&Labels>, directory: &Directory) -> Labels {
-    match typed {
-        Some(typed) => labels::checked(errors, "labels", typed),
+pub fn labels(errors: &mut FieldErrors, place: Place, requested: Option<&Labels>, directory: &Directory) -> Labels {
+    match requested {
+        Some(requested) => labels::validate(errors, "labels", requested),
         None => directory.labels(place).clone(),
     }
 }
 
 /// Rejects names and slugs that could be mistaken for an ID.
-fn no_id(errors: &mut FieldErrors, field: &str, text: &str) {
+fn reject_uuid(errors: &mut FieldErrors, field: &str, text: &str) {
     if Uuid::try_parse(text).is_ok() {
         errors.add(field, t!(errors.looks_like_id));
     }
@@ -107,13 +107,13 @@ pub fn find_all<T: Ord>(
     field: &str,
     texts: &[String],
     find: impl Fn(&str) -> Option<T>,
-    says: &str,
+    error_suffix: &str,
 ) -> BTreeSet<T> {
-    named(errors, field, texts, |text| find(text).ok_or_else(|| format!("`{text}` {says}")))
+    resolve_names(errors, field, texts, |text| find(text).ok_or_else(|| format!("`{text}` {error_suffix}")))
 }
 
 /// Resolves each name in `texts`, and reports the error that `find` returns for an unknown one.
-pub fn named<T: Ord>(
+pub fn resolve_names<T: Ord>(
     errors: &mut FieldErrors,
     field: &str,
     texts: &[String],
@@ -122,10 +122,10 @@ pub fn named<T: Ord>(
     let mut found = BTreeSet::new();
     for text in texts {
         match find(text) {
-            Ok(thing) => {
-                found.insert(thing);
+            Ok(item) => {
+                found.insert(item);
             }
-            Err(says) => errors.add(field, says),
+            Err(message) => errors.add(field, message),
         }
     }
     found

@@ -4,17 +4,17 @@
 //! member can see the events of requests, and that a break-glass session changed. Other events need permission to read
 //! the audit log, and aren't sent here.
 
-use crate::store::{Following, facts, log, notifications, organizations};
+use crate::store::{ChangeSubscription, facts, log, notifications, organizations};
 use crate::{Caller, Error, OrInternal, System, requests};
 use governance::event::EventKind;
-use governance::wire::live::{LiveCounts, LiveNews};
+use governance::wire::live::{LiveCounts, LiveUpdate};
 use std::time::Duration;
 
 /// The maximum number of events in one update. A client that missed more is told so, and reloads the page's data.
-const MOST: u64 = 100;
+const MAX_EVENTS_PER_UPDATE: u64 = 100;
 
 /// The delay after a change, so that a burst of events is sent as one update.
-const TOGETHER: Duration = Duration::from_millis(150);
+const DEBOUNCE_DELAY: Duration = Duration::from_millis(150);
 
 /// Returns the sequence number of the newest event in the caller's organization.
 #[tracing::instrument(skip_all)]
@@ -26,8 +26,8 @@ pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
 ///
 /// Fails with [`Error::Unauthenticated`] if the caller is no longer an active member.
 #[tracing::instrument(skip_all)]
-pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNews, Error> {
-    caller.in_person(t!(errors.follow_live_updates))?;
+pub async fn load_update(system: &System, caller: &Caller, since: i64) -> Result<LiveUpdate, Error> {
+    caller.require_in_person(t!(errors.follow_live_updates))?;
     let organization = caller.organization;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -35,65 +35,76 @@ pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNe
     let (mut events, mut kinds) = (Vec::new(), Vec::new());
     if last > since {
         let roster = facts::roster(&tx, organization).await?;
-        events = log::of_requests_after(&tx, organization, since, MOST + 1, &roster).await?;
-        kinds = log::kinds_of_sessions_after(&tx, organization, since).await?;
+        events = log::request_events_after(&tx, organization, since, MAX_EVENTS_PER_UPDATE + 1, &roster).await?;
+        kinds = log::session_event_kinds_after(&tx, organization, since).await?;
     }
-    let more = events.len() as u64 > MOST;
+    let more = events.len() as u64 > MAX_EVENTS_PER_UPDATE;
     if more {
         events.remove(0);
     }
-    let waiting = requests::waiting_for(&tx, caller, system.now()).await?;
+    let waiting = requests::ids_needing_approval(&tx, caller, system.now()).await?;
     let needed = events.iter().any(|event| waiting.contains(&event.request.id.0));
     let waiting = waiting.len() as u64;
-    let unread = notifications::unread(&tx, caller, Some(crate::notifications::UNREAD_MOST)).await?;
+    let unread = notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT)).await?;
     let unread = unread.notifications + unread.alerts;
-    let (running, sessions) = (kinds.iter().any(|kind| begins_or_ends(*kind)), !kinds.is_empty());
-    Ok(LiveNews { last, organization, events, more, running, sessions, needed, counts: LiveCounts { waiting, unread } })
+    let (running, sessions) = (kinds.iter().any(|kind| is_session_start_or_end(*kind)), !kinds.is_empty());
+    Ok(LiveUpdate {
+        last,
+        organization,
+        events,
+        more,
+        running,
+        sessions,
+        needed,
+        counts: LiveCounts { waiting, unread },
+    })
 }
 
 /// Returns whether an event of this kind starts or ends a break-glass session.
-const fn begins_or_ends(kind: EventKind) -> bool {
+const fn is_session_start_or_end(kind: EventKind) -> bool {
     matches!(kind, EventKind::BreakGlassStarted | EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired)
 }
 
 /// One client's subscription to live updates.
 #[derive(Debug)]
-pub struct Follow {
+pub struct LiveSubscription {
     system: System,
     caller: Caller,
-    following: Following,
+    change_listener: ChangeSubscription,
     /// The sequence number of the last event that the client has.
     since: i64,
-    told: Option<LiveCounts>,
+    last_sent_counts: Option<LiveCounts>,
 }
 
-impl Follow {
+impl LiveSubscription {
     /// Subscribes to the events after `since`, or to future events if it's `None`. The first update is returned without
     /// waiting.
     pub async fn since(system: System, caller: Caller, since: Option<i64>) -> Result<Self, Error> {
         // Subscribe before reading the log, so that no event is missed in between.
-        let following = system.store.changes().follow(caller.organization);
+        let following = system.store.changes().subscribe(caller.organization);
         let since = match since {
             Some(since) => since,
             None => sequence(&system, &caller).await?,
         };
-        Ok(Self { system, caller, following, since, told: None })
+        Ok(Self { system, caller, change_listener: following, since, last_sent_counts: None })
     }
 
     /// Waits up to `max_wait` for a change, and returns the update, or `None` if nothing changed. Also checks after a
     /// timeout, because passing deadlines send no signal and signals from other processes can be lost. Fails like
     /// [`load_update`].
-    pub async fn next(&mut self, patience: Duration) -> Result<Option<LiveNews>, Error> {
-        if self.told.is_some() && tokio::time::timeout(patience, self.following.changed()).await.is_ok() {
-            tokio::time::sleep(TOGETHER).await;
+    pub async fn next(&mut self, max_wait: Duration) -> Result<Option<LiveUpdate>, Error> {
+        if self.last_sent_counts.is_some()
+            && tokio::time::timeout(max_wait, self.change_listener.changed()).await.is_ok()
+        {
+            tokio::time::sleep(DEBOUNCE_DELAY).await;
         }
         let _permit = self.system.live_reads().acquire().await.or_internal()?;
-        self.following.skip_pending();
-        let news = news(&self.system, &self.caller, self.since).await?;
-        let same = news.events.is_empty() && !news.sessions && self.told == Some(news.counts);
+        self.change_listener.skip_pending();
+        let news = load_update(&self.system, &self.caller, self.since).await?;
+        let unchanged = news.events.is_empty() && !news.sessions && self.last_sent_counts == Some(news.counts);
         self.since = news.last;
-        self.told = Some(news.counts);
-        Ok((!same).then_some(news))
+        self.last_sent_counts = Some(news.counts);
+        Ok((!unchanged).then_some(news))
     }
 }
 
@@ -103,3 +114,6 @@ impl Follow {
 pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::live::*;

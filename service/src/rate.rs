@@ -10,20 +10,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Idle keys are evicted once the limiter holds more than this many.
-const KEYS: usize = 10_000;
+const EVICTION_THRESHOLD: usize = 10_000;
 
 /// A rate limiter with a separate quota for each key.
 #[derive(Debug)]
-pub(crate) struct Limiter<K: Hash + Eq + Clone>(RateLimiter<K, HashMapStateStore<K>, Ticks, NoOpMiddleware<Duration>>);
+pub(crate) struct KeyedRateLimiter<K: Hash + Eq + Clone>(
+    RateLimiter<K, HashMapStateStore<K>, LimiterClock, NoOpMiddleware<Duration>>,
+);
 
-impl<K: Hash + Eq + Clone> Limiter<K> {
+impl<K: Hash + Eq + Clone> KeyedRateLimiter<K> {
     pub fn new(quota: Quota, clock: Arc<dyn Clock>) -> Self {
-        Self(RateLimiter::hashmap_with_clock(quota, Ticks(clock)))
+        Self(RateLimiter::hashmap_with_clock(quota, LimiterClock(clock)))
     }
 
     /// Counts one use of a key. If the quota is used up, fails with the seconds to wait, at least 1.
-    pub fn count(&self, key: &K) -> Result<(), u64> {
-        if self.0.len() > KEYS {
+    pub fn try_acquire(&self, key: &K) -> Result<(), u64> {
+        if self.0.len() > EVICTION_THRESHOLD {
             self.0.retain_recent();
         }
         self.0.check_key(key).map_err(|until| {
@@ -35,9 +37,9 @@ impl<K: Hash + Eq + Clone> Limiter<K> {
 
 /// Adapts the service's clock to the rate limiter's clock trait.
 #[derive(Clone, Debug)]
-struct Ticks(Arc<dyn Clock>);
+struct LimiterClock(Arc<dyn Clock>);
 
-impl Ticking for Ticks {
+impl Ticking for LimiterClock {
     type Instant = Duration;
 
     fn now(&self) -> Duration {

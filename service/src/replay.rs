@@ -2,17 +2,18 @@
 //!
 //! The replay uses the current members and resources. See [`governance::replay`].
 
-use crate::bindings::place;
+use crate::bindings::resolve_place;
 use crate::store::{Tx, facts, policies, replay};
 use crate::{Caller, Error, OrInternal, System};
 use chrono::TimeDelta;
 use governance::ids::{MemberId, TemplateId};
 use governance::policy::{Binding, Mode, Policy, Template};
-use governance::replay::{Past, Replay, Tally};
+use governance::replay::{PastRequest, Replay, ReplayTally};
 use governance::wire::Ref;
 use governance::wire::policies::PlaceBody;
 use governance::wire::replays::{
-    DAYS, DAYS_MOST, DraftReplayBody, PLACES_MOST, ReplayBody, ReplayGroup, ReplayView, ReplayedRequest, WaitingView,
+    DEFAULT_REPLAY_DAYS, DraftReplayBody, MAX_REPLAY_DAYS, MAX_REPLAY_PLACES, ReplayBody, ReplayGroup, ReplayView,
+    ReplayedRequest, WaitingView,
 };
 use governance::{Facts, FieldErrors, Permission, Place, Scope};
 use std::collections::BTreeSet;
@@ -22,7 +23,7 @@ use uuid::Uuid;
 /// Replays a policy's current version, an earlier version or a draft, at the policy's bindings or at the resources in
 /// the body. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
-pub async fn of_policy(
+pub async fn replay_policy(
     system: &System,
     caller: &Caller,
     id: TemplateId,
@@ -32,14 +33,14 @@ pub async fn of_policy(
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let stored = policies::find(&tx, caller.organization, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let days = days(body.days)?;
+    let days = validate_days(body.days)?;
     let (version, template) = match (&body.policy, body.version) {
         (Some(_), Some(_)) => return Err(Error::field("version", t!(policies.version_or_draft))),
         (Some(draft), None) => (None, draft.check_for_save(&facts.roster, facts.directory.actions())?),
-        (None, wanted) => {
-            let wanted = wanted.unwrap_or(stored.current.version);
-            let saved = policies::version(&tx, id, wanted).await.map_err(|error| match error {
-                Error::NotFound(_) => Error::field("version", t!(policies.version_not_found, version = wanted)),
+        (None, requested) => {
+            let requested = requested.unwrap_or(stored.current.version);
+            let saved = policies::find_version(&tx, id, requested).await.map_err(|error| match error {
+                Error::NotFound(_) => Error::field("version", t!(policies.version_not_found, version = requested)),
                 other => other,
             })?;
             (Some(saved.version), saved.template)
@@ -47,78 +48,78 @@ pub async fn of_policy(
     };
     let mut observed = 0;
     let places = match &body.places {
-        Some(given) => places(given, &template, &facts)?,
+        Some(requested_places) => resolve_places(requested_places, &template, &facts)?,
         None => {
-            let (enforced, left): (Vec<_>, Vec<_>) = bound(id, template.scope, &facts)?
+            let (enforced, skipped): (Vec<_>, Vec<_>) = bindings_at_scope(id, template.scope, &facts)?
                 .into_iter()
                 .partition(|binding| body.observed || binding.mode == Mode::Enforce);
-            observed = left.len();
+            observed = skipped.len();
             enforced.into_iter().map(|binding| binding.place).collect()
         }
     };
     let policy = Policy { id, version: version.unwrap_or_default(), template };
-    let run = Run { policy, version, known_as: Some(id), places, observed, days };
-    run.over(&tx, system, caller, facts).await
+    let run = ReplayJob { policy, version, stored_id: Some(id), places, observed, days };
+    run.execute(&tx, system, caller, facts).await
 }
 
 /// Replays an unsaved policy at the resources in the body, or at every resource of its scope. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
-pub async fn of_draft(system: &System, caller: &Caller, body: &DraftReplayBody) -> Result<ReplayView, Error> {
+pub async fn replay_draft(system: &System, caller: &Caller, body: &DraftReplayBody) -> Result<ReplayView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let days = days(body.days)?;
+    let days = validate_days(body.days)?;
     let template = body.policy.check_for_save(&facts.roster, facts.directory.actions())?;
     let places = match &body.places {
-        Some(given) => places(given, &template, &facts)?,
+        Some(requested_places) => resolve_places(requested_places, &template, &facts)?,
         None => Place::all(template.scope, &facts.directory),
     };
     let policy = Policy { id: TemplateId(Uuid::nil()), version: 0, template };
-    let run = Run { policy, version: None, known_as: None, places, observed: 0, days };
-    run.over(&tx, system, caller, facts).await
+    let run = ReplayJob { policy, version: None, stored_id: None, places, observed: 0, days };
+    run.execute(&tx, system, caller, facts).await
 }
 
-fn days(wanted: Option<u32>) -> Result<u32, Error> {
-    let days = wanted.unwrap_or(DAYS);
-    if (1..=DAYS_MOST).contains(&days) {
+fn validate_days(requested: Option<u32>) -> Result<u32, Error> {
+    let days = requested.unwrap_or(DEFAULT_REPLAY_DAYS);
+    if (1..=MAX_REPLAY_DAYS).contains(&days) {
         Ok(days)
     } else {
-        Err(Error::field("days", t!(policies.days_range, most = DAYS_MOST)))
+        Err(Error::field("days", t!(policies.days_range, most = MAX_REPLAY_DAYS)))
     }
 }
 
 /// Returns the policy's bindings at `scope`. Fails if all its bindings have another scope, because there is no record
 /// of where a version of this scope applied.
-fn bound(policy: TemplateId, scope: Scope, facts: &Facts) -> Result<Vec<&Binding>, Error> {
-    let (here, elsewhere): (Vec<_>, Vec<_>) =
+fn bindings_at_scope(policy: TemplateId, scope: Scope, facts: &Facts) -> Result<Vec<&Binding>, Error> {
+    let (matching, other_scopes): (Vec<_>, Vec<_>) =
         facts.policies.bindings_of(policy).partition(|binding| binding.place.scope() == scope);
-    match elsewhere.first() {
-        Some(other) if here.is_empty() => {
+    match other_scopes.first() {
+        Some(other) if matching.is_empty() => {
             let level = other.place.scope();
-            let says = t!(policies.targets_required, scope, level);
-            Err(Error::field("places", says))
+            let message = t!(policies.targets_required, scope, level);
+            Err(Error::field("places", message))
         }
-        _ => Ok(here),
+        _ => Ok(matching),
     }
 }
 
 /// Resolves the requested resources, which must all have the policy's scope.
-fn places(given: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTreeSet<Place>, Error> {
-    if given.len() > PLACES_MOST {
-        return Err(Error::field("places", t!(errors.at_most, most = PLACES_MOST)));
+fn resolve_places(requested: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTreeSet<Place>, Error> {
+    if requested.len() > MAX_REPLAY_PLACES {
+        return Err(Error::field("places", t!(errors.at_most, most = MAX_REPLAY_PLACES)));
     }
     let mut errors = FieldErrors::default();
     let mut found = BTreeSet::new();
-    for (at, body) in given.iter().enumerate() {
-        match place(body, &facts.directory) {
+    for (index, body) in requested.iter().enumerate() {
+        match resolve_place(body, &facts.directory) {
             Ok(place) if place.scope() == template.scope => {
                 found.insert(place);
             }
-            Ok(_) => errors.add(format!("places[{at}]"), t!(policies.target_of_other_scope, scope = template.scope)),
-            Err(Error::Invalid(wrong)) => {
-                for error in wrong.0 {
+            Ok(_) => errors.add(format!("places[{index}]"), t!(policies.target_of_other_scope, scope = template.scope)),
+            Err(Error::Invalid(field_errors)) => {
+                for error in field_errors.0 {
                     let part = if error.field == "policy" { String::new() } else { format!(".{}", error.field) };
-                    errors.add(format!("places[{at}]{part}"), error.message);
+                    errors.add(format!("places[{index}]{part}"), error.message);
                 }
             }
             Err(other) => return Err(other),
@@ -128,33 +129,33 @@ fn places(given: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTr
 }
 
 /// The parameters of one replay.
-struct Run {
+struct ReplayJob {
     policy: Policy,
     /// The version number, or `None` for a draft.
     version: Option<u32>,
     /// The ID by which past requests refer to the policy, or `None` if it was never saved.
-    known_as: Option<TemplateId>,
+    stored_id: Option<TemplateId>,
     places: BTreeSet<Place>,
     /// The number of observe-mode bindings that are left out of the replay.
     observed: usize,
     days: u32,
 }
 
-impl Run {
-    async fn over(self, tx: &Tx, system: &System, caller: &Caller, facts: Facts) -> Result<ReplayView, Error> {
+impl ReplayJob {
+    async fn execute(self, tx: &Tx, system: &System, caller: &Caller, facts: Facts) -> Result<ReplayView, Error> {
         let until = system.now();
         let since = until - TimeDelta::days(self.days.into());
-        let period = replay::Period::find(tx, caller.organization, since).await?;
-        let mut reader = replay::Reader::new(period, self.known_as);
-        let (send, mut batches) = mpsc::channel::<Vec<Past>>(1);
+        let period = replay::ReplayPeriod::find(tx, caller.organization, since).await?;
+        let mut reader = replay::ReplayReader::new(period, self.stored_id);
+        let (send, mut batches) = mpsc::channel::<Vec<PastRequest>>(1);
         // Evaluate one batch on a blocking thread while the next one is loaded.
-        let looking = tokio::task::spawn_blocking(move || {
+        let evaluation = tokio::task::spawn_blocking(move || {
             let places: Vec<Place> = self.places.iter().copied().collect();
             let tally = {
                 let mut replay = Replay::new(&self.policy, &places, &facts);
                 while let Some(batch) = batches.blocking_recv() {
                     for past in &batch {
-                        replay.see(past);
+                        replay.add_request(past);
                     }
                 }
                 replay.tally
@@ -162,14 +163,14 @@ impl Run {
             (self, facts, tally)
         });
         loop {
-            let batch = reader.next(tx).await?;
+            let batch = reader.next_batch(tx).await?;
             if batch.is_empty() || send.send(batch).await.is_err() {
                 break;
             }
         }
         drop(send);
-        let (run, facts, tally) = looking.await.or_internal()?;
-        let pace = replay::pace(tx, period).await?;
+        let (run, facts, tally) = evaluation.await.or_internal()?;
+        let pace = replay::decision_pace(tx, period).await?;
         Ok(ReplayView {
             days: run.days,
             since,
@@ -182,37 +183,41 @@ impl Run {
             gone: tally.gone,
             gated_then: tally.gated_then,
             gated_now: tally.gated_now,
-            waiting: pace.map(|pace| WaitingView::of(&pace, &tally)),
-            differences: groups(tx, &tally, &facts).await?,
+            waiting: pace.map(|pace| WaitingView::estimate(&pace, &tally)),
+            differences: build_difference_groups(tx, &tally, &facts).await?,
         })
     }
 }
 
-async fn groups(tx: &Tx, tally: &Tally, facts: &Facts) -> Result<Vec<ReplayGroup>, Error> {
+async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) -> Result<Vec<ReplayGroup>, Error> {
     let ids = tally.groups.values().flat_map(|group| &group.listed).map(|listed| listed.id);
-    let told = replay::told(tx, ids).await?;
-    let named = |id: &MemberId| Ref::new(id.0, facts.roster.member_name(*id));
-    let group = |(difference, group): (&governance::replay::Difference, &governance::replay::Group)| ReplayGroup {
-        difference: *difference,
-        says: difference.says().to_owned(),
-        count: group.count,
-        requests: (group.listed.iter())
-            .filter_map(|listed| {
-                let told = told.get(&listed.id)?;
-                Some(ReplayedRequest {
-                    id: listed.id,
-                    number: told.number,
-                    action: told.action,
-                    verb: told.verb.clone(),
-                    target: told.target_name.clone(),
-                    requester: named(&told.requester),
-                    created_at: told.opened_at,
-                    gained: listed.gained.iter().map(named).collect(),
-                    lost: listed.lost.iter().map(named).collect(),
-                    quorum: listed.quorum,
+    let details = replay::load_summaries(tx, ids).await?;
+    let member_ref = |id: &MemberId| Ref::new(id.0, facts.roster.member_name(*id));
+    let group =
+        |(difference, group): (&governance::replay::Difference, &governance::replay::DifferenceGroup)| ReplayGroup {
+            difference: *difference,
+            says: difference.description().to_owned(),
+            count: group.count,
+            requests: (group.listed.iter())
+                .filter_map(|listed| {
+                    let details = details.get(&listed.id)?;
+                    Some(ReplayedRequest {
+                        id: listed.id,
+                        number: details.number,
+                        action: details.action,
+                        verb: details.verb.clone(),
+                        target: details.target_name.clone(),
+                        requester: member_ref(&details.requester),
+                        created_at: details.opened_at,
+                        gained: listed.gained.iter().map(member_ref).collect(),
+                        lost: listed.lost.iter().map(member_ref).collect(),
+                        quorum: listed.quorum,
+                    })
                 })
-            })
-            .collect(),
-    };
+                .collect(),
+        };
     Ok(tally.groups.iter().map(group).collect())
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::replay::*;

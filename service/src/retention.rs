@@ -15,30 +15,30 @@ use governance::wire::privacy::Retention;
 use governance::{Permission, Timestamp};
 use sha2::{Digest, Sha256};
 
-const PIECE: u64 = 500;
+const PURGE_BATCH_SIZE: u64 = 500;
 
 /// Returns the retention setting of the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    store::show(&tx, caller.organization).await
+    store::load_settings(&tx, caller.organization).await
 }
 
 /// Changes the retention setting. Requires `organization.manage`.
 #[tracing::instrument(skip_all)]
-pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Result<Retention, Error> {
+pub async fn change(system: &System, caller: &Caller, retention: Retention) -> Result<Retention, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
-    let after = wanted.check()?;
-    let before = store::show(&tx, caller.organization).await?;
+    let after = retention.check()?;
+    let before = store::load_settings(&tx, caller.organization).await?;
     if before != after {
-        store::change(&tx, caller.organization, after).await?;
+        store::save_settings(&tx, caller.organization, after).await?;
         let name = organizations::reference(&tx, caller.organization).await?.name;
-        let change = t!(directory.changed_retention, after = after.says(), before = before.says());
+        let change = t!(directory.changed_retention, after = after.describe(), before = before.describe());
         let happening = Happening::OrganizationChanged { change };
-        events::tell(&tx, system, caller, t!(subjects.organization, name), happening).await?;
+        events::record(&tx, system, caller, t!(subjects.organization, name), happening).await?;
     }
     tx.commit().await?;
     Ok(after)
@@ -46,34 +46,38 @@ pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Resu
 
 /// A batch of one organization's payloads that are past the retention period.
 #[derive(Clone, Debug)]
-pub struct Outdated {
+pub struct ExpiredPayloads {
     pub organization: OrganizationRef,
-    months: u32,
+    retention_months: u32,
     /// The id, number and payload digest of each request.
     requests: Vec<(RequestId, i64, String)>,
 }
 
 /// Returns the next batch of expired payloads from any organization, or `None` if there are none.
 #[tracing::instrument(skip_all)]
-pub async fn outdated(system: &System) -> Result<Option<Outdated>, Error> {
+pub async fn next_expired_batch(system: &System) -> Result<Option<ExpiredPayloads>, Error> {
     let tx = system.store.read().await?;
-    for id in organizations::all(&tx).await? {
-        let months = store::show(&tx, id).await?.payload_months;
-        let Some(before) = since(system.now(), months) else { continue };
-        let requests = store::outdated(&tx, id, before, PIECE).await?;
+    for id in organizations::list_ids(&tx).await? {
+        let months = store::load_settings(&tx, id).await?.payload_months;
+        let Some(cutoff) = retention_cutoff(system.now(), months) else { continue };
+        let requests = store::find_purgeable(&tx, id, cutoff, PURGE_BATCH_SIZE).await?;
         if !requests.is_empty() {
-            return Ok(Some(Outdated { organization: organizations::reference(&tx, id).await?, months, requests }));
+            return Ok(Some(ExpiredPayloads {
+                organization: organizations::reference(&tx, id).await?,
+                retention_months: months,
+                requests,
+            }));
         }
     }
     Ok(None)
 }
 
 /// Returns the time before which payloads have expired, or `None` if they never expire (`months` is 0).
-fn since(now: Timestamp, months: u32) -> Option<Timestamp> {
+fn retention_cutoff(now: Timestamp, months: u32) -> Option<Timestamp> {
     now.checked_sub_months(Months::new(months)).filter(|_| months > 0)
 }
 
-impl Outdated {
+impl ExpiredPayloads {
     /// Returns the export's file name, with the lowest and highest request number:
     /// "countersign-payloads-acme-1-500.jsonl".
     pub fn file_name(&self) -> String {
@@ -83,27 +87,27 @@ impl Outdated {
     }
 
     /// Starts an export of these payloads.
-    pub fn export(&self) -> Export<'_> {
-        Export { outdated: self, next: 0, hash: Sha256::new() }
+    pub fn export(&self) -> PayloadExport<'_> {
+        PayloadExport { payloads: self, next_index: 0, hash: Sha256::new() }
     }
 }
 
 /// A streaming export: one JSON line per payload, then a line with a signature over all of them.
 #[derive(Debug)]
-pub struct Export<'a> {
-    outdated: &'a Outdated,
-    next: usize,
+pub struct PayloadExport<'a> {
+    payloads: &'a ExpiredPayloads,
+    next_index: usize,
     /// The running hash of the lines returned so far.
     hash: Sha256,
 }
 
-impl Export<'_> {
+impl PayloadExport<'_> {
     /// Returns the next line, or `None` at the end. The line is empty if another process has removed the payload.
     ///
     /// Fails with [`Error::Conflict`] if there is no signing key.
     pub async fn next(&mut self, system: &System) -> Result<Option<String>, Error> {
-        let Outdated { organization, requests, .. } = self.outdated;
-        let line = match requests.get(self.next) {
+        let ExpiredPayloads { organization, requests, .. } = self.payloads;
+        let line = match requests.get(self.next_index) {
             // Payloads can be large, so load one at a time.
             Some((request, number, digest)) => {
                 // Embed the stored JSON as it is. Parsing and serializing it again would round large numbers.
@@ -111,9 +115,9 @@ impl Export<'_> {
                     let about = format!("\"request\":\"{request}\",\"number\":{number},\"digest\":\"{digest}\"");
                     format!("{{{about},\"payload\":{payload}}}\n")
                 };
-                store::text(&system.store.read().await?, *request).await?.map_or_else(String::new, line)
+                store::payload_json(&system.store.read().await?, *request).await?.map_or_else(String::new, line)
             }
-            None if self.next == requests.len() => {
+            None if self.next_index == requests.len() => {
                 let lines = Hash(self.hash.clone().finalize().into());
                 let signed = SignedPayloads::sign(organization.id, lines, &signing_key(system).await?);
                 format!("{{\"signed\":{}}}\n", serde_json::to_string(&signed).or_internal()?)
@@ -121,25 +125,28 @@ impl Export<'_> {
             None => return Ok(None),
         };
         self.hash.update(&line);
-        self.next += 1;
+        self.next_index += 1;
         Ok(Some(line))
     }
 }
 
 /// Removes the payloads and records that in the audit log.
 #[tracing::instrument(skip_all)]
-pub async fn remove(system: &System, outdated: &Outdated) -> Result<(), Error> {
-    let Outdated { organization, months, requests } = outdated;
+pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Error> {
+    let ExpiredPayloads { organization, retention_months: months, requests } = expired;
     let ids: Vec<RequestId> = requests.iter().map(|(id, ..)| *id).collect();
     let tx = system.store.write().await?;
     organizations::lock(&tx, organization.id).await?;
-    let count = store::remove(&tx, &ids, *months, system.now()).await?;
+    let count = store::purge_payloads(&tx, &ids, *months, system.now()).await?;
     if count > 0 {
         let happening = Happening::PayloadsRemoved { count, months: *months };
         let subject = t!(subjects.organization, name = organization.name);
-        events::tell_of(&tx, system, organization.id, Actor::System, subject, happening).await?;
+        events::record_as(&tx, system, organization.id, Actor::System, subject, happening).await?;
     }
     tx.commit().await?;
     system.store.empty_write_ahead_log().await;
     Ok(())
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::retention::*;

@@ -19,26 +19,29 @@ pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) ->
     drop(tx);
     let (member, now) = (caller.member, system.now());
     // Finding the smallest set of approvers that completes the request can be slow.
-    let work = move || Ok(SimulationView::of(&body.check(&facts, member, now)?, &facts));
+    let work = move || Ok(SimulationView::from_scenario(&body.check(&facts, member, now)?, &facts));
     blocking(work).await?
 }
 
 /// Builds the input of a simulation from an existing request. Requires the same permissions as [`simulate`].
 #[tracing::instrument(skip_all)]
-pub async fn of_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
+pub async fn body_from_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;
-    Ok(SimulationBody::of(&request, &facts::load(&tx, caller.organization).await?))
+    Ok(SimulationBody::from_request(&request, &facts::load(&tx, caller.organization).await?))
 }
 
 async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let held = tx.permissions(caller).await?;
-    let enough = [Permission::RequestsOpen, Permission::PoliciesManage];
-    if enough.iter().any(|permission| held.contains(permission)) {
+    let accepted = [Permission::RequestsOpen, Permission::PoliciesManage];
+    if accepted.iter().any(|permission| held.contains(permission)) {
         Ok(())
     } else {
         Err(Error::Forbidden(Permission::RequestsOpen))
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::simulations::*;

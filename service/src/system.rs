@@ -5,15 +5,15 @@ use crate::accounts::password::Hashing;
 use crate::accounts::providers::Provider;
 use crate::actions::schema::SchemaChecker;
 use crate::clock::Clock;
-use crate::policies::Analyses;
-use crate::rate::Limiter;
-use crate::requests::Watcher;
+use crate::policies::AnalysisRunner;
+use crate::rate::KeyedRateLimiter;
+use crate::requests::LongPollWatcher;
 use crate::store::Store;
 use governance::Timestamp;
 use governance::audit::SigningKey;
 use governance::ids::TokenId;
 use governor::Quota;
-use messages::outgoing::Network;
+use messages::outgoing::AllowedNetwork;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
@@ -26,16 +26,16 @@ pub struct System {
     clock: Arc<dyn Clock>,
     base_url: Arc<str>,
     hashing: Hashing,
-    attempts: Arc<Attempts>,
-    token_rate: Option<Arc<Limiter<TokenId>>>,
-    analyses: Arc<Analyses>,
+    login_attempts: Arc<Attempts>,
+    token_rate_limiter: Option<Arc<KeyedRateLimiter<TokenId>>>,
+    analyses: Arc<AnalysisRunner>,
     schemas: SchemaChecker,
-    watcher: Watcher,
+    watcher: LongPollWatcher,
     /// Lets one open page at a time load its live updates, so that one change doesn't make hundreds of pages compete
     /// with other calls.
     live_reads: Arc<Semaphore>,
     audit_key: AuditKey,
-    egress: Arc<[Network]>,
+    egress: Arc<[AllowedNetwork]>,
     mail_from: Option<Arc<str>>,
     providers: Arc<[Provider]>,
     has_passwords: bool,
@@ -45,11 +45,11 @@ pub struct System {
 #[derive(Clone, Debug, Default)]
 pub(crate) enum AuditKey {
     #[default]
-    Kept,
+    InDatabase,
     /// The key was provided from outside the database.
-    Given(Arc<SigningKey>),
+    External(Arc<SigningKey>),
     /// An external key is configured, but couldn't be loaded. Holds the reason, as a sentence without a full stop.
-    Lost(Arc<str>),
+    Unavailable(Arc<str>),
 }
 
 impl System {
@@ -59,13 +59,13 @@ impl System {
             store,
             base_url: base_url.trim_end_matches('/').into(),
             hashing: Hashing::default(),
-            attempts: Arc::new(Attempts::new(clock.clone(), LoginLimits::default())),
-            token_rate: None,
+            login_attempts: Arc::new(Attempts::new(clock.clone(), LoginLimits::default())),
+            token_rate_limiter: None,
             analyses: Arc::default(),
             schemas: SchemaChecker::default(),
-            watcher: Watcher::default(),
+            watcher: LongPollWatcher::default(),
             live_reads: Arc::new(Semaphore::new(1)),
-            audit_key: AuditKey::Kept,
+            audit_key: AuditKey::InDatabase,
             egress: Arc::new([]),
             mail_from: None,
             providers: Arc::new([]),
@@ -84,27 +84,27 @@ impl System {
     #[must_use]
     pub fn with_login_limits(self, limits: LoginLimits) -> Self {
         let attempts = Arc::new(Attempts::new(self.clock.clone(), limits));
-        Self { attempts, ..self }
+        Self { login_attempts: attempts, ..self }
     }
 
     /// Limits each API token to `per_minute` requests, which can all come in one burst. The default is no limit.
     #[must_use]
-    pub fn with_token_rate(self, a_minute: NonZeroU32) -> Self {
-        let limiter = Limiter::new(Quota::per_minute(a_minute), self.clock.clone());
-        Self { token_rate: Some(Arc::new(limiter)), ..self }
+    pub fn with_token_rate(self, per_minute: NonZeroU32) -> Self {
+        let limiter = KeyedRateLimiter::new(Quota::per_minute(per_minute), self.clock.clone());
+        Self { token_rate_limiter: Some(Arc::new(limiter)), ..self }
     }
 
     /// Sets an external key for signing the audit log's checkpoints.
     #[must_use]
     pub fn with_audit_key(self, key: SigningKey) -> Self {
-        Self { audit_key: AuditKey::Given(Arc::new(key)), ..self }
+        Self { audit_key: AuditKey::External(Arc::new(key)), ..self }
     }
 
     /// Records that the external audit key couldn't be loaded. Auditors see `reason`, a sentence without a full stop.
     /// Only the features that need the key stop working.
     #[must_use]
-    pub fn without_audit_key(self, why: &str) -> Self {
-        Self { audit_key: AuditKey::Lost(why.into()), ..self }
+    pub fn without_audit_key(self, reason: &str) -> Self {
+        Self { audit_key: AuditKey::Unavailable(reason.into()), ..self }
     }
 
     pub(crate) fn audit_key(&self) -> &AuditKey {
@@ -113,19 +113,19 @@ impl System {
 
     /// Sets the networks that webhooks can call in addition to the public internet.
     #[must_use]
-    pub fn with_egress(self, allowed: Vec<Network>) -> Self {
+    pub fn with_egress(self, allowed: Vec<AllowedNetwork>) -> Self {
         Self { egress: allowed.into(), ..self }
     }
 
     /// Returns the networks that webhooks can call in addition to the public internet.
-    pub fn egress(&self) -> &[Network] {
+    pub fn egress(&self) -> &[AllowedNetwork] {
         &self.egress
     }
 
     /// Enables email, with this sender address. By default, no email is queued.
     #[must_use]
     pub fn with_mail(self, from: &str) -> Self {
-        Self { store: self.store.with_mails(), mail_from: Some(from.into()), ..self }
+        Self { store: self.store.with_mail_enabled(), mail_from: Some(from.into()), ..self }
     }
 
     /// Returns the sender address, or `None` if email is disabled.
@@ -171,18 +171,20 @@ impl System {
         &self.hashing
     }
 
-    pub(crate) fn attempts(&self) -> &Attempts {
-        &self.attempts
+    pub(crate) fn login_attempts(&self) -> &Attempts {
+        &self.login_attempts
     }
 
     /// Counts a call against an API token's rate limit. Fails with [`crate::Error::RateLimited`] if the limit is
     /// exceeded.
-    pub(crate) fn count_token(&self, id: TokenId) -> Result<(), crate::Error> {
-        self.token_rate.as_ref().map_or(Ok(()), |limiter| limiter.count(&id).map_err(crate::Error::RateLimited))
+    pub(crate) fn check_token_rate(&self, id: TokenId) -> Result<(), crate::Error> {
+        self.token_rate_limiter
+            .as_ref()
+            .map_or(Ok(()), |limiter| limiter.try_acquire(&id).map_err(crate::Error::RateLimited))
     }
 
     /// Returns the queue of policy analyses.
-    pub(crate) fn analyses(&self) -> &Arc<Analyses> {
+    pub(crate) fn analyses(&self) -> &Arc<AnalysisRunner> {
         &self.analyses
     }
 
@@ -190,7 +192,7 @@ impl System {
         &self.schemas
     }
 
-    pub(crate) fn watcher(&self) -> &Watcher {
+    pub(crate) fn watcher(&self) -> &LongPollWatcher {
         &self.watcher
     }
 

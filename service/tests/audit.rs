@@ -1,6 +1,6 @@
 //! The audit timeline: filters, pagination and CSV export.
 
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::Action;
 use governance::event::{Actor, Event, EventKind, Happening};
@@ -13,26 +13,31 @@ use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, TargetBody};
 use sea_orm::{EntityTrait, Set};
 use service::audit::export::{self, Format};
-use service::audit::{self, Filter};
-use service::page::Seek;
+use service::audit::{self, AuditFilter};
+use service::page::PageRequest;
 use service::store::entities::break_glass_sessions;
 use service::store::events;
-use service::store::log::search::LOOKED_AT;
+use service::store::log::search::MAX_SCANNED_EVENTS;
 use service::{Caller, bindings, directory, policies, requests};
 
 /// Returns one page of matching events, and the cursor of the next page.
-async fn page(world: &World, caller: &Caller, filter: &Filter, seek: Seek) -> (Vec<EventView>, Option<String>) {
+async fn fetch_page(
+    world: &World,
+    caller: &Caller,
+    filter: &AuditFilter,
+    seek: PageRequest,
+) -> (Vec<EventView>, Option<String>) {
     let page = audit::list(&world.system, caller, filter, &seek).await.unwrap();
     (page.items, page.next)
 }
 
 /// Returns the first page of matching events as "kind subject" lines, oldest first.
-async fn told(world: &World, caller: &Caller, filter: &Filter) -> Vec<String> {
-    let (events, _) = page(world, caller, filter, Seek::first()).await;
+async fn event_lines(world: &World, caller: &Caller, filter: &AuditFilter) -> Vec<String> {
+    let (events, _) = fetch_page(world, caller, filter, PageRequest::first()).await;
     events.iter().rev().map(|event| format!("{} {}", event.kind.unwrap().key(), event.subject)).collect()
 }
 
-async fn open(world: &World, caller: &Caller, environment: &str, reason: &str) -> RequestId {
+async fn open_deployment(world: &World, caller: &Caller, environment: &str, reason: &str) -> RequestId {
     let body = OpenBody {
         action: Action::ReleaseDeploy.key().to_owned(),
         target: TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None },
@@ -43,7 +48,7 @@ async fn open(world: &World, caller: &Caller, environment: &str, reason: &str) -
 }
 
 /// Appends events by Bo, one minute apart.
-async fn append(world: &World, cast: &Cast, session: Option<BreakGlassSessionId>, happenings: Vec<Happening>) {
+async fn append_events(world: &World, cast: &Cast, session: Option<BreakGlassSessionId>, happenings: Vec<Happening>) {
     let tx = world.system.store.write().await.unwrap();
     let events: Vec<Event> = (0i32..)
         .zip(happenings)
@@ -65,8 +70,8 @@ async fn append(world: &World, cast: &Cast, session: Option<BreakGlassSessionId>
 }
 
 /// Inserts a break-glass session held by Bo.
-async fn session(world: &World, cast: &Cast) -> BreakGlassSessionId {
-    let request = open(world, &cast.bo, "staging", "Break the glass").await;
+async fn insert_session(world: &World, cast: &Cast) -> BreakGlassSessionId {
+    let request = open_deployment(world, &cast.bo, "staging", "Break the glass").await;
     let id = BreakGlassSessionId(world.system.new_id());
     let row = break_glass_sessions::ActiveModel {
         id: Set(id.0),
@@ -87,29 +92,29 @@ async fn session(world: &World, cast: &Cast) -> BreakGlassSessionId {
     id
 }
 
-fn commented(comment: &str) -> Happening {
+fn event_with_text(comment: &str) -> Happening {
     Happening::FollowUpDone { what: comment.to_owned(), owner: None, due: None }
 }
 
 #[tokio::test]
-async fn what_happens_to_a_resource_is_found_by_it_and_by_what_holds_it() {
+async fn events_are_found_by_their_resource_and_by_its_parents() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let policy = policies::create(system, &cast.di, &production_gate_body(), None).await.unwrap().id;
     let bind =
         BindBody { policy: policy.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(system, &cast.di, &bind, "", None).await.unwrap();
-    open(&world, &cast.el, "production", "Fix checkout").await;
-    open(&world, &cast.el, "staging", "Try it").await;
-    world.project(&cast.di, "web").await;
+    open_deployment(&world, &cast.el, "production", "Fix checkout").await;
+    open_deployment(&world, &cast.el, "staging", "Try it").await;
+    world.create_project(&cast.di, "web").await;
 
     let place = |project: &str, environment: &str, cluster: &str| {
         let given = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-        Filter {
+        AuditFilter {
             project: given(project),
             environment: given(environment),
             cluster: given(cluster),
-            ..Filter::default()
+            ..AuditFilter::default()
         }
     };
     let in_production = [
@@ -129,12 +134,12 @@ async fn what_happens_to_a_resource_is_found_by_it_and_by_what_holds_it() {
         place("", &production, ""),
         place("api", "", "eu-1"),
     ] {
-        assert_eq!(told(&world, &cast.di, &filter).await, in_production, "{filter:?}");
+        assert_eq!(event_lines(&world, &cast.di, &filter).await, in_production, "{filter:?}");
     }
-    let on_eu_1 = told(&world, &cast.di, &place("", "", "eu-1")).await;
+    let on_eu_1 = event_lines(&world, &cast.di, &place("", "", "eu-1")).await;
     assert_eq!(on_eu_1[0], "cluster.created cluster eu-1");
     assert_eq!(on_eu_1[1..], in_production);
-    let in_api = told(&world, &cast.di, &place("api", "", "")).await;
+    let in_api = event_lines(&world, &cast.di, &place("api", "", "")).await;
     assert_eq!(in_api[0], "project.created project api");
     assert!(in_api.contains(&"request.opened #3 release.deploy to api / staging".to_owned()), "{in_api:?}");
     assert!(!in_api.iter().any(|event| event.contains("web")), "{in_api:?}");
@@ -142,15 +147,15 @@ async fn what_happens_to_a_resource_is_found_by_it_and_by_what_holds_it() {
     for nothing in
         [place("no", "", ""), place("", "web/production", ""), place("web", "production", ""), place("", "", "no")]
     {
-        assert!(told(&world, &cast.di, &nothing).await.is_empty(), "{nothing:?}");
+        assert!(event_lines(&world, &cast.di, &nothing).await.is_empty(), "{nothing:?}");
     }
 }
 
 #[tokio::test]
-async fn an_event_stays_at_the_cluster_that_hosted_its_environment_then() {
+async fn event_keeps_its_cluster_when_the_environment_moves() {
     let (world, cast) = world_with_cast().await;
-    open(&world, &cast.el, "production", "Fix checkout").await;
-    world.cluster(&cast.di, "us-1", None).await;
+    open_deployment(&world, &cast.el, "production", "Fix checkout").await;
+    world.create_cluster(&cast.di, "us-1", None).await;
     let moved = EnvironmentBody {
         project: "api".into(),
         name: "production".into(),
@@ -159,70 +164,73 @@ async fn an_event_stays_at_the_cluster_that_hosted_its_environment_then() {
         labels: None,
     };
     directory::environments::update(&world.system, &cast.di, cast.production, moved).await.unwrap();
-    let at = |cluster: &str| Filter { cluster: Some(cluster.to_owned()), ..Filter::default() };
-    let before = told(&world, &cast.di, &at("eu-1")).await;
+    let at = |cluster: &str| AuditFilter { cluster: Some(cluster.to_owned()), ..AuditFilter::default() };
+    let before = event_lines(&world, &cast.di, &at("eu-1")).await;
     assert!(before.iter().any(|event| event.starts_with("request.opened")), "{before:?}");
-    let after = told(&world, &cast.di, &at("us-1")).await;
+    let after = event_lines(&world, &cast.di, &at("us-1")).await;
     assert_eq!(after, ["cluster.created cluster us-1", "environment.changed environment api / production"]);
 }
 
 #[tokio::test]
-async fn what_was_deleted_is_found_by_its_id() {
+async fn events_of_a_deleted_resource_are_found_by_its_id() {
     let (world, cast) = world_with_cast().await;
     directory::environments::delete(&world.system, &cast.di, cast.staging).await.unwrap();
-    let by = |text: String| Filter { environment: Some(text), ..Filter::default() };
-    let found = told(&world, &cast.di, &by(cast.staging.to_string())).await;
+    let by = |text: String| AuditFilter { environment: Some(text), ..AuditFilter::default() };
+    let found = event_lines(&world, &cast.di, &by(cast.staging.to_string())).await;
     let staging = "environment api / staging";
     assert_eq!(found, [format!("environment.created {staging}"), format!("environment.deleted {staging}")]);
-    assert!(told(&world, &cast.di, &by("api/staging".into())).await.is_empty());
+    assert!(event_lines(&world, &cast.di, &by("api/staging".into())).await.is_empty());
 }
 
 #[tokio::test]
-async fn an_actor_a_kind_a_request_and_a_session_each_narrow_it_and_together_even_more() {
+async fn actor_kind_request_and_session_filters_work_alone_and_combined() {
     let (world, cast) = world_with_cast().await;
-    let first = open(&world, &cast.el, "staging", "One").await;
-    open(&world, &cast.ana, "staging", "Two").await;
-    let session = session(&world, &cast).await;
-    append(&world, &cast, Some(session), vec![commented("done")]).await;
+    let first = open_deployment(&world, &cast.el, "staging", "One").await;
+    open_deployment(&world, &cast.ana, "staging", "Two").await;
+    let session = insert_session(&world, &cast).await;
+    append_events(&world, &cast, Some(session), vec![event_with_text("done")]).await;
 
     let every = |events: &[EventView], fits: fn(&EventView) -> bool| !events.is_empty() && events.iter().all(fits);
-    let find = async |filter: Filter| page(&world, &cast.di, &filter, Seek::first()).await.0;
-    let by_el = find(Filter { actor: Some("el@example.com".into()), ..Filter::default() }).await;
+    let find = async |filter: AuditFilter| fetch_page(&world, &cast.di, &filter, PageRequest::first()).await.0;
+    let by_el = find(AuditFilter { actor: Some("el@example.com".into()), ..AuditFilter::default() }).await;
     assert!(every(&by_el, |event| event.actor.as_ref().unwrap().name == "El"), "{by_el:?}");
-    assert!(find(Filter { actor: Some("nobody".into()), ..Filter::default() }).await.is_empty());
+    assert!(find(AuditFilter { actor: Some("nobody".into()), ..AuditFilter::default() }).await.is_empty());
 
     for request in [first.to_string(), "1".into(), "#1".into()] {
-        let of_first = find(Filter { request: Some(request), ..Filter::default() }).await;
+        let of_first = find(AuditFilter { request: Some(request), ..AuditFilter::default() }).await;
         assert!(every(&of_first, |event| event.request.as_ref().unwrap().number == 1), "{of_first:?}");
         assert!(of_first.len() > 1);
     }
     for nothing in ["99", "#", "one"] {
-        assert!(find(Filter { request: Some(nothing.into()), ..Filter::default() }).await.is_empty(), "{nothing}");
+        assert!(
+            find(AuditFilter { request: Some(nothing.into()), ..AuditFilter::default() }).await.is_empty(),
+            "{nothing}"
+        );
     }
 
-    let of_session = find(Filter { session: Some(session), ..Filter::default() }).await;
+    let of_session = find(AuditFilter { session: Some(session), ..AuditFilter::default() }).await;
     assert_eq!(of_session.len(), 1);
     let seen = of_session[0].session.as_ref().unwrap();
     assert_eq!((seen.id, seen.holder.name.as_str(), of_session[0].prominent), (session, "Bo", true));
-    assert_eq!(find(Filter { prominent: true, ..Filter::default() }).await, of_session);
+    assert_eq!(find(AuditFilter { prominent: true, ..AuditFilter::default() }).await, of_session);
 
     let kinds = vec![EventKind::TeamCreated, EventKind::RequestOpened, EventKind::TeamCreated];
-    let either = find(Filter { kinds: kinds.clone(), ..Filter::default() }).await;
+    let either = find(AuditFilter { kinds: kinds.clone(), ..AuditFilter::default() }).await;
     assert!(every(&either, |event| matches!(event.kind, Some(EventKind::TeamCreated | EventKind::RequestOpened))));
     assert_eq!(either.len(), 6, "three teams and three requests");
     assert!(either.is_sorted_by_key(|event| -event.sequence));
-    let both = find(Filter { kinds, actor: Some("El".into()), ..Filter::default() }).await;
+    let both = find(AuditFilter { kinds, actor: Some("El".into()), ..AuditFilter::default() }).await;
     assert_eq!(both.iter().filter_map(|event| event.kind).collect::<Vec<_>>(), [EventKind::RequestOpened]);
 }
 
 #[tokio::test]
-async fn a_text_is_found_in_subject_and_detail_whatever_its_case_and_wildcards_stand_for_themselves() {
+async fn text_search_ignores_case_and_treats_wildcards_literally() {
     let (world, cast) = world_with_cast().await;
     let comments = ["Ölçüm \"güncelle\"", "100% CPU", "Fix a_b", "C:\\temp"];
-    append(&world, &cast, None, comments.map(commented).to_vec()).await;
+    append_events(&world, &cast, None, comments.map(event_with_text).to_vec()).await;
     let find = async |text: &str| {
-        let filter = Filter { text: Some(text.into()), ..Filter::default() };
-        let (events, _) = page(&world, &cast.di, &filter, Seek::first()).await;
+        let filter = AuditFilter { text: Some(text.into()), ..AuditFilter::default() };
+        let (events, _) = fetch_page(&world, &cast.di, &filter, PageRequest::first()).await;
         events.into_iter().map(|event| event.text.unwrap_or(event.subject)).collect::<Vec<_>>()
     };
     for (text, comment) in [
@@ -248,26 +256,27 @@ async fn a_text_is_found_in_subject_and_detail_whatever_its_case_and_wildcards_s
 }
 
 #[tokio::test]
-async fn pages_follow_each_other_without_a_gap_or_a_repetition_whatever_narrows_them() {
+async fn pagination_has_no_gaps_or_duplicates_with_any_filter() {
     let (world, cast) = world_with_cast().await;
-    append(&world, &cast, None, (0..12).map(|number| commented(&format!("part {number}"))).collect()).await;
+    append_events(&world, &cast, None, (0..12).map(|number| event_with_text(&format!("part {number}"))).collect())
+        .await;
     let kinds = vec![EventKind::FollowUpDone, EventKind::TeamCreated, EventKind::ProjectCreated];
     for filter in [
-        Filter::default(),
-        Filter { kinds, ..Filter::default() },
-        Filter { from: Some(noon()), ..Filter::default() },
-        Filter { until: Some(noon() + TimeDelta::minutes(9)), ..Filter::default() },
-        Filter { text: Some("part".into()), ..Filter::default() },
-        Filter { text: Some("part".into()), from: Some(noon()), ..Filter::default() },
+        AuditFilter::default(),
+        AuditFilter { kinds, ..AuditFilter::default() },
+        AuditFilter { from: Some(noon()), ..AuditFilter::default() },
+        AuditFilter { until: Some(noon() + TimeDelta::minutes(9)), ..AuditFilter::default() },
+        AuditFilter { text: Some("part".into()), ..AuditFilter::default() },
+        AuditFilter { text: Some("part".into()), from: Some(noon()), ..AuditFilter::default() },
     ] {
-        let (whole, end) = page(&world, &cast.di, &filter, Seek::first()).await;
+        let (whole, end) = fetch_page(&world, &cast.di, &filter, PageRequest::first()).await;
         assert!(whole.len() > 8 && end.is_none(), "{filter:?}");
         let newest = whole.iter().map(|event| event.sequence).max().unwrap();
         let (mut walked, mut after) = (Vec::new(), None);
         loop {
             // Events appended between pages don't shift the existing ones.
-            append(&world, &cast, None, vec![commented("part of what came later")]).await;
-            let (events, next) = page(&world, &cast.di, &filter, Seek { after, limit: Some(5) }).await;
+            append_events(&world, &cast, None, vec![event_with_text("part of what came later")]).await;
+            let (events, next) = fetch_page(&world, &cast.di, &filter, PageRequest { after, limit: Some(5) }).await;
             walked.extend(events.into_iter().filter(|event| event.sequence <= newest));
             after = next;
             if after.is_none() {
@@ -279,72 +288,76 @@ async fn pages_follow_each_other_without_a_gap_or_a_repetition_whatever_narrows_
 }
 
 #[tokio::test]
-async fn a_span_of_time_is_told_by_time_even_where_clocks_disagreed() {
+async fn time_range_is_ordered_by_time_even_with_clock_skew() {
     let (world, cast) = world_with_cast().await;
-    append(&world, &cast, None, (0..3).map(|number| commented(&format!("early {number}"))).collect()).await;
-    append(&world, &cast, None, (0..3).map(|number| commented(&format!("late {number}"))).collect()).await;
+    append_events(&world, &cast, None, (0..3).map(|number| event_with_text(&format!("early {number}"))).collect())
+        .await;
+    append_events(&world, &cast, None, (0..3).map(|number| event_with_text(&format!("late {number}"))).collect()).await;
     let from = noon() + TimeDelta::minutes(1);
-    let filter = Filter { from: Some(from), until: Some(from + TimeDelta::minutes(1)), ..Filter::default() };
-    let (events, _) = page(&world, &cast.di, &filter, Seek::first()).await;
+    let filter = AuditFilter { from: Some(from), until: Some(from + TimeDelta::minutes(1)), ..AuditFilter::default() };
+    let (events, _) = fetch_page(&world, &cast.di, &filter, PageRequest::first()).await;
     let texts: Vec<_> = events.iter().map(|event| event.text.as_deref().unwrap()).collect();
     assert_eq!(texts, ["late 1", "early 1"]);
-    let by_time = Filter { from: Some(from), ..Filter::default() };
-    let first = page(&world, &cast.di, &by_time, Seek { after: None, limit: Some(2) }).await;
+    let by_time = AuditFilter { from: Some(from), ..AuditFilter::default() };
+    let first = fetch_page(&world, &cast.di, &by_time, PageRequest { after: None, limit: Some(2) }).await;
     let texts: Vec<_> = first.0.iter().map(|event| event.text.as_deref().unwrap()).collect();
     assert_eq!(texts, ["late 2", "early 2"]);
-    let elsewhere = Seek { after: first.1, limit: None };
-    let refused = audit::list(&world.system, &cast.di, &Filter::default(), &elsewhere).await;
-    assert_eq!(field(refused, "after"), "belongs to a page in another order");
+    let elsewhere = PageRequest { after: first.1, limit: None };
+    let refused = audit::list(&world.system, &cast.di, &AuditFilter::default(), &elsewhere).await;
+    assert_eq!(field_error(refused, "after"), "belongs to a page in another order");
 }
 
 #[tokio::test]
-async fn a_text_that_is_nowhere_is_looked_for_in_so_many_events_a_page_and_no_more() {
+async fn text_search_scans_a_limited_number_of_events_per_page() {
     let (world, cast) = world_with_cast().await;
-    append(&world, &cast, None, vec![commented("the needle")]).await;
-    let many = usize::try_from(LOOKED_AT).unwrap();
-    append(&world, &cast, None, (0..many).map(|_| commented("hay")).collect()).await;
-    let filter = Filter { text: Some("needle".into()), ..Filter::default() };
-    let (events, next) = page(&world, &cast.di, &filter, Seek::default()).await;
+    append_events(&world, &cast, None, vec![event_with_text("the needle")]).await;
+    let many = usize::try_from(MAX_SCANNED_EVENTS).unwrap();
+    append_events(&world, &cast, None, (0..many).map(|_| event_with_text("hay")).collect()).await;
+    let filter = AuditFilter { text: Some("needle".into()), ..AuditFilter::default() };
+    let (events, next) = fetch_page(&world, &cast.di, &filter, PageRequest::default()).await;
     assert!(events.is_empty() && next.is_some());
-    let (events, next) = page(&world, &cast.di, &filter, Seek { after: next, limit: None }).await;
+    let (events, next) = fetch_page(&world, &cast.di, &filter, PageRequest { after: next, limit: None }).await;
     assert_eq!((events.len(), next), (1, None));
 
     // With two kinds, each gets half of the scan limit.
-    let filter = Filter { kinds: vec![EventKind::FollowUpDone, EventKind::TeamCreated], ..filter };
+    let filter = AuditFilter { kinds: vec![EventKind::FollowUpDone, EventKind::TeamCreated], ..filter };
     let mut after = None;
     for _ in 0..2 {
-        let (events, next) = page(&world, &cast.di, &filter, Seek { after, limit: None }).await;
+        let (events, next) = fetch_page(&world, &cast.di, &filter, PageRequest { after, limit: None }).await;
         assert!(events.is_empty() && next.is_some());
         after = next;
     }
-    let (events, next) = page(&world, &cast.di, &filter, Seek { after, limit: None }).await;
+    let (events, next) = fetch_page(&world, &cast.di, &filter, PageRequest { after, limit: None }).await;
     assert_eq!((events.len(), next), (1, None));
 }
 
 #[tokio::test]
-async fn the_log_is_read_by_those_who_may_and_holds_nothing_of_another_organization() {
+async fn log_requires_permission_and_excludes_other_organizations() {
     let (world, cast) = world_with_cast().await;
     let zoe = world.other_owner().await;
-    let first = open(&world, &cast.el, "staging", "One").await;
+    let first = open_deployment(&world, &cast.el, "staging", "One").await;
     for filter in [
-        Filter { request: Some(first.to_string()), ..Filter::default() },
-        Filter { project: Some(cast.api.to_string()), ..Filter::default() },
-        Filter { actor: Some(cast.di.member.to_string()), ..Filter::default() },
+        AuditFilter { request: Some(first.to_string()), ..AuditFilter::default() },
+        AuditFilter { project: Some(cast.api.to_string()), ..AuditFilter::default() },
+        AuditFilter { actor: Some(cast.di.member.to_string()), ..AuditFilter::default() },
     ] {
-        assert!(told(&world, &zoe, &filter).await.is_empty(), "{filter:?}");
-        assert_eq!(rows(&read(&world, &zoe, &filter).await).len(), 1, "{filter:?}");
+        assert!(event_lines(&world, &zoe, &filter).await.is_empty(), "{filter:?}");
+        assert_eq!(parse_csv(&export_csv(&world, &zoe, &filter).await).len(), 1, "{filter:?}");
     }
-    let all = read(&world, &zoe, &Filter::default()).await;
+    let all = export_csv(&world, &zoe, &AuditFilter::default()).await;
     assert!(!all.contains("api") && all.contains("Zoe"), "{all}");
     let missing = "you need the permission audit.read for that";
-    assert_eq!(no(audit::list(&world.system, &cast.el, &Filter::default(), &Seek::default()).await), missing);
-    assert_eq!(no(export::begin(&world.system, &cast.el, &Filter::default(), Format::Csv).await), missing);
+    assert_eq!(
+        error_text(audit::list(&world.system, &cast.el, &AuditFilter::default(), &PageRequest::default()).await),
+        missing
+    );
+    assert_eq!(error_text(export::begin(&world.system, &cast.el, &AuditFilter::default(), Format::Csv).await), missing);
     let token = world.token(&cast.di, &["requests.read"]).await;
     let scope = "this token needs the scope audit.read";
-    assert_eq!(no(export::begin(&world.system, &token, &Filter::default(), Format::Csv).await), scope);
+    assert_eq!(error_text(export::begin(&world.system, &token, &AuditFilter::default(), Format::Csv).await), scope);
 }
 
-async fn read(world: &World, caller: &Caller, filter: &Filter) -> String {
+async fn export_csv(world: &World, caller: &Caller, filter: &AuditFilter) -> String {
     let mut export = export::begin(&world.system, caller, filter, Format::Csv).await.unwrap();
     let mut bytes = Vec::new();
     while let Some(more) = export.next().await.unwrap() {
@@ -353,7 +366,7 @@ async fn read(world: &World, caller: &Caller, filter: &Filter) -> String {
     String::from_utf8(bytes).unwrap()
 }
 
-fn rows(table: &str) -> Vec<csv::StringRecord> {
+fn parse_csv(table: &str) -> Vec<csv::StringRecord> {
     csv::ReaderBuilder::new()
         .has_headers(false)
         .from_reader(table.as_bytes())
@@ -363,13 +376,14 @@ fn rows(table: &str) -> Vec<csv::StringRecord> {
 }
 
 #[tokio::test]
-async fn an_export_holds_what_fits_in_order_up_to_the_event_that_tells_of_it() {
+async fn export_contains_matching_events_up_to_its_own_audit_event() {
     let (world, cast) = world_with_cast().await;
-    open(&world, &cast.el, "production", "=HYPERLINK(\"https://evil.example\";\"a, b\")\r\nand more").await;
-    let filter = Filter { project: Some("api".into()), kinds: vec![EventKind::RequestOpened], ..Filter::default() };
+    open_deployment(&world, &cast.el, "production", "=HYPERLINK(\"https://evil.example\";\"a, b\")\r\nand more").await;
+    let filter =
+        AuditFilter { project: Some("api".into()), kinds: vec![EventKind::RequestOpened], ..AuditFilter::default() };
     let mut export = export::begin(&world.system, &cast.di, &filter, Format::Csv).await.unwrap();
     // This request comes after the export began, so it's excluded.
-    open(&world, &cast.el, "production", "Later").await;
+    open_deployment(&world, &cast.el, "production", "Later").await;
     assert_eq!(export.file_name, "countersign-audit-acme-2026-01-07.csv");
     let mut bytes = Vec::new();
     while let Some(more) = export.next().await.unwrap() {
@@ -377,7 +391,7 @@ async fn an_export_holds_what_fits_in_order_up_to_the_event_that_tells_of_it() {
     }
     let table = String::from_utf8(bytes).unwrap();
     assert!(table.starts_with("sequence,at,actor,actorEmail,token,kind,subject,"), "{table}");
-    let rows = rows(&table);
+    let rows = parse_csv(&table);
     assert_eq!(rows.len(), 2, "{table}");
     let row = &rows[1];
     assert_eq!(&row[1], "2026-01-07T12:00:00.000000Z");
@@ -388,9 +402,13 @@ async fn an_export_holds_what_fits_in_order_up_to_the_event_that_tells_of_it() {
     let detail: serde_json::Value = serde_json::from_str(&row[13]).unwrap();
     assert_eq!(detail["gate"], "allowed");
 
-    let (events, _) =
-        page(&world, &cast.di, &Filter { kinds: vec![EventKind::AuditExported], ..Filter::default() }, Seek::first())
-            .await;
+    let (events, _) = fetch_page(
+        &world,
+        &cast.di,
+        &AuditFilter { kinds: vec![EventKind::AuditExported], ..AuditFilter::default() },
+        PageRequest::first(),
+    )
+    .await;
     let exported = &events[0];
     let through = exported.detail["through"].as_i64().unwrap();
     assert_eq!(through + 1, exported.sequence);
@@ -401,22 +419,22 @@ async fn an_export_holds_what_fits_in_order_up_to_the_event_that_tells_of_it() {
 }
 
 #[tokio::test]
-async fn an_export_of_everything_goes_on_over_its_spans_and_one_of_nothing_is_a_header() {
+async fn large_export_spans_batches_and_empty_export_has_only_a_header() {
     let (world, cast) = world_with_cast().await;
-    append(&world, &cast, None, (0..2_500).map(|number| commented(&format!("-{number}"))).collect()).await;
-    let table = read(&world, &cast.di, &Filter::default()).await;
-    let rows = rows(&table);
+    append_events(&world, &cast, None, (0..2_500).map(|number| event_with_text(&format!("-{number}"))).collect()).await;
+    let table = export_csv(&world, &cast.di, &AuditFilter::default()).await;
+    let rows = parse_csv(&table);
     let sequences: Vec<u64> = rows[1..].iter().map(|row| row[0].parse().unwrap()).collect();
     assert_eq!(sequences, (1..=sequences.len() as u64).collect::<Vec<_>>());
     assert_eq!(rows.iter().filter(|row| row[8].starts_with("'-")).count(), 2_500);
-    let nothing = Filter { actor: Some("nobody".into()), ..Filter::default() };
-    assert_eq!(read(&world, &cast.di, &nothing).await.lines().count(), 1);
+    let nothing = AuditFilter { actor: Some("nobody".into()), ..AuditFilter::default() };
+    assert_eq!(export_csv(&world, &cast.di, &nothing).await.lines().count(), 1);
 }
 
 #[tokio::test]
 async fn an_event_names_the_narrowest_resource() {
     let (world, cast) = world_with_cast().await;
-    let (events, _) = page(&world, &cast.di, &Filter::default(), Seek::first()).await;
+    let (events, _) = fetch_page(&world, &cast.di, &AuditFilter::default(), PageRequest::first()).await;
     let at = |kind: EventKind| {
         let event = events.iter().find(|event| event.kind == Some(kind)).unwrap();
         event.resource.map(|resource| (resource.kind, resource.id))

@@ -1,15 +1,15 @@
 //! Signed audit exports that anyone can verify offline.
 
 use crate::support::{Cast, World, world_with_cast};
-use governance::audit::{Header, Intact, PublicKey, Verifier};
+use governance::audit::{Header, PublicKey, VerificationSummary, Verifier};
 use governance::event::EventKind;
 use sea_orm::{ConnectionTrait, TransactionTrait};
 use service::audit::export::{self, Format};
-use service::audit::{self, Filter};
+use service::audit::{self, AuditFilter};
 use std::time::Duration;
 
 /// Returns the lines of a complete JSONL export.
-async fn lines(world: &World, cast: &Cast, filter: &Filter) -> Vec<String> {
+async fn export_lines(world: &World, cast: &Cast, filter: &AuditFilter) -> Vec<String> {
     let mut export = export::begin(&world.system, &cast.di, filter, Format::Jsonl).await.unwrap();
     let mut bytes = Vec::new();
     while let Some(more) = export.next().await.unwrap() {
@@ -19,7 +19,7 @@ async fn lines(world: &World, cast: &Cast, filter: &Filter) -> Vec<String> {
 }
 
 /// Verifies an export offline against a public key.
-fn verified(lines: &[String], key: &str) -> Result<Intact, governance::audit::Fault> {
+fn verify_export(lines: &[String], key: &str) -> Result<VerificationSummary, governance::audit::Fault> {
     let header = Header::read(lines[0].as_bytes()).unwrap();
     let mut verifier = Verifier::new(&header, key.parse::<PublicKey>().unwrap(), Vec::new())?;
     for line in &lines[1..] {
@@ -28,17 +28,17 @@ fn verified(lines: &[String], key: &str) -> Result<Intact, governance::audit::Fa
     verifier.finish()
 }
 
-async fn key(world: &World, cast: &Cast) -> String {
+async fn public_key_pem(world: &World, cast: &Cast) -> String {
     audit::public_key(&world.system, &cast.di).await.unwrap().public_key
 }
 
 #[tokio::test]
-async fn the_whole_log_verifies_up_to_the_event_that_tells_of_the_export() {
+async fn full_export_verifies_up_to_its_own_audit_event() {
     let (world, cast) = world_with_cast().await;
     audit::verify(&world.system, &cast.di).await.unwrap();
-    world.team(&cast.di, "data", &[]).await;
-    let lines = lines(&world, &cast, &Filter::default()).await;
-    let intact = verified(&lines, &key(&world, &cast).await).unwrap();
+    world.create_team(&cast.di, "data", &[]).await;
+    let lines = export_lines(&world, &cast, &AuditFilter::default()).await;
+    let intact = verify_export(&lines, &public_key_pem(&world, &cast).await).unwrap();
     let last = lines.iter().rev().find(|line| line.contains("\"kind\"")).unwrap();
     assert!(last.contains("audit.exported"), "{last}");
     assert_eq!((intact.first, intact.omitted), (1, 0));
@@ -47,7 +47,7 @@ async fn the_whole_log_verifies_up_to_the_event_that_tells_of_the_export() {
 }
 
 #[tokio::test]
-async fn nobody_waits_while_an_export_verifies_the_log() {
+async fn export_verification_does_not_block_writers() {
     let (world, cast) = world_with_cast().await;
     audit::verify(&world.system, &cast.di).await.unwrap();
     let url = &world.database.url;
@@ -59,38 +59,38 @@ async fn nobody_waits_while_an_export_verifies_the_log() {
     let blocker = connection.begin().await.unwrap();
     blocker.execute_unprepared("LOCK TABLE audit_checkpoints IN ACCESS EXCLUSIVE MODE").await.unwrap();
     let (system, auditor) = (world.system.clone(), cast.di.clone());
-    let export =
-        tokio::spawn(
-            async move { export::begin(&system, &auditor, &Filter::default(), Format::Jsonl).await.map(drop) },
-        );
+    let export = tokio::spawn(async move {
+        export::begin(&system, &auditor, &AuditFilter::default(), Format::Jsonl).await.map(drop)
+    });
     tokio::time::sleep(Duration::from_millis(300)).await;
     assert!(!export.is_finished(), "it waits for the checkpoints");
-    let appended = tokio::time::timeout(Duration::from_secs(5), world.team(&cast.di, "data", &[])).await;
+    let appended = tokio::time::timeout(Duration::from_secs(5), world.create_team(&cast.di, "data", &[])).await;
     assert!(appended.is_ok(), "the export makes others wait");
     blocker.rollback().await.unwrap();
     export.await.unwrap().unwrap();
 }
 
 #[tokio::test]
-async fn what_a_filter_leaves_out_stands_there_by_its_digest_and_the_rest_cannot_be_changed() {
+async fn filtered_export_verifies_by_digests_and_detects_changes() {
     let (world, cast) = world_with_cast().await;
-    let filter = Filter { kinds: vec![EventKind::TeamCreated], ..Filter::default() };
-    let lines = lines(&world, &cast, &filter).await;
-    let key = key(&world, &cast).await;
-    let intact = verified(&lines, &key).unwrap();
+    let filter = AuditFilter { kinds: vec![EventKind::TeamCreated], ..AuditFilter::default() };
+    let lines = export_lines(&world, &cast, &filter).await;
+    let key = public_key_pem(&world, &cast).await;
+    let intact = verify_export(&lines, &key).unwrap();
     assert_eq!(intact.shown, 3, "SRE, platform, security");
     assert!(intact.omitted > 10 && lines[0].contains("events of the kind “Team created”"), "{}", lines[0]);
 
     let edited: Vec<String> = lines.iter().map(|line| line.replace("team SRE", "team SRF")).collect();
-    assert!(verified(&edited, &key).is_err());
+    assert!(verify_export(&edited, &key).is_err());
     let cut = &lines[..lines.len() - 2];
-    assert!(verified(cut, &key).is_err());
+    assert!(verify_export(cut, &key).is_err());
 }
 
 #[tokio::test]
-async fn a_filter_that_finds_nothing_still_proves_how_much_there_is() {
+async fn export_without_matches_still_proves_the_event_count() {
     let (world, cast) = world_with_cast().await;
-    let lines = lines(&world, &cast, &Filter { actor: Some("nobody".into()), ..Filter::default() }).await;
-    let intact = verified(&lines, &key(&world, &cast).await).unwrap();
+    let lines =
+        export_lines(&world, &cast, &AuditFilter { actor: Some("nobody".into()), ..AuditFilter::default() }).await;
+    let intact = verify_export(&lines, &public_key_pem(&world, &cast).await).unwrap();
     assert_eq!((intact.shown, intact.omitted), (0, intact.last));
 }

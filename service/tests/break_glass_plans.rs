@@ -1,6 +1,6 @@
 //! Query plans of the break-glass session lists: loading a page uses an index, without a full scan or sort.
 
-use crate::inbox_plans::{plan, scans, sorts};
+use crate::inbox_plans::{has_sort_step, has_table_scan, query_plan};
 use crate::support::{Cast, World, world_with_cast};
 use crate::timeline::Timeline;
 use chrono::TimeDelta;
@@ -10,20 +10,20 @@ use governance::samples::noon;
 use governance::wire::requests::{OpenBody, TargetBody};
 use sea_orm::{ConnectionTrait, DatabaseBackend, EntityTrait, QueryTrait, Set};
 use service::requests;
-use service::store::break_glass::{Criteria, Which, select, select_skips};
+use service::store::break_glass::{SessionCriteria, SessionStateFilter, select, select_bypass_events};
 use service::store::entities::break_glass_sessions as sessions;
 use uuid::Uuid;
 
-const COUNT: usize = 10_000;
+const SESSION_COUNT: usize = 10_000;
 
 /// One in this many sessions is unreviewed, and another one is unjustified.
-const RARE: usize = 500;
+const RARE_SESSION_PERIOD: usize = 500;
 
 /// Rows per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
-const CHUNK: usize = 1_000;
+const INSERT_BATCH_SIZE: usize = 1_000;
 
 /// Creates 10,000 sessions, an hour apart, and an audit log in which some of them bypassed approvals.
-async fn busy() -> (World, Cast) {
+async fn world_with_many_sessions() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
     let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };
@@ -32,7 +32,7 @@ async fn busy() -> (World, Cast) {
     let row = |newer: usize| {
         let started = noon() - TimeDelta::hours(i64::try_from(newer).unwrap() + 1);
         let ended = started + TimeDelta::minutes(30);
-        let reviewed = !newer.is_multiple_of(RARE);
+        let reviewed = !newer.is_multiple_of(RARE_SESSION_PERIOD);
         sessions::ActiveModel {
             id: Set(Uuid::now_v7()),
             organization_id: Set(cast.organization.0),
@@ -53,11 +53,11 @@ async fn busy() -> (World, Cast) {
             reviewed_at: Set(reviewed.then_some(ended)),
             reviewed_by: Set(reviewed.then_some(cast.el.member.0)),
             account: Set(String::new()),
-            justified: Set(reviewed.then_some(newer % RARE != 1)),
+            justified: Set(reviewed.then_some(newer % RARE_SESSION_PERIOD != 1)),
         }
     };
     let tx = world.system.store.write().await.unwrap();
-    for chunk in (0..COUNT).collect::<Vec<_>>().chunks(CHUNK) {
+    for chunk in (0..SESSION_COUNT).collect::<Vec<_>>().chunks(INSERT_BATCH_SIZE) {
         let rows = chunk.iter().map(|newer| row(*newer));
         sessions::Entity::insert_many(rows).exec_without_returning(&*tx).await.unwrap();
     }
@@ -76,40 +76,40 @@ async fn busy() -> (World, Cast) {
 }
 
 #[tokio::test]
-async fn each_list_is_walked_along_an_index_in_its_order() {
-    let (world, cast) = busy().await;
+async fn each_session_list_uses_an_index_without_sorting() {
+    let (world, cast) = world_with_many_sessions().await;
     let tx = world.system.store.read().await.unwrap();
     let backend = tx.get_database_backend();
     let all = "break_glass_sessions_organization_id_started_at_id";
     let of_holder = "break_glass_sessions_organization_id_holder_id_started_at_id";
     let unreviewed = "break_glass_sessions_unreviewed";
-    let which = |which| Criteria { which, ..Criteria::default() };
+    let which = |which| SessionCriteria { state: which, ..SessionCriteria::default() };
     let holder = Some(cast.ana.member);
-    let month = Criteria {
+    let month = SessionCriteria {
         from: Some(noon() - TimeDelta::days(60)),
         until: Some(noon() - TimeDelta::days(30)),
-        ..which(Which::All)
+        ..which(SessionStateFilter::All)
     };
     for (criteria, index) in [
-        (Criteria::default(), all),
+        (SessionCriteria::default(), all),
         (month, all),
-        (which(Which::Over(noon())), all),
-        (which(Which::Reviewed), all),
-        (which(Which::Found { justified: true }), all),
-        (which(Which::Found { justified: false }), "break_glass_sessions_unjustified"),
-        (which(Which::Owing(noon())), unreviewed),
-        (which(Which::Overdue { at: noon(), within: TimeDelta::days(7) }), unreviewed),
-        (Criteria { holder, ..Criteria::default() }, of_holder),
+        (which(SessionStateFilter::Ended(noon())), all),
+        (which(SessionStateFilter::Reviewed), all),
+        (which(SessionStateFilter::WithVerdict { justified: true }), all),
+        (which(SessionStateFilter::WithVerdict { justified: false }), "break_glass_sessions_unjustified"),
+        (which(SessionStateFilter::AwaitingReview(noon())), unreviewed),
+        (which(SessionStateFilter::Overdue { at: noon(), review_period: TimeDelta::days(7) }), unreviewed),
+        (SessionCriteria { holder, ..SessionCriteria::default() }, of_holder),
         // One month of all holders' sessions is small too, so the general index is enough.
-        (Criteria { holder, ..month }, all),
+        (SessionCriteria { holder, ..month }, all),
     ] {
         let behind = (noon() - TimeDelta::days(45), BreakGlassSessionId(Uuid::from_u128(7)));
         for after in [None, Some(behind)] {
             let page = select(cast.organization, &criteria, after, 51).build(backend);
-            let seen = plan(&tx, page).await;
-            assert!(!scans(&seen), "{criteria:?} behind {after:?}: {seen:#?}");
+            let seen = query_plan(&tx, page).await;
+            assert!(!has_table_scan(&seen), "{criteria:?} behind {after:?}: {seen:#?}");
             if backend == DatabaseBackend::Sqlite {
-                assert!(!sorts(&seen), "{criteria:?} behind {after:?}: {seen:#?}");
+                assert!(!has_sort_step(&seen), "{criteria:?} behind {after:?}: {seen:#?}");
                 assert!(seen[0].contains(&format!("USING INDEX {index} ")), "{criteria:?} behind {after:?}: {seen:#?}");
             }
         }
@@ -117,11 +117,11 @@ async fn each_list_is_walked_along_an_index_in_its_order() {
 }
 
 #[tokio::test]
-async fn what_sessions_skipped_is_found_among_their_own_events() {
-    let (world, cast) = busy().await;
+async fn bypass_events_are_loaded_through_the_session_index() {
+    let (world, cast) = world_with_many_sessions().await;
     let tx = world.system.store.read().await.unwrap();
-    let ids = (0..10).filter_map(|session| Timeline::session(session * 2_000)).map(BreakGlassSessionId);
-    let seen = plan(&tx, select_skips(cast.organization, ids).build(tx.get_database_backend())).await;
-    assert!(!scans(&seen), "{seen:#?}");
+    let ids = (0..10).filter_map(|session| Timeline::session_id(session * 2_000)).map(BreakGlassSessionId);
+    let seen = query_plan(&tx, select_bypass_events(cast.organization, ids).build(tx.get_database_backend())).await;
+    assert!(!has_table_scan(&seen), "{seen:#?}");
     assert!(seen.concat().contains("events_session"), "{seen:#?}");
 }

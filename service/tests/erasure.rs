@@ -1,14 +1,16 @@
 //! Erasing the personal data of a member who left, and removing old payloads.
 
-use crate::audit_chain::work::{gate, intruder, open, review, run};
-use crate::break_glass::hour;
+use crate::audit_chain::helpers::{open_deployment, protect_production, review, run_sql, tampering_connection};
+use crate::break_glass::one_hour_session;
 use crate::factors::passkey::Passkey;
-use crate::support::codes::code;
+use crate::support::codes::totp_code;
 use crate::support::mails::lease_mails;
-use crate::support::{Cast, PASSWORD, World, field, no, password, secret, world_with_cast};
+use crate::support::{Cast, PASSWORD, World, error_text, field_error, link_secret, password, world_with_cast};
 use chrono::TimeDelta;
 use governance::Factor;
-use governance::audit::{Erasure, Fault, FaultKind, Hash, Header, Intact, Keys, PublicKey, Seal, SigningKey, Verifier};
+use governance::audit::{
+    Erasure, Fault, FaultKind, Hash, Header, PublicKey, Seal, SigningKey, TrustedKeys, VerificationSummary, Verifier,
+};
 use governance::ids::{DelegationId, EventId, MemberId, RequestId};
 use governance::people::Delegation;
 use governance::request::Verdict;
@@ -28,10 +30,10 @@ use service::accounts::providers::{self, Identity, Provider};
 use service::accounts::sessions::{self, Record};
 use service::accounts::{code_hosts, email, login, recovery};
 use service::audit::export::{self, Format};
-use service::audit::{self, Filter};
+use service::audit::{self, AuditFilter};
 use service::directory::{erasure, members, org_roles};
 use service::outbox::{Outbox, Webhooks};
-use service::store::audit::{Place, entry, first_fault, keep_key};
+use service::store::audit::{SecretLocation, first_fault, insert_key, parse_entry};
 use service::store::delegations::insert;
 use service::store::entities::events;
 use service::{Caller, Error, System, break_glass, delegations, requests, retention, tokens, webhooks};
@@ -39,24 +41,24 @@ use sha2::{Digest, Sha256};
 use std::net::{IpAddr, Ipv4Addr};
 use uuid::Uuid;
 
-const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
+const CLIENT_IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
-fn body(name: &str, texts: bool) -> ErasureBody {
-    ErasureBody { member_name: name.to_owned(), reason: "They asked for it".to_owned(), texts }
+fn erasure_body(name: &str, erase_texts: bool) -> ErasureBody {
+    ErasureBody { member_name: name.to_owned(), reason: "They asked for it".to_owned(), texts: erase_texts }
 }
 
-async fn erase(world: &World, cast: &Cast, who: MemberId, name: &str, texts: bool) -> MemberView {
-    world.deactivate(&cast.di, who).await;
-    erasure::erase(&world.system, &cast.di, who, &body(name, texts)).await.unwrap()
+async fn erase(world: &World, cast: &Cast, member: MemberId, name: &str, erase_texts: bool) -> MemberView {
+    world.deactivate(&cast.di, member).await;
+    erasure::erase(&world.system, &cast.di, member, &erasure_body(name, erase_texts)).await.unwrap()
 }
 
-async fn rename(world: &World, cast: &Cast, who: &Caller, name: &str) {
+async fn rename_member(world: &World, cast: &Cast, member: &Caller, name: &str) {
     let body = MemberBody { name: Some(name.to_owned()), ..MemberBody::default() };
-    members::update(&world.system, &cast.di, who.member, body, None).await.unwrap();
+    members::update(&world.system, &cast.di, member.member, body, None).await.unwrap();
 }
 
 /// Returns every database column that contains the text, as "table.column".
-async fn found(world: &World, text: &str) -> Vec<String> {
+async fn columns_containing(world: &World, text: &str) -> Vec<String> {
     let tx = world.system.store.read().await.unwrap();
     let backend = tx.get_database_backend();
     let columns = if backend == DatabaseBackend::Sqlite {
@@ -78,39 +80,39 @@ async fn found(world: &World, text: &str) -> Vec<String> {
 }
 
 /// Asserts that the audit log verifies, both on the server and as an export checked with `key`.
-async fn intact(world: &World, cast: &Cast, key: &str) -> Intact {
+async fn assert_log_intact(world: &World, cast: &Cast, key: &str) -> VerificationSummary {
     let seen = audit::verify(&world.system, &cast.di).await.unwrap();
     assert_eq!((seen.status, &seen.fault), (VerificationStatus::Intact, &None));
-    exported(world, cast, &[key]).await.unwrap()
+    verify_export(world, cast, &[key]).await.unwrap()
 }
 
 /// Exports the audit log and verifies the export with these public keys.
-async fn exported(world: &World, cast: &Cast, keys: &[&str]) -> Result<Intact, Fault> {
-    let mut export = export::begin(&world.system, &cast.di, &Filter::default(), Format::Jsonl).await.unwrap();
+async fn verify_export(world: &World, cast: &Cast, keys: &[&str]) -> Result<VerificationSummary, Fault> {
+    let mut export = export::begin(&world.system, &cast.di, &AuditFilter::default(), Format::Jsonl).await.unwrap();
     let mut bytes = Vec::new();
     while let Some(more) = export.next().await.unwrap() {
         bytes.extend(more);
     }
     let mut lines = bytes.split_inclusive(|byte| *byte == b'\n');
     let header = Header::read(lines.next().unwrap()).unwrap();
-    let keys: Keys = keys.iter().map(|key| key.parse::<PublicKey>().unwrap()).collect();
+    let keys: TrustedKeys = keys.iter().map(|key| key.parse::<PublicKey>().unwrap()).collect();
     let mut verifier = Verifier::new(&header, keys, Vec::new())?;
     lines.try_for_each(|line| verifier.read(line))?;
     verifier.finish()
 }
 
-async fn key(world: &World, cast: &Cast) -> String {
+async fn audit_public_key(world: &World, cast: &Cast) -> String {
     audit::public_key(&world.system, &cast.di).await.unwrap().public_key
 }
 
 /// The tables that hold sign-in methods and related account data.
-const WAYS_IN: [&str; 7] =
+const SIGN_IN_TABLES: [&str; 7] =
     ["factors", "recovery_codes", "provider_links", "account_links", "account_mails", "known_browsers", "web_sessions"];
 
-async fn filled(world: &World) -> Vec<&'static str> {
+async fn non_empty_sign_in_tables(world: &World) -> Vec<&'static str> {
     let tx = world.system.store.read().await.unwrap();
     let mut filled = Vec::new();
-    for table in WAYS_IN {
+    for table in SIGN_IN_TABLES {
         let row = Statement::from_string(tx.get_database_backend(), format!("SELECT 1 FROM {table} LIMIT 1"));
         filled.extend(tx.query_one_raw(row).await.unwrap().map(|_| table));
     }
@@ -118,17 +120,17 @@ async fn filled(world: &World) -> Vec<&'static str> {
 }
 
 /// Gives an account a new email address and every sign-in method.
-async fn ways_in(world: &World, owner: &Caller, email: &str) {
+async fn add_all_sign_in_methods(world: &World, owner: &Caller, email: &str) {
     let okta = "https://acme.okta.example".to_owned();
     let provider = Provider { name: "Okta".into(), issuer: okta.clone(), domains: Vec::new(), sends_groups: true };
     let system = world.system.clone().with_mail("Countersign <countersign@example.com>").with_providers(vec![provider]);
     let (system, now) = (&system, world.system.now());
-    let login = login::login(system, email, &password(PASSWORD), HERE).await.unwrap().login;
+    let login = login::login(system, email, &password(PASSWORD), CLIENT_IP).await.unwrap().login;
     email::request_change(system, login, "quill@example.com", &password(PASSWORD), None).await.unwrap();
     let parcels = lease_mails(system).await.unwrap();
     let mut words = parcels[0].letter.text.split_whitespace();
     let link = words.find(|word| word.contains("/account/email/")).unwrap();
-    email::verify(system, login, secret(link)).await.unwrap();
+    email::verify(system, login, link_secret(link)).await.unwrap();
 
     let account = Identity {
         issuer: okta,
@@ -145,18 +147,18 @@ async fn ways_in(world: &World, owner: &Caller, email: &str) {
     let user = User { user_name: "quill@example.com".into(), external_id: Some("aabel".into()), ..User::default() };
     providers::scim::users::create(system, &client, &user).await.unwrap();
     let app = factors::new_app(system, login, None).await.unwrap();
-    let (shown, proof) = (code(&app.secret, now), |by| Some(Proof { at: now, by }));
+    let (shown, proof) = (totp_code(&app.secret, now), |by| Some(Proof { at: now, by }));
     factors::add_app(system, login, proof(None), "Aabel's phone", (&app.secret, &shown)).await.unwrap();
     let challenge = factors::challenge();
-    let made = Passkey::new().created(&challenge);
+    let made = Passkey::new().legacy_registration_response(&challenge);
     let proof = proof(Some(Factor::Code));
     factors::add_passkey(system, login, proof, "Aabel's key", (&challenge, &made)).await.unwrap();
 
     // Queue two mails: a new-browser alert for the second browser, and a password reset link.
     for agent in ["first/1.0", "Aabel/1.0"] {
-        browsers::note_login(system, login, &Browser::new(agent, HERE), None).await.unwrap();
+        browsers::record_login(system, login, &Browser::new(agent, CLIENT_IP), None).await.unwrap();
     }
-    recovery::request(system, "quill@example.com", HERE).await.unwrap();
+    recovery::request(system, "quill@example.com", CLIENT_IP).await.unwrap();
     lease_mails(system).await.unwrap();
     let (key, expires_at) = (sessions::key("theirs"), now + TimeDelta::days(7));
     let session = Record { key, login: Some(login), data: Vec::new(), created_at: now, expires_at };
@@ -164,7 +166,7 @@ async fn ways_in(world: &World, owner: &Caller, email: &str) {
 }
 
 /// Creates a member whose name appears in every place that can store it.
-async fn active_member(world: &World, cast: &Cast) -> Caller {
+async fn member_named_everywhere(world: &World, cast: &Cast) -> Caller {
     let (system, di) = (&world.system, &cast.di);
     let permissions = ["break_glass.initiate", "tokens.manage"].map(str::to_owned).to_vec();
     let fire = OrgRoleBody { name: "fire".into(), permissions };
@@ -179,29 +181,29 @@ async fn active_member(world: &World, cast: &Cast) -> Caller {
         chat: None,
     };
     webhooks::create(system, di, hook, None).await.unwrap();
-    gate(world, cast).await;
+    protect_production(world, cast).await;
     let who = world.join(di, "aabel@example.com", &["member", "fire"]).await;
-    rename(world, cast, &who, "Aabel Quill").await;
-    ways_in(world, di, "aabel@example.com").await;
-    world.team(di, "data", &[&who]).await;
+    rename_member(world, cast, &who, "Aabel Quill").await;
+    add_all_sign_in_methods(world, di, "aabel@example.com").await;
+    world.create_team(di, "data", &[&who]).await;
     let token =
         TokenBody { name: "Aabel's laptop".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
     tokens::issue(system, &who, token, None).await.unwrap();
     // A CI job mentions the GitHub name before it's linked to the member.
     let pipeline = world.token(di, &["requests.open"]).await;
-    let job = OpenBody { triggered_by: Some("github:aabel-q".into()), ..deployment() };
+    let job = OpenBody { triggered_by: Some("github:aabel-q".into()), ..deployment_body() };
     requests::open(system, &pipeline, job, None).await.unwrap();
     let names = CodeHostNames { github: Some("aabel-q".into()), gitlab: None };
     code_hosts::set(system, &who, &names).await.unwrap();
     let today = system.now().date_naive();
     let away = DelegationBody { delegate: "Cy".into(), first_day: today, last_day: today, note: "Skiing".into() };
     delegations::create(system, &who, away, None).await.unwrap();
-    let waiting = open(world, &cast.ana, "api", "production").await;
+    let waiting = open_deployment(world, &cast.ana, "api", "production").await;
     world.clock.advance(TimeDelta::days(2));
     requests::nudge(system, &cast.ana, waiting).await.unwrap();
     review(world, &who, waiting, Verdict::Approve).await;
-    open(world, &who, "api", "staging").await;
-    break_glass::start(system, &who, &hour(), None).await.unwrap();
+    open_deployment(world, &who, "api", "staging").await;
+    break_glass::start(system, &who, &one_hour_session(), None).await.unwrap();
     for _ in 0..20 {
         Webhooks.lease_due(system, &[]).await.unwrap();
     }
@@ -209,10 +211,10 @@ async fn active_member(world: &World, cast: &Cast) -> Caller {
 }
 
 #[tokio::test]
-async fn an_erased_person_is_named_nowhere_and_the_log_is_intact() {
+async fn erasure_removes_the_name_everywhere_and_keeps_the_log_intact() {
     let (world, cast) = world_with_cast().await;
-    let who = active_member(&world, &cast).await;
-    let everywhere = found(&world, "aabel").await;
+    let who = member_named_everywhere(&world, &cast).await;
+    let everywhere = columns_containing(&world, "aabel").await;
     for place in [
         "members.name",
         "scim_users.attributes",
@@ -223,21 +225,21 @@ async fn an_erased_person_is_named_nowhere_and_the_log_is_intact() {
     ] {
         assert!(everywhere.iter().any(|found| found == place), "{place}: {everywhere:?}");
     }
-    assert_eq!(filled(&world).await, WAYS_IN);
-    let before = intact(&world, &cast, &key(&world, &cast).await).await;
+    assert_eq!(non_empty_sign_in_tables(&world).await, SIGN_IN_TABLES);
+    let before = assert_log_intact(&world, &cast, &audit_public_key(&world, &cast).await).await;
     assert_eq!(before.erased, 0);
 
     let erased = erase(&world, &cast, who.member, "Aabel Quill", false).await;
     assert_eq!((erased.name.as_str(), erased.active), ("Erased person 1", false));
     for name in ["aabel", "quill"] {
-        assert_eq!(found(&world, name).await, Vec::<String>::new());
+        assert_eq!(columns_containing(&world, name).await, Vec::<String>::new());
     }
-    assert_eq!(filled(&world).await, Vec::<&str>::new());
-    let after = intact(&world, &cast, &key(&world, &cast).await).await;
+    assert_eq!(non_empty_sign_in_tables(&world).await, Vec::<&str>::new());
+    let after = assert_log_intact(&world, &cast, &audit_public_key(&world, &cast).await).await;
     assert!(after.erased >= 6, "{after:?}");
     assert_eq!(after.omitted, 0);
 
-    let told = world.told(&cast.di).await;
+    let told = world.audit_lines(&cast.di).await;
     let told = |line: &str| assert!(told.iter().any(|told| told.starts_with(line)), "{line}: {told:?}");
     told("Di erased the member's personal data [Erased person 1]");
     told("Erased person 1 joined [member Erased person 1]");
@@ -247,12 +249,12 @@ async fn an_erased_person_is_named_nowhere_and_the_log_is_intact() {
 }
 
 #[tokio::test]
-async fn what_they_wrote_stays_unless_it_is_to_go_too() {
+async fn reasons_and_comments_are_erased_only_on_request() {
     let (world, cast) = world_with_cast().await;
-    gate(&world, &cast).await;
+    protect_production(&world, &cast).await;
     for (number, who, name, texts) in [(1, &cast.bo, "Bo", false), (2, &cast.cy, "Cy", true)] {
-        let id = open(&world, who, "api", "production").await;
-        let other = open(&world, &cast.ana, "api", "staging").await;
+        let id = open_deployment(&world, who, "api", "production").await;
+        let other = open_deployment(&world, &cast.ana, "api", "staging").await;
         requests::comment(&world.system, who, other, "Look at this", None).await.unwrap();
         erase(&world, &cast, who.member, name, texts).await;
         let own = requests::show(&world.system, &cast.di, id).await.unwrap();
@@ -262,7 +264,7 @@ async fn what_they_wrote_stays_unless_it_is_to_go_too() {
         let comment = timeline.iter().rev().find_map(|event| event.text.clone()).unwrap();
         assert_eq!(comment, if texts { "Erased" } else { "Look at this" });
     }
-    intact(&world, &cast, &key(&world, &cast).await).await;
+    assert_log_intact(&world, &cast, &audit_public_key(&world, &cast).await).await;
 }
 
 #[tokio::test]
@@ -281,43 +283,46 @@ async fn erasing_a_person_ends_their_delegations() {
         tx.commit().await.unwrap();
         assert_eq!(delegations::list(system, &cast.di).await.unwrap().len(), 1);
 
-        erasure::erase(system, &cast.di, bo, &body("Bo", false)).await.unwrap();
+        erasure::erase(system, &cast.di, bo, &erasure_body("Bo", false)).await.unwrap();
         assert_eq!(delegations::list(system, &cast.di).await.unwrap(), []);
-        let told = world.told(&cast.di).await;
+        let told = world.audit_lines(&cast.di).await;
         let ended = told.iter().find(|line| line.starts_with("Di ended the delegation: ")).unwrap();
         assert!(ended.contains("Erased person 1") && ended.contains("Cy") && !ended.contains("Bo"), "{ended}");
     }
 }
 
 #[tokio::test]
-async fn only_owners_erase_and_only_whom_they_mean() {
+async fn only_owners_can_erase_and_must_confirm_the_member_name() {
     let (world, cast) = world_with_cast().await;
     let (system, di, bo) = (&world.system, &cast.di, cast.bo.member);
     let erase = async |caller: &Caller, body: ErasureBody| erasure::erase(system, caller, bo, &body).await;
-    assert!(matches!(erase(&cast.ana, body("Bo", false)).await, Err(Error::Forbidden(_))));
+    assert!(matches!(erase(&cast.ana, erasure_body("Bo", false)).await, Err(Error::Forbidden(_))));
     let admin = world.join(di, "ada@example.com", &["admin"]).await;
-    assert!(matches!(erase(&admin, body("Bo", false)).await, Err(Error::OwnersOnly)));
+    assert!(matches!(erase(&admin, erasure_body("Bo", false)).await, Err(Error::OwnersOnly)));
     let token = world.token(di, &["directory.manage"]).await;
-    assert_eq!(no(erase(&token, body("Bo", false)).await), "API tokens can't erase personal data");
-    assert_eq!(field(erase(di, body("Cy", false)).await, "memberName"), "must be Bo");
-    let silent = ErasureBody { reason: " ".into(), ..body("Bo", false) };
-    assert_eq!(field(erase(di, silent).await, "reason"), "is required");
-    assert_eq!(no(erase(di, body("Bo", false)).await), "Bo is active. Deactivate them first");
+    assert_eq!(error_text(erase(&token, erasure_body("Bo", false)).await), "API tokens can't erase personal data");
+    assert_eq!(field_error(erase(di, erasure_body("Cy", false)).await, "memberName"), "must be Bo");
+    let silent = ErasureBody { reason: " ".into(), ..erasure_body("Bo", false) };
+    assert_eq!(field_error(erase(di, silent).await, "reason"), "is required");
+    assert_eq!(error_text(erase(di, erasure_body("Bo", false)).await), "Bo is active. Deactivate them first");
     let zoe = world.other_owner().await;
-    assert_eq!(no(erase(&zoe, body("Bo", false)).await), "member not found");
+    assert_eq!(error_text(erase(&zoe, erasure_body("Bo", false)).await), "member not found");
 
     world.deactivate(di, bo).await;
-    erase(di, body("bo", false)).await.unwrap();
-    assert_eq!(no(erase(di, body("Erased person 1", false)).await), "their personal data is already erased");
+    erase(di, erasure_body("bo", false)).await.unwrap();
+    assert_eq!(
+        error_text(erase(di, erasure_body("Erased person 1", false)).await),
+        "their personal data is already erased"
+    );
     let back = MemberBody { active: Some(true), ..MemberBody::default() };
-    assert_eq!(no(members::update(system, di, bo, back, None).await), "Erased person 1 can't be changed");
+    assert_eq!(error_text(members::update(system, di, bo, back, None).await), "Erased person 1 can't be changed");
 }
 
 #[tokio::test]
-async fn who_is_in_another_organization_keeps_the_login_there_and_can_join_again() {
+async fn erased_member_keeps_login_in_other_organizations_and_can_rejoin() {
     let (world, cast) = world_with_cast().await;
     let zoe = world.other_owner().await;
-    let sign_in = async |email: &str| login::login(&world.system, email, &password(PASSWORD), HERE).await;
+    let sign_in = async |email: &str| login::login(&world.system, email, &password(PASSWORD), CLIENT_IP).await;
     world.join(&zoe, "bo@example.com", &["member"]).await;
     erase(&world, &cast, cast.bo.member, "Bo", false).await;
     erase(&world, &cast, cast.cy.member, "Cy", false).await;
@@ -330,9 +335,9 @@ async fn who_is_in_another_organization_keeps_the_login_there_and_can_join_again
 }
 
 #[tokio::test]
-async fn events_from_before_there_were_salts_are_erased_too() {
+async fn legacy_events_without_salts_are_erased_too() {
     let (world, cast) = world_with_cast().await;
-    let who = active_member(&world, &cast).await.member;
+    let who = member_named_everywhere(&world, &cast).await.member;
     // By now, deliveries and notifications refer to the events.
     world.migrate_again_since("m0014_chain").await;
     let ids = async || {
@@ -346,25 +351,25 @@ async fn events_from_before_there_were_salts_are_erased_too() {
     let after = ids().await;
     let renewed = before.iter().filter(|(id, ..)| !after.iter().any(|(other, ..)| other == id)).count();
     assert!(renewed >= 3, "their digests can't be compared with guesses: {renewed}");
-    assert_eq!(found(&world, "quill").await, Vec::<String>::new());
-    assert!(intact(&world, &cast, &key(&world, &cast).await).await.erased >= renewed as u64);
+    assert_eq!(columns_containing(&world, "quill").await, Vec::<String>::new());
+    assert!(assert_log_intact(&world, &cast, &audit_public_key(&world, &cast).await).await.erased >= renewed as u64);
 }
 
 #[tokio::test]
-async fn after_a_change_of_keys_earlier_erasures_need_the_former_one() {
+async fn erasures_before_a_key_rotation_need_the_old_key_to_verify() {
     let (mut world, cast) = world_with_cast().await;
     erase(&world, &cast, cast.bo.member, "Bo", false).await;
-    let former = key(&world, &cast).await;
+    let former = audit_public_key(&world, &cast).await;
     world.system = world.system.with_audit_key(SigningKey::from_bytes(&[7; 32]));
-    let new = key(&world, &cast).await;
+    let new = audit_public_key(&world, &cast).await;
     assert_ne!(former, new);
-    assert_eq!(exported(&world, &cast, &[&new]).await.unwrap_err().kind, FaultKind::UnknownKey);
-    assert!(exported(&world, &cast, &[&former, &new]).await.unwrap().erased > 0);
+    assert_eq!(verify_export(&world, &cast, &[&new]).await.unwrap_err().kind, FaultKind::UnknownKey);
+    assert!(verify_export(&world, &cast, &[&former, &new]).await.unwrap().erased > 0);
 }
 
 /// Forges an erasure of the seventh event that changes its subject to Bo. Returns the event's `happening` column and
 /// the erasure.
-async fn forgery(world: &World, cast: &Cast, stranger: &SigningKey) -> (String, Erasure) {
+async fn forge_erasure(world: &World, cast: &Cast, foreign_key: &SigningKey) -> (String, Erasure) {
     let tx = world.system.store.read().await.unwrap();
     let seventh = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(cast.organization.0))
@@ -373,68 +378,68 @@ async fn forgery(world: &World, cast: &Cast, stranger: &SigningKey) -> (String, 
         .await
         .unwrap()
         .unwrap();
-    let entry = entry(&seventh).unwrap();
+    let entry = parse_entry(&seventh).unwrap();
     let detail = entry.detail.clone();
-    let entry = entry.erased("member Bo".into(), detail, EventId(Uuid::nil()), stranger);
+    let entry = entry.erased("member Bo".into(), detail, EventId(Uuid::nil()), foreign_key);
     let Seal::Erased(erasure) = entry.seal else { panic!("{entry:?}") };
     (seventh.happening, erasure)
 }
 
 /// Writes the forged erasure directly to the database, bypassing the server.
-async fn forge(world: &World, happening: &str, erasure: &Erasure) {
+async fn write_forged_erasure(world: &World, happening: &str, erasure: &Erasure) {
     let forged = format!(
         "UPDATE events SET subject = 'member Bo', happening = '{happening}', salt = NULL, erased = '{}' \
          WHERE organization_id = ACME AND sequence = 7",
         serde_json::to_string(erasure).unwrap()
     );
-    run(&intruder(world).await, &[&forged]).await;
+    run_sql(&tampering_connection(world).await, &[&forged]).await;
 }
 
 /// Verifies the whole audit log and returns the first fault.
-async fn fault(world: &World, cast: &Cast) -> Option<(u64, FaultKind)> {
+async fn first_log_fault(world: &World, cast: &Cast) -> Option<(u64, FaultKind)> {
     let tx = world.system.store.read().await.unwrap();
     first_fault(&tx, cast.organization).await.unwrap().map(|fault| (fault.sequence, fault.kind))
 }
 
 #[tokio::test]
-async fn words_that_someone_else_replaces_are_found() {
+async fn forged_erasure_is_detected() {
     let (world, cast) = world_with_cast().await;
-    let (happening, mut erasure) = forgery(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
-    let genuine = key(&world, &cast).await.parse::<PublicKey>().unwrap().id();
+    let (happening, mut erasure) = forge_erasure(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
+    let genuine = audit_public_key(&world, &cast).await.parse::<PublicKey>().unwrap().id();
     for (named, found) in [(erasure.key, FaultKind::UnknownKey), (genuine, FaultKind::ForgedErasure)] {
         erasure.key = named;
-        forge(&world, &happening, &erasure).await;
+        write_forged_erasure(&world, &happening, &erasure).await;
         let told = audit::verify(&world.system, &cast.di).await.unwrap().fault.unwrap();
         // The first fault is reported until a full verification finds none.
         assert_eq!((told.sequence, told.kind), (7, FaultKind::UnknownKey), "{told}");
-        assert_eq!(fault(&world, &cast).await, Some((7, found)));
+        assert_eq!(first_log_fault(&world, &cast).await, Some((7, found)));
     }
 }
 
 #[tokio::test]
-async fn no_erasure_signs_what_someone_else_put_in_place_of_words() {
+async fn real_erasure_does_not_sign_a_forged_event() {
     let (world, cast) = world_with_cast().await;
-    let (happening, erasure) = forgery(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
-    forge(&world, &happening, &erasure).await;
+    let (happening, erasure) = forge_erasure(&world, &cast, &SigningKey::from_bytes(&[9; 32])).await;
+    write_forged_erasure(&world, &happening, &erasure).await;
     erase(&world, &cast, cast.bo.member, "Bo", false).await;
-    assert_eq!(fault(&world, &cast).await, Some((7, FaultKind::UnknownKey)));
+    assert_eq!(first_log_fault(&world, &cast).await, Some((7, FaultKind::UnknownKey)));
 }
 
 #[tokio::test]
-async fn no_export_signs_words_for_a_key_that_only_the_database_knows() {
+async fn export_does_not_trust_a_key_planted_in_the_database() {
     let (world, cast) = world_with_cast().await;
-    let (genuine, stranger) = (key(&world, &cast).await, SigningKey::from_bytes(&[9; 32]));
+    let (genuine, stranger) = (audit_public_key(&world, &cast).await, SigningKey::from_bytes(&[9; 32]));
     let tx = world.system.store.write().await.unwrap();
-    keep_key(&tx, &stranger, Place::File, world.system.now()).await.unwrap();
+    insert_key(&tx, &stranger, SecretLocation::File, world.system.now()).await.unwrap();
     tx.commit().await.unwrap();
-    let (happening, erasure) = forgery(&world, &cast, &stranger).await;
-    forge(&world, &happening, &erasure).await;
-    let found = exported(&world, &cast, &[&genuine]).await.unwrap_err();
+    let (happening, erasure) = forge_erasure(&world, &cast, &stranger).await;
+    write_forged_erasure(&world, &happening, &erasure).await;
+    let found = verify_export(&world, &cast, &[&genuine]).await.unwrap_err();
     assert_eq!((found.sequence, found.kind), (7, FaultKind::UnknownKey), "{found}");
 }
 
 #[tokio::test]
-async fn the_database_lets_only_words_be_replaced() {
+async fn database_allows_only_erasure_updates_to_events() {
     let (world, _) = world_with_cast().await;
     let erased = "erased = '{}', salt = NULL";
     for (change, allowed) in [
@@ -453,7 +458,7 @@ async fn the_database_lets_only_words_be_replaced() {
     }
 }
 
-fn deployment() -> OpenBody {
+fn deployment_body() -> OpenBody {
     OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None },
@@ -464,12 +469,12 @@ fn deployment() -> OpenBody {
 
 async fn deploy(system: &System, caller: &Caller, payload: &str) -> RequestId {
     let payload = PayloadBody { json: Some(payload.parse().unwrap()), ..PayloadBody::default() };
-    let body = OpenBody { payload: Some(payload), ..deployment() };
+    let body = OpenBody { payload: Some(payload), ..deployment_body() };
     requests::open(system, caller, body, None).await.unwrap().request.id
 }
 
 #[tokio::test]
-async fn payloads_go_after_some_months_and_their_digests_stay() {
+async fn retention_removes_old_payloads_and_keeps_their_digests() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let old = deploy(system, &cast.el, r#"{"id":12345678901234567890123}"#).await;
@@ -478,17 +483,20 @@ async fn payloads_go_after_some_months_and_their_digests_stay() {
     world.clock.advance(TimeDelta::days(40));
     let new = deploy(system, &cast.el, "1").await;
     requests::cancel(system, &cast.el, new, "").await.unwrap();
-    assert!(retention::outdated(system).await.unwrap().is_none(), "payloads are kept unless someone decides otherwise");
+    assert!(
+        retention::next_expired_batch(system).await.unwrap().is_none(),
+        "payloads are kept unless someone decides otherwise"
+    );
 
     let months = |payload_months| Retention { payload_months };
-    assert_eq!(field(retention::change(system, di, months(121)).await, "payloadMonths"), "must be 0 to 120");
+    assert_eq!(field_error(retention::change(system, di, months(121)).await, "payloadMonths"), "must be 0 to 120");
     assert!(matches!(retention::change(system, &cast.ana, months(1)).await, Err(Error::Forbidden(_))));
     assert_eq!(
         retention::change(system, di, months(1)).await.unwrap(),
         retention::show(system, &cast.ana).await.unwrap()
     );
 
-    let outdated = retention::outdated(system).await.unwrap().unwrap();
+    let outdated = retention::next_expired_batch(system).await.unwrap().unwrap();
     let (mut export, mut lines) = (outdated.export(), Vec::new());
     while let Some(line) = export.next(system).await.unwrap() {
         lines.push(line);
@@ -500,20 +508,20 @@ async fn payloads_go_after_some_months_and_their_digests_stay() {
     assert_eq!(signed["signed"]["sha256"], Hash(Sha256::digest(&lines[0]).into()).to_string());
 
     retention::remove(system, &outdated).await.unwrap();
-    assert!(!is_in_files(&world, "12345678901234567890123"));
-    assert!(retention::outdated(system).await.unwrap().is_none());
+    assert!(!is_in_database_files(&world, "12345678901234567890123"));
+    assert!(retention::next_expired_batch(system).await.unwrap().is_none());
     let left = requests::show(system, di, old).await.unwrap().payload;
     assert_eq!((left.digest, left.media_type), (digest, None));
     assert_eq!(left.removed.map(|removed| (removed.at, removed.after_months)), Some((system.now(), 1)));
     assert!(requests::payload(system, di, new).await.unwrap().1.is_some());
-    let told = world.told(di).await;
+    let told = world.audit_lines(di).await;
     assert_eq!(told.last().unwrap(), "Countersign removed the payloads of 1 request after 1 month [organization Acme]");
     retention::remove(system, &outdated).await.unwrap();
-    assert_eq!(world.told(di).await, told, "another process was faster");
+    assert_eq!(world.audit_lines(di).await, told, "another process was faster");
 }
 
 /// Returns whether the files of a SQLite database contain the text.
-fn is_in_files(world: &World, text: &str) -> bool {
+fn is_in_database_files(world: &World, text: &str) -> bool {
     let Some(file) = world.database.url.strip_prefix("sqlite://") else { return false };
     // Search in another process, because closing the file in this one would release SQLite's locks on it.
     let folder = std::path::Path::new(file).parent().unwrap();
@@ -527,16 +535,16 @@ async fn an_erased_person_is_gone_from_jobs_tokens_results_deliveries_and_the_fi
     let hook = serde_json::json!({ "name": "All", "url": "https://hooks.example.com/", "events": ["*"] });
     webhooks::create(system, di, serde_json::from_value(hook).unwrap(), None).await.unwrap();
     let zoe = world.join(di, "zoe.quimby@example.com", &["admin"]).await;
-    rename(&world, &cast, &zoe, "Zoë Quimby").await;
+    rename_member(&world, &cast, &zoe, "Zoë Quimby").await;
     let token =
         TokenBody { name: "zoë quimby laptop".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
     tokens::issue(system, &zoe, token, None).await.unwrap();
     let pipeline = world.token(di, &["requests.open"]).await;
     for starter in ["Zoë Quimby <zoe.quimby@example.com>", "Zoë Quimby"] {
-        let job = OpenBody { triggered_by: Some(starter.into()), ..deployment() };
+        let job = OpenBody { triggered_by: Some(starter.into()), ..deployment_body() };
         requests::open(system, &pipeline, job, None).await.unwrap();
     }
-    let request = requests::open(system, &zoe, deployment(), None).await.unwrap().request;
+    let request = requests::open(system, &zoe, deployment_body(), None).await.unwrap().request;
     let claim = serde_json::from_value(serde_json::json!({ "payloadDigest": request.payload.digest })).unwrap();
     let claim = requests::claim(system, &zoe, request.id, claim, None).await.unwrap();
     let result = serde_json::json!({ "claimId": claim.claim_id, "status": "failed", "detail": "Private result" });
@@ -553,13 +561,13 @@ async fn an_erased_person_is_gone_from_jobs_tokens_results_deliveries_and_the_fi
     deliver().await;
     let words = ["quimby", "private result", "private comment"];
     for word in words {
-        assert!(!found(&world, word).await.is_empty(), "{word}");
+        assert!(!columns_containing(&world, word).await.is_empty(), "{word}");
     }
     tokio::join!(Box::pin(erase(&world, &cast, zoe.member, "Zoë Quimby", true)), Box::pin(deliver()));
     deliver().await;
     for word in words {
-        assert_eq!(found(&world, word).await, [""; 0], "{word}");
-        assert!(!is_in_files(&world, word), "{word}");
+        assert_eq!(columns_containing(&world, word).await, [""; 0], "{word}");
+        assert!(!is_in_database_files(&world, word), "{word}");
     }
-    intact(&world, &cast, &key(&world, &cast).await).await;
+    assert_log_intact(&world, &cast, &audit_public_key(&world, &cast).await).await;
 }

@@ -1,6 +1,6 @@
 //! The cached `Facts` of an organization always match the database, whichever process or SQL statement changes it.
 
-use crate::break_glass::hour;
+use crate::break_glass::one_hour_session;
 use crate::support::{Cast, World, world_with_cast};
 use governance::action::ActionBody;
 use governance::event::NotificationKind;
@@ -15,7 +15,7 @@ use governance::wire::service_accounts::ServiceAccountBody;
 use governance::{Refusal, Roster};
 use messages::webhooks::WebhookBody;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
-use service::store::facts::{read, roster, snapshot};
+use service::store::facts::{load_uncached, roster, snapshot};
 use service::store::{Store, Tx};
 use service::{
     Error, System, actions, bindings, break_glass, delegations, directory, executors, notifications, policies,
@@ -25,19 +25,19 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A database column, with a SQL expression that changes its value.
-struct Column {
+struct TableColumn {
     table: String,
     name: String,
-    other: &'static str,
+    new_value_sql: &'static str,
 }
 
-async fn texts(tx: &Tx, sql: &str) -> Vec<(String, String, String)> {
+async fn query_string_triples(tx: &Tx, sql: &str) -> Vec<(String, String, String)> {
     let rows = tx.query_all_raw(Statement::from_string(tx.get_database_backend(), sql)).await.unwrap();
     let text = |row: &sea_orm::QueryResult, at: usize| row.try_get_by_index::<String>(at).unwrap();
     rows.iter().map(|row| (text(row, 0), text(row, 1), text(row, 2))).collect()
 }
 
-async fn columns(tx: &Tx) -> Vec<Column> {
+async fn all_columns(tx: &Tx) -> Vec<TableColumn> {
     let sqlite = tx.get_database_backend() == DatabaseBackend::Sqlite;
     let sql = if sqlite {
         "SELECT t.name, c.name, lower(c.type) FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table'"
@@ -55,19 +55,19 @@ async fn columns(tx: &Tx) -> Vec<Column> {
         kind if kind.contains("char") || kind.contains("text") => "coalesce({c}, '') || 'x'",
         _ => "NULL",
     };
-    let all = texts(tx, sql).await;
-    all.into_iter().map(|(table, name, kind)| Column { other: other(&kind), table, name }).collect()
+    let all = query_string_triples(tx, sql).await;
+    all.into_iter().map(|(table, name, kind)| TableColumn { new_value_sql: other(&kind), table, name }).collect()
 }
 
 /// Makes Bo the delegate of Ana for today.
-async fn delegate(world: &World, cast: &Cast) {
+async fn create_delegation(world: &World, cast: &Cast) {
     let today = world.system.now().date_naive();
     let body = DelegationBody { delegate: "Bo".into(), first_day: today, last_day: today, note: String::new() };
     delegations::create(&world.system, &cast.ana, body, None).await.unwrap();
 }
 
 /// Creates an organization with rows in every table that `Facts` is loaded from.
-async fn furnished() -> (World, Cast) {
+async fn world_with_all_facts() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let policy = policies::create(system, di, &production_gate_body(), None).await.unwrap();
@@ -102,24 +102,24 @@ async fn furnished() -> (World, Cast) {
     let kinds = vec![NotificationKind::Waiting];
     let wanted = NotificationPreferences { kinds, email: Vec::new(), quiet_hours: None };
     notifications::set_preferences(system, di, &wanted).await.unwrap();
-    break_glass::start(system, di, &hour(), None).await.unwrap();
-    delegate(&world, &cast).await;
+    break_glass::start(system, di, &one_hour_session(), None).await.unwrap();
+    create_delegation(&world, &cast).await;
     (world, cast)
 }
 
 /// Updates every column and deletes the rows of every table, one statement at a time. After each statement, the cached
 /// snapshot must equal a fresh read in the same transaction.
 #[tokio::test]
-async fn no_statement_leaves_behind_what_is_kept() {
-    let (world, cast) = furnished().await;
+async fn no_sql_statement_leaves_the_cache_stale() {
+    let (world, cast) = world_with_all_facts().await;
     let store = &world.system.store;
     let tx = store.read().await.unwrap();
-    let before = format!("{:?}", read(&tx, cast.organization).await.unwrap());
-    let columns = columns(&tx).await;
+    let before = format!("{:?}", load_uncached(&tx, cast.organization).await.unwrap());
+    let columns = all_columns(&tx).await;
     drop(tx);
     let tables: BTreeSet<&str> = columns.iter().map(|column| column.table.as_str()).collect();
-    let change = |column: &Column| {
-        let Column { table, name, other } = column;
+    let change = |column: &TableColumn| {
+        let TableColumn { table, name, new_value_sql: other } = column;
         (table.clone(), format!("UPDATE \"{table}\" SET \"{name}\" = {}", other.replace("{c}", &format!("\"{name}\""))))
     };
     let remove = |table: &&str| ((*table).to_owned(), format!("DELETE FROM \"{table}\""));
@@ -132,7 +132,7 @@ async fn no_statement_leaves_behind_what_is_kept() {
         if tx.execute_unprepared(&statement).await.is_err() {
             continue;
         }
-        let anew = read(&tx, cast.organization).await.map(|facts| format!("{facts:?}")).ok();
+        let anew = load_uncached(&tx, cast.organization).await.map(|facts| format!("{facts:?}")).ok();
         let now = snapshot(&tx, cast.organization).await.map(|snapshot| format!("{:?}", snapshot.facts)).ok();
         assert_eq!(now, anew, "{statement}");
         if anew.as_ref() != Some(&before) {
@@ -165,7 +165,7 @@ async fn no_statement_leaves_behind_what_is_kept() {
 }
 
 #[tokio::test]
-async fn what_was_worked_out_about_people_lasts_until_one_of_them_changes() {
+async fn roster_is_cached_until_members_or_teams_change() {
     let (world, cast) = world_with_cast().await;
     let people = async || {
         let tx = world.system.store.read().await.unwrap();
@@ -177,22 +177,22 @@ async fn what_was_worked_out_about_people_lasts_until_one_of_them_changes() {
     let before = people().await;
     world.token(&cast.di, &["requests.read"]).await;
     assert!(same(&before, &people().await), "a token changes no one");
-    delegate(&world, &cast).await;
+    create_delegation(&world, &cast).await;
     assert!(same(&before, &people().await), "nor does who approves for whom");
-    world.team(&cast.di, "data", &[&cast.ana]).await;
+    world.create_team(&cast.di, "data", &[&cast.ana]).await;
     assert!(!same(&before, &people().await));
 }
 
 /// Creates a second `System` on the same database, as another server process would.
-async fn another(world: &World) -> System {
+async fn second_process(world: &World) -> System {
     let store = Store::connect(&world.database.url).await.unwrap();
     System::new(store, Arc::new(world.clock.clone()), "https://countersign.example/")
 }
 
 #[tokio::test]
-async fn what_one_process_changes_the_other_obeys_in_its_next_transaction() {
+async fn change_by_one_process_applies_in_the_next_transaction_of_another() {
     let (world, cast) = world_with_cast().await;
-    let other = another(&world).await;
+    let other = second_process(&world).await;
     let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
     let open = async |system: &System| {
         let body = OpenBody {

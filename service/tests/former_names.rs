@@ -1,6 +1,6 @@
 //! Reusing a resource's former name must not let a pipeline escape a policy that is protected from changes.
 
-use crate::support::{Cast, World, no, world_with_cast};
+use crate::support::{Cast, World, error_text, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
@@ -11,9 +11,9 @@ use service::{Error, bindings, policies};
 
 /// Creates and binds a policy with this scope, and returns its id. An organization policy applies only to production.
 /// The policy covers all actions if `protects_changes` is set, and otherwise only deployments.
-async fn gate(world: &World, cast: &Cast, scope: &str, guards: bool) -> String {
+async fn bind_policy(world: &World, cast: &Cast, scope: &str, protects_changes: bool) -> String {
     let mut body = json!({ "name": "Gate", "scope": scope });
-    if !guards {
+    if !protects_changes {
         body["actions"] = json!(["release.deploy"]);
     }
     if scope == "organization" {
@@ -33,10 +33,10 @@ async fn gate(world: &World, cast: &Cast, scope: &str, guards: bool) -> String {
 }
 
 /// Creates and renames resources as the organization's owner.
-struct Owner<'a>(&'a World, &'a Cast);
+struct ResourceEditor<'a>(&'a World, &'a Cast);
 
-impl Owner<'_> {
-    async fn name_project(&self, id: ProjectId, slug: &str, aliases: &[&str]) -> Result<(), Error> {
+impl ResourceEditor<'_> {
+    async fn rename_project(&self, id: ProjectId, slug: &str, aliases: &[&str]) -> Result<(), Error> {
         let aliases = Some(aliases.iter().map(|one| (*one).to_owned()).collect());
         let body = ProjectBody { slug: slug.into(), name: "A project".into(), aliases };
         projects::update(&self.0.system, &self.1.di, id, body).await.map(|_| ())
@@ -47,7 +47,7 @@ impl Owner<'_> {
         projects::create(&self.0.system, &self.1.di, body, None).await.map(|project| project.id.into())
     }
 
-    async fn name_environment(&self, id: EnvironmentId, name: &str, aliases: &[&str]) -> Result<(), Error> {
+    async fn rename_environment(&self, id: EnvironmentId, name: &str, aliases: &[&str]) -> Result<(), Error> {
         let before = environments::show(&self.0.system, &self.1.di, id).await?;
         let body = EnvironmentBody {
             name: name.into(),
@@ -63,23 +63,23 @@ impl Owner<'_> {
         environments::create(&self.0.system, &self.1.di, body, None).await.map(|environment| environment.id.into())
     }
 
-    async fn name_cluster(&self, id: ClusterId, slug: &str) -> Result<(), Error> {
-        clusters::update(&self.0.system, &self.1.di, id, cluster(slug, Some("production"))).await.map(|_| ())
+    async fn rename_cluster(&self, id: ClusterId, slug: &str) -> Result<(), Error> {
+        clusters::update(&self.0.system, &self.1.di, id, cluster_body(slug, Some("production"))).await.map(|_| ())
     }
 
     async fn new_cluster(&self, slug: &str, environment: Option<&str>) -> Result<ClusterId, Error> {
-        let body = cluster(slug, environment);
+        let body = cluster_body(slug, environment);
         clusters::create(&self.0.system, &self.1.di, body, None).await.map(|cluster| cluster.id.into())
     }
 }
 
-fn cluster(slug: &str, environment: Option<&str>) -> ClusterBody {
+fn cluster_body(slug: &str, environment: Option<&str>) -> ClusterBody {
     let environment = environment.map(str::to_owned);
     ClusterBody { slug: slug.into(), name: "A cluster".into(), environment, ..ClusterBody::default() }
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Way {
+enum NameReuseScenario {
     NewProject,
     OtherProject,
     EnvironmentOfNewProject,
@@ -87,60 +87,60 @@ enum Way {
     EnvironmentOfThirdProject,
     NewEnvironment,
     OtherEnvironment,
-    EnvironmentOffItsCluster,
+    EnvironmentWithoutCluster,
     NewCluster,
-    ClusterThatCountsAsNothing,
+    ClusterWithoutEnvironment,
 }
 
 /// Runs a scenario and returns the result of its last step, which reuses the name.
-async fn go(way: Way, world: &World, cast: &Cast) -> Result<(), Error> {
-    let owner = Owner(world, cast);
-    match way {
-        Way::NewProject => {
-            owner.name_project(cast.api, "api-old", &[]).await.unwrap();
+async fn run_scenario(scenario: NameReuseScenario, world: &World, cast: &Cast) -> Result<(), Error> {
+    let owner = ResourceEditor(world, cast);
+    match scenario {
+        NameReuseScenario::NewProject => {
+            owner.rename_project(cast.api, "api-old", &[]).await.unwrap();
             owner.new_project("api").await.map(|_| ())
         }
-        Way::OtherProject => {
-            owner.name_project(cast.api, "api-old", &[]).await.unwrap();
+        NameReuseScenario::OtherProject => {
+            owner.rename_project(cast.api, "api-old", &[]).await.unwrap();
             let web = owner.new_project("web").await.unwrap();
-            owner.name_project(web, "api", &[]).await
+            owner.rename_project(web, "api", &[]).await
         }
-        Way::EnvironmentOfNewProject => {
-            owner.name_project(cast.api, "api-old", &[]).await.unwrap();
+        NameReuseScenario::EnvironmentOfNewProject => {
+            owner.rename_project(cast.api, "api-old", &[]).await.unwrap();
             owner.new_project("api").await.unwrap();
             owner.new_environment("api", "production").await.map(|_| ())
         }
-        Way::EnvironmentOfOtherProject => {
-            owner.name_project(cast.api, "api-old", &[]).await.unwrap();
+        NameReuseScenario::EnvironmentOfOtherProject => {
+            owner.rename_project(cast.api, "api-old", &[]).await.unwrap();
             let web = owner.new_project("web").await.unwrap();
             owner.new_environment("web", "Production").await.unwrap();
-            owner.name_project(web, "web", &["api"]).await
+            owner.rename_project(web, "web", &["api"]).await
         }
-        Way::EnvironmentOfThirdProject => {
-            owner.name_project(cast.api, "api-old", &[]).await.unwrap();
+        NameReuseScenario::EnvironmentOfThirdProject => {
+            owner.rename_project(cast.api, "api-old", &[]).await.unwrap();
             let between = owner.new_project("api").await.unwrap();
-            owner.name_project(between, "between", &[]).await.unwrap();
+            owner.rename_project(between, "between", &[]).await.unwrap();
             owner.new_environment("between", "production").await.unwrap();
             owner.new_project("api").await.unwrap();
             owner.new_environment("api", "production").await.map(|_| ())
         }
-        Way::NewEnvironment => {
-            owner.name_environment(cast.production, "old", &[]).await.unwrap();
+        NameReuseScenario::NewEnvironment => {
+            owner.rename_environment(cast.production, "old", &[]).await.unwrap();
             owner.new_environment("api", "production").await.map(|_| ())
         }
-        Way::OtherEnvironment => {
-            owner.name_environment(cast.production, "old", &[]).await.unwrap();
-            owner.name_environment(cast.staging, "staging", &["production"]).await
+        NameReuseScenario::OtherEnvironment => {
+            owner.rename_environment(cast.production, "old", &[]).await.unwrap();
+            owner.rename_environment(cast.staging, "staging", &["production"]).await
         }
-        Way::EnvironmentOffItsCluster => {
+        NameReuseScenario::EnvironmentWithoutCluster => {
             environments::delete(&world.system, &cast.di, cast.production).await.unwrap();
             owner.new_environment("api", "production").await.map(|_| ())
         }
-        Way::NewCluster => {
-            owner.name_cluster(cast.eu_1, "eu-2").await.unwrap();
+        NameReuseScenario::NewCluster => {
+            owner.rename_cluster(cast.eu_1, "eu-2").await.unwrap();
             owner.new_cluster("eu-1", Some("production")).await.map(|_| ())
         }
-        Way::ClusterThatCountsAsNothing => {
+        NameReuseScenario::ClusterWithoutEnvironment => {
             environments::delete(&world.system, &cast.di, cast.production).await.unwrap();
             clusters::delete(&world.system, &cast.di, cast.eu_1).await.unwrap();
             owner.new_cluster("eu-1", None).await.map(|_| ())
@@ -149,7 +149,7 @@ async fn go(way: Way, world: &World, cast: &Cast) -> Result<(), Error> {
 }
 
 #[tokio::test]
-async fn a_name_leads_out_of_no_policy_whose_changes_are_protected() {
+async fn reusing_a_name_cannot_escape_a_protected_policy() {
     let anew = |there: &str| {
         format!(
             "Create this one under another name, bind that policy to it and rename it, or unbind that policy from {there} \
@@ -158,64 +158,81 @@ async fn a_name_leads_out_of_no_policy_whose_changes_are_protected() {
     };
     let bind = |here: &str, there: &str| format!("Bind that policy to {here} first, or unbind it from {there}");
     for (way, scope, earlier, advice) in [
-        (Way::NewProject, "project", "project api", anew("api-old")),
-        (Way::OtherProject, "project", "project api", bind("web", "api-old")),
-        (Way::EnvironmentOfNewProject, "environment", "environment api / production", anew("api-old / production")),
+        (NameReuseScenario::NewProject, "project", "project api", anew("api-old")),
+        (NameReuseScenario::OtherProject, "project", "project api", bind("web", "api-old")),
         (
-            Way::EnvironmentOfOtherProject,
+            NameReuseScenario::EnvironmentOfNewProject,
+            "environment",
+            "environment api / production",
+            anew("api-old / production"),
+        ),
+        (
+            NameReuseScenario::EnvironmentOfOtherProject,
             "environment",
             "environment api / Production",
             bind("web / Production", "api-old / production"),
         ),
-        (Way::EnvironmentOfThirdProject, "environment", "environment api / production", anew("api-old / production")),
-        (Way::NewEnvironment, "environment", "environment production", anew("api / old")),
-        (Way::OtherEnvironment, "environment", "environment production", bind("api / staging", "api / old")),
         (
-            Way::EnvironmentOffItsCluster,
+            NameReuseScenario::EnvironmentOfThirdProject,
+            "environment",
+            "environment api / production",
+            anew("api-old / production"),
+        ),
+        (NameReuseScenario::NewEnvironment, "environment", "environment production", anew("api / old")),
+        (
+            NameReuseScenario::OtherEnvironment,
+            "environment",
+            "environment production",
+            bind("api / staging", "api / old"),
+        ),
+        (
+            NameReuseScenario::EnvironmentWithoutCluster,
             "cluster",
             "environment production",
             "Run it on eu-1, or unbind that policy from eu-1 first".to_owned(),
         ),
-        (Way::NewCluster, "cluster", "cluster eu-1", anew("eu-2")),
+        (NameReuseScenario::NewCluster, "cluster", "cluster eu-1", anew("eu-2")),
         (
-            Way::ClusterThatCountsAsNothing,
+            NameReuseScenario::ClusterWithoutEnvironment,
             "organization",
             "cluster eu-1",
             "Let this one count as production, too, or change that policy first".to_owned(),
         ),
     ] {
         let (world, cast) = world_with_cast().await;
-        gate(&world, &cast, scope, true).await;
+        bind_policy(&world, &cast, scope, true).await;
         let says = format!("Gate protected the earlier {earlier}, and that policy is protected from changes. {advice}");
-        assert_eq!(no(go(way, &world, &cast).await), says, "{way:?}");
+        assert_eq!(error_text(run_scenario(way, &world, &cast).await), says, "{way:?}");
 
         let (world, cast) = world_with_cast().await;
-        gate(&world, &cast, scope, false).await;
-        go(way, &world, &cast).await.unwrap_or_else(|error| panic!("{way:?}, where nothing is guarded: {error}"));
+        bind_policy(&world, &cast, scope, false).await;
+        run_scenario(way, &world, &cast)
+            .await
+            .unwrap_or_else(|error| panic!("{way:?}, where nothing is guarded: {error}"));
     }
 }
 
 #[tokio::test]
-async fn a_name_passes_to_what_has_the_policy_and_back() {
+async fn name_can_be_reused_by_a_resource_with_the_same_policy() {
     let (world, cast) = world_with_cast().await;
-    let owner = Owner(&world, &cast);
-    let policy = gate(&world, &cast, "environment", true).await;
-    owner.name_environment(cast.production, "old", &[]).await.unwrap();
-    owner.name_environment(cast.production, "production", &[]).await.unwrap();
-    owner.name_environment(cast.production, "old", &[]).await.unwrap();
+    let owner = ResourceEditor(&world, &cast);
+    let policy = bind_policy(&world, &cast, "environment", true).await;
+    owner.rename_environment(cast.production, "old", &[]).await.unwrap();
+    owner.rename_environment(cast.production, "production", &[]).await.unwrap();
+    owner.rename_environment(cast.production, "old", &[]).await.unwrap();
     let next = owner.new_environment("api", "next").await.unwrap();
     let bind = BindBody { policy, environment: Some("api/next".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
-    owner.name_environment(next, "production", &[]).await.unwrap();
+    owner.rename_environment(next, "production", &[]).await.unwrap();
 }
 
 #[tokio::test]
-async fn a_policy_that_came_after_the_name_was_free_does_not_hold_it() {
+async fn policy_bound_after_a_rename_does_not_reserve_the_former_name() {
     let (world, cast) = world_with_cast().await;
-    let owner = Owner(&world, &cast);
-    owner.name_environment(cast.production, "old", &[]).await.unwrap();
-    owner.name_environment(cast.staging, "production", &[]).await.unwrap();
+    let owner = ResourceEditor(&world, &cast);
+    owner.rename_environment(cast.production, "old", &[]).await.unwrap();
+    owner.rename_environment(cast.staging, "production", &[]).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
-    gate(&world, &cast, "environment", true).await;
+    bind_policy(&world, &cast, "environment", true).await;
     owner.new_environment("api", "staging").await.unwrap();
 }

@@ -1,7 +1,7 @@
 //! The inbox: which requests wait for which member, sort orders, stable pagination and filters.
 
-use crate::break_glass::{hour, pending, scene};
-use crate::support::{Cast, World, field, world_with_cast};
+use crate::break_glass::{break_glass_fixture, expect_pending, one_hour_session};
+use crate::support::{Cast, World, field_error, world_with_cast};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, QuorumBody};
@@ -12,86 +12,86 @@ use governance::wire::policies::{BindBody, VersionBody};
 use governance::wire::requests::{OpenBody, RequestView, ReviewBody, TargetBody};
 use governance::{ActionType, Mode, Risk, StateName};
 use sea_orm::{EntityTrait, QueryOrder};
-use service::page::Seek;
-use service::requests::{self, Filter, Order, Status};
-use service::store::cache::open_requests::Approvable;
+use service::page::PageRequest;
+use service::requests::{self, Order, RequestListFilter, StatusFilter};
+use service::store::cache::open_requests::ApprovablePolicies;
 use service::store::entities::{pending_policies, request_places, request_policies, requests as rows};
-use service::store::search::{self, Criteria, Part, States};
+use service::store::search::{self, RequestCriteria, RequestPageSpec, RequestStateFilter};
 use service::store::{Store, facts};
 use service::{Caller, bindings, break_glass, delegations, policies};
 use uuid::Uuid;
 
 /// A seeded random number generator, so that every run is the same.
-struct Dice(u64);
+struct SeededRng(u64);
 
-impl Dice {
-    fn below(&mut self, bound: usize) -> usize {
+impl SeededRng {
+    fn next_below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         usize::try_from(self.0 >> 33).unwrap() % bound
     }
 
-    fn one<'a, T: ?Sized>(&mut self, of: &[&'a T]) -> &'a T {
-        of[self.below(of.len())]
+    fn pick_one<'a, T: ?Sized>(&mut self, items: &[&'a T]) -> &'a T {
+        items[self.next_below(items.len())]
     }
 
-    fn some(&mut self, of: &[&str]) -> Vec<String> {
-        of.iter().filter(|_| self.below(3) == 0).map(|name| (*name).to_owned()).collect()
+    fn pick_subset(&mut self, items: &[&str]) -> Vec<String> {
+        items.iter().filter(|_| self.next_below(3) == 0).map(|name| (*name).to_owned()).collect()
     }
 
     /// Generates a policy with random approvers for deployments and cluster operations.
-    fn policy(&mut self, name: &str) -> PolicyBody {
+    fn random_policy(&mut self, name: &str) -> PolicyBody {
         let approvers = ApproversBody {
-            users: self.some(&["Ana", "El"]),
-            teams: self.some(&["SRE", "platform"]),
-            org_roles: self.some(&["tech-lead"]),
+            users: self.pick_subset(&["Ana", "El"]),
+            teams: self.pick_subset(&["SRE", "platform"]),
+            org_roles: self.pick_subset(&["tech-lead"]),
         };
         let quorum = QuorumBody {
             min_approvals: 3,
-            required_user_ids: self.some(&["Cy", "Di"]),
-            required_team_ids: self.some(&["security"]),
+            required_user_ids: self.pick_subset(&["Cy", "Di"]),
+            required_team_ids: self.pick_subset(&["security"]),
             ..QuorumBody::default()
         };
         PolicyBody {
             name: name.to_owned(),
             scope: "organization".to_owned(),
             actions: vec!["release.deploy".into(), "cluster.scale".into(), "command.execute".into()],
-            approvers: (self.below(4) > 0).then_some(approvers),
+            approvers: (self.next_below(4) > 0).then_some(approvers),
             quorum,
-            requester_can_approve: self.below(2) == 0,
-            allow_delegates: self.below(2) == 0,
+            requester_can_approve: self.next_below(2) == 0,
+            allow_delegates: self.next_below(2) == 0,
             ..production_gate_body()
         }
     }
 }
 
-async fn bind(world: &World, cast: &Cast, policy: TemplateId, mode: Mode) {
+async fn bind_to_organization(world: &World, cast: &Cast, policy: TemplateId, mode: Mode) {
     let body = BindBody { policy: policy.to_string(), organization: Some(true), mode, ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
 }
 
-async fn open(world: &World, caller: &Caller, action: &str, environment: &str, reason: &str) -> RequestView {
+async fn open_request(world: &World, caller: &Caller, action: &str, environment: &str, reason: &str) -> RequestView {
     let target = TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None };
     let body = OpenBody { action: action.into(), target, reason: reason.into(), ..OpenBody::default() };
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
 /// Opens a production request with an API token, as a pipeline that `starter` triggered.
-async fn from_pipeline(world: &World, token: &Caller, who: &Caller, action: &str) -> RequestView {
+async fn open_from_pipeline(world: &World, token: &Caller, starter: &Caller, action: &str) -> RequestView {
     let target = TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None };
-    let triggered_by = Some(who.member.to_string());
+    let triggered_by = Some(starter.member.to_string());
     let body = OpenBody { action: action.into(), target, triggered_by, ..OpenBody::default() };
     requests::open(&world.system, token, body, None).await.unwrap().request
 }
 
-async fn review(world: &World, caller: &Caller, request: &RequestView, verdict: Verdict) {
+async fn try_review(world: &World, caller: &Caller, request: &RequestView, verdict: Verdict) {
     let body = ReviewBody::new(verdict, "");
     // Ignore the error, because the caller can be ineligible.
     let _ = requests::review(&world.system, caller, request.id, body).await;
 }
 
 /// Loads all matching requests, in pages of `limit`.
-async fn all(world: &World, caller: &Caller, filter: &Filter, limit: u64) -> Vec<RequestView> {
-    let mut seek = Seek { after: None, limit: Some(limit) };
+async fn list_all(world: &World, caller: &Caller, filter: &RequestListFilter, limit: u64) -> Vec<RequestView> {
+    let mut seek = PageRequest { after: None, limit: Some(limit) };
     let mut all = Vec::new();
     loop {
         let page = requests::list(&world.system, caller, filter, &seek).await.unwrap();
@@ -103,23 +103,29 @@ async fn all(world: &World, caller: &Caller, filter: &Filter, limit: u64) -> Vec
     }
 }
 
-fn numbers(found: &[RequestView]) -> Vec<u64> {
-    found.iter().map(|request| request.number).collect()
+fn request_numbers(views: &[RequestView]) -> Vec<u64> {
+    views.iter().map(|request| request.number).collect()
 }
 
 /// Creates a random world with versioned policies, some in observe mode, and with delegations. Some of its requests
 /// come from pipelines, some are reviewed or re-evaluated, and one is past its deadline.
-async fn random(seed: u64) -> (World, Cast) {
+async fn random_world(seed: u64) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
-    let mut dice = Dice(seed);
+    let mut dice = SeededRng(seed);
     let people = [&cast.ana, &cast.bo, &cast.cy, &cast.di, &cast.el];
     let mut gates = Vec::new();
     for name in ["First", "Second", "Third"] {
-        let policy = policies::create(&world.system, &cast.di, &dice.policy(name), None).await.unwrap().id;
-        bind(&world, &cast, policy, if dice.below(4) == 0 { Mode::Observe } else { Mode::Enforce }).await;
+        let policy = policies::create(&world.system, &cast.di, &dice.random_policy(name), None).await.unwrap().id;
+        bind_to_organization(
+            &world,
+            &cast,
+            policy,
+            if dice.next_below(4) == 0 { Mode::Observe } else { Mode::Enforce },
+        )
+        .await;
         gates.push((policy, name));
     }
-    let early = open(&world, &cast.el, "release.deploy", "staging", "").await;
+    let early = open_request(&world, &cast.el, "release.deploy", "staging", "").await;
     world.clock.advance(chrono::TimeDelta::days(6));
     let mut opened = vec![early];
     for (away, delegate) in [(&cast.ana, "Cy"), (&cast.bo, "El"), (&cast.di, "Cy")] {
@@ -139,74 +145,104 @@ async fn random(seed: u64) -> (World, Cast) {
             requests::counts(&world.system, &cast.ana).await.unwrap();
         }
         world.clock.advance(chrono::TimeDelta::hours(2));
-        let who = people[dice.below(people.len())];
-        let action = dice.one(&["release.deploy", "cluster.scale", "command.execute"]);
+        let who = people[dice.next_below(people.len())];
+        let action = dice.pick_one(&["release.deploy", "cluster.scale", "command.execute"]);
         opened.push(match number % 3 {
-            0 => from_pipeline(&world, &pipeline, who, action).await,
-            _ => open(&world, who, action, "production", "").await,
+            0 => open_from_pipeline(&world, &pipeline, who, action).await,
+            _ => open_request(&world, who, action, "production", "").await,
         });
-        let request = &opened[dice.below(opened.len())];
-        let verdict = if dice.below(6) == 0 { Verdict::Reject } else { Verdict::Approve };
-        review(&world, people[dice.below(people.len())], request, verdict).await;
-        if dice.below(6) == 0 {
-            let (policy, name) = gates[dice.below(gates.len())];
-            let body =
-                VersionBody { base_version: None, policy: dice.policy(name), reason: String::new(), confirm: None };
+        let request = &opened[dice.next_below(opened.len())];
+        let verdict = if dice.next_below(6) == 0 { Verdict::Reject } else { Verdict::Approve };
+        try_review(&world, people[dice.next_below(people.len())], request, verdict).await;
+        if dice.next_below(6) == 0 {
+            let (policy, name) = gates[dice.next_below(gates.len())];
+            let body = VersionBody {
+                base_version: None,
+                policy: dice.random_policy(name),
+                reason: String::new(),
+                confirm: None,
+            };
             policies::save(&world.system, &cast.di, policy, &body).await.unwrap();
             // Ignore the error, because the request might already use the newest policy versions.
-            let _ = requests::reevaluate(&world.system, &cast.di, opened[dice.below(opened.len())].id).await;
+            let _ = requests::reevaluate(&world.system, &cast.di, opened[dice.next_below(opened.len())].id).await;
         }
     }
     (world, cast)
 }
 
 /// Returns the numbers of the requests that need the caller's review, according to `Request::needs`.
-async fn needing(world: &World, cast: &Cast, caller: &Caller, order: Order) -> Vec<u64> {
+async fn numbers_needing_review(world: &World, cast: &Cast, caller: &Caller, order: Order) -> Vec<u64> {
     let tx = world.system.store.read().await.unwrap();
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
-    let pending = Criteria { states: States::Pending, ..Criteria::default() };
-    let part = Part { order, after: None, limit: 200 };
+    let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
+    let part = RequestPageSpec { order, after: None, limit: 200 };
     let found = search::find(&tx, cast.organization, &pending, &part, world.system.now()).await.unwrap();
-    found.iter().filter(|request| request.needs(caller.member, &roster)).map(|request| request.number).collect()
+    found.iter().filter(|request| request.needs_member(caller.member, &roster)).map(|request| request.number).collect()
 }
 
 #[tokio::test]
-async fn what_waits_for_a_member_is_what_the_core_says_of_each_request() {
+async fn inbox_filters_and_counts_match_per_request_evaluation() {
     let (mut waited, mut did_not) = (0, 0);
     for seed in 0..8 {
-        let (world, cast) = random(seed).await;
+        let (world, cast) = random_world(seed).await;
         if seed % 2 == 1 {
             world.deactivate(&cast.di, cast.bo.member).await;
         }
         for caller in [&cast.ana, &cast.cy, &cast.di, &cast.el] {
             for order in Order::ALL {
-                let every = all(&world, caller, &Filter { order, ..Filter::default() }, 200).await;
+                let every =
+                    list_all(&world, caller, &RequestListFilter { order, ..RequestListFilter::default() }, 200).await;
                 for wanted in [true, false] {
-                    let filter = Filter { can_approve: Some(wanted), order, ..Filter::default() };
+                    let filter = RequestListFilter { can_approve: Some(wanted), order, ..RequestListFilter::default() };
                     let expected: Vec<u64> = every
                         .iter()
                         .filter(|request| request.can_approve.eligible == wanted)
                         .map(|request| request.number)
                         .collect();
-                    assert_eq!(numbers(&all(&world, caller, &filter, 3).await), expected, "{} {seed}", caller.name);
+                    assert_eq!(
+                        request_numbers(&list_all(&world, caller, &filter, 3).await),
+                        expected,
+                        "{} {seed}",
+                        caller.name
+                    );
                     *(if wanted { &mut waited } else { &mut did_not }) += expected.len();
                 }
                 let counted = requests::counts(&world.system, caller).await.unwrap();
                 let count = |fits: &dyn Fn(&RequestView) -> bool| every.iter().filter(|one| fits(one)).count() as u64;
-                let needing = needing(&world, &cast, caller, order).await;
+                let needing = numbers_needing_review(&world, &cast, caller, order).await;
                 assert_eq!(counted.waiting_for_me, needing.len() as u64);
-                let filter = Filter { needs_me: Some(true), order, ..Filter::default() };
-                assert_eq!(numbers(&all(&world, caller, &filter, 3).await), needing, "{} {seed}", caller.name);
+                let filter = RequestListFilter { needs_me: Some(true), order, ..RequestListFilter::default() };
+                assert_eq!(
+                    request_numbers(&list_all(&world, caller, &filter, 3).await),
+                    needing,
+                    "{} {seed}",
+                    caller.name
+                );
                 // Repeat with a filter that forces a database query, then check the remaining pending requests.
-                let filter = Filter { project: Some("api".into()), ..filter };
-                assert_eq!(numbers(&all(&world, caller, &filter, 3).await), needing, "{} {seed}", caller.name);
+                let filter = RequestListFilter { project: Some("api".into()), ..filter };
+                assert_eq!(
+                    request_numbers(&list_all(&world, caller, &filter, 3).await),
+                    needing,
+                    "{} {seed}",
+                    caller.name
+                );
                 let pending = every.iter().filter(|one| one.state == StateName::Pending).map(|one| one.number);
                 let others: Vec<u64> = pending.filter(|number| !needing.contains(number)).collect();
-                let status = Some(Status::Pending);
-                let filter = Filter { needs_me: Some(false), status, order, ..Filter::default() };
-                assert_eq!(numbers(&all(&world, caller, &filter, 3).await), others, "{} {seed}", caller.name);
-                let filter = Filter { project: Some("api".into()), ..filter };
-                assert_eq!(numbers(&all(&world, caller, &filter, 3).await), others, "{} {seed}", caller.name);
+                let status = Some(StatusFilter::Pending);
+                let filter = RequestListFilter { needs_me: Some(false), status, order, ..RequestListFilter::default() };
+                assert_eq!(
+                    request_numbers(&list_all(&world, caller, &filter, 3).await),
+                    others,
+                    "{} {seed}",
+                    caller.name
+                );
+                let filter = RequestListFilter { project: Some("api".into()), ..filter };
+                assert_eq!(
+                    request_numbers(&list_all(&world, caller, &filter, 3).await),
+                    others,
+                    "{} {seed}",
+                    caller.name
+                );
                 assert_eq!(counted.pending, count(&|one| one.state == StateName::Pending));
                 assert_eq!(counted.stale, count(&|one| one.stale));
                 assert_eq!(
@@ -217,32 +253,33 @@ async fn what_waits_for_a_member_is_what_the_core_says_of_each_request() {
             }
         }
         let token = world.token(&cast.di, &["requests.read"]).await;
-        let filter = Filter { can_approve: Some(true), ..Filter::default() };
-        assert!(all(&world, &token, &filter, 200).await.is_empty(), "tokens never review");
+        let filter = RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() };
+        assert!(list_all(&world, &token, &filter, 200).await.is_empty(), "tokens never review");
         assert_eq!(requests::counts(&world.system, &token).await.unwrap().waiting_for_me, 0);
     }
     assert!(waited > 100 && did_not > 100, "the worlds hold both: {waited} and {did_not}");
 }
 
 #[tokio::test]
-async fn pages_stay_put_while_requests_come_and_are_decided() {
+async fn pagination_is_stable_while_requests_are_opened_and_decided() {
     for order in Order::ALL {
         for can_approve in [None, Some(true)] {
-            let (world, cast) = random(3).await;
-            let filter = Filter { order, can_approve, ..Filter::default() };
-            let before = numbers(&all(&world, &cast.ana, &filter, 200).await);
-            let (mut seek, mut read, mut decided) = (Seek { after: None, limit: Some(2) }, Vec::new(), Vec::new());
+            let (world, cast) = random_world(3).await;
+            let filter = RequestListFilter { order, can_approve, ..RequestListFilter::default() };
+            let before = request_numbers(&list_all(&world, &cast.ana, &filter, 200).await);
+            let (mut seek, mut read, mut decided) =
+                (PageRequest { after: None, limit: Some(2) }, Vec::new(), Vec::new());
             loop {
                 let page = requests::list(&world.system, &cast.ana, &filter, &seek).await.unwrap();
-                read.extend(numbers(&page.items));
+                read.extend(request_numbers(&page.items));
                 // Limit the new requests. Some orders put them last, so paging would never end.
                 for action in ["command.execute", "cluster.scale"].into_iter().filter(|_| read.len() < 12) {
-                    open(&world, &cast.cy, action, "production", "").await;
+                    open_request(&world, &cast.cy, action, "production", "").await;
                 }
                 if can_approve.is_some()
                     && let Some(request) = page.items.first()
                 {
-                    review(&world, &cast.ana, request, Verdict::Reject).await;
+                    try_review(&world, &cast.ana, request, Verdict::Reject).await;
                     decided.push(request.number);
                 }
                 match page.next {
@@ -252,120 +289,131 @@ async fn pages_stay_put_while_requests_come_and_are_decided() {
             }
             let there: Vec<u64> = read.iter().copied().filter(|number| before.contains(number)).collect();
             assert_eq!(there, before, "{order:?} {can_approve:?}");
-            let after = numbers(&all(&world, &cast.ana, &filter, 200).await);
+            let after = request_numbers(&list_all(&world, &cast.ana, &filter, 200).await);
             assert!(decided.iter().all(|number| !after.contains(number)));
         }
     }
 }
 
 /// Opens one request per action that needs Ana's approval, and returns them oldest first.
-async fn waiting_for_ana(actions: &[&str]) -> (World, Cast, Vec<RequestView>) {
+async fn world_with_requests_for_ana(actions: &[&str]) -> (World, Cast, Vec<RequestView>) {
     let (world, cast) = world_with_cast().await;
     let ana = ApproversBody { users: vec!["Ana".into()], teams: Vec::new(), org_roles: Vec::new() };
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
-    let gate = PolicyBody { approvers: Some(ana), quorum, ..Dice(0).policy("Gate") };
+    let gate = PolicyBody { approvers: Some(ana), quorum, ..SeededRng(0).random_policy("Gate") };
     let gate = policies::create(&world.system, &cast.di, &gate, None).await.unwrap().id;
-    bind(&world, &cast, gate, Mode::Enforce).await;
+    bind_to_organization(&world, &cast, gate, Mode::Enforce).await;
     let mut opened = Vec::new();
     for action in actions {
-        opened.push(open(&world, &cast.el, action, "production", "").await);
+        opened.push(open_request(&world, &cast.el, action, "production", "").await);
     }
     (world, cast, opened)
 }
 
 #[tokio::test]
-async fn a_page_is_full_though_a_newer_request_came_while_it_was_read() {
-    let (world, cast, opened) = waiting_for_ana(&["release.deploy", "cluster.scale"]).await;
+async fn page_is_full_even_if_a_request_is_opened_during_the_read() {
+    let (world, cast, opened) = world_with_requests_for_ana(&["release.deploy", "cluster.scale"]).await;
     let tx = world.system.store.read().await.unwrap();
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
-    open(&world, &cast.el, "command.execute", "production", "").await;
+    open_request(&world, &cast.el, "command.execute", "production", "").await;
     // Another reader loads the new request into the process's cache.
     assert_eq!(requests::counts(&world.system, &cast.ana).await.unwrap().waiting_for_me, 3);
-    let approvable = Approvable::by(&tx, cast.organization, cast.ana.member, &roster).await.unwrap();
-    let criteria = Criteria { states: States::Pending, can_approve: Some((true, approvable)), ..Criteria::default() };
-    let part = Part { order: Order::Newest, after: None, limit: 2 };
+    let approvable = ApprovablePolicies::for_member(&tx, cast.organization, cast.ana.member, &roster).await.unwrap();
+    let criteria = RequestCriteria {
+        states: RequestStateFilter::Pending,
+        can_approve: Some((true, approvable)),
+        ..RequestCriteria::default()
+    };
+    let part = RequestPageSpec { order: Order::Newest, after: None, limit: 2 };
     let found = search::find(&tx, cast.organization, &criteria, &part, noon()).await.unwrap();
     let found: Vec<u64> = found.iter().map(|request| request.number).collect();
     assert_eq!(found, [opened[1].number, opened[0].number]);
 }
 
 #[tokio::test]
-async fn a_policy_is_forgotten_once_nothing_waits_for_it() {
-    let (world, cast, opened) = waiting_for_ana(&["release.deploy"]).await;
+async fn policy_is_evicted_from_the_cache_when_it_has_no_pending_requests() {
+    let (world, cast, opened) = world_with_requests_for_ana(&["release.deploy"]).await;
     let kept = async || {
         let tx = world.system.store.read().await.unwrap();
         let roster = facts::roster(&tx, cast.organization).await.unwrap();
-        Approvable::by(&tx, cast.organization, cast.ana.member, &roster).await.unwrap().others.len()
+        ApprovablePolicies::for_member(&tx, cast.organization, cast.ana.member, &roster)
+            .await
+            .unwrap()
+            .for_others_requests
+            .len()
     };
     assert_eq!(kept().await, 1);
-    review(&world, &cast.ana, &opened[0], Verdict::Reject).await;
+    try_review(&world, &cast.ana, &opened[0], Verdict::Reject).await;
     assert_eq!(kept().await, 0);
 }
 
 #[tokio::test]
-async fn a_cursor_belongs_to_its_order() {
-    let (world, cast) = random(1).await;
-    let by = |order| Filter { order, ..Filter::default() };
-    let first = Seek { after: None, limit: Some(1) };
+async fn cursor_is_valid_only_for_its_sort_order() {
+    let (world, cast) = random_world(1).await;
+    let by = |order| RequestListFilter { order, ..RequestListFilter::default() };
+    let first = PageRequest { after: None, limit: Some(1) };
     let next = requests::list(&world.system, &cast.ana, &by(Order::Risk), &first).await.unwrap().next;
-    let seek = Seek { after: next, limit: None };
+    let seek = PageRequest { after: next, limit: None };
     requests::list(&world.system, &cast.ana, &by(Order::Risk), &seek).await.unwrap();
     for order in [Order::Newest, Order::Oldest] {
         let refused = requests::list(&world.system, &cast.ana, &by(order), &seek).await;
-        assert_eq!(field(refused, "after"), "belongs to a page in another order");
+        assert_eq!(field_error(refused, "after"), "belongs to a page in another order");
     }
     for none in ["7", "newest", "newest-", "newest-x", "risk-7", "risk-1-", "age-7", "-7"] {
-        let seek = Seek { after: Some(none.into()), limit: None };
+        let seek = PageRequest { after: Some(none.into()), limit: None };
         let refused = requests::list(&world.system, &cast.ana, &by(Order::Newest), &seek).await;
-        assert_eq!(field(refused, "after"), "isn't the `next` of a page", "{none}");
+        assert_eq!(field_error(refused, "after"), "isn't the `next` of a page", "{none}");
     }
 }
 
 #[tokio::test]
-async fn the_riskiest_come_first_and_the_oldest_of_one_risk() {
+async fn risk_order_sorts_by_highest_risk_then_oldest() {
     let (world, cast) = world_with_cast().await;
     for action in ["cluster.scale", "release.deploy", "command.execute", "release.deploy", "resource.delete"] {
-        open(&world, &cast.el, action, "production", "").await;
+        open_request(&world, &cast.el, action, "production", "").await;
     }
-    let found = all(&world, &cast.el, &Filter { order: Order::Risk, ..Filter::default() }, 2).await;
-    assert_eq!(numbers(&found), [3, 5, 2, 4, 1]);
+    let found =
+        list_all(&world, &cast.el, &RequestListFilter { order: Order::Risk, ..RequestListFilter::default() }, 2).await;
+    assert_eq!(request_numbers(&found), [3, 5, 2, 4, 1]);
     let risks: Vec<Risk> = found.iter().map(|request| request.risk).collect();
     assert_eq!(risks, [Risk::Critical, Risk::Critical, Risk::High, Risk::High, Risk::Medium]);
-    let found = all(&world, &cast.el, &Filter { order: Order::Oldest, ..Filter::default() }, 2).await;
-    assert_eq!(numbers(&found), [1, 2, 3, 4, 5]);
+    let found =
+        list_all(&world, &cast.el, &RequestListFilter { order: Order::Oldest, ..RequestListFilter::default() }, 2)
+            .await;
+    assert_eq!(request_numbers(&found), [1, 2, 3, 4, 5]);
 }
 
 #[tokio::test]
-async fn emergencies_come_first_in_any_order_and_on_one_page_alone() {
-    let scene = scene().await;
-    scene.protect_the_start().await;
+async fn break_glass_requests_come_first_in_every_order_without_duplicates() {
+    let scene = break_glass_fixture().await;
+    scene.require_approval_to_start().await;
     let (world, cast) = (&scene.world, &scene.cast);
-    let id = pending(break_glass::start(&world.system, &cast.ana, &hour(), None).await.unwrap());
+    let id = expect_pending(break_glass::start(&world.system, &cast.ana, &one_hour_session(), None).await.unwrap());
     let emergency = requests::show(&world.system, &cast.di, id).await.unwrap().number;
     for _ in 0..4 {
         scene.deploy(&cast.el).await;
     }
-    let by_database = Filter { status: Some(Status::Pending), ..Filter::default() };
-    let by_memory = Filter { needs_me: Some(true), ..by_database.clone() };
+    let by_database = RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() };
+    let by_memory = RequestListFilter { needs_me: Some(true), ..by_database.clone() };
     for filter in [by_database, by_memory] {
         for order in Order::ALL {
-            let filter = Filter { order, ..filter.clone() };
-            let mut expected = numbers(&all(world, &cast.cy, &filter, 2).await);
+            let filter = RequestListFilter { order, ..filter.clone() };
+            let mut expected = request_numbers(&list_all(world, &cast.cy, &filter, 2).await);
             assert_eq!(expected.len(), 5, "{filter:?}");
             expected.sort_by_key(|number| *number != emergency);
-            let filter = Filter { emergencies_first: true, ..filter };
-            assert_eq!(numbers(&all(world, &cast.cy, &filter, 2).await), expected, "{filter:?}");
+            let filter = RequestListFilter { emergencies_first: true, ..filter };
+            assert_eq!(request_numbers(&list_all(world, &cast.cy, &filter, 2).await), expected, "{filter:?}");
         }
     }
     scene.approve(&cast.cy, id).await;
-    let every = Filter { emergencies_first: true, ..Filter::default() };
-    let expected = numbers(&all(world, &cast.cy, &Filter::default(), 2).await);
-    assert_eq!(numbers(&all(world, &cast.cy, &every, 2).await), expected, "it is decided");
+    let every = RequestListFilter { emergencies_first: true, ..RequestListFilter::default() };
+    let expected = request_numbers(&list_all(world, &cast.cy, &RequestListFilter::default(), 2).await);
+    assert_eq!(request_numbers(&list_all(world, &cast.cy, &every, 2).await), expected, "it is decided");
 }
 
 /// Creates a pending policy change that affects both staging and production without targeting either, plus one request
 /// for each environment. Also returns the policy that protects changes.
-async fn touching() -> (World, Cast, TemplateId) {
+async fn world_with_project_wide_change() -> (World, Cast, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let guard = PolicyBody {
         name: "Guard".into(),
@@ -375,50 +423,50 @@ async fn touching() -> (World, Cast, TemplateId) {
         ..production_gate_body()
     };
     let guard = policies::create(&world.system, &cast.di, &guard, None).await.unwrap().id;
-    bind(&world, &cast, guard, Mode::Enforce).await;
+    bind_to_organization(&world, &cast, guard, Mode::Enforce).await;
     let gate = PolicyBody { name: "Gate".into(), scope: "project".into(), ..production_gate_body() };
     let gate = policies::create(&world.system, &cast.di, &gate, None).await.unwrap().id;
     let at = BindBody { policy: gate.to_string(), project: Some("api".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &at, "", None).await.unwrap();
-    open(&world, &cast.el, "release.deploy", "staging", "Fix checkout").await;
-    open(&world, &cast.ana, "cluster.scale", "production", "More room").await;
+    open_request(&world, &cast.el, "release.deploy", "staging", "Fix checkout").await;
+    open_request(&world, &cast.ana, "cluster.scale", "production", "More room").await;
     (world, cast, guard)
 }
 
 #[tokio::test]
-async fn a_place_finds_what_is_aimed_at_it_and_what_touches_it() {
-    let (world, cast, guard) = touching().await;
-    world.project(&cast.di, "web").await;
-    let found = async |filter: Filter| numbers(&all(&world, &cast.ana, &filter, 1).await);
+async fn resource_filter_finds_requests_that_target_or_affect_it() {
+    let (world, cast, guard) = world_with_project_wide_change().await;
+    world.create_project(&cast.di, "web").await;
+    let found = async |filter: RequestListFilter| request_numbers(&list_all(&world, &cast.ana, &filter, 1).await);
     let text = |text: &str| Some(text.to_owned());
-    let none = Filter::default;
+    let none = RequestListFilter::default;
     // #1 bound "Guard", #2 waits to bind "Gate", #3 targets staging, and #4 targets production on eu-1.
     for (filter, expected) in [
-        (Filter { environment: text("staging"), ..none() }, vec![3, 2, 1]),
-        (Filter { environment: text("Production"), ..none() }, vec![4, 2, 1]),
-        (Filter { environment: Some(cast.production.to_string()), ..none() }, vec![4, 2, 1]),
-        (Filter { environment: text("production"), project: text("api"), ..none() }, vec![4, 2, 1]),
-        (Filter { environment: text("production"), project: text("web"), ..none() }, vec![]),
-        (Filter { project: text("api"), ..none() }, vec![4, 3, 2, 1]),
-        (Filter { project: text("web"), ..none() }, vec![]),
-        (Filter { cluster: text("eu-1"), ..none() }, vec![4, 2, 1]),
-        (Filter { cluster: text("eu-1"), status: Some(Status::Pending), ..none() }, vec![2]),
-        (Filter { cluster: text("eu-1"), environment: text("staging"), ..none() }, vec![2, 1]),
-        (Filter { policy: Some(guard.to_string()), order: Order::Oldest, ..none() }, vec![2]),
-        (Filter { policy: text("Guard"), project: text("api"), ..none() }, vec![2]),
-        (Filter { kind: Some(ActionType::Cluster), project: text("api"), ..none() }, vec![4]),
-        (Filter { text: text("checkout"), ..none() }, vec![3]),
-        (Filter { text: text("#4"), ..none() }, vec![4]),
-        (Filter { text: text("CLUSTER.SC"), ..none() }, vec![4]),
-        (Filter { text: text("release deploy"), ..none() }, vec![3]),
-        (Filter { text: text("ana"), ..none() }, vec![4]),
-        (Filter { requester: text("El"), ..none() }, vec![3]),
+        (RequestListFilter { environment: text("staging"), ..none() }, vec![3, 2, 1]),
+        (RequestListFilter { environment: text("Production"), ..none() }, vec![4, 2, 1]),
+        (RequestListFilter { environment: Some(cast.production.to_string()), ..none() }, vec![4, 2, 1]),
+        (RequestListFilter { environment: text("production"), project: text("api"), ..none() }, vec![4, 2, 1]),
+        (RequestListFilter { environment: text("production"), project: text("web"), ..none() }, vec![]),
+        (RequestListFilter { project: text("api"), ..none() }, vec![4, 3, 2, 1]),
+        (RequestListFilter { project: text("web"), ..none() }, vec![]),
+        (RequestListFilter { cluster: text("eu-1"), ..none() }, vec![4, 2, 1]),
+        (RequestListFilter { cluster: text("eu-1"), status: Some(StatusFilter::Pending), ..none() }, vec![2]),
+        (RequestListFilter { cluster: text("eu-1"), environment: text("staging"), ..none() }, vec![2, 1]),
+        (RequestListFilter { policy: Some(guard.to_string()), order: Order::Oldest, ..none() }, vec![2]),
+        (RequestListFilter { policy: text("Guard"), project: text("api"), ..none() }, vec![2]),
+        (RequestListFilter { kind: Some(ActionType::Cluster), project: text("api"), ..none() }, vec![4]),
+        (RequestListFilter { text: text("checkout"), ..none() }, vec![3]),
+        (RequestListFilter { text: text("#4"), ..none() }, vec![4]),
+        (RequestListFilter { text: text("CLUSTER.SC"), ..none() }, vec![4]),
+        (RequestListFilter { text: text("release deploy"), ..none() }, vec![3]),
+        (RequestListFilter { text: text("ana"), ..none() }, vec![4]),
+        (RequestListFilter { requester: text("El"), ..none() }, vec![3]),
     ] {
         assert_eq!(found(filter.clone()).await, expected, "{filter:?}");
     }
 }
 
-type FoundBy = (
+type FilterRows = (
     Vec<request_places::Model>,
     Vec<request_policies::Model>,
     Vec<pending_policies::Model>,
@@ -426,7 +474,7 @@ type FoundBy = (
 );
 
 /// Loads all rows and columns that the request filters use.
-async fn found_by(store: &Store) -> FoundBy {
+async fn load_filter_rows(store: &Store) -> FilterRows {
     let tx = store.read().await.unwrap();
     let mut places = request_places::Entity::find().all(&*tx).await.unwrap();
     places.sort_by_key(|row| (row.request_id, row.resource_id));
@@ -441,16 +489,16 @@ async fn found_by(store: &Store) -> FoundBy {
 }
 
 #[tokio::test]
-async fn the_migration_finds_of_older_requests_what_the_verbs_write_of_new_ones() {
-    let (world, cast, _) = touching().await;
-    for (world, cast) in [random(5).await, (world, cast)] {
+async fn migration_backfills_the_same_filter_rows_that_operations_write() {
+    let (world, cast, _) = world_with_project_wide_change().await;
+    for (world, cast) in [random_world(5).await, (world, cast)] {
         for action in ["promotion.execute", "rollback.execute", "manifest.apply", "environment.freeze"] {
-            open(&world, &cast.di, action, "production", "Try").await;
+            open_request(&world, &cast.di, action, "production", "Try").await;
         }
-        let before = found_by(&world.system.store).await;
+        let before = load_filter_rows(&world.system.store).await;
         world.migrate_again_since("m0008_inbox").await;
         let store = Store::connect(&world.database.url).await.unwrap();
-        assert_eq!(found_by(&store).await, before);
+        assert_eq!(load_filter_rows(&store).await, before);
         store.close().await.unwrap();
     }
 }

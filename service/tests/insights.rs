@@ -1,8 +1,8 @@
 //! Insights: wait times are aggregated from events, and each request counts exactly once.
 
-use crate::break_glass::scene;
-use crate::inbox_plans::{plan, scans, sorts};
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::break_glass::break_glass_fixture;
+use crate::inbox_plans::{has_sort_step, has_table_scan, query_plan};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use chrono::{Days, TimeDelta};
 use governance::ids::{RequestId, TemplateId};
 use governance::insights::{Age, Period};
@@ -14,15 +14,15 @@ use governance::wire::insights::InsightsView;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, QueryTrait, Set};
-use service::insights::{self, Compared, NamedPart, Part, RequestFilter, upkeep};
-use service::page::Seek;
+use service::insights::{self, NamedSegment, PeriodComparison, RequestFilter, RequestSegment, upkeep};
+use service::page::PageRequest;
 use service::store::entities::insight_requests;
-use service::store::insights::{Place, Which, expired_part, pair_part, select_requests};
+use service::store::insights::{MetricCursor, MetricRequestFilter, expired_metric_id, pair_metric_id, select_requests};
 use service::{Caller, bindings, policies, requests};
 use uuid::Uuid;
 
 /// Creates a world in which production needs one approval.
-async fn gated() -> (World, Cast) {
+async fn world_with_policy() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     let light = PolicyBody { name: "Light".into(), quorum, ..production_gate_body() };
@@ -33,7 +33,7 @@ async fn gated() -> (World, Cast) {
     (world, cast)
 }
 
-async fn open(world: &World, caller: &Caller) -> RequestId {
+async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
     let body = OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
@@ -44,34 +44,37 @@ async fn open(world: &World, caller: &Caller) -> RequestId {
 }
 
 /// Opens a request and reviews it `minutes` later.
-async fn decided(world: &World, by: &Caller, reviewer: &Caller, verdict: Verdict, minutes: i64) {
-    let id = open(world, by).await;
+async fn open_and_review(world: &World, requester: &Caller, reviewer: &Caller, verdict: Verdict, minutes: i64) {
+    let id = open_deployment(world, requester).await;
     world.clock.advance(TimeDelta::minutes(minutes));
     let body = ReviewBody::new(verdict, "");
     requests::review(&world.system, reviewer, id, body).await.unwrap();
 }
 
-pub async fn month(world: &World, caller: &Caller) -> InsightsView {
+pub async fn monthly_insights(world: &World, caller: &Caller) -> InsightsView {
     insights::show(&world.system, caller, Period::Month, None).await.unwrap()
 }
 
-fn is_about(seconds: u64, minutes: u64) -> bool {
+fn is_close_to_minutes(seconds: u64, minutes: u64) -> bool {
     seconds.abs_diff(minutes * 60) * 30 <= minutes * 60
 }
 
 #[tokio::test]
-async fn waits_are_told_by_day_policy_team_and_project_and_lead_to_their_requests() {
-    let (world, cast) = gated().await;
-    decided(&world, &cast.el, &cast.ana, Verdict::Approve, 30).await;
-    decided(&world, &cast.el, &cast.bo, Verdict::Reject, 120).await;
-    open(&world, &cast.el).await;
+async fn wait_times_are_grouped_by_day_policy_team_and_project_with_drill_down() {
+    let (world, cast) = world_with_policy().await;
+    open_and_review(&world, &cast.el, &cast.ana, Verdict::Approve, 30).await;
+    open_and_review(&world, &cast.el, &cast.bo, Verdict::Reject, 120).await;
+    open_deployment(&world, &cast.el).await;
     assert!(upkeep::run(&world.system).await.unwrap());
 
-    let view = month(&world, &cast.di).await;
+    let view = monthly_insights(&world, &cast.di).await;
     assert!(!view.counting);
     assert_eq!((view.ended.approved, view.ended.rejected, view.waits.decided), (1, 1, 2));
     let decision = view.waits.decision.unwrap();
-    assert!(is_about(decision.median_seconds, 75) && is_about(decision.p90_seconds, 120), "{decision:?}");
+    assert!(
+        is_close_to_minutes(decision.median_seconds, 75) && is_close_to_minutes(decision.p90_seconds, 120),
+        "{decision:?}"
+    );
     assert_eq!(view.steps.iter().map(|step| step.waits.decided).collect::<Vec<_>>(), [0, 0, 0, 2]);
     let named = |groups: &[governance::wire::insights::GroupView]| {
         groups.iter().map(|group| (group.of.name.clone(), group.waits.decided)).collect::<Vec<_>>()
@@ -82,44 +85,44 @@ async fn waits_are_told_by_day_policy_team_and_project_and_lead_to_their_request
     assert_eq!(view.pending.iter().map(|age| age.count).collect::<Vec<_>>(), [1, 0, 0, 0, 0]);
 
     let count = async |filter: RequestFilter| {
-        insights::requests(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap().items.len()
+        insights::requests(&world.system, &cast.di, &filter, &PageRequest::first()).await.unwrap().items.len()
     };
     assert_eq!(count(RequestFilter::default()).await, 2);
     assert_eq!(count(RequestFilter { at_least: Some(3_600), ..RequestFilter::default() }).await, 1);
-    let platform = RequestFilter { part: Some(Part::Team(cast.platform)), ..RequestFilter::default() };
+    let platform = RequestFilter { part: Some(RequestSegment::Team(cast.platform)), ..RequestFilter::default() };
     assert_eq!(count(platform).await, 1);
     let earlier = noon().date_naive().checked_sub_days(Days::new(1));
     assert_eq!(count(RequestFilter { until: earlier, ..RequestFilter::default() }).await, 0);
 }
 
 #[tokio::test]
-async fn a_list_names_its_subject_also_if_that_is_gone() {
-    let (world, cast) = gated().await;
-    let light = TemplateId(month(&world, &cast.di).await.unused_policies[0].id);
-    let pair = Part::Pair { requester: cast.ana.member, approver: cast.bo.member };
+async fn drill_down_list_names_its_subject_even_if_deleted() {
+    let (world, cast) = world_with_policy().await;
+    let light = TemplateId(monthly_insights(&world, &cast.di).await.unused_policies[0].id);
+    let pair = RequestSegment::Pair { requester: cast.ana.member, approver: cast.bo.member };
     for (part, expected) in [
-        (Part::Policy(light), NamedPart::Policy("Light".into())),
-        (Part::Policy(TemplateId(Uuid::nil())), NamedPart::Policy("a former policy".into())),
-        (Part::Team(cast.platform), NamedPart::Team("platform".into())),
-        (Part::Project(cast.api), NamedPart::Project("api".into())),
-        (pair, NamedPart::Pair { requester: "Ana".into(), approver: "Bo".into() }),
+        (RequestSegment::Policy(light), NamedSegment::Policy("Light".into())),
+        (RequestSegment::Policy(TemplateId(Uuid::nil())), NamedSegment::Policy("a former policy".into())),
+        (RequestSegment::Team(cast.platform), NamedSegment::Team("platform".into())),
+        (RequestSegment::Project(cast.api), NamedSegment::Project("api".into())),
+        (pair, NamedSegment::Pair { requester: "Ana".into(), approver: "Bo".into() }),
     ] {
-        assert_eq!(insights::named_part(&world.system, &cast.di, part).await.unwrap(), expected);
+        assert_eq!(insights::resolve_segment_names(&world.system, &cast.di, part).await.unwrap(), expected);
     }
-    let refused = insights::named_part(&world.system, &cast.el, pair).await;
-    assert_eq!(no(refused), "you need the permission audit.read for that");
+    let refused = insights::resolve_segment_names(&world.system, &cast.el, pair).await;
+    assert_eq!(error_text(refused), "you need the permission audit.read for that");
 }
 
 #[tokio::test]
 async fn a_long_list_is_read_page_by_page() {
-    let (world, cast) = gated().await;
+    let (world, cast) = world_with_policy().await;
     for _ in 0..3 {
-        decided(&world, &cast.el, &cast.ana, Verdict::Reject, 5).await;
+        open_and_review(&world, &cast.el, &cast.ana, Verdict::Reject, 5).await;
     }
     upkeep::run(&world.system).await.unwrap();
     let (mut after, mut seen) = (None, Vec::new());
     loop {
-        let seek = Seek { after, limit: Some(2) };
+        let seek = PageRequest { after, limit: Some(2) };
         let page = insights::requests(&world.system, &cast.di, &RequestFilter::default(), &seek).await.unwrap();
         seen.extend(page.items.iter().map(|request| request.number));
         after = page.next;
@@ -129,109 +132,112 @@ async fn a_long_list_is_read_page_by_page() {
     }
     assert_eq!(seen.len(), 3);
     assert!(seen.is_sorted_by(|newer, older| newer > older), "{seen:?}");
-    let long_ago = Seek { after: Some(format!("-9999-01-01_{}", Uuid::nil())), limit: None };
+    let long_ago = PageRequest { after: Some(format!("-9999-01-01_{}", Uuid::nil())), limit: None };
     let refused = insights::requests(&world.system, &cast.di, &RequestFilter::default(), &long_ago).await;
-    assert_eq!(field(refused, "after"), "isn't the `next` of a page");
+    assert_eq!(field_error(refused, "after"), "isn't the `next` of a page");
 }
 
 #[tokio::test]
-async fn each_request_counts_once_however_many_count_and_also_after_an_upgrade() {
-    let (world, cast) = gated().await;
+async fn request_counts_once_despite_concurrent_upkeep_or_an_upgrade() {
+    let (world, cast) = world_with_policy().await;
     for _ in 0..4 {
-        decided(&world, &cast.el, &cast.ana, Verdict::Reject, 10).await;
+        open_and_review(&world, &cast.el, &cast.ana, Verdict::Reject, 10).await;
     }
     let both = tokio::join!(upkeep::run(&world.system), upkeep::run(&world.system));
     both.0.unwrap();
     both.1.unwrap();
     upkeep::run(&world.system).await.unwrap();
-    let before = month(&world, &cast.di).await;
+    let before = monthly_insights(&world, &cast.di).await;
     assert_eq!(before.waits.decided, 4);
     world.migrate_again_since("m0030_insights").await;
-    assert_eq!(month(&world, &cast.di).await.waits.decided, 0);
+    assert_eq!(monthly_insights(&world, &cast.di).await.waits.decided, 0);
     upkeep::run(&world.system).await.unwrap();
-    assert_eq!(month(&world, &cast.di).await, before);
+    assert_eq!(monthly_insights(&world, &cast.di).await, before);
 }
 
 #[tokio::test]
-async fn patterns_lead_to_their_requests_too() {
-    let (world, cast) = gated().await;
+async fn approval_patterns_list_their_requests() {
+    let (world, cast) = world_with_policy().await;
     for _ in 0..3 {
-        decided(&world, &cast.ana, &cast.bo, Verdict::Approve, 0).await;
-        decided(&world, &cast.bo, &cast.ana, Verdict::Approve, 10).await;
+        open_and_review(&world, &cast.ana, &cast.bo, Verdict::Approve, 0).await;
+        open_and_review(&world, &cast.bo, &cast.ana, Verdict::Approve, 10).await;
     }
     upkeep::run(&world.system).await.unwrap();
-    let view = month(&world, &cast.di).await;
+    let view = monthly_insights(&world, &cast.di).await;
     assert_eq!(view.quick.iter().map(|one| one.member.name.as_str()).collect::<Vec<_>>(), ["Bo"]);
     assert_eq!(view.pairs.len(), 1);
-    let part = Some(Part::QuickApprover(cast.bo.member));
+    let part = Some(RequestSegment::QuickApprover(cast.bo.member));
     let filter = RequestFilter { part, ..RequestFilter::default() };
-    let found = insights::requests(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
+    let found = insights::requests(&world.system, &cast.di, &filter, &PageRequest::first()).await.unwrap();
     assert_eq!(found.items.len(), 3);
 }
 
 #[tokio::test]
 async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgrade() {
-    let (world, cast) = gated().await;
+    let (world, cast) = world_with_policy().await;
     let (ana, bo) = (cast.ana.member, cast.bo.member);
-    let expired = open(&world, &cast.el).await;
-    decided(&world, &cast.ana, &cast.bo, Verdict::Approve, 1).await;
+    let expired = open_deployment(&world, &cast.el).await;
+    open_and_review(&world, &cast.ana, &cast.bo, Verdict::Approve, 1).await;
     world.clock.advance(TimeDelta::days(60));
     requests::upkeep::run(&world.system).await.unwrap();
-    decided(&world, &cast.ana, &cast.bo, Verdict::Approve, 1).await;
-    decided(&world, &cast.ana, &cast.bo, Verdict::Reject, 1).await;
-    decided(&world, &cast.el, &cast.bo, Verdict::Approve, 1).await;
+    open_and_review(&world, &cast.ana, &cast.bo, Verdict::Approve, 1).await;
+    open_and_review(&world, &cast.ana, &cast.bo, Verdict::Reject, 1).await;
+    open_and_review(&world, &cast.el, &cast.bo, Verdict::Approve, 1).await;
     upkeep::run(&world.system).await.unwrap();
 
-    let listed = async |part: Part, from: Option<chrono::NaiveDate>, until: Option<chrono::NaiveDate>| {
+    let listed = async |part: RequestSegment, from: Option<chrono::NaiveDate>, until: Option<chrono::NaiveDate>| {
         let filter = RequestFilter { from, until, part: Some(part), at_least: None };
-        let page = insights::requests(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
+        let page = insights::requests(&world.system, &cast.di, &filter, &PageRequest::first()).await.unwrap();
         page.items.iter().map(|request| request.id).collect::<Vec<_>>()
     };
-    let (first, pair) = (Some(noon().date_naive()), Part::Pair { requester: ana, approver: bo });
-    assert_eq!(listed(Part::Expired, first, None).await, [expired], "approvals that expire were decided");
-    assert!(listed(Part::Expired, first, first).await.is_empty());
+    let (first, pair) = (Some(noon().date_naive()), RequestSegment::Pair { requester: ana, approver: bo });
+    assert_eq!(listed(RequestSegment::Expired, first, None).await, [expired], "approvals that expire were decided");
+    assert!(listed(RequestSegment::Expired, first, first).await.is_empty());
     assert_eq!((listed(pair, None, None).await.len(), listed(pair, first, None).await.len()), (1, 2));
-    assert!(listed(Part::Pair { requester: bo, approver: ana }, first, None).await.is_empty());
+    assert!(listed(RequestSegment::Pair { requester: bo, approver: ana }, first, None).await.is_empty());
 
     // Simulate an earlier release, which counted the same requests without these rows.
-    let before = month(&world, &cast.di).await;
+    let before = monthly_insights(&world, &cast.di).await;
     let tx = world.system.store.write().await.unwrap();
-    let added = insight_requests::Column::PartId.is_in([expired_part(), pair_part(ana, bo)]);
+    let added = insight_requests::Column::PartId.is_in([expired_metric_id(), pair_metric_id(ana, bo)]);
     insight_requests::Entity::delete_many().filter(added).exec(&*tx).await.unwrap();
     tx.commit().await.unwrap();
     world.migrate_again_since("m0043_insight_lists").await;
     assert!(upkeep::run(&world.system).await.unwrap());
-    assert_eq!(listed(Part::Expired, first, None).await, [expired]);
+    assert_eq!(listed(RequestSegment::Expired, first, None).await, [expired]);
     assert_eq!(listed(pair, first, None).await.len(), 2);
-    assert_eq!(month(&world, &cast.di).await, before, "nothing counts twice");
+    assert_eq!(monthly_insights(&world, &cast.di).await, before, "nothing counts twice");
 }
 
 #[tokio::test]
-async fn each_age_lists_exactly_the_requests_that_it_counts() {
-    let (world, cast) = gated().await;
+async fn each_age_bucket_lists_exactly_the_requests_that_it_counts() {
+    let (world, cast) = world_with_policy().await;
     // The requests end up exactly 4 hours, exactly 1 hour, and 59 minutes old.
     let mut ids = Vec::new();
     for minutes in [180, 1, 59] {
-        ids.push(open(&world, &cast.el).await);
+        ids.push(open_deployment(&world, &cast.el).await);
         world.clock.advance(TimeDelta::minutes(minutes));
     }
-    let counts: Vec<u64> = month(&world, &cast.di).await.pending.iter().map(|age| age.count).collect();
+    let counts: Vec<u64> = monthly_insights(&world, &cast.di).await.pending.iter().map(|age| age.count).collect();
     assert_eq!(counts, [1, 1, 1, 0, 0]);
     let expected = [&ids[2..], &ids[1..2], &ids[..1], &[], &[]];
     for (age, ids) in Age::ALL.into_iter().zip(expected) {
-        let filter =
-            requests::Filter { status: Some(requests::Status::Pending), age: Some(age), ..requests::Filter::default() };
-        let page = requests::list(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
+        let filter = requests::RequestListFilter {
+            status: Some(requests::StatusFilter::Pending),
+            age: Some(age),
+            ..requests::RequestListFilter::default()
+        };
+        let page = requests::list(&world.system, &cast.di, &filter, &PageRequest::first()).await.unwrap();
         assert_eq!(page.items.iter().map(|request| request.id).collect::<Vec<_>>(), ids, "{age:?}");
     }
 }
 
 #[tokio::test]
-async fn a_table_has_a_row_for_each_figure() {
-    let (world, cast) = gated().await;
-    decided(&world, &cast.el, &cast.ana, Verdict::Approve, 0).await;
+async fn csv_export_has_a_row_for_each_figure() {
+    let (world, cast) = world_with_policy().await;
+    open_and_review(&world, &cast.el, &cast.ana, Verdict::Approve, 0).await;
     upkeep::run(&world.system).await.unwrap();
-    let table = insights::table(&world.system, &cast.di, Period::Week, None).await.unwrap();
+    let table = insights::export_csv(&world.system, &cast.di, Period::Week, None).await.unwrap();
     assert_eq!(table.file_name, "countersign-insights-acme-2026-01-07.csv");
     let text = String::from_utf8(table.bytes).unwrap();
     let lines: Vec<&str> = text.lines().collect();
@@ -241,12 +247,12 @@ async fn a_table_has_a_row_for_each_figure() {
 }
 
 #[tokio::test]
-async fn policies_without_effect_and_overdue_figures_of_others_are_told_apart() {
-    let (world, cast) = gated().await;
+async fn first_request_marks_the_policy_as_used_and_appears_in_the_gauges() {
+    let (world, cast) = world_with_policy().await;
     let names = |view: &InsightsView| view.unused_policies.iter().map(|policy| policy.name.clone()).collect::<Vec<_>>();
-    assert_eq!(names(&month(&world, &cast.di).await), ["Light"]);
-    open(&world, &cast.el).await;
-    assert!(names(&month(&world, &cast.di).await).is_empty());
+    assert_eq!(names(&monthly_insights(&world, &cast.di).await), ["Light"]);
+    open_deployment(&world, &cast.el).await;
+    assert!(names(&monthly_insights(&world, &cast.di).await).is_empty());
     let gauges = insights::gauges(&world.system).await.unwrap();
     assert_eq!(gauges.len(), 1);
     assert_eq!((gauges[0].organization.as_str(), gauges[0].week.pending[0].count), ("acme", 1));
@@ -254,44 +260,50 @@ async fn policies_without_effect_and_overdue_figures_of_others_are_told_apart() 
 
 #[tokio::test]
 async fn the_last_7_days_are_compared_with_the_7_before() {
-    let scene = scene().await;
+    let scene = break_glass_fixture().await;
     let (world, cast) = (&scene.world, &scene.cast);
     let session = scene.start(&cast.ana).await;
     scene.deploy(&cast.ana).await;
     scene.revoke(&cast.ana, session.id).await.unwrap();
     for _ in 0..2 {
-        decided(world, &cast.el, &cast.ana, Verdict::Reject, 30).await;
+        open_and_review(world, &cast.el, &cast.ana, Verdict::Reject, 30).await;
     }
     world.clock.advance(TimeDelta::days(7));
-    decided(world, &cast.el, &cast.ana, Verdict::Reject, 120).await;
-    open(world, &cast.el).await;
+    open_and_review(world, &cast.el, &cast.ana, Verdict::Reject, 120).await;
+    open_deployment(world, &cast.el).await;
     let opened = world.system.now();
     world.clock.advance(TimeDelta::minutes(5));
-    open(world, &cast.bo).await;
+    open_deployment(world, &cast.bo).await;
     upkeep::run(&world.system).await.unwrap();
 
-    let recent = insights::recent(&world.system, &cast.di).await.unwrap();
+    let recent = insights::recent_figures(&world.system, &cast.di).await.unwrap();
     assert_eq!(recent.days, Period::Week.until(world.system.now().date_naive()));
-    assert_eq!(recent.decided, Compared { now: 1, before: 2 });
-    let Compared { now, before } = recent.median_seconds;
-    assert!(is_about(now.unwrap(), 120) && is_about(before.unwrap(), 30), "{now:?}, before {before:?}");
-    assert_eq!(recent.skipped, Compared { now: 0, before: 1 });
+    assert_eq!(recent.decided, PeriodComparison { now: 1, before: 2 });
+    let PeriodComparison { now, before } = recent.median_seconds;
+    assert!(
+        is_close_to_minutes(now.unwrap(), 120) && is_close_to_minutes(before.unwrap(), 30),
+        "{now:?}, before {before:?}"
+    );
+    assert_eq!(recent.skipped, PeriodComparison { now: 0, before: 1 });
     assert_eq!(recent.oldest_pending, Some(opened));
-    assert_eq!(no(insights::recent(&world.system, &cast.el).await), "you need the permission audit.read for that");
+    assert_eq!(
+        error_text(insights::recent_figures(&world.system, &cast.el).await),
+        "you need the permission audit.read for that"
+    );
 }
 
 #[tokio::test]
-async fn only_who_may_read_the_audit_log_sees_them_and_no_day_to_come() {
-    let (world, cast) = gated().await;
+async fn insights_need_audit_read_and_reject_future_dates() {
+    let (world, cast) = world_with_policy().await;
     let refused = insights::show(&world.system, &cast.el, Period::Month, None).await;
-    assert_eq!(no(refused), "you need the permission audit.read for that");
+    assert_eq!(error_text(refused), "you need the permission audit.read for that");
     let tomorrow = noon().date_naive().succ_opt();
     let ahead = insights::show(&world.system, &cast.di, Period::Month, tomorrow).await;
-    assert_eq!(field(ahead, "until"), "must not be after today");
+    assert_eq!(field_error(ahead, "until"), "must not be after today");
 }
 
 #[tokio::test]
-async fn the_requests_behind_a_figure_are_read_in_order_along_an_index() {
+async fn drill_down_query_uses_an_index_without_sorting() {
     let (world, cast) = world_with_cast().await;
     let today = noon().date_naive();
     let row = |number: u64| insight_requests::ActiveModel {
@@ -315,10 +327,10 @@ async fn the_requests_behind_a_figure_are_read_in_order_along_an_index() {
     let tx = world.system.store.read().await.unwrap();
     let span = Period::Quarter.until(today);
     for at_least in [None, Some(30)] {
-        for after in [None, Some(Place { day: today - Days::new(9), request: Uuid::now_v7().into() })] {
-            let which = Which { part: cast.api.0, span, at_least };
-            let seen = plan(&tx, select_requests(cast.organization, &which, after, 51).build(backend)).await;
-            assert!(!scans(&seen) && !sorts(&seen), "{which:?} after {after:?}: {seen:#?}");
+        for after in [None, Some(MetricCursor { day: today - Days::new(9), request: Uuid::now_v7().into() })] {
+            let which = MetricRequestFilter { metric_id: cast.api.0, span, min_decision_seconds: at_least };
+            let seen = query_plan(&tx, select_requests(cast.organization, &which, after, 51).build(backend)).await;
+            assert!(!has_table_scan(&seen) && !has_sort_step(&seen), "{which:?} after {after:?}: {seen:#?}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Labels of environments and clusters: saving, inheritance, audit events, and protection against escaping a policy.
 
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use governance::labels::Labels;
 use governance::request::StateName;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, OrgRoleBody};
@@ -10,33 +10,33 @@ use serde_json::json;
 use service::directory::{clusters, environments, org_roles};
 use service::{bindings, policies, requests};
 
-fn labels(all: &[(&str, &str)]) -> Labels {
-    all.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
+fn labels(pairs: &[(&str, &str)]) -> Labels {
+    pairs.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
 }
 
 /// Builds an update that sets these labels on production and keeps it on its cluster.
-fn production(all: &[(&str, &str)]) -> EnvironmentBody {
+fn production_with_labels(pairs: &[(&str, &str)]) -> EnvironmentBody {
     EnvironmentBody {
         name: "production".into(),
         cluster: Some("eu-1".into()),
-        labels: Some(labels(all)),
+        labels: Some(labels(pairs)),
         ..EnvironmentBody::default()
     }
 }
 
 /// Builds an update that changes only the labels of the cluster `eu-1`.
-fn eu_1(all: &[(&str, &str)]) -> ClusterBody {
+fn cluster_with_labels(pairs: &[(&str, &str)]) -> ClusterBody {
     ClusterBody {
         slug: "eu-1".into(),
         name: "EU-1".into(),
         environment: Some("production".into()),
-        labels: Some(labels(all)),
+        labels: Some(labels(pairs)),
         ..ClusterBody::default()
     }
 }
 
 /// Binds an organization-wide policy that requires one approval for any action on resources labeled `tier: critical`.
-async fn critical(world: &World, cast: &Cast) {
+async fn bind_critical_tier_policy(world: &World, cast: &Cast) {
     let body =
         json!({ "name": "Critical", "scope": "organization", "conditions": { "labels": { "tier": "critical" } } });
     let body = serde_json::from_value(body).unwrap();
@@ -46,24 +46,27 @@ async fn critical(world: &World, cast: &Cast) {
 }
 
 #[tokio::test]
-async fn labels_are_kept_and_told_and_an_environment_has_those_of_its_cluster() {
+async fn labels_are_saved_audited_and_inherited_from_the_cluster() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    let cluster = clusters::update(system, di, cast.eu_1, eu_1(&[(" tier ", "critical"), ("region", "eu")])).await;
+    let cluster =
+        clusters::update(system, di, cast.eu_1, cluster_with_labels(&[(" tier ", "critical"), ("region", "eu")])).await;
     assert_eq!(cluster.unwrap().labels, labels(&[("region", "eu"), ("tier", "critical")]));
-    let saved = environments::update(system, di, cast.production, production(&[("Tier", "standard")])).await.unwrap();
+    let saved = environments::update(system, di, cast.production, production_with_labels(&[("Tier", "standard")]))
+        .await
+        .unwrap();
     assert_eq!(saved, environments::show(system, &cast.el, cast.production).await.unwrap());
     assert_eq!((saved.labels, saved.inherited_labels), (labels(&[("Tier", "standard")]), labels(&[("region", "eu")])));
 
-    let untold = EnvironmentBody { labels: None, ..production(&[]) };
+    let untold = EnvironmentBody { labels: None, ..production_with_labels(&[]) };
     let kept = environments::update(system, di, cast.production, untold).await.unwrap();
     assert_eq!(kept.labels, labels(&[("Tier", "standard")]), "what is not said stays as it is");
-    let gone = environments::update(system, di, cast.production, production(&[])).await.unwrap();
+    let gone = environments::update(system, di, cast.production, production_with_labels(&[])).await.unwrap();
     assert_eq!(gone.inherited_labels, labels(&[("region", "eu"), ("tier", "critical")]));
-    let refused = environments::update(system, di, cast.production, production(&[("tier", "")])).await;
-    assert_eq!(field(refused, "labels"), "`tier` needs a value, such as `tier: yes`");
+    let refused = environments::update(system, di, cast.production, production_with_labels(&[("tier", "")])).await;
+    assert_eq!(field_error(refused, "labels"), "`tier` needs a value, such as `tier: yes`");
 
-    let told = world.told(di).await;
+    let told = world.audit_lines(di).await;
     assert_eq!(
         told[told.len() - 3..],
         [
@@ -75,9 +78,9 @@ async fn labels_are_kept_and_told_and_an_environment_has_those_of_its_cluster() 
 }
 
 #[tokio::test]
-async fn a_policy_covers_what_has_its_label_and_what_gets_it_later() {
+async fn policy_applies_to_an_environment_that_gets_its_label_later() {
     let (world, cast) = world_with_cast().await;
-    critical(&world, &cast).await;
+    bind_critical_tier_policy(&world, &cast).await;
     let deploy = async || {
         let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
         let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };
@@ -94,37 +97,47 @@ async fn a_policy_covers_what_has_its_label_and_what_gets_it_later() {
 }
 
 #[tokio::test]
-async fn changing_labels_needs_policies_manage_where_a_binding_holds() {
+async fn changing_labels_needs_policies_manage_if_a_policy_is_bound() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(system, &cast.di, role, None).await.unwrap();
     let op = world.join(&cast.di, "op@example.com", &["operator"]).await;
-    clusters::update(system, &op, cast.eu_1, eu_1(&[("region", "eu")])).await.unwrap();
+    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")])).await.unwrap();
 
     let body = serde_json::from_value(json!({ "name": "Gate", "scope": "environment" })).unwrap();
     let policy = policies::create(system, &cast.di, &body, None).await.unwrap().id.to_string();
     let bind = BindBody { policy, environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(system, &cast.di, &bind, "", None).await.unwrap();
     let needs = "you need the permission policies.manage for that";
-    assert_eq!(no(environments::update(system, &op, cast.production, production(&[("a", "b")])).await), needs);
-    assert_eq!(no(clusters::update(system, &op, cast.eu_1, eu_1(&[])).await), needs, "production runs there");
-    clusters::update(system, &op, cast.eu_1, eu_1(&[("region", "eu")])).await.unwrap();
+    assert_eq!(
+        error_text(environments::update(system, &op, cast.production, production_with_labels(&[("a", "b")])).await),
+        needs
+    );
+    assert_eq!(
+        error_text(clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[])).await),
+        needs,
+        "production runs there"
+    );
+    clusters::update(system, &op, cast.eu_1, cluster_with_labels(&[("region", "eu")])).await.unwrap();
 }
 
 #[tokio::test]
-async fn nothing_guarded_leaves_a_policy_through_its_labels() {
+async fn changing_labels_cannot_escape_a_protected_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    clusters::update(system, di, cast.eu_1, eu_1(&[("tier", "critical")])).await.unwrap();
-    critical(&world, &cast).await;
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&[("tier", "critical")])).await.unwrap();
+    bind_critical_tier_policy(&world, &cast).await;
 
     let says = "after this change, Critical would no longer apply to api / production, and its policies are protected. \
                 Change that policy first";
-    assert_eq!(no(environments::update(system, di, cast.production, production(&[("tier", "low")])).await), says);
-    let moved = EnvironmentBody { cluster: None, ..production(&[]) };
-    assert_eq!(no(environments::update(system, di, cast.production, moved.clone()).await), says);
-    assert_eq!(no(clusters::update(system, di, cast.eu_1, eu_1(&[])).await), says);
+    assert_eq!(
+        error_text(environments::update(system, di, cast.production, production_with_labels(&[("tier", "low")])).await),
+        says
+    );
+    let moved = EnvironmentBody { cluster: None, ..production_with_labels(&[]) };
+    assert_eq!(error_text(environments::update(system, di, cast.production, moved.clone()).await), says);
+    assert_eq!(error_text(clusters::update(system, di, cast.eu_1, cluster_with_labels(&[])).await), says);
     let own = EnvironmentBody { labels: Some(labels(&[("tier", "critical")])), ..moved.clone() };
     environments::update(system, di, cast.production, own.clone()).await.unwrap();
 
@@ -132,44 +145,44 @@ async fn nothing_guarded_leaves_a_policy_through_its_labels() {
     environments::delete(system, di, cast.production).await.unwrap();
     let anew = |body: EnvironmentBody| EnvironmentBody { project: "api".into(), ..body };
     assert_eq!(
-        no(environments::create(system, di, anew(moved.clone()), None).await),
+        error_text(environments::create(system, di, anew(moved.clone()), None).await),
         "Critical protected the earlier environment production by its labels (tier: critical), and that policy is \
          protected from changes. Add these labels, or change that policy first"
     );
     let renamed = environments::update(system, di, cast.staging, moved).await;
-    assert!(no(renamed).starts_with("Critical protected the earlier environment production"));
+    assert!(error_text(renamed).starts_with("Critical protected the earlier environment production"));
     environments::create(system, di, anew(own), None).await.unwrap();
     clusters::delete(system, di, cast.eu_1).await.unwrap();
-    let refused = no(clusters::create(system, di, eu_1(&[]), None).await);
+    let refused = error_text(clusters::create(system, di, cluster_with_labels(&[]), None).await);
     assert!(refused.starts_with("Critical protected the earlier cluster eu-1"), "{refused}");
-    clusters::create(system, di, eu_1(&[("tier", "critical")]), None).await.unwrap();
+    clusters::create(system, di, cluster_with_labels(&[("tier", "critical")]), None).await.unwrap();
 }
 
 #[tokio::test]
-async fn nothing_guarded_leaves_a_policy_by_giving_up_its_name() {
+async fn reusing_a_name_without_its_labels_cannot_escape_a_protected_policy() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let critically = [("tier", "critical")];
-    clusters::update(system, di, cast.eu_1, eu_1(&critically)).await.unwrap();
-    critical(&world, &cast).await;
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically)).await.unwrap();
+    bind_critical_tier_policy(&world, &cast).await;
 
-    let renamed = EnvironmentBody { name: "old".into(), ..production(&[]) };
+    let renamed = EnvironmentBody { name: "old".into(), ..production_with_labels(&[]) };
     environments::update(system, di, cast.production, renamed).await.unwrap();
     let says = "Critical protected the earlier environment production by its labels (tier: critical)";
-    let bare = EnvironmentBody { cluster: None, ..production(&[]) };
+    let bare = EnvironmentBody { cluster: None, ..production_with_labels(&[]) };
     let anew = EnvironmentBody { project: "api".into(), ..bare.clone() };
-    let refused = no(environments::create(system, di, anew, None).await);
+    let refused = error_text(environments::create(system, di, anew, None).await);
     assert!(refused.starts_with(says), "{refused}");
     let aliased = EnvironmentBody { name: "staging".into(), aliases: Some(vec!["production".into()]), ..bare };
-    let refused = no(environments::update(system, di, cast.staging, aliased).await);
+    let refused = error_text(environments::update(system, di, cast.staging, aliased).await);
     assert!(refused.starts_with(says), "{refused}");
-    environments::update(system, di, cast.production, production(&[])).await.unwrap();
+    environments::update(system, di, cast.production, production_with_labels(&[])).await.unwrap();
 
-    let renamed = ClusterBody { slug: "eu-2".into(), ..eu_1(&critically) };
+    let renamed = ClusterBody { slug: "eu-2".into(), ..cluster_with_labels(&critically) };
     clusters::update(system, di, cast.eu_1, renamed).await.unwrap();
-    let other = ClusterBody { slug: "eu-3".into(), ..eu_1(&[]) };
+    let other = ClusterBody { slug: "eu-3".into(), ..cluster_with_labels(&[]) };
     let other = clusters::create(system, di, other, None).await.unwrap().id.into();
-    let refused = no(clusters::update(system, di, other, eu_1(&[])).await);
+    let refused = error_text(clusters::update(system, di, other, cluster_with_labels(&[])).await);
     assert!(refused.starts_with("Critical protected the earlier cluster eu-1"), "{refused}");
-    clusters::update(system, di, cast.eu_1, eu_1(&critically)).await.unwrap();
+    clusters::update(system, di, cast.eu_1, cluster_with_labels(&critically)).await.unwrap();
 }

@@ -6,7 +6,7 @@ use governance::wire::requests::{OpenBody, PayloadBody, TargetBody};
 use service::requests;
 
 #[tokio::test]
-async fn a_large_payload_is_known_without_reading_it_also_that_of_the_request_before() {
+async fn large_payload_is_detected_on_a_request_and_on_its_resubmission() {
     let (world, cast) = world_with_cast().await;
     let open = async |length: usize, resubmission_of: Option<RequestId>| {
         let payload = PayloadBody {

@@ -1,8 +1,8 @@
 //! Email notifications: recipients, content, timing, retries and failures.
 
-use crate::break_glass::hour;
+use crate::break_glass::one_hour_session;
 use crate::support::mails::{lease_mails, settle_mail};
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use governance::action::ActionBody;
@@ -17,20 +17,21 @@ use governance::wire::directory::MessageSettings;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
-use messages::mail::{MOST_ATTEMPTS, Outcome};
+use messages::mail::{MAX_ATTEMPTS, SmtpOutcome};
 use sea_orm::ConnectionTrait;
 use service::directory::message_settings;
-use service::notifications::{open_request, preferences, set_preferences};
+use service::notifications::{mark_request_read, preferences, set_preferences};
 use service::outbox::{Mails, Outbox, OutgoingMail, Webhooks};
 use service::store::{Store, mails};
 use service::{Caller, Error, System, actions, bindings, break_glass, mail, policies, requests};
 use std::sync::Arc;
 
-const FROM: &str = "Countersign <countersign@example.com>";
+const FROM_ADDRESS: &str = "Countersign <countersign@example.com>";
 
 /// Creates a world that sends mail, and in which production requires one approval by anyone.
-async fn mailing() -> (World, Cast) {
-    mailing_by(PolicyBody { name: "Light".into(), quorum: one_approval(), ..production_gate_body() }).await
+async fn world_with_mail() -> (World, Cast) {
+    world_with_mail_and_policy(PolicyBody { name: "Light".into(), quorum: one_approval(), ..production_gate_body() })
+        .await
 }
 
 fn one_approval() -> QuorumBody {
@@ -38,21 +39,21 @@ fn one_approval() -> QuorumBody {
 }
 
 /// Creates a world that sends mail, with this policy bound to production.
-async fn mailing_by(policy: PolicyBody) -> (World, Cast) {
+async fn world_with_mail_and_policy(policy: PolicyBody) -> (World, Cast) {
     let (mut world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();
     let body =
         BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
-    world.system = world.system.with_mail(FROM);
+    world.system = world.system.with_mail(FROM_ADDRESS);
     (world, cast)
 }
 
-async fn open(world: &World, caller: &Caller) -> RequestId {
-    open_with(world, caller, None).await
+async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
+    open_with_payload(world, caller, None).await
 }
 
-async fn open_with(world: &World, caller: &Caller, payload: Option<PayloadBody>) -> RequestId {
+async fn open_with_payload(world: &World, caller: &Caller, payload: Option<PayloadBody>) -> RequestId {
     let body = OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
@@ -68,57 +69,58 @@ async fn approve(world: &World, caller: &Caller, id: RequestId) {
     requests::review(&world.system, caller, id, body).await.unwrap();
 }
 
-async fn break_the_glass(world: &World, caller: &Caller) {
-    break_glass::start(&world.system, caller, &hour(), None).await.unwrap();
+async fn start_break_glass(world: &World, caller: &Caller) {
+    break_glass::start(&world.system, caller, &one_hour_session(), None).await.unwrap();
 }
 
 /// Advances the clock past the batching delay, and leases the mails that are due.
-async fn due(world: &World) -> Vec<OutgoingMail> {
+async fn lease_due_mails(world: &World) -> Vec<OutgoingMail> {
     world.clock.advance(TimeDelta::seconds(30));
     lease_mails(&world.system).await.unwrap()
 }
 
-async fn settle(world: &World, parcels: &[OutgoingMail], outcome: &Outcome) {
-    for parcel in parcels {
-        settle_mail(&world.system, parcel, outcome).await.unwrap();
+async fn record_outcome(world: &World, outgoing: &[OutgoingMail], outcome: &SmtpOutcome) {
+    for outgoing_mail in outgoing {
+        settle_mail(&world.system, outgoing_mail, outcome).await.unwrap();
     }
 }
 
 /// Marks the due mails as sent, and returns their [`mail_summaries`].
-async fn sent(world: &World) -> Vec<String> {
-    let parcels = due(world).await;
-    settle(world, &parcels, &Outcome::Sent).await;
-    told(&parcels)
+async fn send_due_mails(world: &World) -> Vec<String> {
+    let parcels = lease_due_mails(world).await;
+    record_outcome(world, &parcels, &SmtpOutcome::Sent).await;
+    mail_summaries(&parcels)
 }
 
 /// Returns "recipient: first line" for each mail, sorted by recipient.
-fn told(parcels: &[OutgoingMail]) -> Vec<String> {
-    let mut told: Vec<_> = parcels.iter().map(|parcel| format!("{}: {}", parcel.to_name, begins(parcel))).collect();
+fn mail_summaries(outgoing: &[OutgoingMail]) -> Vec<String> {
+    let mut told: Vec<_> =
+        outgoing.iter().map(|parcel| format!("{}: {}", parcel.to_name, first_line(parcel))).collect();
     told.sort();
     told
 }
 
-fn begins(parcel: &OutgoingMail) -> &str {
-    parcel.letter.text.lines().next().unwrap()
+fn first_line(outgoing: &OutgoingMail) -> &str {
+    outgoing.letter.text.lines().next().unwrap()
 }
 
-fn waits(number: u32) -> Vec<String> {
+fn approval_needed_summaries(number: u32) -> Vec<String> {
     ["Ana", "Bo", "Cy", "Di"].map(|name| format!("{name}: #{number} needs your approval")).to_vec()
 }
 
-async fn prefer(world: &World, caller: &Caller, change: impl FnOnce(&mut NotificationPreferences)) {
+async fn update_preferences(world: &World, caller: &Caller, change: impl FnOnce(&mut NotificationPreferences)) {
     let mut wanted = preferences(&world.system, caller).await.unwrap();
     change(&mut wanted);
     set_preferences(&world.system, caller, &wanted).await.unwrap();
 }
 
 #[tokio::test]
-async fn those_who_can_finish_a_request_are_mailed_and_then_what_came_of_it_in_the_same_thread() {
-    let (world, cast) = mailing().await;
-    let id = open(&world, &cast.el).await;
+async fn approvers_are_mailed_the_request_and_its_outcome_in_one_thread() {
+    let (world, cast) = world_with_mail().await;
+    let id = open_deployment(&world, &cast.el).await;
     assert!(lease_mails(&world.system).await.unwrap().is_empty(), "it settles first");
-    let parcels = due(&world).await;
-    settle(&world, &parcels, &Outcome::Sent).await;
+    let parcels = lease_due_mails(&world).await;
+    record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
     let to_ana = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
     assert_eq!(to_ana.to_address, "ana@example.com");
     assert_eq!(parcels.len(), 4, "El asks and is not told of it");
@@ -128,25 +130,25 @@ async fn those_who_can_finish_a_request_are_mailed_and_then_what_came_of_it_in_t
     assert!(to_ana.letter.text.contains(why), "{}", to_ana.letter.text);
 
     approve(&world, &cast.bo, id).await;
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     let mut told: Vec<_> = parcels.iter().map(|parcel| parcel.to_name.as_str()).collect();
     told.sort_unstable();
     assert_eq!(told, ["Ana", "Cy", "Di", "El"], "Bo knows: it was his own act");
-    assert!(parcels.iter().all(|parcel| begins(parcel) == "#2 was approved"));
+    assert!(parcels.iter().all(|parcel| first_line(parcel) == "#2 was approved"));
     let then = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
     assert_eq!(then.letter.thread, to_ana.letter.thread);
     assert_eq!(to_ana.letter.subject, "Deploy api / production (#2)");
     assert_eq!(then.letter.subject, to_ana.letter.subject);
     let why = "Approved by Bo. No action needed.\nYour approval was requested.\n";
     assert!(then.letter.text.contains(why), "{}", then.letter.text);
-    settle(&world, &parcels, &Outcome::Sent).await;
-    assert_eq!(sent(&world).await, Vec::<String>::new(), "nothing is sent twice");
+    record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
+    assert_eq!(send_due_mails(&world).await, Vec::<String>::new(), "nothing is sent twice");
 }
 
 #[tokio::test]
-async fn an_email_names_an_own_action_in_its_words() {
+async fn mail_uses_the_wording_of_a_custom_action() {
     let every_action = PolicyBody { actions: Vec::new(), quorum: one_approval(), ..production_gate_body() };
-    let (world, cast) = mailing_by(every_action).await;
+    let (world, cast) = world_with_mail_and_policy(every_action).await;
     let action =
         ActionBody { key: "terraform.apply".into(), verb: "Apply Terraform plan to".into(), ..ActionBody::default() };
     actions::create(&world.system, &cast.di, &action).await.unwrap();
@@ -157,84 +159,85 @@ async fn an_email_names_an_own_action_in_its_words() {
         ..OpenBody::default()
     };
     let number = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.number;
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     let to_ana = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
     assert_eq!(to_ana.letter.subject, format!("Apply Terraform plan to api / production (#{number})"));
-    assert_eq!(begins(to_ana), format!("#{number} needs your approval"));
+    assert_eq!(first_line(to_ana), format!("#{number} needs your approval"));
     assert!(to_ana.letter.text.contains("Terraform Apply (terraform.apply)"), "{}", to_ana.letter.text);
 }
 
 #[tokio::test]
-async fn what_changes_is_mailed_but_for_secrets() {
-    let (world, cast) = mailing().await;
+async fn mail_summarizes_changes_and_redacts_secrets() {
+    let (world, cast) = world_with_mail().await;
     let payload = PayloadBody {
         media_type: Some("application/yaml".into()),
         text: Some("replicas: 5\napiToken: one\n".into()),
         before: Some("replicas: 3\napiToken: two\n".into()),
         ..PayloadBody::default()
     };
-    open_with(&world, &cast.el, Some(payload)).await;
-    let text = due(&world).await.remove(0).letter.text;
+    open_with_payload(&world, &cast.el, Some(payload)).await;
+    let text = lease_due_mails(&world).await.remove(0).letter.text;
     let says = "\nChanges:      replicas 3 → 5\n              apiToken changed\n";
     assert!(text.contains(says), "{text}");
 }
 
 #[tokio::test]
 async fn an_organization_can_turn_the_summary_of_changes_off() {
-    let (world, cast) = mailing().await;
+    let (world, cast) = world_with_mail().await;
     let (system, off) = (&world.system, MessageSettings { show_changes: false });
     assert!(message_settings::change(system, &cast.el, off).await.is_err());
     message_settings::change(system, &cast.di, off).await.unwrap();
     let chat = serde_json::json!({ "name": "#ops", "format": "slack", "url": "https://chat.example.com/x", "events": ["request.opened"] });
     service::webhooks::create(system, &cast.di, serde_json::from_value(chat).unwrap(), None).await.unwrap();
     let payload = serde_json::json!({ "json": { "replicas": 5 }, "before": { "replicas": 3 } });
-    open_with(&world, &cast.el, Some(serde_json::from_str(&payload.to_string()).unwrap())).await;
+    open_with_payload(&world, &cast.el, Some(serde_json::from_str(&payload.to_string()).unwrap())).await;
     let message = Webhooks.lease_due(system, &[]).await.unwrap().remove(0).body;
-    for text in [due(&world).await.remove(0).letter.text, message] {
+    for text in [lease_due_mails(&world).await.remove(0).letter.text, message] {
         assert!(text.contains("approval") && !text.contains("replicas"), "{text}");
     }
 }
 
 #[tokio::test]
-async fn what_is_handled_or_read_before_it_goes_out_is_not_sent() {
-    let (world, cast) = mailing().await;
-    let first = open(&world, &cast.el).await;
+async fn mail_is_skipped_if_the_request_is_decided_or_read_first() {
+    let (world, cast) = world_with_mail().await;
+    let first = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.bo, first).await;
-    assert_eq!(sent(&world).await, ["El: #2 was approved"]);
-    let second = open(&world, &cast.el).await;
-    open_request(&world.system, &cast.ana, second).await.unwrap();
-    assert_eq!(sent(&world).await, waits(3)[1..]);
+    assert_eq!(send_due_mails(&world).await, ["El: #2 was approved"]);
+    let second = open_deployment(&world, &cast.el).await;
+    mark_request_read(&world.system, &cast.ana, second).await.unwrap();
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(3)[1..]);
 }
 
 #[tokio::test]
-async fn each_member_is_mailed_what_they_want() {
-    let (world, cast) = mailing().await;
-    prefer(&world, &cast.ana, |wanted| wanted.email.retain(|kind| *kind != NotificationKind::Waiting)).await;
-    prefer(&world, &cast.bo, |wanted| wanted.kinds.clear()).await;
-    let id = open(&world, &cast.el).await;
+async fn mails_follow_each_members_preferences() {
+    let (world, cast) = world_with_mail().await;
+    update_preferences(&world, &cast.ana, |wanted| wanted.email.retain(|kind| *kind != NotificationKind::Waiting))
+        .await;
+    update_preferences(&world, &cast.bo, |wanted| wanted.kinds.clear()).await;
+    let id = open_deployment(&world, &cast.el).await;
     // The mail is already queued, but preferences are checked again when it's due.
-    prefer(&world, &cast.cy, |wanted| wanted.email.clear()).await;
-    assert_eq!(sent(&world).await, waits(2)[3..]);
+    update_preferences(&world, &cast.cy, |wanted| wanted.email.clear()).await;
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[3..]);
     requests::comment(&world.system, &cast.ana, id, "Why now?", None).await.unwrap();
-    assert_eq!(sent(&world).await, ["El: #2 has a new comment"]);
+    assert_eq!(send_due_mails(&world).await, ["El: #2 has a new comment"]);
     world.deactivate(&cast.di, cast.el.member).await;
     approve(&world, &cast.ana, id).await;
-    assert_eq!(sent(&world).await, ["Di: #2 was approved"]);
+    assert_eq!(send_due_mails(&world).await, ["Di: #2 was approved"]);
 }
 
 #[tokio::test]
-async fn more_than_five_at_once_are_one_digest() {
-    let (world, cast) = mailing().await;
+async fn more_than_five_mails_are_combined_into_a_digest() {
+    let (world, cast) = world_with_mail().await;
     for _ in 0..5 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     assert_eq!(parcels.iter().filter(|parcel| parcel.to_name == "Ana").count(), 5);
-    settle(&world, &parcels, &Outcome::Sent).await;
+    record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
     for _ in 0..6 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
-    let told = sent(&world).await;
+    let told = send_due_mails(&world).await;
     assert_eq!(
         told,
         ["Ana", "Bo", "Cy", "Di"].map(|name| format!("{name}: 6 requests need your approval (5 superseded)"))
@@ -243,35 +246,35 @@ async fn more_than_five_at_once_are_one_digest() {
 
 #[tokio::test]
 async fn quiet_hours_hold_mail_back_but_not_break_glass() {
-    let (world, cast) = mailing().await;
+    let (world, cast) = world_with_mail().await;
     // The test clock starts at noon, inside these quiet hours.
     let quiet = QuietHoursBody { from: 9, to: 15, timezone: "UTC".into() };
     for caller in [&cast.di, &cast.ana] {
-        prefer(&world, caller, |wanted| wanted.quiet_hours = Some(quiet.clone())).await;
+        update_preferences(&world, caller, |wanted| wanted.quiet_hours = Some(quiet.clone())).await;
     }
     assert_eq!(preferences(&world.system, &cast.di).await.unwrap().quiet_hours, Some(quiet));
-    open(&world, &cast.el).await;
-    assert_eq!(sent(&world).await, waits(2)[1..3], "Bo and Cy have none");
-    break_the_glass(&world, &cast.di).await;
-    let told = sent(&world).await;
+    open_deployment(&world, &cast.el).await;
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[1..3], "Bo and Cy have none");
+    start_break_glass(&world, &cast.di).await;
+    let told = send_due_mails(&world).await;
     assert!(told.contains(&"Di: *** BREAK-GLASS ***".to_owned()), "{told:?}");
     assert!(!told.iter().any(|told| told.contains("needs your approval")), "{told:?}");
     world.clock.advance(TimeDelta::hours(2));
-    assert_eq!(sent(&world).await, Vec::<String>::new());
+    assert_eq!(send_due_mails(&world).await, Vec::<String>::new());
     world.clock.advance(TimeDelta::hours(1));
-    let both = [waits(2)[0].clone(), waits(2)[3].clone()];
-    assert_eq!(sent(&world).await, both, "at three");
+    let both = [approval_needed_summaries(2)[0].clone(), approval_needed_summaries(2)[3].clone()];
+    assert_eq!(send_due_mails(&world).await, both, "at three");
 }
 
 #[tokio::test]
-async fn an_alert_is_mailed_whatever_is_wanted_and_whether_it_was_read_or_not() {
-    let (world, cast) = mailing().await;
-    prefer(&world, &cast.di, |wanted| {
+async fn alert_is_mailed_immediately_regardless_of_preferences() {
+    let (world, cast) = world_with_mail().await;
+    update_preferences(&world, &cast.di, |wanted| {
         wanted.kinds.clear();
         wanted.email.clear();
     })
     .await;
-    break_the_glass(&world, &cast.di).await;
+    start_break_glass(&world, &cast.di).await;
     let parcels = lease_mails(&world.system).await.unwrap();
     let alert = parcels
         .iter()
@@ -282,14 +285,14 @@ async fn an_alert_is_mailed_whatever_is_wanted_and_whether_it_was_read_or_not() 
 
 #[tokio::test]
 async fn several_processes_share_the_work_and_send_nothing_twice() {
-    let (world, cast) = mailing().await;
+    let (world, cast) = world_with_mail().await;
     for _ in 0..3 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
     world.clock.advance(TimeDelta::seconds(30));
     let process = async || {
         let store = Store::connect(&world.database.url).await.unwrap();
-        System::new(store, Arc::new(world.clock.clone()), "https://countersign.example").with_mail(FROM)
+        System::new(store, Arc::new(world.clock.clone()), "https://countersign.example").with_mail(FROM_ADDRESS)
     };
     let processes = [process().await, process().await, process().await];
     let taken = join_all(processes.iter().map(lease_mails)).await;
@@ -299,38 +302,38 @@ async fn several_processes_share_the_work_and_send_nothing_twice() {
     ids.dedup();
     assert_eq!(ids.len(), 12);
     // Leases expire, so the mails of a crashed process become due again.
-    assert!(due(&world).await.is_empty());
+    assert!(lease_due_mails(&world).await.is_empty());
     world.clock.advance(TimeDelta::minutes(11));
-    assert_eq!(due(&world).await.len(), 12);
+    assert_eq!(lease_due_mails(&world).await.len(), 12);
 }
 
 #[tokio::test]
-async fn what_fails_is_tried_for_a_day_then_shown_and_sent_again_by_hand() {
-    let (world, cast) = mailing().await;
+async fn failed_mail_is_retried_for_a_day_and_can_then_be_resent_manually() {
+    let (world, cast) = world_with_mail().await;
     mail::test(&world.system, &cast.di).await.unwrap();
-    let failed = Outcome::Failed("the connection was refused".into());
-    for attempt in 1..=MOST_ATTEMPTS {
-        let parcels = due(&world).await;
+    let failed = SmtpOutcome::Failed("the connection was refused".into());
+    for attempt in 1..=MAX_ATTEMPTS {
+        let parcels = lease_due_mails(&world).await;
         assert_eq!(parcels.len(), 1, "{attempt}");
-        settle(&world, &parcels, &failed).await;
+        record_outcome(&world, &parcels, &failed).await;
         let shown = mail::overview(&world.system, &cast.di).await.unwrap().failures.remove(0);
-        assert_eq!((shown.attempts, shown.given_up), (attempt, attempt == MOST_ATTEMPTS));
+        assert_eq!((shown.attempts, shown.given_up), (attempt, attempt == MAX_ATTEMPTS));
         assert_eq!((shown.error.as_str(), shown.to.name.as_str()), ("the connection was refused", "Di"));
         world.clock.advance(TimeDelta::minutes(75));
     }
-    assert!(due(&world).await.is_empty());
+    assert!(lease_due_mails(&world).await.is_empty());
     let overview = mail::overview(&world.system, &cast.di).await.unwrap();
-    assert_eq!((overview.from.as_deref(), overview.waiting, overview.failed), (Some(FROM), 0, 1));
+    assert_eq!((overview.from.as_deref(), overview.waiting, overview.failed), (Some(FROM_ADDRESS), 0, 1));
     assert_eq!(mail::retry(&world.system, &cast.di, Some(overview.failures[0].id)).await.unwrap(), 1);
-    assert_eq!(sent(&world).await, ["Di: Email works"]);
+    assert_eq!(send_due_mails(&world).await, ["Di: Email works"]);
     let overview = mail::overview(&world.system, &cast.di).await.unwrap();
     assert_eq!((overview.sent, overview.failed, overview.failures.len()), (1, 0, 0));
-    assert_eq!(no(mail::retry(&world.system, &cast.di, Some(uuid::Uuid::now_v7())).await), "email not found");
+    assert_eq!(error_text(mail::retry(&world.system, &cast.di, Some(uuid::Uuid::now_v7())).await), "email not found");
     assert_eq!(mail::retry(&world.system, &cast.di, None).await.unwrap(), 0);
 
     mail::test(&world.system, &cast.di).await.unwrap();
-    let parcels = due(&world).await;
-    settle(&world, &parcels, &Outcome::Refused("550 no such user".into())).await;
+    let parcels = lease_due_mails(&world).await;
+    record_outcome(&world, &parcels, &SmtpOutcome::Refused("550 no such user".into())).await;
     assert_eq!(mail::overview(&world.system, &cast.di).await.unwrap().failed, 1, "given up at once");
     world.clock.advance(TimeDelta::days(31));
     Mails::Ordinary.purge(&world.system).await.unwrap();
@@ -338,11 +341,11 @@ async fn what_fails_is_tried_for_a_day_then_shown_and_sent_again_by_hand() {
 }
 
 #[tokio::test]
-async fn how_mail_stands_is_for_those_who_manage_the_organization_and_for_theirs_alone() {
-    let (world, cast) = mailing().await;
+async fn mail_overview_needs_permission_and_is_scoped_to_the_organization() {
+    let (world, cast) = world_with_mail().await;
     mail::test(&world.system, &cast.di).await.unwrap();
-    let parcels = due(&world).await;
-    settle(&world, &parcels, &Outcome::Refused("550 no such user".into())).await;
+    let parcels = lease_due_mails(&world).await;
+    record_outcome(&world, &parcels, &SmtpOutcome::Refused("550 no such user".into())).await;
     let id = mail::overview(&world.system, &cast.di).await.unwrap().failures[0].id;
     let system = &world.system;
     assert!(matches!(mail::overview(system, &cast.ana).await, Err(Error::Forbidden(_))));
@@ -352,30 +355,31 @@ async fn how_mail_stands_is_for_those_who_manage_the_organization_and_for_theirs
     assert_eq!(mail::overview(system, &zoe).await.unwrap().failures, []);
     assert!(matches!(mail::retry(system, &zoe, Some(id)).await, Err(Error::NotFound(_))));
     assert_eq!(mail::retry(system, &zoe, None).await.unwrap(), 0);
-    assert!(due(&world).await.is_empty());
+    assert!(lease_due_mails(&world).await.is_empty());
 }
 
 #[tokio::test]
-async fn where_no_mail_server_is_configured_nothing_is_put_on_its_way() {
-    let (mut world, cast) = mailing().await;
+async fn nothing_is_queued_without_a_mail_server() {
+    let (mut world, cast) = world_with_mail().await;
     let store = Store::connect(&world.database.url).await.unwrap();
     world.system = System::new(store, Arc::new(world.clock.clone()), "https://countersign.example");
-    open(&world, &cast.el).await;
-    break_the_glass(&world, &cast.di).await;
-    assert_eq!(no(mail::test(&world.system, &cast.di).await), "no mail server is configured");
+    open_deployment(&world, &cast.el).await;
+    start_break_glass(&world, &cast.di).await;
+    assert_eq!(error_text(mail::test(&world.system, &cast.di).await), "no mail server is configured");
     assert_eq!(mail::overview(&world.system, &cast.di).await.unwrap().from, None);
-    world.system = world.system.with_mail(FROM);
+    world.system = world.system.with_mail(FROM_ADDRESS);
     assert_eq!(mail::overview(&world.system, &cast.di).await.unwrap().waiting, 0);
 }
 
 #[tokio::test]
-async fn quiet_hours_that_cannot_be_are_refused() {
-    let (world, cast) = mailing().await;
+async fn invalid_quiet_hours_are_rejected() {
+    let (world, cast) = world_with_mail().await;
     let wanted = |from: u8, to: u8, timezone: &str| NotificationPreferences {
         quiet_hours: Some(QuietHoursBody { from, to, timezone: timezone.into() }),
         ..NotificationPreferences::default()
     };
-    let refused = async |wanted, name: &str| field(set_preferences(&world.system, &cast.ana, &wanted).await, name);
+    let refused =
+        async |wanted, name: &str| field_error(set_preferences(&world.system, &cast.ana, &wanted).await, name);
     assert_eq!(refused(wanted(24, 8, "UTC"), "quietHours.from").await, "must be a full hour from 0 to 23");
     assert_eq!(refused(wanted(8, 8, "UTC"), "quietHours.to").await, "must differ from quietHours.from");
     let zone = "Time zone `Berlin` not found. Did you mean Europe/Berlin?";
@@ -384,34 +388,34 @@ async fn quiet_hours_that_cannot_be_are_refused() {
 }
 
 /// Runs a SQL statement directly, bypassing the service.
-async fn tamper(world: &World, statement: &str) {
+async fn execute_sql(world: &World, statement: &str) {
     let tx = world.system.store.write().await.unwrap();
     tx.execute_unprepared(statement).await.unwrap();
     tx.commit().await.unwrap();
 }
 
 #[tokio::test]
-async fn a_member_whose_mail_cannot_be_put_together_keeps_nobody_from_theirs() {
-    let (world, cast) = mailing().await;
-    open(&world, &cast.el).await;
+async fn failure_to_compose_one_members_mail_does_not_block_others() {
+    let (world, cast) = world_with_mail().await;
+    open_deployment(&world, &cast.el).await;
     let anas = "WHERE member_id = (SELECT id FROM members WHERE name = 'Ana')";
-    tamper(&world, &format!("UPDATE mails SET occasion = 'nonsense' {anas}")).await;
-    assert_eq!(sent(&world).await, waits(2)[1..]);
+    execute_sql(&world, &format!("UPDATE mails SET occasion = 'nonsense' {anas}")).await;
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[1..]);
     let now = world.system.now();
     let tx = world.system.store.read().await.unwrap();
     assert_eq!(mails::members_with_due(&tx, false, now, &[], 25).await.unwrap(), [], "it is postponed");
     let then = mails::members_with_due(&tx, false, now + TimeDelta::minutes(1), &[], 25).await.unwrap();
     assert_eq!(then, [(cast.organization, cast.ana.member)]);
     drop(tx);
-    tamper(&world, &format!("UPDATE mails SET occasion = 'waiting' {anas}")).await;
+    execute_sql(&world, &format!("UPDATE mails SET occasion = 'waiting' {anas}")).await;
     world.clock.advance(TimeDelta::minutes(1));
-    assert_eq!(sent(&world).await, waits(2)[..1]);
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[..1]);
 }
 
 #[tokio::test]
-async fn who_has_an_alert_comes_first_and_then_who_waits_for_the_longest() {
-    let (world, cast) = mailing().await;
-    open(&world, &cast.el).await;
+async fn urgent_mail_is_sent_first_then_the_longest_waiting() {
+    let (world, cast) = world_with_mail().await;
+    open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::seconds(30));
     let due = async || {
         let tx = world.system.store.read().await.unwrap();
@@ -439,14 +443,14 @@ async fn who_has_an_alert_comes_first_and_then_who_waits_for_the_longest() {
 
 #[tokio::test]
 #[allow(deprecated, reason = "the former interface must keep working")]
-async fn a_round_takes_no_more_than_is_sent_before_others_may_take_it() {
+async fn round_leases_no_more_mails_than_it_can_send_within_the_lease() {
     use service::mail::sending;
-    let (world, cast) = mailing().await;
+    let (world, cast) = world_with_mail().await;
     for _ in 0..5 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
     // Queue a mail for a fifth member, El.
-    let decided = open(&world, &cast.el).await;
+    let decided = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.di, decided).await;
     world.clock.advance(TimeDelta::seconds(30));
     let first = sending::take(&world.system).await.unwrap();
@@ -458,24 +462,24 @@ async fn a_round_takes_no_more_than_is_sent_before_others_may_take_it() {
 }
 
 #[tokio::test]
-async fn who_is_being_mailed_that_a_request_waits_is_mailed_that_it_does_no_longer() {
-    let (world, cast) = mailing().await;
-    let id = open(&world, &cast.el).await;
-    let parcels = due(&world).await;
+async fn outcome_is_mailed_if_the_request_is_decided_while_mail_is_in_flight() {
+    let (world, cast) = world_with_mail().await;
+    let id = open_deployment(&world, &cast.el).await;
+    let parcels = lease_due_mails(&world).await;
     approve(&world, &cast.bo, id).await;
-    settle(&world, &parcels, &Outcome::Sent).await;
+    record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
     let says = ["Ana", "Cy", "Di", "El"].map(|name| format!("{name}: #2 was approved"));
-    assert_eq!(sent(&world).await, says);
+    assert_eq!(send_due_mails(&world).await, says);
 }
 
 #[tokio::test]
-async fn who_was_mailed_only_that_a_request_waits_too_long_is_mailed_what_came_of_it() {
+async fn escalation_recipients_are_mailed_the_outcome() {
     let reminders = RemindersBody {
         remind_after_hours: Some(1),
         escalate_after_hours: Some(4),
         escalate_to: Some("platform".into()),
     };
-    let (world, cast) = mailing_by(PolicyBody {
+    let (world, cast) = world_with_mail_and_policy(PolicyBody {
         name: "Bo alone".into(),
         quorum: one_approval(),
         approvers: Some(ApproversBody { users: vec!["Bo".into()], ..ApproversBody::default() }),
@@ -483,58 +487,58 @@ async fn who_was_mailed_only_that_a_request_waits_too_long_is_mailed_what_came_o
         ..production_gate_body()
     })
     .await;
-    let id = open(&world, &cast.el).await;
-    assert_eq!(sent(&world).await, waits(2)[1..2]);
+    let id = open_deployment(&world, &cast.el).await;
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2)[1..2]);
     world.clock.advance(TimeDelta::hours(4));
     requests::upkeep::run(&world.system).await.unwrap();
-    let told = sent(&world).await;
+    let told = send_due_mails(&world).await;
     assert!(told.contains(&"Cy: #2 is still not approved".to_owned()), "{told:?}");
     approve(&world, &cast.bo, id).await;
     let says = ["Cy", "El"].map(|name| format!("{name}: #2 was approved"));
-    assert_eq!(sent(&world).await, says);
+    assert_eq!(send_due_mails(&world).await, says);
 }
 
 #[tokio::test]
-async fn who_was_mailed_that_a_request_waits_and_could_not_finish_it_any_more_is_mailed_what_came_of_it_once() {
-    let (world, cast) = mailing_by(production_gate_body()).await;
-    let id = open(&world, &cast.el).await;
-    assert_eq!(sent(&world).await, waits(2));
+async fn approvers_who_are_no_longer_needed_are_mailed_the_outcome_once() {
+    let (world, cast) = world_with_mail_and_policy(production_gate_body()).await;
+    let id = open_deployment(&world, &cast.el).await;
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2));
     approve(&world, &cast.bo, id).await;
-    assert_eq!(sent(&world).await, Vec::<String>::new(), "Ana can still finish it, and Cy and Di cannot");
+    assert_eq!(send_due_mails(&world).await, Vec::<String>::new(), "Ana can still finish it, and Cy and Di cannot");
     approve(&world, &cast.ana, id).await;
     let says =
         |names: &[&str], fate: &str| -> Vec<String> { names.iter().map(|name| format!("{name}: #2 {fate}")).collect() };
-    assert_eq!(sent(&world).await, says(&["Bo", "Cy", "Di", "El"], "was approved"));
+    assert_eq!(send_due_mails(&world).await, says(&["Bo", "Cy", "Di", "El"], "was approved"));
     requests::cancel(&world.system, &cast.el, id, "Not today").await.unwrap();
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     assert!(parcels.iter().all(|parcel| parcel.letter.text.contains("\n> Not today\n")));
-    assert_eq!(told(&parcels), says(&["Ana", "Bo"], "was cancelled"), "those who reviewed it");
+    assert_eq!(mail_summaries(&parcels), says(&["Ana", "Bo"], "was cancelled"), "those who reviewed it");
 }
 
 #[tokio::test]
 async fn a_rejection_is_mailed_with_its_reason() {
-    let (world, cast) = mailing().await;
-    let id = open(&world, &cast.el).await;
-    settle(&world, &due(&world).await, &Outcome::Sent).await;
+    let (world, cast) = world_with_mail().await;
+    let id = open_deployment(&world, &cast.el).await;
+    record_outcome(&world, &lease_due_mails(&world).await, &SmtpOutcome::Sent).await;
     let body = ReviewBody::new(Verdict::Reject, "Not on a Friday");
     requests::review(&world.system, &cast.bo, id, body).await.unwrap();
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     assert_eq!(parcels.len(), 4, "El, and Ana, Cy and Di, for whom it waited");
     for parcel in &parcels {
-        assert_eq!(begins(parcel), "#2 was rejected");
+        assert_eq!(first_line(parcel), "#2 was rejected");
         assert!(parcel.letter.text.contains("\n> Not on a Friday\n"), "{}", parcel.letter.text);
     }
 }
 
 #[tokio::test]
-async fn whose_approval_was_not_needed_any_more_is_mailed_what_decided_it() {
-    let (world, cast) = mailing_by(production_gate_body()).await;
-    let id = open(&world, &cast.el).await;
-    settle(&world, &due(&world).await, &Outcome::Sent).await;
+async fn approver_who_is_no_longer_needed_is_mailed_the_deciding_review() {
+    let (world, cast) = world_with_mail_and_policy(production_gate_body()).await;
+    let id = open_deployment(&world, &cast.el).await;
+    record_outcome(&world, &lease_due_mails(&world).await, &SmtpOutcome::Sent).await;
     let says = |verdict, comment: &str| ReviewBody::new(verdict, comment);
     requests::review(&world.system, &cast.bo, id, says(Verdict::Approve, "Looks right")).await.unwrap();
     requests::review(&world.system, &cast.ana, id, says(Verdict::Reject, "Not on a Friday")).await.unwrap();
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     let cy = parcels.iter().find(|parcel| parcel.to_name == "Cy").unwrap();
     assert!(cy.letter.text.contains("\n> Not on a Friday\n"), "{}", cy.letter.text);
     assert!(
@@ -545,32 +549,36 @@ async fn whose_approval_was_not_needed_any_more_is_mailed_what_decided_it() {
 }
 
 #[tokio::test]
-async fn that_a_request_is_handled_is_mailed_with_what_decided_it_whatever_came_of_it_since() {
-    let (world, cast) = mailing().await;
-    let id = open(&world, &cast.el).await;
-    assert_eq!(sent(&world).await, waits(2));
+async fn outcome_mail_reports_the_approval_even_if_the_run_has_since_failed() {
+    let (world, cast) = world_with_mail().await;
+    let id = open_deployment(&world, &cast.el).await;
+    assert_eq!(send_due_mails(&world).await, approval_needed_summaries(2));
     approve(&world, &cast.bo, id).await;
     let payload_digest = requests::show(&world.system, &cast.el, id).await.unwrap().payload.digest;
-    let claim = requests::claim(&world.system, &cast.el, id, ClaimBody::of(payload_digest), None).await.unwrap();
+    let claim = requests::claim(&world.system, &cast.el, id, ClaimBody::new(payload_digest), None).await.unwrap();
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: "exit 1".into() };
     requests::report(&world.system, &cast.el, id, result).await.unwrap();
     let says = |name: &str, fate: &str| format!("{name}: #2 {fate}");
     let failed = says("Bo", "has failed");
     let approved = ["Ana", "Cy", "Di", "El"].map(|name| says(name, "was approved"));
-    assert_eq!(sent(&world).await, [&approved[..1], &[failed], &approved[1..]].concat(), "El carried it out himself");
+    assert_eq!(
+        send_due_mails(&world).await,
+        [&approved[..1], &[failed], &approved[1..]].concat(),
+        "El carried it out himself"
+    );
 }
 
 #[tokio::test]
-async fn what_comes_within_seconds_of_each_other_goes_out_together() {
-    let (world, cast) = mailing().await;
+async fn mails_queued_within_seconds_of_each_other_are_batched() {
+    let (world, cast) = world_with_mail().await;
     let take = async || {
         let parcels = lease_mails(&world.system).await.unwrap();
-        settle(&world, &parcels, &Outcome::Sent).await;
+        record_outcome(&world, &parcels, &SmtpOutcome::Sent).await;
         let to_ana = parcels.into_iter().filter(|parcel| parcel.to_name == "Ana");
         to_ana.map(|parcel| parcel.letter.subject).collect::<Vec<_>>()
     };
     for _ in 0..8 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
         world.clock.advance(TimeDelta::seconds(3));
         assert_eq!(take().await, Vec::<String>::new());
     }
@@ -582,7 +590,7 @@ async fn what_comes_within_seconds_of_each_other_goes_out_together() {
     // If requests keep coming, mails older than 20 seconds are sent after two minutes.
     let mut told = Vec::new();
     for _ in 0..13 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
         world.clock.advance(TimeDelta::seconds(10));
         told.push(take().await);
     }
@@ -592,21 +600,21 @@ async fn what_comes_within_seconds_of_each_other_goes_out_together() {
 }
 
 #[tokio::test]
-async fn what_ones_own_token_did_is_not_mailed() {
-    let (world, cast) = mailing().await;
+async fn member_is_not_mailed_about_actions_of_their_own_token() {
+    let (world, cast) = world_with_mail().await;
     let token = world.token(&cast.di, &["requests.open", "requests.claim"]).await;
-    let id = open(&world, &token).await;
+    let id = open_deployment(&world, &token).await;
     requests::cancel(&world.system, &token, id, "").await.unwrap();
-    assert_eq!(sent(&world).await, Vec::<String>::new());
+    assert_eq!(send_due_mails(&world).await, Vec::<String>::new());
 }
 
 #[tokio::test]
 async fn a_bypass_is_mailed_with_the_reasons_of_the_request_and_of_the_session() {
-    let (world, cast) = mailing().await;
-    break_the_glass(&world, &cast.di).await;
-    settle(&world, &due(&world).await, &Outcome::Sent).await;
-    open(&world, &cast.di).await;
-    let parcels = due(&world).await;
+    let (world, cast) = world_with_mail().await;
+    start_break_glass(&world, &cast.di).await;
+    record_outcome(&world, &lease_due_mails(&world).await, &SmtpOutcome::Sent).await;
+    open_deployment(&world, &cast.di).await;
+    let parcels = lease_due_mails(&world).await;
     let bypass = parcels.iter().find(|parcel| parcel.letter.text.contains("Di skipped")).unwrap();
     for line in ["Request reason: Fix checkout\n", "Session reason: Checkout is down\n"] {
         assert!(bypass.letter.text.contains(line), "{}", bypass.letter.text);
@@ -614,11 +622,11 @@ async fn a_bypass_is_mailed_with_the_reasons_of_the_request_and_of_the_session()
 }
 
 #[tokio::test]
-async fn a_superseded_request_is_mailed_as_one() {
-    let (world, cast) = mailing().await;
-    open(&world, &cast.el).await;
-    open(&world, &cast.el).await;
-    let parcels = due(&world).await;
+async fn mail_says_when_a_request_is_superseded() {
+    let (world, cast) = world_with_mail().await;
+    open_deployment(&world, &cast.el).await;
+    open_deployment(&world, &cast.el).await;
+    let parcels = lease_due_mails(&world).await;
     let to_ana: Vec<_> = parcels.iter().filter(|parcel| parcel.to_name == "Ana").map(|parcel| &parcel.letter).collect();
     assert!(to_ana[0].text.starts_with("#2 needs your approval, superseded by #3\n"), "{}", to_ana[0].text);
     assert!(to_ana[1].text.starts_with("#3 needs your approval\n"), "{}", to_ana[1].text);
@@ -630,14 +638,14 @@ async fn a_superseded_request_is_mailed_as_one() {
 }
 
 #[tokio::test]
-async fn an_overdue_review_is_mailed_with_whose_session_it_is_where_and_of_which_day() {
-    let (world, cast) = mailing().await;
-    break_the_glass(&world, &cast.di).await;
+async fn overdue_review_mail_names_the_session_holder_scope_and_date() {
+    let (world, cast) = world_with_mail().await;
+    start_break_glass(&world, &cast.di).await;
     world.clock.advance(TimeDelta::hours(2));
     requests::upkeep::run(&world.system).await.unwrap();
     world.clock.advance(TimeDelta::days(30));
     requests::upkeep::run(&world.system).await.unwrap();
-    let parcels = due(&world).await;
+    let parcels = lease_due_mails(&world).await;
     let says = "review of this session as overdue";
     let overdue = parcels.iter().find(|parcel| parcel.letter.text.contains(says)).unwrap();
     assert_eq!(overdue.letter.subject, "Break-glass review overdue: Di");
@@ -647,9 +655,9 @@ async fn an_overdue_review_is_mailed_with_whose_session_it_is_where_and_of_which
 }
 
 #[tokio::test]
-async fn what_nobody_sent_for_a_day_is_given_up() {
-    let (world, cast) = mailing().await;
-    break_the_glass(&world, &cast.di).await;
+async fn mail_unsent_for_a_day_is_marked_as_failed() {
+    let (world, cast) = world_with_mail().await;
+    start_break_glass(&world, &cast.di).await;
     let overview = async || mail::overview(&world.system, &cast.di).await.unwrap();
     let waiting = overview().await.waiting;
     assert!(waiting > 0);
@@ -661,5 +669,5 @@ async fn what_nobody_sent_for_a_day_is_given_up() {
     let shown = overview().await;
     assert_eq!((shown.waiting, shown.failed), (0, waiting));
     assert_eq!(shown.failures[0].error, "not sent in time");
-    assert!(due(&world).await.is_empty());
+    assert!(lease_due_mails(&world).await.is_empty());
 }

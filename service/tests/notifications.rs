@@ -1,6 +1,6 @@
 //! In-app notifications about requests.
 
-use crate::support::{Cast, World, field, world_with_cast};
+use crate::support::{Cast, World, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::event::NotificationKind::{self, Commented, Decided, Expiring, Lapsed, Waiting};
@@ -15,12 +15,12 @@ use governance::wire::policies::BindBody;
 use governance::wire::requests::{ClaimBody, OpenBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
 use service::directory::{members, teams};
-use service::notifications::{bell, late, list, mark_read, open_request, preferences, set_preferences, unread};
-use service::page::Seek;
+use service::notifications::{bell, late, list, mark_read, mark_request_read, preferences, set_preferences, unread};
+use service::page::PageRequest;
 use service::{Caller, Error, bindings, policies, requests};
 
 /// Creates a world with this policy bound to production.
-async fn gated(policy: PolicyBody) -> (World, Cast) {
+async fn world_with_policy(policy: PolicyBody) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();
     let body =
@@ -30,19 +30,19 @@ async fn gated(policy: PolicyBody) -> (World, Cast) {
 }
 
 /// Builds a policy that requires one approval by any reviewer.
-fn light() -> PolicyBody {
+fn one_approval_policy() -> PolicyBody {
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     PolicyBody { name: "Light".into(), quorum, ..production_gate_body() }
 }
 
 /// Builds a policy that requires one approval from the SRE team.
-fn of_sre() -> PolicyBody {
+fn sre_policy() -> PolicyBody {
     let quorum = QuorumBody { min_approvals: 1, required_team_ids: vec!["SRE".into()], ..QuorumBody::default() };
     let approvers = governance::policy::draft::ApproversBody { teams: vec!["SRE".into()], ..Default::default() };
     PolicyBody { name: "SRE".into(), quorum, approvers: Some(approvers), ..production_gate_body() }
 }
 
-async fn open(world: &World, caller: &Caller) -> RequestId {
+async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
     let body = OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
@@ -60,37 +60,37 @@ async fn approve(world: &World, caller: &Caller, id: RequestId) {
     review(world, caller, id, Verdict::Approve).await;
 }
 
-async fn all(world: &World, caller: &Caller) -> Vec<NotificationView> {
-    list(&world.system, caller, false, &Seek::first()).await.unwrap().items
+async fn list_notifications(world: &World, caller: &Caller) -> Vec<NotificationView> {
+    list(&world.system, caller, false, &PageRequest::first()).await.unwrap().items
 }
 
 /// Returns the caller's notifications, newest first, as (kind, sentence, is unread).
-async fn told(world: &World, caller: &Caller) -> Vec<(NotificationKind, String, bool)> {
-    let told = all(world, caller).await.into_iter();
+async fn notification_summaries(world: &World, caller: &Caller) -> Vec<(NotificationKind, String, bool)> {
+    let told = list_notifications(world, caller).await.into_iter();
     told.map(|told| (told.kind, told.sentence, told.read_at.is_none())).collect()
 }
 
-fn news(kind: NotificationKind, sentence: &str) -> (NotificationKind, String, bool) {
+fn unread_entry(kind: NotificationKind, sentence: &str) -> (NotificationKind, String, bool) {
     (kind, sentence.to_owned(), true)
 }
 
-fn known(kind: NotificationKind, sentence: &str) -> (NotificationKind, String, bool) {
+fn read_entry(kind: NotificationKind, sentence: &str) -> (NotificationKind, String, bool) {
     (kind, sentence.to_owned(), false)
 }
 
-async fn upkeep(world: &World) {
+async fn run_upkeep(world: &World) {
     requests::upkeep::run(&world.system).await.unwrap();
 }
 
 #[tokio::test]
-async fn a_new_request_is_told_to_those_who_can_finish_it_and_handled_when_it_is_decided() {
-    let (world, cast) = gated(light()).await;
-    let id = open(&world, &cast.el).await;
+async fn approvers_are_notified_and_a_decision_resolves_the_notification() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    let id = open_deployment(&world, &cast.el).await;
     for caller in [&cast.ana, &cast.bo, &cast.cy, &cast.di] {
-        assert_eq!(told(&world, caller).await, [news(Waiting, "El requested your approval")]);
+        assert_eq!(notification_summaries(&world, caller).await, [unread_entry(Waiting, "El requested your approval")]);
     }
-    assert_eq!(told(&world, &cast.el).await, [], "the requester is not told of their own request");
-    let seen = all(&world, &cast.ana).await.remove(0);
+    assert_eq!(notification_summaries(&world, &cast.el).await, [], "the requester is not told of their own request");
+    let seen = list_notifications(&world, &cast.ana).await.remove(0);
     assert_eq!((seen.request.id, seen.request.state), (id, StateName::Pending));
     assert_eq!(seen.request.url, format!("https://countersign.example/approvals/{id}"));
     assert_eq!(seen.actor.unwrap().name, "El");
@@ -98,137 +98,168 @@ async fn a_new_request_is_told_to_those_who_can_finish_it_and_handled_when_it_is
     world.clock.advance(TimeDelta::minutes(5));
     approve(&world, &cast.bo, id).await;
     for caller in [&cast.ana, &cast.cy, &cast.di] {
-        assert_eq!(told(&world, caller).await, [known(Waiting, "Approved by Bo. No action needed")]);
+        assert_eq!(
+            notification_summaries(&world, caller).await,
+            [read_entry(Waiting, "Approved by Bo. No action needed")]
+        );
     }
-    assert_eq!(told(&world, &cast.bo).await, [known(Waiting, "Approved by you")]);
-    assert_eq!(told(&world, &cast.el).await, [news(Decided, "Your request is approved")]);
-    let seen = all(&world, &cast.ana).await.remove(0);
+    assert_eq!(notification_summaries(&world, &cast.bo).await, [read_entry(Waiting, "Approved by you")]);
+    assert_eq!(notification_summaries(&world, &cast.el).await, [unread_entry(Decided, "Your request is approved")]);
+    let seen = list_notifications(&world, &cast.ana).await.remove(0);
     assert_eq!((seen.request.state, seen.handled_at), (StateName::Approved, Some(seen.at + TimeDelta::minutes(5))));
 }
 
 #[tokio::test]
-async fn where_a_request_waits_for_very_many_they_are_notified_soon_after() {
-    let (world, cast) = gated(light()).await;
+async fn large_approver_groups_are_notified_in_the_background() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let system = &world.system;
     for number in 0..100 {
         world.join(&cast.di, &format!("m{number}@example.com"), &["member"]).await;
     }
     let last = world.join(&cast.di, "zoe@example.com", &["member"]).await;
-    let id = open(&world, &cast.el).await;
-    assert_eq!(told(&world, &last).await, []);
+    let id = open_deployment(&world, &cast.el).await;
+    assert_eq!(notification_summaries(&world, &last).await, []);
     // Process the new members first, so that their joining doesn't cause the notification.
-    upkeep(&world).await;
+    run_upkeep(&world).await;
     assert_eq!(late::run(system).await.unwrap(), 1);
     for caller in [&cast.ana, &last] {
-        assert_eq!(told(&world, caller).await, [news(Waiting, "El requested your approval")]);
+        assert_eq!(notification_summaries(&world, caller).await, [unread_entry(Waiting, "El requested your approval")]);
     }
     assert_eq!(late::run(system).await.unwrap(), 0, "nobody is left");
 
     approve(&world, &cast.bo, id).await;
-    assert_eq!(told(&world, &cast.bo).await, [known(Waiting, "Approved by you")], "who acts sees it at once");
+    assert_eq!(
+        notification_summaries(&world, &cast.bo).await,
+        [read_entry(Waiting, "Approved by you")],
+        "who acts sees it at once"
+    );
     assert_eq!(late::run(system).await.unwrap(), 1);
-    assert_eq!(told(&world, &last).await, [known(Waiting, "Approved by Bo. No action needed")]);
+    assert_eq!(notification_summaries(&world, &last).await, [read_entry(Waiting, "Approved by Bo. No action needed")]);
 
     // A request that is decided before the background job runs doesn't notify anyone.
-    let id = open(&world, &cast.el).await;
+    let id = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.bo, id).await;
     late::run(system).await.unwrap();
-    assert_eq!(told(&world, &last).await, [known(Waiting, "Approved by Bo. No action needed")]);
+    assert_eq!(notification_summaries(&world, &last).await, [read_entry(Waiting, "Approved by Bo. No action needed")]);
 }
 
 #[tokio::test]
-async fn what_follows_a_decision_at_once_leaves_nothing_open_for_very_many() {
-    let (world, cast) = gated(light()).await;
+async fn background_job_resolves_notifications_after_an_immediate_claim() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let system = &world.system;
     for number in 0..101 {
         world.join(&cast.di, &format!("m{number}@example.com"), &["member"]).await;
     }
-    let id = open(&world, &cast.el).await;
+    let id = open_deployment(&world, &cast.el).await;
     late::run(system).await.unwrap();
     world.clock.advance(TimeDelta::days(6) + TimeDelta::minutes(1));
-    upkeep(&world).await;
+    run_upkeep(&world).await;
     let expires = "Your request expires soon and isn't decided yet";
-    assert_eq!(told(&world, &cast.el).await, [news(Expiring, expires)]);
+    assert_eq!(notification_summaries(&world, &cast.el).await, [unread_entry(Expiring, expires)]);
     requests::nudge(system, &cast.el, id).await.unwrap();
-    assert_eq!(told(&world, &cast.el).await, [news(Expiring, expires)], "a nudge decides nothing");
+    assert_eq!(
+        notification_summaries(&world, &cast.el).await,
+        [unread_entry(Expiring, expires)],
+        "a nudge decides nothing"
+    );
     late::run(system).await.unwrap();
 
     approve(&world, &cast.bo, id).await;
     let digest = requests::show(system, &cast.di, id).await.unwrap().payload.digest;
-    requests::claim(system, &cast.di, id, ClaimBody::of(digest), None).await.unwrap();
+    requests::claim(system, &cast.di, id, ClaimBody::new(digest), None).await.unwrap();
     late::run(system).await.unwrap();
-    let of_ana = told(&world, &cast.ana).await;
+    let of_ana = notification_summaries(&world, &cast.ana).await;
     assert_eq!(of_ana.len(), 2, "{of_ana:?}");
     for kind in [Waiting, Expiring] {
-        assert!(of_ana.contains(&known(kind, "Approved by Bo. No action needed")), "{of_ana:?}");
+        assert!(of_ana.contains(&read_entry(kind, "Approved by Bo. No action needed")), "{of_ana:?}");
     }
 }
 
 #[tokio::test]
-async fn whose_approval_would_change_nothing_any_more_is_left_alone() {
-    let (world, cast) = gated(production_gate_body()).await;
-    let id = open(&world, &cast.el).await;
+async fn notification_is_resolved_when_an_approval_is_no_longer_needed() {
+    let (world, cast) = world_with_policy(production_gate_body()).await;
+    let id = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.bo, id).await;
     let useless = "Approved by Bo. Your approval isn't needed";
     for caller in [&cast.cy, &cast.di] {
-        assert_eq!(told(&world, caller).await, [known(Waiting, useless)]);
+        assert_eq!(notification_summaries(&world, caller).await, [read_entry(Waiting, useless)]);
     }
-    assert_eq!(told(&world, &cast.ana).await, [news(Waiting, "El requested your approval")]);
+    assert_eq!(notification_summaries(&world, &cast.ana).await, [unread_entry(Waiting, "El requested your approval")]);
     requests::retract(&world.system, &cast.bo, id).await.unwrap();
     let again = "Needs your approval again: an approval was withdrawn";
-    assert_eq!(told(&world, &cast.cy).await, [news(Waiting, again)]);
-    assert_eq!(told(&world, &cast.bo).await, [known(Waiting, again)], "Bo knows: it was his own act");
-    assert_eq!(told(&world, &cast.ana).await, [news(Waiting, "El requested your approval")], "it waited all along");
+    assert_eq!(notification_summaries(&world, &cast.cy).await, [unread_entry(Waiting, again)]);
+    assert_eq!(
+        notification_summaries(&world, &cast.bo).await,
+        [read_entry(Waiting, again)],
+        "Bo knows: it was his own act"
+    );
+    assert_eq!(
+        notification_summaries(&world, &cast.ana).await,
+        [unread_entry(Waiting, "El requested your approval")],
+        "it waited all along"
+    );
 }
 
 #[tokio::test]
-async fn the_last_news_of_a_request_stands_for_all_of_its_kind() {
-    let (world, cast) = gated(light()).await;
-    let (system, id) = (&world.system, open(&world, &cast.el).await);
+async fn newer_notification_replaces_one_of_the_same_kind_and_request() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    let (system, id) = (&world.system, open_deployment(&world, &cast.el).await);
     approve(&world, &cast.ana, id).await;
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
-    let claim = requests::claim(system, &cast.di, id, ClaimBody::of(digest), None).await.unwrap();
-    assert_eq!(told(&world, &cast.el).await, [news(Decided, "Your request is being run by Di")]);
-    open_request(system, &cast.el, id).await.unwrap();
+    let claim = requests::claim(system, &cast.di, id, ClaimBody::new(digest), None).await.unwrap();
+    assert_eq!(
+        notification_summaries(&world, &cast.el).await,
+        [unread_entry(Decided, "Your request is being run by Di")]
+    );
+    mark_request_read(system, &cast.el, id).await.unwrap();
     assert_eq!(unread(system, &cast.el).await.unwrap(), 0);
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: "timeout".into() };
     requests::report(system, &cast.di, id, result).await.unwrap();
-    assert_eq!(told(&world, &cast.el).await, [news(Decided, "Your request failed while running")]);
-    let of_ana = told(&world, &cast.ana).await;
-    assert!(of_ana.contains(&news(Decided, "A request you reviewed failed while running")), "{of_ana:?}");
     assert_eq!(
-        told(&world, &cast.di).await,
-        [known(Waiting, "Approved by Ana. No action needed")],
+        notification_summaries(&world, &cast.el).await,
+        [unread_entry(Decided, "Your request failed while running")]
+    );
+    let of_ana = notification_summaries(&world, &cast.ana).await;
+    assert!(of_ana.contains(&unread_entry(Decided, "A request you reviewed failed while running")), "{of_ana:?}");
+    assert_eq!(
+        notification_summaries(&world, &cast.di).await,
+        [read_entry(Waiting, "Approved by Ana. No action needed")],
         "Di carried it out"
     );
 }
 
 #[tokio::test]
-async fn comments_are_told_to_all_who_take_part() {
-    let (world, cast) = gated(light()).await;
-    let (system, id) = (&world.system, open(&world, &cast.el).await);
+async fn comments_notify_all_participants() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    let (system, id) = (&world.system, open_deployment(&world, &cast.el).await);
     let comment = async |caller: &Caller, text: &str| {
         requests::comment(system, caller, id, text, None).await.unwrap();
     };
     comment(&cast.cy, "Why now?").await;
-    let seen = all(&world, &cast.el).await;
-    assert_eq!(told(&world, &cast.el).await, [news(Commented, "Cy commented")]);
+    let seen = list_notifications(&world, &cast.el).await;
+    assert_eq!(notification_summaries(&world, &cast.el).await, [unread_entry(Commented, "Cy commented")]);
     assert_eq!(seen[0].text.as_deref(), Some("Why now?"));
     comment(&cast.el, "Checkout is down").await;
-    assert_eq!(told(&world, &cast.cy).await[0], news(Commented, "El commented"));
-    assert!(told(&world, &cast.ana).await.iter().all(|told| told.0 == Waiting), "Ana takes no part yet");
+    assert_eq!(notification_summaries(&world, &cast.cy).await[0], unread_entry(Commented, "El commented"));
+    assert!(
+        notification_summaries(&world, &cast.ana).await.iter().all(|told| told.0 == Waiting),
+        "Ana takes no part yet"
+    );
     let seen = requests::request_changes(system, &cast.ana, id, "Two replicas, please.", None).await.unwrap();
     assert!(seen.can_approve.eligible, "Ana can still decide");
-    assert_eq!(told(&world, &cast.el).await, [news(Commented, "Ana requested changes")]);
+    assert_eq!(notification_summaries(&world, &cast.el).await, [unread_entry(Commented, "Ana requested changes")]);
 }
 
 #[tokio::test]
-async fn a_lost_approval_is_told_and_the_request_waits_again() {
-    let (world, cast) = gated(of_sre()).await;
-    let (system, id) = (&world.system, open(&world, &cast.el).await);
-    assert_eq!(told(&world, &cast.cy).await, []);
+async fn lost_approval_notifies_the_reviewer_and_the_remaining_approvers() {
+    let (world, cast) = world_with_policy(sre_policy()).await;
+    let (system, id) = (&world.system, open_deployment(&world, &cast.el).await);
+    assert_eq!(notification_summaries(&world, &cast.cy).await, []);
     approve(&world, &cast.bo, id).await;
-    assert_eq!(told(&world, &cast.ana).await, [known(Waiting, "Approved by Bo. No action needed")]);
+    assert_eq!(
+        notification_summaries(&world, &cast.ana).await,
+        [read_entry(Waiting, "Approved by Bo. No action needed")]
+    );
     let body = MemberBody { teams: Some(vec!["platform".into()]), ..MemberBody::default() };
     // This needs confirmation: Ana would be the only SRE, and no one could approve her own requests.
     let impact = match members::update(system, &cast.di, cast.bo.member, body.clone(), None).await {
@@ -237,86 +268,111 @@ async fn a_lost_approval_is_told_and_the_request_waits_again() {
     };
     members::update(system, &cast.di, cast.bo.member, body, Some(impact.digest())).await.unwrap();
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
-    requests::claim(system, &cast.el, id, ClaimBody::of(digest), None).await.unwrap_err();
+    requests::claim(system, &cast.el, id, ClaimBody::new(digest), None).await.unwrap_err();
     let again = "Needs your approval again: it's no longer approved";
-    assert_eq!(told(&world, &cast.ana).await, [news(Waiting, again)]);
-    let lapsed = news(Lapsed, "A request you reviewed needs approval again");
-    assert!(told(&world, &cast.bo).await.contains(&lapsed));
+    assert_eq!(notification_summaries(&world, &cast.ana).await, [unread_entry(Waiting, again)]);
+    let lapsed = unread_entry(Lapsed, "A request you reviewed needs approval again");
+    assert!(notification_summaries(&world, &cast.bo).await.contains(&lapsed));
 }
 
 #[tokio::test]
-async fn a_deadline_that_passed_is_told_and_nothing_waits_any_more() {
-    let (world, cast) = gated(light()).await;
-    open(&world, &cast.el).await;
+async fn expiry_notifies_the_requester_and_resolves_approver_notifications() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::days(8));
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.ana).await, [known(Waiting, "Expired without a decision. No action needed")]);
-    assert_eq!(told(&world, &cast.el).await, [news(Lapsed, "Your request expired without a decision")]);
+    run_upkeep(&world).await;
+    assert_eq!(
+        notification_summaries(&world, &cast.ana).await,
+        [read_entry(Waiting, "Expired without a decision. No action needed")]
+    );
+    assert_eq!(
+        notification_summaries(&world, &cast.el).await,
+        [unread_entry(Lapsed, "Your request expired without a decision")]
+    );
 }
 
 #[tokio::test]
-async fn that_a_request_expires_soon_is_told_once() {
-    let (world, cast) = gated(production_gate_body()).await;
-    let id = open(&world, &cast.el).await;
+async fn expiry_warning_is_sent_once() {
+    let (world, cast) = world_with_policy(production_gate_body()).await;
+    let id = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.bo, id).await;
     world.clock.advance(TimeDelta::days(6));
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.el).await, [], "a day is left");
+    run_upkeep(&world).await;
+    assert_eq!(notification_summaries(&world, &cast.el).await, [], "a day is left");
     world.clock.advance(TimeDelta::minutes(1));
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.el).await, [news(Expiring, "Your request expires soon and isn't decided yet")]);
-    assert_eq!(told(&world, &cast.ana).await[0], news(Expiring, "Expires soon and needs your approval"));
-    assert_eq!(told(&world, &cast.cy).await.len(), 1, "Cy cannot finish it");
-    open_request(&world.system, &cast.el, id).await.unwrap();
+    run_upkeep(&world).await;
+    assert_eq!(
+        notification_summaries(&world, &cast.el).await,
+        [unread_entry(Expiring, "Your request expires soon and isn't decided yet")]
+    );
+    assert_eq!(
+        notification_summaries(&world, &cast.ana).await[0],
+        unread_entry(Expiring, "Expires soon and needs your approval")
+    );
+    assert_eq!(notification_summaries(&world, &cast.cy).await.len(), 1, "Cy cannot finish it");
+    mark_request_read(&world.system, &cast.el, id).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
-    upkeep(&world).await;
+    run_upkeep(&world).await;
     assert_eq!(unread(&world.system, &cast.el).await.unwrap(), 0, "once");
     approve(&world, &cast.ana, id).await;
-    assert!(told(&world, &cast.el).await.contains(&known(Expiring, "Approved by Ana. No action needed")));
+    assert!(
+        notification_summaries(&world, &cast.el)
+            .await
+            .contains(&read_entry(Expiring, "Approved by Ana. No action needed"))
+    );
 }
 
 #[tokio::test]
-async fn who_comes_to_be_able_to_finish_a_request_is_told_and_who_cannot_any_more_is_left_alone() {
-    let (world, cast) = gated(of_sre()).await;
+async fn eligibility_changes_create_and_resolve_notifications() {
+    let (world, cast) = world_with_policy(sre_policy()).await;
     let system = &world.system;
-    open(&world, &cast.el).await;
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.cy).await, []);
+    open_deployment(&world, &cast.el).await;
+    run_upkeep(&world).await;
+    assert_eq!(notification_summaries(&world, &cast.cy).await, []);
     let ids = |callers: &[&Caller]| callers.iter().map(|caller| caller.member.to_string()).collect();
     let body = TeamBody { name: "SRE".into(), members: ids(&[&cast.ana, &cast.cy]) };
     teams::update(system, &cast.di, cast.sre, body, None).await.unwrap();
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.cy).await, [news(Waiting, "Needs your approval: you can approve it now")]);
-    assert_eq!(told(&world, &cast.bo).await, [known(Waiting, "Your approval isn't needed anymore")]);
-    assert_eq!(told(&world, &cast.ana).await, [news(Waiting, "El requested your approval")]);
+    run_upkeep(&world).await;
+    assert_eq!(
+        notification_summaries(&world, &cast.cy).await,
+        [unread_entry(Waiting, "Needs your approval: you can approve it now")]
+    );
+    assert_eq!(
+        notification_summaries(&world, &cast.bo).await,
+        [read_entry(Waiting, "Your approval isn't needed anymore")]
+    );
+    assert_eq!(notification_summaries(&world, &cast.ana).await, [unread_entry(Waiting, "El requested your approval")]);
 
     world.deactivate(&cast.di, cast.cy.member).await;
-    upkeep(&world).await;
+    run_upkeep(&world).await;
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
     members::update(system, &cast.di, cast.cy.member, body, None).await.unwrap();
-    assert_eq!(told(&world, &cast.cy).await, [known(Waiting, "Your approval isn't needed anymore")]);
+    assert_eq!(
+        notification_summaries(&world, &cast.cy).await,
+        [read_entry(Waiting, "Your approval isn't needed anymore")]
+    );
 }
 
 #[tokio::test]
-async fn many_requests_are_gone_through_in_several_rounds() {
-    let (world, cast) = gated(of_sre()).await;
+async fn upkeep_notifies_about_many_requests_over_several_rounds() {
+    let (world, cast) = world_with_policy(sre_policy()).await;
     for _ in 0..60 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
-    upkeep(&world).await;
+    run_upkeep(&world).await;
     let ids = [&cast.ana, &cast.bo, &cast.cy].map(|caller| caller.member.to_string());
     let body = TeamBody { name: "SRE".into(), members: ids.to_vec() };
     teams::update(&world.system, &cast.di, cast.sre, body, None).await.unwrap();
     // The first sweep, triggered when the members joined, can still be in progress.
     for _ in 0..5 {
-        upkeep(&world).await;
+        run_upkeep(&world).await;
     }
     assert_eq!(unread(&world.system, &cast.cy).await.unwrap(), 60);
 }
 
 #[tokio::test]
-async fn an_unwanted_kind_is_not_written() {
-    let (world, cast) = gated(light()).await;
+async fn muted_kind_creates_no_notification() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let system = &world.system;
     assert_eq!(preferences(system, &cast.ana).await.unwrap().kinds, NotificationKind::ALL);
     let wanted = NotificationPreferences { kinds: vec![Decided, Commented], ..Default::default() };
@@ -329,22 +385,22 @@ async fn an_unwanted_kind_is_not_written() {
     let none = NotificationPreferences { kinds: Vec::new(), ..Default::default() };
     let silent = NotificationPreferences { email: Vec::new(), ..none.clone() };
     assert_eq!(set_preferences(system, &cast.el, &none).await.unwrap(), silent);
-    let id = open(&world, &cast.el).await;
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.ana).await, []);
-    assert_eq!(told(&world, &cast.bo).await.len(), 1);
+    let id = open_deployment(&world, &cast.el).await;
+    run_upkeep(&world).await;
+    assert_eq!(notification_summaries(&world, &cast.ana).await, []);
+    assert_eq!(notification_summaries(&world, &cast.bo).await.len(), 1);
     approve(&world, &cast.bo, id).await;
     world.clock.advance(TimeDelta::days(2));
-    upkeep(&world).await;
-    assert_eq!(told(&world, &cast.el).await, []);
-    assert_eq!(told(&world, &cast.bo).await.len(), 2, "that the approval lapsed, besides");
+    run_upkeep(&world).await;
+    assert_eq!(notification_summaries(&world, &cast.el).await, []);
+    assert_eq!(notification_summaries(&world, &cast.bo).await.len(), 2, "that the approval lapsed, besides");
 }
 
 #[tokio::test]
 async fn the_bell_stops_counting_at_a_hundred_but_the_api_counts_all() {
-    let (world, cast) = gated(light()).await;
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     for _ in 0..102 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
     let bell = bell(&world.system, &cast.ana).await.unwrap();
     assert_eq!(bell.unread, 100);
@@ -353,12 +409,12 @@ async fn the_bell_stops_counting_at_a_hundred_but_the_api_counts_all() {
 }
 
 #[tokio::test]
-async fn notifications_are_read_one_by_one_or_all_until_an_instant() {
-    let (world, cast) = gated(light()).await;
+async fn notifications_are_marked_read_by_id_or_up_to_a_time() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let system = &world.system;
     let mut ids = Vec::new();
     for _ in 0..5 {
-        ids.push(open(&world, &cast.el).await);
+        ids.push(open_deployment(&world, &cast.el).await);
         world.clock.advance(TimeDelta::seconds(1));
     }
     let bell = bell(system, &cast.ana).await.unwrap();
@@ -368,29 +424,29 @@ async fn notifications_are_read_one_by_one_or_all_until_an_instant() {
     assert_eq!(mark_read(system, &cast.ana, &one).await.unwrap().unread, 4);
     let until = ReadBody { all: true, until: Some(bell.latest[2].at), ..ReadBody::default() };
     assert_eq!(mark_read(system, &cast.ana, &until).await.unwrap().unread, 2);
-    open_request(system, &cast.ana, ids[4]).await.unwrap();
-    let left = list(system, &cast.ana, true, &Seek::default()).await.unwrap().items;
+    mark_request_read(system, &cast.ana, ids[4]).await.unwrap();
+    let left = list(system, &cast.ana, true, &PageRequest::default()).await.unwrap().items;
     assert_eq!(left.iter().map(|told| told.request.id).collect::<Vec<_>>(), [ids[3]]);
     let everything = ReadBody { all: true, ..ReadBody::default() };
     assert_eq!(mark_read(system, &cast.ana, &everything).await.unwrap().unread, 0);
     assert_eq!(unread(system, &cast.bo).await.unwrap(), 5, "others read for themselves");
 
-    assert!(!field(mark_read(system, &cast.ana, &ReadBody::default()).await, "ids").is_empty());
+    assert!(!field_error(mark_read(system, &cast.ana, &ReadBody::default()).await, "ids").is_empty());
     let both = ReadBody { all: true, ..one };
-    assert!(!field(mark_read(system, &cast.ana, &both).await, "ids").is_empty());
+    assert!(!field_error(mark_read(system, &cast.ana, &both).await, "ids").is_empty());
 }
 
 #[tokio::test]
-async fn the_list_goes_on_where_it_ended_also_among_those_of_one_instant() {
-    let (world, cast) = gated(light()).await;
+async fn pagination_handles_notifications_with_equal_timestamps() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let system = &world.system;
     for _ in 0..5 {
-        open(&world, &cast.el).await;
+        open_deployment(&world, &cast.el).await;
     }
     let mut seen = Vec::new();
     let mut after = None;
     loop {
-        let seek = Seek { after, limit: Some(2) };
+        let seek = PageRequest { after, limit: Some(2) };
         let page = list(system, &cast.ana, true, &seek).await.unwrap();
         seen.extend(page.items.iter().map(|told| told.request.number));
         after = page.next;
@@ -400,18 +456,18 @@ async fn the_list_goes_on_where_it_ended_also_among_those_of_one_instant() {
     }
     seen.sort_unstable();
     assert_eq!(seen, [2, 3, 4, 5, 6]);
-    let wrong = Seek { after: Some("x".into()), limit: None };
-    assert!(!field(list(system, &cast.ana, false, &wrong).await, "after").is_empty());
+    let wrong = PageRequest { after: Some("x".into()), limit: None };
+    assert!(!field_error(list(system, &cast.ana, false, &wrong).await, "after").is_empty());
 }
 
 #[tokio::test]
-async fn they_belong_to_one_member_of_one_organization_and_to_no_token() {
-    let (world, cast) = gated(light()).await;
+async fn notifications_are_private_to_their_member_and_closed_to_tokens() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let (system, zoe) = (&world.system, world.other_owner().await);
-    let id = open(&world, &cast.el).await;
-    assert_eq!(told(&world, &zoe).await, []);
-    open_request(system, &zoe, id).await.unwrap();
-    let ids = all(&world, &cast.ana).await.iter().map(|told| told.id).collect();
+    let id = open_deployment(&world, &cast.el).await;
+    assert_eq!(notification_summaries(&world, &zoe).await, []);
+    mark_request_read(system, &zoe, id).await.unwrap();
+    let ids = list_notifications(&world, &cast.ana).await.iter().map(|told| told.id).collect();
     let body = ReadBody { ids, ..ReadBody::default() };
     mark_read(system, &zoe, &body).await.unwrap();
     mark_read(system, &cast.bo, &body).await.unwrap();
@@ -419,83 +475,86 @@ async fn they_belong_to_one_member_of_one_organization_and_to_no_token() {
 
     let token = world.token(&cast.di, &["requests.read"]).await;
     let refused = |error: Error| assert!(matches!(error, Error::TokenForbidden(_)), "{error:?}");
-    refused(list(system, &token, false, &Seek::default()).await.unwrap_err());
+    refused(list(system, &token, false, &PageRequest::default()).await.unwrap_err());
     refused(mark_read(system, &token, &body).await.unwrap_err());
     refused(preferences(system, &token).await.unwrap_err());
-    refused(open_request(system, &token, id).await.unwrap_err());
+    refused(mark_request_read(system, &token, id).await.unwrap_err());
 }
 
 #[tokio::test]
-async fn what_is_refused_tells_nobody() {
-    let (world, cast) = gated(light()).await;
-    let id = open(&world, &cast.el).await;
+async fn refused_review_notifies_no_one() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    let id = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.ana, id).await;
-    let before = told(&world, &cast.el).await;
+    let before = notification_summaries(&world, &cast.el).await;
     let again = ReviewBody::new(Verdict::Reject, "");
     requests::review(&world.system, &cast.bo, id, again).await.unwrap_err();
-    assert_eq!(told(&world, &cast.el).await, before);
+    assert_eq!(notification_summaries(&world, &cast.el).await, before);
 }
 
 #[tokio::test]
-async fn what_an_act_of_ones_own_leads_to_at_once_is_no_news() {
+async fn member_is_not_notified_of_the_immediate_result_of_their_action() {
     let (world, cast) = world_with_cast().await;
     requests::gated::freeze(&world.system, &cast.di, cast.staging, "Quarter-end close").await.unwrap();
-    assert_eq!(told(&world, &cast.di).await, [], "Countersign froze it at once, on Di's request");
+    assert_eq!(notification_summaries(&world, &cast.di).await, [], "Countersign froze it at once, on Di's request");
 }
 
 #[tokio::test]
-async fn what_ones_own_token_does_is_no_news_and_how_it_ended_and_what_others_decide_is() {
-    let (world, cast) = gated(light()).await;
+async fn token_owner_is_notified_only_of_decisions_and_results() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
     let token = world.token(&cast.di, &["requests.open", "requests.claim"]).await;
-    let first = open(&world, &token).await;
-    assert_eq!(told(&world, &cast.di).await, [], "Di cannot approve what her token asks for");
+    let first = open_deployment(&world, &token).await;
+    assert_eq!(notification_summaries(&world, &cast.di).await, [], "Di cannot approve what her token asks for");
     requests::cancel(&world.system, &token, first, "").await.unwrap();
-    assert_eq!(told(&world, &cast.di).await, []);
-    let second = open(&world, &token).await;
+    assert_eq!(notification_summaries(&world, &cast.di).await, []);
+    let second = open_deployment(&world, &token).await;
     approve(&world, &cast.bo, second).await;
-    assert_eq!(told(&world, &cast.di).await, [news(Decided, "Your request is approved")]);
+    assert_eq!(notification_summaries(&world, &cast.di).await, [unread_entry(Decided, "Your request is approved")]);
     let digest = requests::show(&world.system, &cast.di, second).await.unwrap().payload.digest;
-    let body = ClaimBody::of(digest);
+    let body = ClaimBody::new(digest);
     let claim = requests::claim(&world.system, &token, second, body, None).await.unwrap();
-    assert_eq!(told(&world, &cast.di).await, [news(Decided, "Your request is approved")]);
+    assert_eq!(notification_summaries(&world, &cast.di).await, [unread_entry(Decided, "Your request is approved")]);
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Failed, detail: String::new() };
     requests::report(&world.system, &token, second, result).await.unwrap();
-    assert_eq!(told(&world, &cast.di).await, [news(Decided, "Your request failed while running")]);
+    assert_eq!(
+        notification_summaries(&world, &cast.di).await,
+        [unread_entry(Decided, "Your request failed while running")]
+    );
 }
 
 #[tokio::test]
-async fn that_ones_token_asks_for_ones_own_approval_is_news() {
-    let (world, cast) = gated(PolicyBody { requester_can_approve: true, ..light() }).await;
+async fn token_owner_is_notified_if_the_request_needs_their_own_approval() {
+    let (world, cast) = world_with_policy(PolicyBody { requester_can_approve: true, ..one_approval_policy() }).await;
     let token = world.token(&cast.di, &["requests.open"]).await;
-    open(&world, &token).await;
+    open_deployment(&world, &token).await;
     let says = "Your request also needs your own approval";
-    assert_eq!(told(&world, &cast.di).await, [news(Waiting, says)]);
-    assert_eq!(told(&world, &cast.ana).await, [news(Waiting, "Di requested your approval")]);
+    assert_eq!(notification_summaries(&world, &cast.di).await, [unread_entry(Waiting, says)]);
+    assert_eq!(notification_summaries(&world, &cast.ana).await, [unread_entry(Waiting, "Di requested your approval")]);
     world.clock.advance(TimeDelta::seconds(1));
-    open(&world, &cast.ana).await;
-    assert_eq!(told(&world, &cast.ana).await[0], known(Waiting, says), "Ana asks in person");
+    open_deployment(&world, &cast.ana).await;
+    assert_eq!(notification_summaries(&world, &cast.ana).await[0], read_entry(Waiting, says), "Ana asks in person");
 }
 
 #[tokio::test]
-async fn those_of_requests_that_ended_long_ago_are_forgotten() {
-    let (world, cast) = gated(light()).await;
-    let ended = open(&world, &cast.el).await;
+async fn notifications_of_long_finished_requests_are_purged() {
+    let (world, cast) = world_with_policy(one_approval_policy()).await;
+    let ended = open_deployment(&world, &cast.el).await;
     review(&world, &cast.ana, ended, Verdict::Reject).await;
     world.clock.advance(TimeDelta::days(89));
-    let running = open(&world, &cast.el).await;
+    let running = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.ana, running).await;
     let digest = requests::show(&world.system, &cast.el, running).await.unwrap().payload.digest;
-    requests::claim(&world.system, &cast.el, running, ClaimBody::of(digest), None).await.unwrap();
-    upkeep(&world).await;
-    assert_eq!(all(&world, &cast.bo).await.len(), 2);
+    requests::claim(&world.system, &cast.el, running, ClaimBody::new(digest), None).await.unwrap();
+    run_upkeep(&world).await;
+    assert_eq!(list_notifications(&world, &cast.bo).await.len(), 2);
     world.clock.advance(TimeDelta::days(95));
-    upkeep(&world).await;
-    let left: Vec<_> = all(&world, &cast.bo).await.into_iter().map(|told| told.request.id).collect();
+    run_upkeep(&world).await;
+    let left: Vec<_> = list_notifications(&world, &cast.bo).await.into_iter().map(|told| told.request.id).collect();
     assert_eq!(left, [running], "it is still being carried out");
 }
 
 #[tokio::test]
-async fn the_count_in_the_bell_is_found_through_an_index() {
+async fn unread_count_uses_an_index() {
     let (world, cast) = world_with_cast().await;
     let tx = world.system.store.read().await.unwrap();
     if tx.get_database_backend() != DatabaseBackend::Sqlite {

@@ -1,8 +1,8 @@
 //! Full disks and database outages: acknowledged writes are never lost, and the server recovers without a restart. If a
 //! failover does lose data, the caches drop it too.
 
-use crate::audit_chain::work::{intruder, run};
-use crate::live::{another_process, deploy, gate};
+use crate::audit_chain::helpers::{run_sql, tampering_connection};
+use crate::live::{another_process, bind_production_policy, deploy};
 use crate::support::database::Database;
 use crate::support::{Cast, World, world_with_cast};
 use governance::wire::directory::TeamBody;
@@ -22,7 +22,7 @@ async fn add_team(world: &World, cast: &Cast, name: &str) -> Result<(), Error> {
 }
 
 /// Limits the SQLite database to `pages` pages. The limit is per connection, so this sets it on the whole pool.
-async fn allow_pages(store: &Store, pages: u32) {
+async fn set_page_limit(store: &Store, pages: u32) {
     let mut all = Vec::new();
     for _ in 0..16 {
         all.push(store.read().await.unwrap());
@@ -32,32 +32,32 @@ async fn allow_pages(store: &Store, pages: u32) {
     }
 }
 
-const MANY: u32 = 1 << 30;
+const UNLIMITED_PAGES: u32 = 1 << 30;
 
 /// Builds an `INSERT` of a row with `size` bytes of data.
-fn insert(id: &str, size: u32) -> String {
+fn insert_blob_sql(id: &str, size: u32) -> String {
     let row = format!("'{id}', zeroblob({size}), '1970-01-01', '1970-01-01'");
     format!("INSERT INTO web_sessions (id, data, created_at, expires_at) VALUES ({row})")
 }
 
 /// Fills the free space in the database's existing pages.
-async fn fill(store: &Store, round: usize) {
+async fn fill_free_space(store: &Store, round: usize) {
     let mut number = 0;
     for size in [100_000, 10_000, 1_000] {
         loop {
             number += 1;
-            let row = insert(&format!("filler-{round}-{number}"), size);
+            let row = insert_blob_sql(&format!("filler-{round}-{number}"), size);
             let tx = store.write().await.unwrap();
             if tx.execute_unprepared(&row).await.is_err() || tx.commit().await.is_err() {
                 break;
             }
         }
-        allow_pages(store, 1).await;
+        set_page_limit(store, 1).await;
     }
 }
 
 #[tokio::test]
-async fn what_is_answered_after_a_full_disk_is_on_disk() {
+async fn writes_acknowledged_during_and_after_a_full_disk_are_durable() {
     let (world, cast) = world_with_cast().await;
     // Only SQLite can roll back a transaction without the driver noticing.
     if !world.database.url.starts_with("sqlite") {
@@ -67,8 +67,8 @@ async fn what_is_answered_after_a_full_disk_is_on_disk() {
     let mut kept = Vec::new();
     for round in 0..3 {
         // SQLite raises a limit of 1 to the current size, so the database can't grow.
-        allow_pages(store, 1).await;
-        fill(store, round).await;
+        set_page_limit(store, 1).await;
+        fill_free_space(store, round).await;
         let mut refused = 0;
         for number in 0..500 {
             let name = format!("full {round} {number}");
@@ -83,14 +83,14 @@ async fn what_is_answered_after_a_full_disk_is_on_disk() {
             // A read in between must not end up in an abandoned transaction.
             directory::teams::list(&world.system, &cast.di).await.unwrap();
             if refused > 0 {
-                allow_pages(store, 1).await;
+                set_page_limit(store, 1).await;
             }
         }
         assert_eq!(refused, 3, "the disk is full");
-        allow_pages(store, 1).await;
+        set_page_limit(store, 1).await;
         assert!(!store.has_room().await.unwrap());
 
-        allow_pages(store, MANY).await;
+        set_page_limit(store, UNLIMITED_PAGES).await;
         assert!(store.has_room().await.unwrap(), "it heals without a restart");
         for number in 0..20 {
             let name = format!("free {round} {number}");
@@ -109,7 +109,7 @@ async fn what_is_answered_after_a_full_disk_is_on_disk() {
 }
 
 #[tokio::test]
-async fn a_writer_whose_work_goes_with_that_of_another_is_told_why() {
+async fn full_disk_fails_every_writer_of_a_group_commit_with_an_outage() {
     let database = Database::create().await;
     if !database.url.starts_with("sqlite") {
         return;
@@ -118,11 +118,11 @@ async fn a_writer_whose_work_goes_with_that_of_another_is_told_why() {
     let small = store.write().await.unwrap();
     // SQLite raises a limit of 1 to the current size, so the database can't grow.
     small.execute_unprepared("PRAGMA max_page_count = 1").await.unwrap();
-    small.execute_unprepared(&insert("small", 100)).await.unwrap();
+    small.execute_unprepared(&insert_blob_sql("small", 100)).await.unwrap();
     // Both writers share a transaction, and a full disk rolls back all of it.
     let large = async {
         let tx = store.write().await.unwrap();
-        tx.execute_unprepared(&insert("large", 1_000_000)).await.map_err(Error::from).map(drop)
+        tx.execute_unprepared(&insert_blob_sql("large", 1_000_000)).await.map_err(Error::from).map(drop)
     };
     let (small, large) = tokio::join!(small.commit(), large);
     assert!(matches!(large, Err(Error::Unavailable(Outage::Full))), "{large:?}");
@@ -131,33 +131,33 @@ async fn a_writer_whose_work_goes_with_that_of_another_is_told_why() {
 }
 
 #[tokio::test]
-async fn looking_for_room_undoes_nothing_that_found_some() {
+async fn free_space_check_does_not_roll_back_a_concurrent_write() {
     let database = Database::create().await;
     if !database.url.starts_with("sqlite") {
         return;
     }
     let store = Store::connect(&database.url).await.unwrap();
-    allow_pages(&store, 1).await;
+    set_page_limit(&store, 1).await;
     let tx = store.write().await.unwrap();
-    let full: Error = tx.execute_unprepared(&insert("large", 1_000_000)).await.unwrap_err().into();
+    let full: Error = tx.execute_unprepared(&insert_blob_sql("large", 1_000_000)).await.unwrap_err().into();
     assert!(matches!(full, Error::Unavailable(Outage::Full)), "{full:?}");
     drop(tx);
-    allow_pages(&store, 1).await;
+    set_page_limit(&store, 1).await;
     let small = store.write().await.unwrap();
-    small.execute_unprepared(&insert("small", 100)).await.unwrap();
+    small.execute_unprepared(&insert_blob_sql("small", 100)).await.unwrap();
     let (kept, room) = tokio::join!(small.commit(), store.has_room());
     kept.unwrap();
     room.unwrap();
 }
 
 /// A TCP proxy that forwards connections to the database until it's dropped.
-struct Wire {
+struct DatabaseProxy {
     url: String,
-    passing: JoinSet<()>,
+    tasks: JoinSet<()>,
 }
 
-impl Wire {
-    async fn to(database: &Database) -> Self {
+impl DatabaseProxy {
+    async fn start(database: &Database) -> Self {
         let (before, rest) = database.url.split_once('@').unwrap();
         let (address, name) = rest.split_once('/').unwrap();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -174,28 +174,28 @@ impl Wire {
                 });
             }
         });
-        Self { url, passing }
+        Self { url, tasks: passing }
     }
 }
 
 #[tokio::test]
-async fn a_postgresql_that_is_away_is_told_within_seconds() {
+async fn unreachable_postgresql_is_reported_within_seconds() {
     let (world, _) = world_with_cast().await;
     if world.database.url.starts_with("sqlite") {
         return;
     }
-    let mut wire = Wire::to(&world.database).await;
+    let mut wire = DatabaseProxy::start(&world.database).await;
     let store = Store::connect(&wire.url).await.unwrap();
     store.read().await.unwrap();
-    wire.passing.shutdown().await;
+    wire.tasks.shutdown().await;
     let started = Instant::now();
     let away = store.read().await.unwrap_err();
-    assert!(matches!(away, Error::Unavailable(Outage::Away)), "{away:?}");
+    assert!(matches!(away, Error::Unavailable(Outage::Unreachable)), "{away:?}");
     assert!(started.elapsed() < Duration::from_secs(10), "{:?}", started.elapsed());
 }
 
 #[tokio::test]
-async fn connections_that_the_database_ends_are_replaced() {
+async fn connections_terminated_by_the_database_are_replaced() {
     let (world, cast) = world_with_cast().await;
     if world.database.url.starts_with("sqlite") {
         return;
@@ -212,8 +212,8 @@ async fn connections_that_the_database_ends_are_replaced() {
 #[tokio::test]
 async fn requests_that_a_failover_lost_are_not_counted_or_found_any_more() {
     let (world, cast) = world_with_cast().await;
-    gate(&world, &cast).await;
-    let intruder = intruder(&world).await;
+    bind_production_policy(&world, &cast).await;
+    let intruder = tampering_connection(&world).await;
     let kept = deploy(&world.system, &cast.el).await.number;
     let events = sequence(&world.system, &cast.el).await.unwrap();
     let lose = [
@@ -226,7 +226,7 @@ async fn requests_that_a_failover_lost_are_not_counted_or_found_any_more() {
         ),
     ];
     let lose_all = async || {
-        run(&intruder, &lose.each_ref().map(String::as_str)).await;
+        run_sql(&intruder, &lose.each_ref().map(String::as_str)).await;
         world.clock.advance(chrono::TimeDelta::minutes(1));
     };
     // Another process opens fewer, as many or more requests than were lost. The new requests reuse the lost numbers.
@@ -249,7 +249,7 @@ async fn requests_that_a_failover_lost_are_not_counted_or_found_any_more() {
 }
 
 #[tokio::test]
-async fn a_policy_version_that_a_restore_lost_is_forgotten() {
+async fn policy_version_lost_in_a_restore_is_evicted_from_the_cache() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let body = serde_json::json!({ "name": "Gate", "scope": "organization", "actions": ["release.deploy"],
@@ -274,7 +274,7 @@ async fn a_policy_version_that_a_restore_lost_is_forgotten() {
              event_at = (SELECT max(at) FROM events WHERE organization_id = organizations.id) WHERE name = 'Acme'"
         ),
     ];
-    run(&intruder(&world).await, &restore.each_ref().map(String::as_str)).await;
+    run_sql(&tampering_connection(&world).await, &restore.each_ref().map(String::as_str)).await;
     world.clock.advance(chrono::TimeDelta::minutes(1));
     deploy(&another_process(&world).await, &cast.el).await;
     for (who, waiting) in [(&cast.ana, 0), (&cast.bo, 1)] {

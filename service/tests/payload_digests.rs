@@ -10,12 +10,12 @@ use service::store::entities::requests::{Column, Entity};
 use service::{Caller, Error, requests};
 
 /// Builds a JSON payload with this id. The tests use ids that an `f64` rounds to 900719925474099300.
-pub fn payload(id: u64) -> PayloadBody {
+pub fn payload_with_id(id: u64) -> PayloadBody {
     PayloadBody { json: Some(format!("{{\"id\":{id}}}").parse().unwrap()), ..PayloadBody::default() }
 }
 
 /// Replaces a request's digest with the one that earlier releases computed from rounded numbers, and returns it.
-pub async fn as_opened_earlier(world: &World, caller: &Caller, id: RequestId) -> Digest {
+pub async fn set_legacy_digest(world: &World, caller: &Caller, id: RequestId) -> Digest {
     let stored: Payload = requests::payload(&world.system, caller, id).await.unwrap().1.unwrap();
     let rounded = stored.rounded_digest().unwrap();
     let tx = world.system.store.write().await.unwrap();
@@ -25,12 +25,12 @@ pub async fn as_opened_earlier(world: &World, caller: &Caller, id: RequestId) ->
     rounded
 }
 
-async fn open(world: &World, caller: &Caller, id: u64) -> RequestView {
+async fn open_with_payload_id(world: &World, caller: &Caller, id: u64) -> RequestView {
     let body = OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
         reason: "Import orders".into(),
-        payload: Some(payload(id)),
+        payload: Some(payload_with_id(id)),
         resubmission_of: None,
         triggered_by: None,
     };
@@ -38,29 +38,29 @@ async fn open(world: &World, caller: &Caller, id: u64) -> RequestView {
 }
 
 #[tokio::test]
-async fn only_the_approved_payload_can_be_claimed_whenever_its_request_was_opened() {
+async fn only_the_approved_payload_can_be_claimed_with_exact_or_legacy_digests() {
     let (world, cast) = world_with_cast().await;
     let claim = |id: RequestId, payload_digest: Digest| {
         requests::claim(&world.system, &cast.el, id, ClaimBody { payload_digest, allow_older: false }, None)
     };
     let refused = |answer| matches!(answer, Err(Error::Refused(Refusal::Violations(_))));
     let (one, other) = (900_719_925_474_099_301, 900_719_925_474_099_302);
-    let [exact, different] = [one, other].map(|id| payload(id).check().unwrap().digest());
+    let [exact, different] = [one, other].map(|id| payload_with_id(id).check().unwrap().digest());
 
-    let request = open(&world, &cast.el, one).await;
+    let request = open_with_payload_id(&world, &cast.el, one).await;
     assert_eq!(request.payload.digest, exact);
-    let rounded = payload(one).check().unwrap().rounded_digest().unwrap();
+    let rounded = payload_with_id(one).check().unwrap().rounded_digest().unwrap();
     assert!(refused(claim(request.id, different).await));
     let Err(Error::Refused(Refusal::Violations(violations))) = claim(request.id, rounded).await else { panic!() };
     assert!(violations[0].message.ends_with("Update the countersign command"), "{violations:?}");
     claim(request.id, exact).await.unwrap();
 
-    let earlier = open(&world, &cast.el, one).await;
-    let rounded = as_opened_earlier(&world, &cast.el, earlier.id).await;
+    let earlier = open_with_payload_id(&world, &cast.el, one).await;
+    let rounded = set_legacy_digest(&world, &cast.el, earlier.id).await;
     assert!(refused(claim(earlier.id, different).await));
     claim(earlier.id, exact).await.unwrap();
 
-    let earlier = open(&world, &cast.el, one).await;
-    as_opened_earlier(&world, &cast.el, earlier.id).await;
+    let earlier = open_with_payload_id(&world, &cast.el, one).await;
+    set_legacy_digest(&world, &cast.el, earlier.id).await;
     claim(earlier.id, rounded).await.unwrap();
 }

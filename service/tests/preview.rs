@@ -1,43 +1,43 @@
 //! The policy editor's validation and preview, and the data that the preview uses.
 
-use crate::support::{field, world_with_cast};
-use governance::preview::Draft;
+use crate::support::{field_error, world_with_cast};
+use governance::preview::DraftPreview;
 use governance::samples::production_gate_body;
 use service::{Error, policies};
 
 #[tokio::test]
-async fn a_policy_that_could_not_be_saved_is_told_so_and_one_that_could_is_not_saved() {
+async fn check_validates_a_policy_without_saving_it() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let mut wrong = production_gate_body();
     wrong.name = " ".into();
     wrong.quorum.required_team_ids = vec!["nobody".into()];
-    assert_eq!(field(policies::check(system, di, &wrong).await, "name"), "is required");
-    assert!(field(policies::check(system, di, &wrong).await, "quorum.requiredTeamIds").contains("nobody"));
+    assert_eq!(field_error(policies::check(system, di, &wrong).await, "name"), "is required");
+    assert!(field_error(policies::check(system, di, &wrong).await, "quorum.requiredTeamIds").contains("nobody"));
     policies::check(system, di, &production_gate_body()).await.unwrap();
     let all = policies::list(system, di, true, &Default::default()).await.unwrap();
     assert!(all.items.is_empty());
 }
 
 #[tokio::test]
-async fn the_preview_knows_this_organizations_people_and_environments_and_no_others() {
+async fn preview_data_has_only_this_organizations_members_and_environments() {
     let (world, cast) = world_with_cast().await;
     let zoe = world.other_owner().await;
     world.deactivate(&cast.di, cast.el.member).await;
-    let facts = policies::studio(&world.system, &cast.di).await.unwrap();
+    let facts = policies::editor_facts(&world.system, &cast.di).await.unwrap();
     let roster = facts.roster();
     let bo = roster.find_member("bo@example.com").unwrap();
     assert_eq!((bo.id, bo.teams.contains(&cast.sre), bo.active), (cast.bo.member, true, true));
     assert!(roster.active(cast.el.member).is_none());
     assert!(roster.members().all(|member| member.id != zoe.member));
     assert_eq!(facts.environments.iter().map(String::as_str).collect::<Vec<_>>(), ["production", "staging"]);
-    assert_eq!(policies::studio(&world.system, &zoe).await.unwrap().roster().members().count(), 1);
+    assert_eq!(policies::editor_facts(&world.system, &zoe).await.unwrap().roster().members().count(), 1);
 }
 
 #[tokio::test]
-async fn the_preview_is_for_those_who_manage_policies() {
+async fn preview_needs_policies_manage() {
     let (world, cast) = world_with_cast().await;
-    let facts = policies::studio(&world.system, &cast.bo).await.map(drop);
+    let facts = policies::editor_facts(&world.system, &cast.bo).await.map(drop);
     let checked = policies::check(&world.system, &cast.bo, &production_gate_body()).await;
     let drawn = policies::preview(&world.system, &cast.bo, production_gate_body(), Vec::new()).await.map(drop);
     for refused in [facts, checked, drawn] {
@@ -46,16 +46,17 @@ async fn the_preview_is_for_those_who_manage_policies() {
 }
 
 #[tokio::test]
-async fn the_server_draws_the_same_preview_as_the_browser_one_draft_after_another() {
+async fn server_preview_matches_the_browser_preview_for_successive_drafts() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    let facts = policies::studio(system, di).await.unwrap();
+    let facts = policies::editor_facts(system, di).await.unwrap();
     for (approvals, team, is_new) in [(2, "SRE", false), (3, "SRE", true), (9, "SRE", false), (2, "on-call", true)] {
         let mut body = production_gate_body();
         body.quorum.min_approvals = approvals;
         body.quorum.required_team_ids = vec![team.to_owned()];
         let new_teams = if is_new { vec![team.to_owned()] } else { Vec::new() };
-        let expected = Draft::of(&body, &facts.roster_with(&new_teams), &facts.actions(), facts.zone, facts.now);
+        let expected =
+            DraftPreview::new(&body, &facts.roster_with(&new_teams), &facts.actions(), facts.zone, facts.now);
         assert!(expected.preview.is_some(), "{expected:?}");
         assert_eq!(policies::preview(system, di, body, new_teams).await.unwrap(), expected);
     }

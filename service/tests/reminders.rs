@@ -17,13 +17,13 @@ use governance::wire::requests::{ClaimBody, OpenBody, RequestView, ReviewBody, T
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryTrait, Statement};
 use service::directory::{members, teams};
 use service::notifications::list;
-use service::page::Seek;
+use service::page::PageRequest;
 use service::store::{Store, reminders};
 use service::{Caller, Error, System, bindings, policies, requests};
 use std::sync::Arc;
 
 /// Builds a policy that needs one SRE approval, reminds after 4 hours, and escalates to security after 24.
-fn sre() -> PolicyBody {
+fn sre_policy() -> PolicyBody {
     let reminders = RemindersBody {
         remind_after_hours: Some(4),
         escalate_after_hours: Some(24),
@@ -38,9 +38,9 @@ fn sre() -> PolicyBody {
     }
 }
 
-async fn gated(policies_of_it: &[PolicyBody]) -> (World, Cast) {
+async fn world_with_policies(bodies: &[PolicyBody]) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
-    for policy in policies_of_it {
+    for policy in bodies {
         let policy = policies::create(&world.system, &cast.di, policy, None).await.unwrap();
         let environment = Some("api/production".into());
         let body = BindBody { policy: policy.id.to_string(), environment, ..BindBody::default() };
@@ -49,7 +49,7 @@ async fn gated(policies_of_it: &[PolicyBody]) -> (World, Cast) {
     (world, cast)
 }
 
-async fn open(world: &World, caller: &Caller) -> RequestId {
+async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
     let body = OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
@@ -64,53 +64,59 @@ async fn approve(world: &World, caller: &Caller, id: RequestId) -> RequestView {
     requests::review(&world.system, caller, id, body).await.unwrap()
 }
 
-async fn after(world: &World, hours: i64) {
+async fn advance_and_run_upkeep(world: &World, hours: i64) {
     world.clock.advance(TimeDelta::hours(hours));
     requests::upkeep::run(&world.system).await.unwrap();
 }
 
 /// Returns the number of (reminder, escalation) events of a request.
-async fn events(world: &World, cast: &Cast, id: RequestId) -> (usize, usize) {
+async fn reminder_and_escalation_counts(world: &World, cast: &Cast, id: RequestId) -> (usize, usize) {
     let timeline = requests::detail(&world.system, &cast.di, id).await.unwrap().timeline;
     let count = |kind| timeline.iter().filter(|event| event.kind == Some(kind)).count();
     (count(EventKind::RequestReminded), count(EventKind::RequestEscalated))
 }
 
 /// Returns the caller's notifications, newest first, as (kind, sentence, is unread).
-async fn told(world: &World, caller: &Caller) -> Vec<(NotificationKind, String, bool)> {
-    let told = list(&world.system, caller, false, &Seek::first()).await.unwrap().items.into_iter();
+async fn notification_summaries(world: &World, caller: &Caller) -> Vec<(NotificationKind, String, bool)> {
+    let told = list(&world.system, caller, false, &PageRequest::first()).await.unwrap().items.into_iter();
     told.map(|told| (told.kind, told.sentence, told.read_at.is_none())).collect()
 }
 
-fn news(kind: NotificationKind, sentence: &str) -> (NotificationKind, String, bool) {
+fn unread_entry(kind: NotificationKind, sentence: &str) -> (NotificationKind, String, bool) {
     (kind, sentence.to_owned(), true)
 }
 
-const REMINDED: &str = "Reminder: still needs your approval";
+const REMINDER_SENTENCE: &str = "Reminder: still needs your approval";
 
 #[tokio::test]
-async fn those_it_waits_for_are_reminded_then_the_team_is_told_and_all_of_it_is_handled_when_it_is_decided() {
-    let (world, cast) = gated(&[sre()]).await;
-    let id = open(&world, &cast.el).await;
+async fn pending_request_reminds_approvers_then_escalates_until_decided() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
+    let id = open_deployment(&world, &cast.el).await;
     let next = requests::show(&world.system, &cast.el, id).await.unwrap().upcoming.unwrap();
     assert_eq!((next.at, next.team), (governance::samples::noon() + TimeDelta::hours(4), None));
-    after(&world, 3).await;
-    assert_eq!(events(&world, &cast, id).await, (0, 0));
-    after(&world, 1).await;
+    advance_and_run_upkeep(&world, 3).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (0, 0));
+    advance_and_run_upkeep(&world, 1).await;
     for caller in [&cast.ana, &cast.bo] {
-        assert_eq!(told(&world, caller).await, [news(Waiting, REMINDED)]);
+        assert_eq!(notification_summaries(&world, caller).await, [unread_entry(Waiting, REMINDER_SENTENCE)]);
     }
-    assert_eq!(told(&world, &cast.di).await, [], "Di cannot finish it");
+    assert_eq!(notification_summaries(&world, &cast.di).await, [], "Di cannot finish it");
     let next = requests::show(&world.system, &cast.el, id).await.unwrap().upcoming.unwrap();
     assert_eq!(next.team.unwrap().name, "security");
-    after(&world, 20).await;
-    assert_eq!(told(&world, &cast.di).await, [news(Escalated, "Escalated to security: still not approved")]);
-    after(&world, 30).await;
-    assert_eq!(events(&world, &cast, id).await, (1, 1), "once each");
-    let last = world.told(&cast.di).await;
+    advance_and_run_upkeep(&world, 20).await;
+    assert_eq!(
+        notification_summaries(&world, &cast.di).await,
+        [unread_entry(Escalated, "Escalated to security: still not approved")]
+    );
+    advance_and_run_upkeep(&world, 30).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (1, 1), "once each");
+    let last = world.audit_lines(&cast.di).await;
     assert!(last.iter().any(|told| told.starts_with("Countersign escalated the request to security: ")), "{last:?}");
     assert_eq!(approve(&world, &cast.ana, id).await.upcoming, None);
-    assert_eq!(told(&world, &cast.di).await, [(Escalated, "Approved by Ana. No action needed".to_owned(), false)]);
+    assert_eq!(
+        notification_summaries(&world, &cast.di).await,
+        [(Escalated, "Approved by Ana. No action needed".to_owned(), false)]
+    );
     assert!(
         matches!(
             requests::review(&world.system, &cast.di, id, ReviewBody::new(Verdict::Approve, "")).await,
@@ -121,43 +127,43 @@ async fn those_it_waits_for_are_reminded_then_the_team_is_told_and_all_of_it_is_
 }
 
 #[tokio::test]
-async fn what_was_missed_is_made_up_for_once() {
-    let (world, cast) = gated(&[sre()]).await;
-    let id = open(&world, &cast.el).await;
+async fn overdue_reminder_and_escalation_are_sent_once() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
+    let id = open_deployment(&world, &cast.el).await;
     for _ in 0..3 {
-        after(&world, 30).await;
+        advance_and_run_upkeep(&world, 30).await;
     }
-    assert_eq!(events(&world, &cast, id).await, (1, 1));
-    let late = open(&world, &cast.el).await;
-    after(&world, 24 * 8).await;
-    assert_eq!(events(&world, &cast, late).await, (0, 0), "it expired meanwhile");
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (1, 1));
+    let late = open_deployment(&world, &cast.el).await;
+    advance_and_run_upkeep(&world, 24 * 8).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, late).await, (0, 0), "it expired meanwhile");
 }
 
 #[tokio::test]
-async fn a_policy_that_is_satisfied_reminds_nobody_until_it_is_so_no_longer() {
+async fn policy_sends_no_reminders_while_it_is_satisfied() {
     let other = PolicyBody {
         name: "Other".into(),
         approvers: Some(ApproversBody { users: vec!["Cy".into()], ..ApproversBody::default() }),
         reminders: None,
-        ..sre()
+        ..sre_policy()
     };
-    let (world, cast) = gated(&[sre(), other]).await;
-    let id = open(&world, &cast.el).await;
+    let (world, cast) = world_with_policies(&[sre_policy(), other]).await;
+    let id = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.ana, id).await;
-    after(&world, 5).await;
-    after(&world, 25).await;
-    assert_eq!(events(&world, &cast, id).await, (0, 0));
+    advance_and_run_upkeep(&world, 5).await;
+    advance_and_run_upkeep(&world, 25).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (0, 0));
     assert_eq!(requests::show(&world.system, &cast.el, id).await.unwrap().upcoming, None);
     world.deactivate(&cast.di, cast.ana.member).await;
-    after(&world, 1).await;
-    assert_eq!(events(&world, &cast, id).await, (1, 1), "within an hour");
+    advance_and_run_upkeep(&world, 1).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (1, 1), "within an hour");
 }
 
 #[tokio::test]
-async fn a_request_that_cannot_be_read_keeps_no_other_from_being_told_of() {
-    let (world, cast) = gated(&[sre()]).await;
-    let bad = open(&world, &cast.el).await;
-    let good = open(&world, &cast.el).await;
+async fn corrupt_request_does_not_block_other_reminders() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
+    let bad = open_deployment(&world, &cast.el).await;
+    let good = open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::hours(5));
     let tx = world.system.store.write().await.unwrap();
     let broken = "UPDATE requests SET matched = 'nonsense' \
@@ -166,7 +172,7 @@ async fn a_request_that_cannot_be_read_keeps_no_other_from_being_told_of() {
     tx.commit().await.unwrap();
     // Other upkeep steps can fail on the corrupt request.
     drop(requests::upkeep::run(&world.system).await);
-    assert_eq!(events(&world, &cast, good).await, (1, 0));
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, good).await, (1, 0));
     let tx = world.system.store.read().await.unwrap();
     let now = world.system.now();
     assert_eq!(reminders::due(&tx, now, 10).await.unwrap(), [], "it is postponed");
@@ -175,11 +181,11 @@ async fn a_request_that_cannot_be_read_keeps_no_other_from_being_told_of() {
 }
 
 #[tokio::test]
-async fn of_two_processes_one_tells() {
-    let (world, cast) = gated(&[sre()]).await;
+async fn concurrent_processes_send_each_reminder_once() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
     let mut ids = Vec::new();
     for _ in 0..5 {
-        ids.push(open(&world, &cast.el).await);
+        ids.push(open_deployment(&world, &cast.el).await);
     }
     world.clock.advance(TimeDelta::hours(30));
     let store = Store::connect(&world.database.url).await.unwrap();
@@ -187,57 +193,60 @@ async fn of_two_processes_one_tells() {
     let (one, two) = tokio::join!(requests::upkeep::run(&world.system), requests::upkeep::run(&other));
     assert!(one.unwrap() + two.unwrap() >= ids.len());
     for id in ids {
-        assert_eq!(events(&world, &cast, id).await, (1, 1));
+        assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (1, 1));
     }
 }
 
 #[tokio::test]
-async fn who_left_the_team_is_not_told_and_a_team_that_is_gone_is_told_to_be() {
-    let (world, cast) = gated(&[sre()]).await;
+async fn escalation_notifies_current_team_members_and_records_a_deleted_team() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
     let system = &world.system;
-    let first = open(&world, &cast.el).await;
+    let first = open_deployment(&world, &cast.el).await;
     let body = MemberBody { teams: Some(Vec::new()), ..MemberBody::default() };
     members::update(system, &cast.di, cast.di.member, body, None).await.unwrap();
     let body =
         TeamBody { name: "security".into(), members: vec![cast.cy.member.to_string(), cast.el.member.to_string()] };
     teams::update(system, &cast.di, cast.security, body, None).await.unwrap();
-    after(&world, 24).await;
-    assert_eq!(events(&world, &cast, first).await, (1, 1));
-    assert!(told(&world, &cast.di).await.is_empty());
-    assert!(told(&world, &cast.el).await.iter().all(|told| told.0 != Escalated), "the requester is not told");
-    assert_eq!(told(&world, &cast.cy).await.len(), 1);
+    advance_and_run_upkeep(&world, 24).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, first).await, (1, 1));
+    assert!(notification_summaries(&world, &cast.di).await.is_empty());
+    assert!(
+        notification_summaries(&world, &cast.el).await.iter().all(|told| told.0 != Escalated),
+        "the requester is not told"
+    );
+    assert_eq!(notification_summaries(&world, &cast.cy).await.len(), 1);
 
-    let second = open(&world, &cast.el).await;
+    let second = open_deployment(&world, &cast.el).await;
     if let Err(Error::Unconfirmed(impact)) = teams::delete(system, &cast.di, cast.security, None).await {
         teams::delete(system, &cast.di, cast.security, Some(impact.digest())).await.unwrap();
     }
-    after(&world, 24).await;
-    assert_eq!(events(&world, &cast, second).await, (1, 1));
-    let last = world.told(&cast.di).await;
+    advance_and_run_upkeep(&world, 24).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, second).await, (1, 1));
+    let last = world.audit_lines(&cast.di).await;
     assert!(last.iter().any(|told| told.contains("to a deleted team, where no one could be notified")), "{last:?}");
 }
 
 #[tokio::test]
-async fn a_request_set_back_to_pending_waits_anew() {
-    let (world, cast) = gated(&[sre()]).await;
-    let (system, id) = (&world.system, open(&world, &cast.el).await);
+async fn reopening_a_request_restarts_the_reminder_timer() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
+    let (system, id) = (&world.system, open_deployment(&world, &cast.el).await);
     assert_eq!(approve(&world, &cast.ana, id).await.state, StateName::Approved);
-    after(&world, 23).await;
-    assert_eq!(events(&world, &cast, id).await, (0, 0), "it is decided");
+    advance_and_run_upkeep(&world, 23).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (0, 0), "it is decided");
     world.deactivate(&cast.di, cast.ana.member).await;
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
-    requests::claim(system, &cast.el, id, ClaimBody::of(digest), None).await.unwrap_err();
-    after(&world, 3).await;
-    assert_eq!(events(&world, &cast, id).await, (0, 0));
-    after(&world, 1).await;
-    assert_eq!(events(&world, &cast, id).await, (1, 0));
-    assert_eq!(told(&world, &cast.bo).await[0], news(Waiting, REMINDED));
+    requests::claim(system, &cast.el, id, ClaimBody::new(digest), None).await.unwrap_err();
+    advance_and_run_upkeep(&world, 3).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (0, 0));
+    advance_and_run_upkeep(&world, 1).await;
+    assert_eq!(reminder_and_escalation_counts(&world, &cast, id).await, (1, 0));
+    assert_eq!(notification_summaries(&world, &cast.bo).await[0], unread_entry(Waiting, REMINDER_SENTENCE));
 }
 
 #[tokio::test]
-async fn what_is_due_is_found_along_an_index() {
-    let (world, cast) = gated(&[sre()]).await;
-    open(&world, &cast.el).await;
+async fn due_reminders_query_uses_an_index() {
+    let (world, cast) = world_with_policies(&[sre_policy()]).await;
+    open_deployment(&world, &cast.el).await;
     let tx = world.system.store.read().await.unwrap();
     if tx.get_database_backend() != DatabaseBackend::Sqlite {
         return;

@@ -6,7 +6,7 @@ use crate::support::world_with_cast;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::TemplateId;
-use governance::policy::{Matched, Mode};
+use governance::policy::{Mode, PolicyMatch};
 use governance::resources::Target;
 use governance::samples::{noon, production_gate_body};
 use sea_orm::{
@@ -16,7 +16,7 @@ use sea_orm::{
 use service::policies;
 use service::store::entities::events;
 use service::store::facts;
-use service::store::replay::{Period, Reader, pace};
+use service::store::replay::{ReplayPeriod, ReplayReader, decision_pace};
 use uuid::Uuid;
 
 #[tokio::test]
@@ -27,12 +27,12 @@ async fn sqlite_reads_events_by_kind_and_sorts_nothing() {
     if tx.get_database_backend() != DatabaseBackend::Sqlite {
         return;
     }
-    let period = Period::find(&tx, cast.organization, noon() - TimeDelta::days(30)).await.unwrap();
+    let period = ReplayPeriod::find(&tx, cast.organization, noon() - TimeDelta::days(30)).await.unwrap();
     let by_kind = "events_organization_id_kind_sequence (organization_id=? AND kind=? AND sequence>?)";
     for query in [
-        Reader::new(period, None).batch().into_query(),
-        Reader::new(period, Some(TemplateId(Uuid::nil()))).batch().into_query(),
-        period.decisions(EventKind::RequestApproved).into_query(),
+        ReplayReader::new(period, None).select_batch().into_query(),
+        ReplayReader::new(period, Some(TemplateId(Uuid::nil()))).select_batch().into_query(),
+        period.select_decisions(EventKind::RequestApproved).into_query(),
     ] {
         let steps = plan(&tx, &query).await.join("\n");
         assert!(steps.contains(by_kind), "{steps}");
@@ -41,7 +41,7 @@ async fn sqlite_reads_events_by_kind_and_sorts_nothing() {
 }
 
 #[tokio::test]
-async fn the_latest_decisions_of_both_kinds_count_even_after_the_clock_jumped_back() {
+async fn wait_times_use_latest_approvals_and_rejections_despite_a_clock_jump() {
     let (world, cast) = world_with_cast().await;
     let store = &world.system.store;
     let id = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
@@ -52,9 +52,9 @@ async fn the_latest_decisions_of_both_kinds_count_even_after_the_clock_jumped_ba
         organization: cast.organization,
         requesters: &[cast.el.member],
         targets: &[Target { project: Some(cast.api), ..Target::ORGANIZATION }],
-        matched: &[Matched { policy, bindings: Vec::new(), mode: Mode::Enforce }],
+        matched: &[PolicyMatch { policy, bindings: Vec::new(), mode: Mode::Enforce }],
         count: 1_200,
-        pending: |_| false,
+        is_pending: |_| false,
         until: noon(),
     }
     .write(store)
@@ -81,10 +81,10 @@ async fn the_latest_decisions_of_both_kinds_count_even_after_the_clock_jumped_ba
     tx.commit().await.unwrap();
 
     let tx = store.read().await.unwrap();
-    let period = Period::find(&tx, cast.organization, since).await.unwrap();
-    let found = pace(&tx, period).await.unwrap().unwrap();
+    let period = ReplayPeriod::find(&tx, cast.organization, since).await.unwrap();
+    let found = decision_pace(&tx, period).await.unwrap().unwrap();
     // The latest 1,000 decisions belong to 500 requests, and only the first decision of each request counts.
     assert_eq!((found.decisions, found.p90), (500, TimeDelta::hours(1)));
-    let empty = Period::find(&tx, cast.organization, noon() + TimeDelta::days(1)).await.unwrap();
-    assert_eq!(pace(&tx, empty).await.unwrap(), None);
+    let empty = ReplayPeriod::find(&tx, cast.organization, noon() + TimeDelta::days(1)).await.unwrap();
+    assert_eq!(decision_pace(&tx, empty).await.unwrap(), None);
 }

@@ -1,6 +1,6 @@
 //! The lifecycle of a request: opening, reviewing, claiming and reporting.
 
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::gate::Gate;
@@ -14,14 +14,14 @@ use governance::wire::requests::{
     ClaimBody, OpenBody, PayloadBody, RequestView, ResultBody, ResultStatus, ReviewBody, TargetBody,
 };
 use governance::{Digest, Mode, Refusal};
-use service::page::Seek;
-use service::requests::{self, Filter, Status};
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter, StatusFilter};
 use service::{Caller, Error, Idempotency, audit, bindings, policies, tokens};
 use std::time::Duration;
 
 const PAYLOAD: &str = "image: api:1.4.2";
 
-fn deployment() -> OpenBody {
+fn deployment_body() -> OpenBody {
     OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
@@ -37,26 +37,31 @@ fn deployment() -> OpenBody {
     }
 }
 
-fn approve() -> ReviewBody {
+fn approval_body() -> ReviewBody {
     ReviewBody::new(Verdict::Approve, "Looks right")
 }
 
-fn reject() -> ReviewBody {
+fn rejection_body() -> ReviewBody {
     ReviewBody::new(Verdict::Reject, "Not today")
 }
 
-fn right_digest() -> ClaimBody {
-    ClaimBody::of(Digest::of(PAYLOAD))
+fn matching_claim_body() -> ClaimBody {
+    ClaimBody::new(Digest::compute(PAYLOAD))
 }
 
 /// Creates a world in which production requires approval from two teams.
-async fn gated() -> (World, Cast) {
+async fn world_with_policy() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
-    bind(&world, &cast.di, production_gate_body(), "api/production").await;
+    create_and_bind(&world, &cast.di, production_gate_body(), "api/production").await;
     (world, cast)
 }
 
-async fn bind(world: &World, caller: &Caller, body: PolicyBody, environment: &str) -> governance::ids::TemplateId {
+async fn create_and_bind(
+    world: &World,
+    caller: &Caller,
+    body: PolicyBody,
+    environment: &str,
+) -> governance::ids::TemplateId {
     let policy = policies::create(&world.system, caller, &body, None).await.unwrap();
     let bind = BindBody { policy: policy.id.to_string(), environment: Some(environment.into()), ..BindBody::default() };
     let (_, gated) = bindings::bind(&world.system, caller, &bind, "", None).await.unwrap();
@@ -64,36 +69,36 @@ async fn bind(world: &World, caller: &Caller, body: PolicyBody, environment: &st
     policy.id
 }
 
-async fn open(world: &World, caller: &Caller) -> RequestView {
-    requests::open(&world.system, caller, deployment(), None).await.unwrap().request
+async fn open_deployment(world: &World, caller: &Caller) -> RequestView {
+    requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request
 }
 
-async fn approved(world: &World, cast: &Cast) -> RequestId {
-    let id = open(world, &cast.el).await.id;
-    requests::review(&world.system, &cast.ana, id, approve()).await.unwrap();
-    let view = requests::review(&world.system, &cast.bo, id, approve()).await.unwrap();
+async fn open_and_approve(world: &World, cast: &Cast) -> RequestId {
+    let id = open_deployment(world, &cast.el).await.id;
+    requests::review(&world.system, &cast.ana, id, approval_body()).await.unwrap();
+    let view = requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
     assert_eq!(view.state, StateName::Approved);
     id
 }
 
-fn codes(error: Error) -> Vec<String> {
+fn violation_codes(error: Error) -> Vec<String> {
     match error {
         Error::Refused(Refusal::Violations(violations)) => violations.into_iter().map(|v| v.code).collect(),
         other => panic!("expected violations, got {other:?}"),
     }
 }
 
-async fn kinds(world: &World, cast: &Cast, id: RequestId) -> Vec<EventKind> {
+async fn event_kinds(world: &World, cast: &Cast, id: RequestId) -> Vec<EventKind> {
     let detail = requests::detail(&world.system, &cast.di, id).await.unwrap();
     detail.timeline.iter().filter_map(|event| event.kind).collect()
 }
 
 #[tokio::test]
-async fn a_deployment_is_asked_for_approved_by_two_teams_claimed_once_and_reported() {
-    let (world, cast) = gated().await;
+async fn deployment_is_opened_approved_by_two_teams_claimed_once_and_reported() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let token = world.token(&cast.di, &["requests.open", "requests.claim", "requests.read"]).await;
-    let opened = open(&world, &token).await;
+    let opened = open_deployment(&world, &token).await;
     assert_eq!((opened.gate, opened.state), (Gate::Pending, StateName::Pending));
     assert_eq!(
         opened.policies[0].missing,
@@ -104,23 +109,23 @@ async fn a_deployment_is_asked_for_approved_by_two_teams_claimed_once_and_report
     let as_requester = requests::show(system, &cast.di, opened.id).await.unwrap();
     assert!(as_requester.can_approve.reason.unwrap().contains("can't approve your own request"));
 
-    let once = requests::review(system, &cast.ana, opened.id, approve()).await.unwrap();
+    let once = requests::review(system, &cast.ana, opened.id, approval_body()).await.unwrap();
     assert_eq!(once.policies[0].missing, ["1 approval from another team"]);
-    let twice = requests::review(system, &cast.bo, opened.id, approve()).await.unwrap();
+    let twice = requests::review(system, &cast.bo, opened.id, approval_body()).await.unwrap();
     assert_eq!(twice.state, StateName::Approved);
 
-    let wrong = ClaimBody::of(Digest::of("image: evil"));
+    let wrong = ClaimBody::new(Digest::compute("image: evil"));
     let refused = requests::claim(system, &token, opened.id, wrong, None).await.unwrap_err();
-    assert_eq!(codes(refused), ["payload-mismatch"]);
-    let claim = requests::claim(system, &token, opened.id, right_digest(), None).await.unwrap();
-    let second = requests::claim(system, &token, opened.id, right_digest(), None).await.unwrap_err();
+    assert_eq!(violation_codes(refused), ["payload-mismatch"]);
+    let claim = requests::claim(system, &token, opened.id, matching_claim_body(), None).await.unwrap();
+    let second = requests::claim(system, &token, opened.id, matching_claim_body(), None).await.unwrap_err();
     assert!(matches!(second, Error::Refused(Refusal::AlreadyClaimed)), "{second:?}");
 
     let result = ResultBody { claim_id: claim.claim_id, status: ResultStatus::Succeeded, detail: "rolled out".into() };
     let done = requests::report(system, &token, opened.id, result).await.unwrap();
     assert_eq!(done.state, StateName::Succeeded);
     assert_eq!(
-        kinds(&world, &cast, opened.id).await,
+        event_kinds(&world, &cast, opened.id).await,
         [
             EventKind::RequestOpened,
             EventKind::RequestReviewed,
@@ -134,42 +139,42 @@ async fn a_deployment_is_asked_for_approved_by_two_teams_claimed_once_and_report
 }
 
 #[tokio::test]
-async fn the_briefs_errors_come_in_their_order() {
-    let (world, cast) = gated().await;
+async fn review_errors_follow_the_specified_precedence() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let unknown = system.new_id();
-    assert_eq!(no(requests::review(system, &cast.ana, unknown, approve()).await), "request not found");
+    assert_eq!(error_text(requests::review(system, &cast.ana, unknown, approval_body()).await), "request not found");
 
-    let id = open(&world, &cast.el).await.id;
+    let id = open_deployment(&world, &cast.el).await.id;
     let not_eligible = "you are not an eligible approver for this request";
-    assert_eq!(no(requests::review(system, &cast.el, id, approve()).await), not_eligible);
-    requests::review(system, &cast.ana, id, approve()).await.unwrap();
-    assert_eq!(no(requests::review(system, &cast.ana, id, reject()).await), "already reviewed");
+    assert_eq!(error_text(requests::review(system, &cast.el, id, approval_body()).await), not_eligible);
+    requests::review(system, &cast.ana, id, approval_body()).await.unwrap();
+    assert_eq!(error_text(requests::review(system, &cast.ana, id, rejection_body()).await), "already reviewed");
 
     requests::cancel(system, &cast.el, id, "superseded").await.unwrap();
-    assert_eq!(no(requests::review(system, &cast.bo, id, approve()).await), "request not found");
-    assert_eq!(no(requests::review(system, &cast.el, id, approve()).await), "request not found");
+    assert_eq!(error_text(requests::review(system, &cast.bo, id, approval_body()).await), "request not found");
+    assert_eq!(error_text(requests::review(system, &cast.el, id, approval_body()).await), "request not found");
 
-    let rejected = open(&world, &cast.el).await.id;
-    requests::review(system, &cast.cy, rejected, reject()).await.unwrap();
-    let late = requests::review(system, &cast.bo, rejected, approve()).await.unwrap_err();
+    let rejected = open_deployment(&world, &cast.el).await.id;
+    requests::review(system, &cast.cy, rejected, rejection_body()).await.unwrap();
+    let late = requests::review(system, &cast.bo, rejected, approval_body()).await.unwrap_err();
     assert!(matches!(late, Error::Refused(Refusal::Closed(StateName::Rejected))), "{late:?}");
 }
 
 #[tokio::test]
-async fn a_token_opens_and_never_reviews() {
-    let (world, cast) = gated().await;
-    let id = open(&world, &cast.el).await.id;
+async fn token_cannot_review_requests() {
+    let (world, cast) = world_with_policy().await;
+    let id = open_deployment(&world, &cast.el).await.id;
     let token = world.token(&cast.di, &["requests.open", "requests.read", "requests.claim"]).await;
-    let refused = requests::review(&world.system, &token, id, approve()).await.unwrap_err();
+    let refused = requests::review(&world.system, &token, id, approval_body()).await.unwrap_err();
     assert!(matches!(refused, Error::TokenForbidden(_)), "{refused:?}");
     let seen = requests::show(&world.system, &token, id).await.unwrap();
     assert_eq!(seen.can_approve.reason.as_deref(), Some("API tokens can't review requests."));
 }
 
 #[tokio::test]
-async fn malformed_wishes_are_told_every_field_at_once() {
-    let (world, cast) = gated().await;
+async fn invalid_request_reports_all_field_errors_at_once() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let body = OpenBody {
         action: "release.deplyo".into(),
@@ -177,74 +182,75 @@ async fn malformed_wishes_are_told_every_field_at_once() {
         ..OpenBody::default()
     };
     let Err(Error::Invalid(errors)) = requests::open(system, &cast.el, body, None).await else { panic!() };
-    assert!(errors.of("action").is_some() && errors.of("target.project").is_some(), "{errors:?}");
+    assert!(errors.message_for("action").is_some() && errors.message_for("target.project").is_some(), "{errors:?}");
 
     let no_environment =
-        OpenBody { target: TargetBody { project: Some("api".into()), ..TargetBody::default() }, ..deployment() };
+        OpenBody { target: TargetBody { project: Some("api".into()), ..TargetBody::default() }, ..deployment_body() };
     assert!(
-        field(requests::open(system, &cast.el, no_environment, None).await, "target.environment").contains("needs")
+        field_error(requests::open(system, &cast.el, no_environment, None).await, "target.environment")
+            .contains("needs")
     );
 }
 
 #[tokio::test]
-async fn a_key_leads_back_to_the_request_that_it_opened() {
-    let (world, cast) = gated().await;
+async fn idempotency_key_returns_the_request_that_it_opened() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let key = Idempotency::new("build-7", "request", &deployment()).unwrap();
-    let first = requests::open(system, &cast.el, deployment(), Some(&key)).await.unwrap();
-    let again = requests::open(system, &cast.el, deployment(), Some(&key)).await.unwrap();
+    let key = Idempotency::new("build-7", "request", &deployment_body()).unwrap();
+    let first = requests::open(system, &cast.el, deployment_body(), Some(&key)).await.unwrap();
+    let again = requests::open(system, &cast.el, deployment_body(), Some(&key)).await.unwrap();
     assert!(first.created && !again.created);
     assert_eq!(first.request.id, again.request.id);
 
-    let other = OpenBody { reason: "something else".into(), ..deployment() };
+    let other = OpenBody { reason: "something else".into(), ..deployment_body() };
     let clash = Idempotency::new("build-7", "request", &other).unwrap();
     let refused = requests::open(system, &cast.el, other, Some(&clash)).await.unwrap_err();
     assert!(matches!(refused, Error::Conflict(_)), "{refused:?}");
 
-    let somebody_elses = requests::open(system, &cast.cy, deployment(), Some(&key)).await.unwrap();
+    let somebody_elses = requests::open(system, &cast.cy, deployment_body(), Some(&key)).await.unwrap();
     assert!(somebody_elses.created, "keys belong to their caller");
 }
 
 #[tokio::test]
-async fn what_expires_does_so_to_the_second_whatever_the_worker_does() {
-    let (world, cast) = gated().await;
+async fn request_expires_on_time_even_before_upkeep_runs() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let pending = open(&world, &cast.el).await.id;
-    let waiting = approved(&world, &cast).await;
+    let pending = open_deployment(&world, &cast.el).await.id;
+    let waiting = open_and_approve(&world, &cast).await;
 
     world.clock.advance(chrono::TimeDelta::hours(24) - chrono::TimeDelta::seconds(1));
     assert_eq!(requests::show(system, &cast.el, waiting).await.unwrap().state, StateName::Approved);
     world.clock.advance(chrono::TimeDelta::seconds(1));
     assert_eq!(requests::show(system, &cast.el, waiting).await.unwrap().state, StateName::Expired);
-    let late = requests::claim(system, &cast.el, waiting, right_digest(), None).await.unwrap_err();
+    let late = requests::claim(system, &cast.el, waiting, matching_claim_body(), None).await.unwrap_err();
     assert!(matches!(late, Error::Refused(Refusal::NotApproved(StateName::Expired))), "{late:?}");
 
     world.clock.advance(chrono::TimeDelta::days(6));
-    let late = requests::review(system, &cast.ana, pending, approve()).await.unwrap_err();
+    let late = requests::review(system, &cast.ana, pending, approval_body()).await.unwrap_err();
     assert!(matches!(late, Error::Refused(Refusal::Closed(StateName::Expired))), "{late:?}");
     assert_eq!(requests::upkeep::run(system).await.unwrap(), 2);
     assert_eq!(requests::upkeep::run(system).await.unwrap(), 0);
-    assert_eq!(kinds(&world, &cast, pending).await.last(), Some(&EventKind::RequestExpired));
+    assert_eq!(event_kinds(&world, &cast, pending).await.last(), Some(&EventKind::RequestExpired));
 }
 
 #[tokio::test]
-async fn a_quorum_that_no_longer_holds_sets_the_request_back_to_pending() {
-    let (world, cast) = gated().await;
-    let id = approved(&world, &cast).await;
+async fn claim_reopens_a_request_that_lost_its_quorum() {
+    let (world, cast) = world_with_policy().await;
+    let id = open_and_approve(&world, &cast).await;
     world.deactivate(&cast.di, cast.ana.member).await;
-    let refused = requests::claim(&world.system, &cast.el, id, right_digest(), None).await.unwrap_err();
-    assert_eq!(codes(refused), ["quorum-lost"]);
+    let refused = requests::claim(&world.system, &cast.el, id, matching_claim_body(), None).await.unwrap_err();
+    assert_eq!(violation_codes(refused), ["quorum-lost"]);
     let view = requests::show(&world.system, &cast.el, id).await.unwrap();
     assert_eq!(view.state, StateName::Pending);
     assert_eq!(view.policies[0].infeasible, ["needs 1 more person with the role tech-lead"]);
-    assert_eq!(kinds(&world, &cast, id).await.last(), Some(&EventKind::RequestReopened));
+    assert_eq!(event_kinds(&world, &cast, id).await.last(), Some(&EventKind::RequestReopened));
 }
 
 #[tokio::test]
-async fn the_gate_and_the_view_say_what_a_claim_would() {
-    let (world, cast) = gated().await;
+async fn gate_check_and_request_view_report_the_same_violations_as_a_claim() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let id = approved(&world, &cast).await;
+    let id = open_and_approve(&world, &cast).await;
     let said = async || {
         let answer = requests::gate(system, &cast.el, id).await.unwrap();
         let view = requests::show(system, &cast.el, id).await.unwrap();
@@ -256,36 +262,37 @@ async fn the_gate_and_the_view_say_what_a_claim_would() {
     let mut later = production_gate_body();
     (later.name, later.quorum) = ("Later".into(), Default::default());
     later.quorum.min_approvals = 1;
-    bind(&world, &cast.di, later, "api/production").await;
+    create_and_bind(&world, &cast.di, later, "api/production").await;
     assert_eq!(said().await, ["policy-added"]);
     requests::gated::freeze(system, &cast.di, cast.production, "Incident").await.unwrap();
     assert_eq!(said().await, ["environment-frozen", "policy-added"]);
     world.deactivate(&cast.di, cast.ana.member).await;
     assert_eq!(said().await, ["environment-frozen", "policy-added", "quorum-lost"]);
-    let refused = requests::claim(system, &cast.el, id, right_digest(), None).await.unwrap_err();
-    assert_eq!(codes(refused), ["environment-frozen", "policy-added", "quorum-lost"]);
+    let refused = requests::claim(system, &cast.el, id, matching_claim_body(), None).await.unwrap_err();
+    assert_eq!(violation_codes(refused), ["environment-frozen", "policy-added", "quorum-lost"]);
     assert!(said().await.is_empty(), "it is pending again, which says enough");
 }
 
 #[tokio::test]
-async fn a_lost_quorum_is_asked_for_again_although_nobody_claims() {
-    let (world, cast) = gated().await;
-    let id = approved(&world, &cast).await;
+async fn upkeep_reopens_a_request_that_lost_its_quorum() {
+    let (world, cast) = world_with_policy().await;
+    let id = open_and_approve(&world, &cast).await;
     assert_eq!(requests::upkeep::run(&world.system).await.unwrap(), 0, "it holds");
     world.deactivate(&cast.di, cast.bo.member).await;
     assert_eq!(requests::upkeep::run(&world.system).await.unwrap(), 1);
     assert_eq!(requests::show(&world.system, &cast.el, id).await.unwrap().state, StateName::Pending);
-    let again = requests::review(&world.system, &cast.cy, id, approve()).await.unwrap();
+    let again = requests::review(&world.system, &cast.cy, id, approval_body()).await.unwrap();
     assert_eq!(again.state, StateName::Approved);
 }
 
 #[tokio::test]
-async fn a_pipeline_that_no_longer_asks_is_told_of() {
-    let (world, cast) = gated().await;
+async fn request_shows_when_its_pipeline_stopped_polling() {
+    let (world, cast) = world_with_policy().await;
     let body = TokenBody { name: "ci".into(), scopes: vec!["requests.open".into()], expires_in_days: None };
     let secret = tokens::issue(&world.system, &cast.di, body, None).await.unwrap().secret;
     let pipeline = tokens::authenticate(&world.system, &secret).await.unwrap();
-    let (by_token, in_person) = (open(&world, &pipeline).await.id, open(&world, &cast.el).await.id);
+    let (by_token, in_person) =
+        (open_deployment(&world, &pipeline).await.id, open_deployment(&world, &cast.el).await.id);
     let silent = async |id| requests::detail(&world.system, &cast.di, id).await.unwrap().silent_since;
     let last = world.system.now();
     assert_eq!(silent(by_token).await, None);
@@ -297,15 +304,15 @@ async fn a_pipeline_that_no_longer_asks_is_told_of() {
 }
 
 #[tokio::test]
-async fn a_membership_that_completes_a_quorum_approves_the_request() {
+async fn team_change_that_completes_a_quorum_approves_the_request() {
     let (world, cast) = world_with_cast().await;
     let mut body = production_gate_body();
     body.quorum.min_distinct_teams = 0;
     body.quorum.required_org_roles.clear();
-    bind(&world, &cast.di, body, "api/production").await;
-    let id = open(&world, &cast.el).await.id;
-    requests::review(&world.system, &cast.cy, id, approve()).await.unwrap();
-    requests::review(&world.system, &cast.di, id, approve()).await.unwrap();
+    create_and_bind(&world, &cast.di, body, "api/production").await;
+    let id = open_deployment(&world, &cast.el).await.id;
+    requests::review(&world.system, &cast.cy, id, approval_body()).await.unwrap();
+    requests::review(&world.system, &cast.di, id, approval_body()).await.unwrap();
     assert_eq!(requests::upkeep::run(&world.system).await.unwrap(), 0, "nobody from SRE yet");
 
     let teams = Some(vec!["SRE".to_owned()]);
@@ -316,9 +323,9 @@ async fn a_membership_that_completes_a_quorum_approves_the_request() {
 }
 
 #[tokio::test]
-async fn who_waits_sees_the_request_as_it_is_at_the_end_and_nothing_once_their_token_is_revoked() {
-    let (world, cast) = gated().await;
-    let id = open(&world, &cast.el).await.id;
+async fn long_poll_returns_the_latest_state_and_fails_if_its_token_is_revoked() {
+    let (world, cast) = world_with_policy().await;
+    let id = open_deployment(&world, &cast.el).await.id;
     let token = world.token(&cast.di, &["requests.read"]).await;
     let closing = std::future::pending::<()>;
     let wait = async |state, seconds| {
@@ -326,7 +333,7 @@ async fn who_waits_sees_the_request_as_it_is_at_the_end_and_nothing_once_their_t
         requests::wait(&world.system, &token, id, known, Duration::from_secs(seconds), closing()).await
     };
     let (waited, ()) = tokio::join!(wait(Some(StateName::Pending), 1), async {
-        requests::review(&world.system, &cast.bo, id, approve()).await.unwrap();
+        requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
     });
     let waited = waited.unwrap();
     assert_eq!((waited.state, waited.reviews.len()), (StateName::Pending, 1));
@@ -340,9 +347,9 @@ async fn who_waits_sees_the_request_as_it_is_at_the_end_and_nothing_once_their_t
 }
 
 #[tokio::test]
-async fn who_counts_reviews_is_answered_when_one_comes_that_decides_nothing() {
-    let (world, cast) = gated().await;
-    let id = open(&world, &cast.el).await.id;
+async fn long_poll_with_a_review_count_returns_on_any_new_review() {
+    let (world, cast) = world_with_policy().await;
+    let id = open_deployment(&world, &cast.el).await.id;
     let wait = async |reviews| {
         let known = requests::KnownState { state: Some(StateName::Pending), reviews: Some(reviews) };
         let began = std::time::Instant::now();
@@ -351,7 +358,7 @@ async fn who_counts_reviews_is_answered_when_one_comes_that_decides_nothing() {
         (waited.await.unwrap().reviews.len(), began.elapsed())
     };
     let (waited, ()) = tokio::join!(wait(0), async {
-        requests::review(&world.system, &cast.bo, id, approve()).await.unwrap();
+        requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
     });
     assert_eq!(waited.0, 1);
     assert!(waited.1 < Duration::from_secs(15), "{waited:?}");
@@ -359,24 +366,24 @@ async fn who_counts_reviews_is_answered_when_one_comes_that_decides_nothing() {
 }
 
 #[tokio::test]
-async fn a_claim_whose_answer_was_lost_is_given_again_to_who_has_the_key() {
-    let (world, cast) = gated().await;
-    let id = open(&world, &cast.el).await.id;
+async fn claim_retried_with_its_idempotency_key_returns_the_same_claim() {
+    let (world, cast) = world_with_policy().await;
+    let id = open_deployment(&world, &cast.el).await.id;
     let system = &world.system;
     let key = |body: &ClaimBody| Idempotency::new("run-1", &format!("claim of {id}"), body).unwrap();
     let claim = async |by: &Caller, body: ClaimBody| {
         let key = key(&body);
         requests::claim(system, by, id, body, Some(&key)).await
     };
-    let early = claim(&cast.el, right_digest()).await.unwrap_err();
+    let early = claim(&cast.el, matching_claim_body()).await.unwrap_err();
     assert!(matches!(early, Error::Refused(Refusal::NotApproved(_))), "{early:?}");
-    requests::review(system, &cast.ana, id, approve()).await.unwrap();
-    requests::review(system, &cast.bo, id, approve()).await.unwrap();
-    let first = claim(&cast.el, right_digest()).await.expect("the earlier refusal shouldn't be replayed");
-    assert_eq!(claim(&cast.el, right_digest()).await.unwrap(), first);
-    let other = ClaimBody::of(Digest::of("image: evil"));
+    requests::review(system, &cast.ana, id, approval_body()).await.unwrap();
+    requests::review(system, &cast.bo, id, approval_body()).await.unwrap();
+    let first = claim(&cast.el, matching_claim_body()).await.expect("the earlier refusal shouldn't be replayed");
+    assert_eq!(claim(&cast.el, matching_claim_body()).await.unwrap(), first);
+    let other = ClaimBody::new(Digest::compute("image: evil"));
     assert!(matches!(claim(&cast.el, other).await, Err(Error::Conflict(_))), "a key stands for one body");
-    let theirs = claim(&cast.di, right_digest()).await.unwrap_err();
+    let theirs = claim(&cast.di, matching_claim_body()).await.unwrap_err();
     assert!(matches!(theirs, Error::Refused(Refusal::AlreadyClaimed)), "{theirs:?}");
     let claims = requests::detail(system, &cast.di, id).await.unwrap().timeline;
     assert_eq!(claims.iter().filter(|event| event.kind == Some(EventKind::RequestClaimed)).count(), 1);
@@ -387,8 +394,8 @@ async fn requests_keep_the_version_that_they_were_opened_with() {
     let (world, cast) = world_with_cast().await;
     let mut body = production_gate_body();
     body.quorum = Default::default();
-    let policy = bind(&world, &cast.di, body.clone(), "api/production").await;
-    let id = open(&world, &cast.el).await.id;
+    let policy = create_and_bind(&world, &cast.di, body.clone(), "api/production").await;
+    let id = open_deployment(&world, &cast.el).await.id;
     body.quorum.min_approvals = 3;
     let version = governance::wire::policies::VersionBody {
         base_version: Some(1),
@@ -398,52 +405,55 @@ async fn requests_keep_the_version_that_they_were_opened_with() {
     };
     policies::save(&world.system, &cast.di, policy, &version).await.unwrap();
 
-    let view = requests::review(&world.system, &cast.bo, id, approve()).await.unwrap();
+    let view = requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
     assert_eq!((view.state, view.policies[0].version), (StateName::Approved, 1));
-    assert_eq!(open(&world, &cast.el).await.policies[0].version, 2);
+    assert_eq!(open_deployment(&world, &cast.el).await.policies[0].version, 2);
 }
 
 #[tokio::test]
-async fn an_approval_can_be_taken_back_while_pending_and_given_again() {
-    let (world, cast) = gated().await;
+async fn approval_can_be_retracted_while_pending_and_given_again() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let id = open(&world, &cast.el).await.id;
-    requests::review(system, &cast.ana, id, approve()).await.unwrap();
+    let id = open_deployment(&world, &cast.el).await.id;
+    requests::review(system, &cast.ana, id, approval_body()).await.unwrap();
     let back = requests::retract(system, &cast.ana, id).await.unwrap();
     assert!(back.reviews.is_empty() && back.policies[0].approvals == 0);
-    assert_eq!(no(requests::retract(system, &cast.ana, id).await), "you haven't approved this request");
-    requests::review(system, &cast.ana, id, approve()).await.unwrap();
-    requests::review(system, &cast.bo, id, approve()).await.unwrap();
-    assert!(no(requests::retract(system, &cast.ana, id).await).contains("approved"));
+    assert_eq!(error_text(requests::retract(system, &cast.ana, id).await), "you haven't approved this request");
+    requests::review(system, &cast.ana, id, approval_body()).await.unwrap();
+    requests::review(system, &cast.bo, id, approval_body()).await.unwrap();
+    assert!(error_text(requests::retract(system, &cast.ana, id).await).contains("approved"));
 }
 
 #[tokio::test]
 async fn a_frozen_environment_blocks_opening_and_claiming() {
-    let (world, cast) = gated().await;
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let id = approved(&world, &cast).await;
+    let id = open_and_approve(&world, &cast).await;
     let gated = requests::gated::freeze(system, &cast.di, cast.production, "Black Friday").await.unwrap();
     assert!(matches!(gated, Gated::Done { request: Some(_) }), "{gated:?}");
 
-    assert_eq!(codes(requests::open(system, &cast.el, deployment(), None).await.unwrap_err()), ["environment-frozen"]);
     assert_eq!(
-        codes(requests::claim(system, &cast.el, id, right_digest(), None).await.unwrap_err()),
+        violation_codes(requests::open(system, &cast.el, deployment_body(), None).await.unwrap_err()),
+        ["environment-frozen"]
+    );
+    assert_eq!(
+        violation_codes(requests::claim(system, &cast.el, id, matching_claim_body(), None).await.unwrap_err()),
         ["environment-frozen"]
     );
     let again = requests::gated::freeze(system, &cast.di, cast.production, "").await.unwrap_err();
     assert!(matches!(again, Error::Conflict(_)), "{again:?}");
     requests::gated::unfreeze(system, &cast.di, cast.production, "").await.unwrap();
-    requests::claim(system, &cast.el, id, right_digest(), None).await.unwrap();
+    requests::claim(system, &cast.el, id, matching_claim_body(), None).await.unwrap();
 }
 
 #[tokio::test]
-async fn changing_what_gates_an_environment_passes_its_gate() {
+async fn binding_a_policy_to_a_protected_environment_requires_approval() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let mut guard = production_gate_body();
     guard.actions = vec!["environment.policy_update".into()];
     guard.quorum = Default::default();
-    bind(&world, &cast.di, guard, "api/production").await;
+    create_and_bind(&world, &cast.di, guard, "api/production").await;
 
     let gate =
         policies::create(system, &cast.di, &PolicyBody { name: "Second".into(), ..production_gate_body() }, None)
@@ -462,11 +472,11 @@ async fn changing_what_gates_an_environment_passes_its_gate() {
     assert_eq!(repeated, (binding, waits));
     assert!(matches!(bindings::show(system, &cast.di, binding).await, Err(Error::NotFound(_))));
 
-    let view = requests::review(system, &cast.bo, request, approve()).await.unwrap();
+    let view = requests::review(system, &cast.bo, request, approval_body()).await.unwrap();
     assert_eq!(view.state, StateName::Succeeded);
     assert_eq!(bindings::show(system, &cast.di, binding).await.unwrap().mode, Mode::Observe);
     assert_eq!(
-        kinds(&world, &cast, request).await,
+        event_kinds(&world, &cast, request).await,
         [
             EventKind::RequestOpened,
             EventKind::RequestReviewed,
@@ -479,29 +489,29 @@ async fn changing_what_gates_an_environment_passes_its_gate() {
 }
 
 #[tokio::test]
-async fn a_change_of_bindings_cannot_be_asked_for_by_hand() {
-    let (world, cast) = gated().await;
-    let body = OpenBody { action: "environment.policy_update".into(), ..deployment() };
-    assert!(!field(requests::open(&world.system, &cast.di, body, None).await, "action").is_empty());
+async fn policy_update_request_cannot_be_opened_directly() {
+    let (world, cast) = world_with_policy().await;
+    let body = OpenBody { action: "environment.policy_update".into(), ..deployment_body() };
+    assert!(!field_error(requests::open(&world.system, &cast.di, body, None).await, "action").is_empty());
 }
 
 #[tokio::test]
-async fn deleting_a_project_takes_its_environments_and_bindings_with_it() {
-    let (world, cast) = gated().await;
+async fn deleting_a_project_deletes_its_environments_and_bindings() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let pending = approved(&world, &cast).await;
+    let pending = open_and_approve(&world, &cast).await;
     let done = requests::gated::delete_project(system, &cast.di, cast.api, "retired").await.unwrap();
     assert!(matches!(done, Gated::Done { .. }), "{done:?}");
-    assert!(bindings::list(system, &cast.di, &bindings::Filter::default()).await.unwrap().is_empty());
+    assert!(bindings::list(system, &cast.di, &bindings::BindingFilter::default()).await.unwrap().is_empty());
     assert!(service::directory::projects::list(system, &cast.di).await.unwrap().is_empty());
     assert_eq!(
-        codes(requests::claim(system, &cast.el, pending, right_digest(), None).await.unwrap_err()),
+        violation_codes(requests::claim(system, &cast.el, pending, matching_claim_body(), None).await.unwrap_err()),
         ["target-gone"]
     );
 }
 
 #[tokio::test]
-async fn a_member_without_the_permission_can_neither_freeze_nor_delete_where_nothing_gates() {
+async fn freezing_and_deleting_need_permission_even_without_a_policy() {
     let (world, cast) = world_with_cast().await;
     let refused = requests::gated::freeze(&world.system, &cast.el, cast.staging, "").await.unwrap_err();
     assert!(matches!(refused, Error::Forbidden(_)), "{refused:?}");
@@ -526,119 +536,168 @@ async fn an_observed_policy_is_recorded_and_blocks_nothing() {
         ..BindBody::default()
     };
     bindings::bind(system, &cast.di, &body, "", None).await.unwrap();
-    let view = open(&world, &cast.el).await;
+    let view = open_deployment(&world, &cast.el).await;
     assert_eq!((view.gate, view.state), (Gate::Allowed, StateName::Approved));
     assert_eq!(view.observed[0].name, "Production Deploy Gate");
 }
 
 #[tokio::test]
-async fn lists_find_by_every_filter_and_go_on_where_they_ended() {
-    let (world, cast) = gated().await;
+async fn request_list_supports_every_filter_and_pagination() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let mut ids = Vec::new();
     for _ in 0..5 {
-        ids.push(open(&world, &cast.el).await.id);
+        ids.push(open_deployment(&world, &cast.el).await.id);
     }
     requests::cancel(system, &cast.el, ids[0], "").await.unwrap();
-    let list = async |caller: &Caller, filter: Filter| {
-        let page = requests::list(system, caller, &filter, &Seek::default()).await.unwrap();
+    let list = async |caller: &Caller, filter: RequestListFilter| {
+        let page = requests::list(system, caller, &filter, &PageRequest::default()).await.unwrap();
         page.items.iter().map(|view| view.number).collect::<Vec<_>>()
     };
     // Request 1 bound the policy.
-    assert_eq!(list(&cast.ana, Filter::default()).await, [6, 5, 4, 3, 2, 1]);
-    assert_eq!(list(&cast.ana, Filter { status: Some(Status::Pending), ..Filter::default() }).await, [6, 5, 4, 3]);
-    assert_eq!(list(&cast.ana, Filter { status: Some(Status::Decided), ..Filter::default() }).await, [2, 1]);
-    assert_eq!(list(&cast.ana, Filter { can_approve: Some(true), ..Filter::default() }).await, [6, 5, 4, 3]);
-    assert!(list(&cast.el, Filter { can_approve: Some(true), ..Filter::default() }).await.is_empty());
-    assert_eq!(list(&cast.ana, Filter { text: Some("#3".into()), ..Filter::default() }).await, [3]);
-    assert_eq!(list(&cast.ana, Filter { text: Some("CHECKOUT".into()), ..Filter::default() }).await.len(), 5);
-    assert!(list(&cast.ana, Filter { text: Some("100%".into()), ..Filter::default() }).await.is_empty());
+    assert_eq!(list(&cast.ana, RequestListFilter::default()).await, [6, 5, 4, 3, 2, 1]);
+    assert_eq!(
+        list(&cast.ana, RequestListFilter { status: Some(StatusFilter::Pending), ..RequestListFilter::default() })
+            .await,
+        [6, 5, 4, 3]
+    );
+    assert_eq!(
+        list(&cast.ana, RequestListFilter { status: Some(StatusFilter::Decided), ..RequestListFilter::default() })
+            .await,
+        [2, 1]
+    );
+    assert_eq!(
+        list(&cast.ana, RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() }).await,
+        [6, 5, 4, 3]
+    );
+    assert!(
+        list(&cast.el, RequestListFilter { can_approve: Some(true), ..RequestListFilter::default() }).await.is_empty()
+    );
+    assert_eq!(
+        list(&cast.ana, RequestListFilter { text: Some("#3".into()), ..RequestListFilter::default() }).await,
+        [3]
+    );
+    assert_eq!(
+        list(&cast.ana, RequestListFilter { text: Some("CHECKOUT".into()), ..RequestListFilter::default() })
+            .await
+            .len(),
+        5
+    );
+    assert!(
+        list(&cast.ana, RequestListFilter { text: Some("100%".into()), ..RequestListFilter::default() })
+            .await
+            .is_empty()
+    );
     let each = [
-        (5, Filter { requester: Some("el@example.com".into()), ..Filter::default() }),
-        (6, Filter { project: Some("api".into()), ..Filter::default() }),
-        (6, Filter { environment: Some("Production".into()), ..Filter::default() }),
-        (6, Filter { cluster: Some("eu-1".into()), ..Filter::default() }),
-        (5, Filter { policy: Some("Production Deploy Gate".into()), ..Filter::default() }),
-        (5, Filter { kind: Some(governance::ActionType::Release), ..Filter::default() }),
+        (5, RequestListFilter { requester: Some("el@example.com".into()), ..RequestListFilter::default() }),
+        (6, RequestListFilter { project: Some("api".into()), ..RequestListFilter::default() }),
+        (6, RequestListFilter { environment: Some("Production".into()), ..RequestListFilter::default() }),
+        (6, RequestListFilter { cluster: Some("eu-1".into()), ..RequestListFilter::default() }),
+        (5, RequestListFilter { policy: Some("Production Deploy Gate".into()), ..RequestListFilter::default() }),
+        (5, RequestListFilter { kind: Some(governance::ActionType::Release), ..RequestListFilter::default() }),
     ];
     for (count, filter) in each {
         assert_eq!(list(&cast.ana, filter.clone()).await.len(), count, "{filter:?}");
     }
-    assert!(list(&cast.ana, Filter { project: Some("other".into()), ..Filter::default() }).await.is_empty());
     assert!(
-        list(&cast.ana, Filter { kind: Some(governance::ActionType::Cluster), ..Filter::default() }).await.is_empty()
+        list(&cast.ana, RequestListFilter { project: Some("other".into()), ..RequestListFilter::default() })
+            .await
+            .is_empty()
+    );
+    assert!(
+        list(
+            &cast.ana,
+            RequestListFilter { kind: Some(governance::ActionType::Cluster), ..RequestListFilter::default() }
+        )
+        .await
+        .is_empty()
     );
 
     let first =
-        requests::list(system, &cast.ana, &Filter::default(), &Seek { after: None, limit: Some(2) }).await.unwrap();
-    let rest = requests::list(system, &cast.ana, &Filter::default(), &Seek { after: first.next, limit: Some(9) })
-        .await
-        .unwrap();
+        requests::list(system, &cast.ana, &RequestListFilter::default(), &PageRequest { after: None, limit: Some(2) })
+            .await
+            .unwrap();
+    let rest = requests::list(
+        system,
+        &cast.ana,
+        &RequestListFilter::default(),
+        &PageRequest { after: first.next, limit: Some(9) },
+    )
+    .await
+    .unwrap();
     assert_eq!((first.items.len(), rest.items.len(), rest.next), (2, 4, None));
 
     world.clock.advance(chrono::TimeDelta::hours(25));
-    assert_eq!(list(&cast.ana, Filter { stale: true, ..Filter::default() }).await, [6, 5, 4, 3]);
+    assert_eq!(list(&cast.ana, RequestListFilter { stale: true, ..RequestListFilter::default() }).await, [6, 5, 4, 3]);
     let counts = requests::counts(system, &cast.ana).await.unwrap();
     assert_eq!((counts.waiting_for_me, counts.pending, counts.mine), (4, 4, 0));
 }
 
 #[tokio::test]
-async fn another_organization_sees_nothing_of_it() {
-    let (world, cast) = gated().await;
+async fn request_is_invisible_to_another_organization() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
     let zoe = world.other_owner().await;
-    let id = open(&world, &cast.el).await.id;
-    assert_eq!(no(requests::show(system, &zoe, id).await), "request not found");
-    assert_eq!(no(requests::detail(system, &zoe, id).await), "request not found");
-    assert_eq!(no(requests::review(system, &zoe, id, approve()).await), "request not found");
-    assert_eq!(no(requests::cancel(system, &zoe, id, "").await), "request not found");
-    assert_eq!(no(requests::claim(system, &zoe, id, right_digest(), None).await), "request not found");
-    assert_eq!(no(requests::comment(system, &zoe, id, "hello", None).await), "request not found");
-    assert!(requests::list(system, &zoe, &Filter::default(), &Seek::default()).await.unwrap().items.is_empty());
-    let elsewhere = OpenBody { resubmission_of: Some(id), ..deployment() };
-    assert!(!field(requests::open(system, &zoe, elsewhere.clone(), None).await, "resubmissionOf").is_empty());
-    assert!(!field(requests::open(system, &zoe, elsewhere, None).await, "target.project").is_empty());
-    let events = audit::list(system, &zoe, &audit::Filter::default(), &Seek::default()).await.unwrap();
+    let id = open_deployment(&world, &cast.el).await.id;
+    assert_eq!(error_text(requests::show(system, &zoe, id).await), "request not found");
+    assert_eq!(error_text(requests::detail(system, &zoe, id).await), "request not found");
+    assert_eq!(error_text(requests::review(system, &zoe, id, approval_body()).await), "request not found");
+    assert_eq!(error_text(requests::cancel(system, &zoe, id, "").await), "request not found");
+    assert_eq!(error_text(requests::claim(system, &zoe, id, matching_claim_body(), None).await), "request not found");
+    assert_eq!(error_text(requests::comment(system, &zoe, id, "hello", None).await), "request not found");
+    assert!(
+        requests::list(system, &zoe, &RequestListFilter::default(), &PageRequest::default())
+            .await
+            .unwrap()
+            .items
+            .is_empty()
+    );
+    let elsewhere = OpenBody { resubmission_of: Some(id), ..deployment_body() };
+    assert!(!field_error(requests::open(system, &zoe, elsewhere.clone(), None).await, "resubmissionOf").is_empty());
+    assert!(!field_error(requests::open(system, &zoe, elsewhere, None).await, "target.project").is_empty());
+    let events = audit::list(system, &zoe, &audit::AuditFilter::default(), &PageRequest::default()).await.unwrap();
     assert!(events.items.iter().all(|event| event.request.is_none()));
 }
 
 #[tokio::test]
-async fn the_audit_log_needs_its_permission_and_filters() {
-    let (world, cast) = gated().await;
+async fn audit_log_needs_permission_and_can_be_filtered() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    approved(&world, &cast).await;
-    let refused = audit::list(system, &cast.el, &audit::Filter::default(), &Seek::default()).await.unwrap_err();
+    open_and_approve(&world, &cast).await;
+    let refused =
+        audit::list(system, &cast.el, &audit::AuditFilter::default(), &PageRequest::default()).await.unwrap_err();
     assert!(matches!(refused, Error::Forbidden(_)), "{refused:?}");
-    let by_ana = audit::Filter {
+    let by_ana = audit::AuditFilter {
         actor: Some("ana@example.com".into()),
         kinds: vec![EventKind::RequestReviewed],
-        ..audit::Filter::default()
+        ..audit::AuditFilter::default()
     };
-    let page = audit::list(system, &cast.di, &by_ana, &Seek::default()).await.unwrap();
+    let page = audit::list(system, &cast.di, &by_ana, &PageRequest::default()).await.unwrap();
     assert_eq!(page.items.len(), 1);
     assert_eq!(page.items[0].sentence, "approved");
     assert_eq!(page.items[0].text.as_deref(), Some("Looks right"));
 
-    let all = audit::list(system, &cast.di, &audit::Filter::default(), &Seek { after: None, limit: Some(200) })
-        .await
-        .unwrap();
+    let all =
+        audit::list(system, &cast.di, &audit::AuditFilter::default(), &PageRequest { after: None, limit: Some(200) })
+            .await
+            .unwrap();
     let sequences: Vec<i64> = all.items.iter().map(|event| event.sequence).collect();
     let gapless: Vec<i64> = (1..=all.items.len() as i64).rev().collect();
     assert_eq!(sequences, gapless);
 }
 
 #[tokio::test]
-async fn a_request_that_is_asked_for_again_knows_what_changed_and_the_earlier_one_knows_it() {
-    let (world, cast) = gated().await;
+async fn resubmission_shows_what_changed_and_is_linked_from_the_original() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let first = open(&world, &cast.el).await;
-    let mut body = deployment();
+    let first = open_deployment(&world, &cast.el).await;
+    let mut body = deployment_body();
     body.resubmission_of = Some(first.id);
     let same = requests::open(system, &cast.el, body.clone(), None).await.unwrap().request;
     let detail = requests::detail(system, &cast.ana, same.id).await.unwrap();
     let earlier = detail.earlier.unwrap();
     assert_eq!((earlier.request.id, earlier.request.number), (first.id, first.number));
-    assert!(!earlier.since.any(), "{:?}", earlier.since);
+    assert!(!earlier.since.has_changes(), "{:?}", earlier.since);
 
     body.reason = "Fix checkout, for good".into();
     body.payload.as_mut().unwrap().text = Some("image: api:1.4.3".into());
@@ -655,9 +714,9 @@ async fn a_request_that_is_asked_for_again_knows_what_changed_and_the_earlier_on
 }
 
 #[tokio::test]
-async fn a_payload_is_read_alone_by_those_who_may_see_the_request() {
-    let (world, cast) = gated().await;
-    let request = open(&world, &cast.el).await;
+async fn reading_a_payload_needs_access_to_its_request() {
+    let (world, cast) = world_with_policy().await;
+    let request = open_deployment(&world, &cast.el).await;
     let (number, payload) = requests::payload(&world.system, &cast.ana, request.id).await.unwrap();
     assert_eq!((number, payload.unwrap().text().as_str()), (request.number, PAYLOAD));
     let stranger = world.other_owner().await;

@@ -1,6 +1,6 @@
 //! Projects, environments and clusters, including changes that could move them out of a policy's reach.
 
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::request::Verdict;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, MemberBody, OrgRoleBody, ProjectBody};
@@ -9,22 +9,22 @@ use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use service::directory::{clusters, environments, members, org_roles, projects};
 use service::{Caller, Error, bindings, policies, requests};
 
-fn project(slug: &str) -> ProjectBody {
+fn project_body(slug: &str) -> ProjectBody {
     ProjectBody { slug: slug.into(), name: "A project".into(), aliases: None }
 }
 
-fn environment(project: &str, name: &str, cluster: Option<&str>) -> EnvironmentBody {
+fn environment_body(project: &str, name: &str, cluster: Option<&str>) -> EnvironmentBody {
     let cluster = cluster.map(str::to_owned);
     EnvironmentBody { project: project.into(), name: name.into(), cluster, ..EnvironmentBody::default() }
 }
 
-fn cluster(slug: &str, label: Option<&str>) -> ClusterBody {
+fn cluster_body(slug: &str, label: Option<&str>) -> ClusterBody {
     let environment = label.map(str::to_owned);
     ClusterBody { slug: slug.into(), name: "A cluster".into(), environment, ..ClusterBody::default() }
 }
 
 /// Adds a member who can manage resources but not policies.
-async fn operator(world: &World, cast: &Cast) -> Caller {
+async fn add_operator(world: &World, cast: &Cast) -> Caller {
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(&world.system, &cast.di, role, None).await.unwrap();
     world.join(&cast.di, "op@example.com", &["operator"]).await
@@ -46,19 +46,19 @@ async fn projects_environments_and_clusters_are_shown_together() {
 }
 
 #[tokio::test]
-async fn resources_are_changed_and_it_is_told() {
+async fn resource_updates_are_saved_and_audited() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
-    let op = operator(&world, &cast).await;
-    let changed = projects::update(system, &op, cast.api, project("api-2")).await.unwrap();
+    let op = add_operator(&world, &cast).await;
+    let changed = projects::update(system, &op, cast.api, project_body("api-2")).await.unwrap();
     assert_eq!(changed, projects::show(system, &op, cast.api).await.unwrap());
     let changed =
-        environments::update(system, &op, cast.staging, environment("", "Stage", Some("eu-1"))).await.unwrap();
+        environments::update(system, &op, cast.staging, environment_body("", "Stage", Some("eu-1"))).await.unwrap();
     assert_eq!(changed, environments::show(system, &op, cast.staging).await.unwrap());
-    let changed = clusters::update(system, &op, cast.eu_1, cluster("eu-2", None)).await.unwrap();
+    let changed = clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None)).await.unwrap();
     assert_eq!(changed, clusters::show(system, &op, cast.eu_1).await.unwrap());
-    clusters::update(system, &op, cast.eu_1, cluster("eu-2", None)).await.unwrap();
-    let told = world.told(&cast.di).await;
+    clusters::update(system, &op, cast.eu_1, cluster_body("eu-2", None)).await.unwrap();
+    let told = world.audit_lines(&cast.di).await;
     assert_eq!(
         told[told.len() - 3..],
         [
@@ -74,14 +74,17 @@ async fn changing_resources_needs_resources_manage() {
     let (world, cast) = world_with_cast().await;
     let (system, bo) = (&world.system, &cast.bo);
     let needs = "you need the permission resources.manage for that";
-    assert_eq!(no(projects::create(system, bo, project("x"), None).await), needs);
-    assert_eq!(no(projects::update(system, bo, cast.api, project("x")).await), needs);
-    assert_eq!(no(environments::create(system, bo, environment("api", "x", None), None).await), needs);
-    assert_eq!(no(environments::update(system, bo, cast.staging, environment("", "x", None)).await), needs);
-    assert_eq!(no(environments::delete(system, bo, cast.staging).await), needs);
-    assert_eq!(no(clusters::create(system, bo, cluster("x", None), None).await), needs);
-    assert_eq!(no(clusters::update(system, bo, cast.eu_1, cluster("x", None)).await), needs);
-    assert_eq!(no(clusters::delete(system, bo, cast.eu_1).await), needs);
+    assert_eq!(error_text(projects::create(system, bo, project_body("x"), None).await), needs);
+    assert_eq!(error_text(projects::update(system, bo, cast.api, project_body("x")).await), needs);
+    assert_eq!(error_text(environments::create(system, bo, environment_body("api", "x", None), None).await), needs);
+    assert_eq!(
+        error_text(environments::update(system, bo, cast.staging, environment_body("", "x", None)).await),
+        needs
+    );
+    assert_eq!(error_text(environments::delete(system, bo, cast.staging).await), needs);
+    assert_eq!(error_text(clusters::create(system, bo, cluster_body("x", None), None).await), needs);
+    assert_eq!(error_text(clusters::update(system, bo, cast.eu_1, cluster_body("x", None)).await), needs);
+    assert_eq!(error_text(clusters::delete(system, bo, cast.eu_1).await), needs);
 }
 
 #[tokio::test]
@@ -89,48 +92,55 @@ async fn slugs_and_names_are_unique_and_well_formed() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let slug = "must be at most 63 lower-case letters, digits, '-', '_' or '.', and start with a letter or a digit";
-    assert_eq!(field(projects::create(system, di, project("API"), None).await, "slug"), slug);
+    assert_eq!(field_error(projects::create(system, di, project_body("API"), None).await, "slug"), slug);
     assert_eq!(
-        field(projects::create(system, di, project("api"), None).await, "slug"),
+        field_error(projects::create(system, di, project_body("api"), None).await, "slug"),
         "is the slug of another project"
     );
     let id = cast.api.to_string();
-    assert_eq!(field(projects::create(system, di, project(&id), None).await, "slug"), "must not look like an id");
     assert_eq!(
-        field(clusters::create(system, di, cluster("eu-1", None), None).await, "slug"),
+        field_error(projects::create(system, di, project_body(&id), None).await, "slug"),
+        "must not look like an id"
+    );
+    assert_eq!(
+        field_error(clusters::create(system, di, cluster_body("eu-1", None), None).await, "slug"),
         "is the slug of another cluster"
     );
     let create = async |body| environments::create(system, di, body, None).await;
     let says = "is the name of another environment of this project";
-    assert_eq!(field(create(environment("api", "Production", None)).await, "name"), says);
+    assert_eq!(field_error(create(environment_body("api", "Production", None)).await, "name"), says);
     assert_eq!(
-        field(create(environment("api", "a/b", None)).await, "name"),
+        field_error(create(environment_body("api", "a/b", None)).await, "name"),
         "must not contain '/'. Add a name like that as another name"
     );
-    assert_eq!(field(create(environment("", "x", None)).await, "project"), "is required");
-    assert_eq!(field(create(environment("web", "x", None)).await, "project"), "project `web` not found");
-    assert_eq!(field(create(environment("api", "x", Some("moon"))).await, "cluster"), "cluster `moon` not found");
+    assert_eq!(field_error(create(environment_body("", "x", None)).await, "project"), "is required");
+    assert_eq!(field_error(create(environment_body("web", "x", None)).await, "project"), "project `web` not found");
+    assert_eq!(
+        field_error(create(environment_body("api", "x", Some("moon"))).await, "cluster"),
+        "cluster `moon` not found"
+    );
 }
 
 #[tokio::test]
 async fn an_environment_stays_in_its_project() {
     let (world, cast) = world_with_cast().await;
-    world.project(&cast.di, "web").await;
-    let moved = environments::update(&world.system, &cast.di, cast.staging, environment("web", "staging", None)).await;
-    assert_eq!(field(moved, "project"), "an environment can't move to another project");
+    world.create_project(&cast.di, "web").await;
+    let moved =
+        environments::update(&world.system, &cast.di, cast.staging, environment_body("web", "staging", None)).await;
+    assert_eq!(field_error(moved, "project"), "an environment can't move to another project");
 }
 
 #[tokio::test]
-async fn an_environment_is_deleted_once_nothing_is_bound_to_it_and_its_name_is_free() {
+async fn only_an_unbound_environment_can_be_deleted_which_frees_its_name() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
-    bind(&world, &cast, "environment", At::Environment(cast.staging)).await;
+    bind_new_policy(&world, &cast, "environment", BindingPlace::Environment(cast.staging)).await;
     let refused = environments::delete(system, &cast.di, cast.staging).await;
-    assert_eq!(no(refused), "a policy is bound to api / staging. Unbind it first");
+    assert_eq!(error_text(refused), "a policy is bound to api / staging. Unbind it first");
     unbind_all(&world, &cast).await;
     environments::delete(system, &cast.di, cast.staging).await.unwrap();
-    assert_eq!(no(environments::show(system, &cast.di, cast.staging).await), "environment not found");
-    world.environment(&cast.di, "api", "staging", None).await;
+    assert_eq!(error_text(environments::show(system, &cast.di, cast.staging).await), "environment not found");
+    world.create_environment(&cast.di, "api", "staging", None).await;
 }
 
 #[tokio::test]
@@ -138,25 +148,28 @@ async fn a_frozen_environment_is_not_deleted() {
     let (world, cast) = world_with_cast().await;
     requests::gated::freeze(&world.system, &cast.di, cast.staging, "Christmas").await.unwrap();
     let refused = environments::delete(&world.system, &cast.di, cast.staging).await;
-    assert_eq!(no(refused), "staging is frozen. Unfreeze it first");
+    assert_eq!(error_text(refused), "staging is frozen. Unfreeze it first");
 }
 
 #[tokio::test]
-async fn a_cluster_is_deleted_once_it_hosts_nothing_and_nothing_is_bound_to_it() {
+async fn only_a_cluster_without_environments_or_bindings_can_be_deleted() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let refused = clusters::delete(system, &cast.di, cast.eu_1).await;
-    assert_eq!(no(refused), "eu-1 hosts 1 environment. Move it first");
-    environments::update(system, &cast.di, cast.production, environment("", "production", None)).await.unwrap();
-    bind(&world, &cast, "cluster", At::Cluster(cast.eu_1)).await;
-    assert_eq!(no(clusters::delete(system, &cast.di, cast.eu_1).await), "a policy is bound to eu-1. Unbind it first");
+    assert_eq!(error_text(refused), "eu-1 hosts 1 environment. Move it first");
+    environments::update(system, &cast.di, cast.production, environment_body("", "production", None)).await.unwrap();
+    bind_new_policy(&world, &cast, "cluster", BindingPlace::Cluster(cast.eu_1)).await;
+    assert_eq!(
+        error_text(clusters::delete(system, &cast.di, cast.eu_1).await),
+        "a policy is bound to eu-1. Unbind it first"
+    );
     unbind_all(&world, &cast).await;
     clusters::delete(system, &cast.di, cast.eu_1).await.unwrap();
-    assert_eq!(no(clusters::show(system, &cast.di, cast.eu_1).await), "cluster not found");
+    assert_eq!(error_text(clusters::show(system, &cast.di, cast.eu_1).await), "cluster not found");
 }
 
 async fn unbind_all(world: &World, cast: &Cast) {
-    for binding in bindings::list(&world.system, &cast.di, &bindings::Filter::default()).await.unwrap() {
+    for binding in bindings::list(&world.system, &cast.di, &bindings::BindingFilter::default()).await.unwrap() {
         let gated = bindings::unbind(&world.system, &cast.di, binding.id, "").await.unwrap();
         if let Gated::Pending { request, .. } = gated {
             // The policy covers every action, so unbinding it needs approval too.
@@ -166,7 +179,7 @@ async fn unbind_all(world: &World, cast: &Cast) {
     }
 }
 
-enum At {
+enum BindingPlace {
     Organization,
     Project(ProjectId),
     Cluster(ClusterId),
@@ -174,65 +187,65 @@ enum At {
 }
 
 /// Creates and binds a policy that requires one approval.
-async fn bind(world: &World, cast: &Cast, scope: &str, at: At) {
+async fn bind_new_policy(world: &World, cast: &Cast, scope: &str, place: BindingPlace) {
     let body = serde_json::json!({ "name": format!("at {scope}"), "scope": scope, "quorum": { "minApprovals": 1 } });
     let body = serde_json::from_value(body).unwrap();
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();
     let mut bind = serde_json::json!({ "policy": policy.id });
-    match at {
-        At::Organization => bind["organization"] = true.into(),
-        At::Project(id) => bind["project"] = id.to_string().into(),
-        At::Cluster(id) => bind["cluster"] = id.to_string().into(),
-        At::Environment(id) => bind["environment"] = id.to_string().into(),
+    match place {
+        BindingPlace::Organization => bind["organization"] = true.into(),
+        BindingPlace::Project(id) => bind["project"] = id.to_string().into(),
+        BindingPlace::Cluster(id) => bind["cluster"] = id.to_string().into(),
+        BindingPlace::Environment(id) => bind["environment"] = id.to_string().into(),
     }
     let bind: BindBody = serde_json::from_value(bind).unwrap();
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
 }
 
 #[tokio::test]
-async fn whoever_may_not_manage_policies_cannot_lead_an_environment_out_of_one() {
+async fn moving_an_environment_out_of_a_policy_needs_policies_manage() {
     for scope in ["organization", "project", "cluster", "environment"] {
         let (world, cast) = world_with_cast().await;
-        let op = operator(&world, &cast).await;
+        let op = add_operator(&world, &cast).await;
         let at = match scope {
-            "organization" => At::Organization,
-            "project" => At::Project(cast.api),
-            "cluster" => At::Cluster(cast.eu_1),
-            _ => At::Environment(cast.production),
+            "organization" => BindingPlace::Organization,
+            "project" => BindingPlace::Project(cast.api),
+            "cluster" => BindingPlace::Cluster(cast.eu_1),
+            _ => BindingPlace::Environment(cast.production),
         };
-        bind(&world, &cast, scope, at).await;
+        bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
         let change = async |body| environments::update(system, &op, cast.production, body).await;
         for refused in [
-            change(environment("", "prod", Some("eu-1"))).await.map(|_| ()),
-            change(environment("", "production", None)).await.map(|_| ()),
+            change(environment_body("", "prod", Some("eu-1"))).await.map(|_| ()),
+            change(environment_body("", "production", None)).await.map(|_| ()),
             environments::delete(system, &op, cast.production).await,
         ] {
-            assert_eq!(no(refused), "you need the permission policies.manage for that", "{scope}");
+            assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}");
         }
-        change(environment("", "production", Some("eu-1"))).await.unwrap();
+        change(environment_body("", "production", Some("eu-1"))).await.unwrap();
     }
 }
 
 #[tokio::test]
-async fn whoever_may_not_manage_policies_cannot_lead_a_cluster_out_of_one() {
+async fn moving_a_cluster_out_of_a_policy_needs_policies_manage() {
     for scope in ["organization", "project", "cluster"] {
         let (world, cast) = world_with_cast().await;
-        let op = operator(&world, &cast).await;
+        let op = add_operator(&world, &cast).await;
         let at = match scope {
-            "organization" => At::Organization,
-            "project" => At::Project(cast.api),
-            _ => At::Cluster(cast.eu_1),
+            "organization" => BindingPlace::Organization,
+            "project" => BindingPlace::Project(cast.api),
+            _ => BindingPlace::Cluster(cast.eu_1),
         };
-        bind(&world, &cast, scope, at).await;
+        bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
         for refused in [
-            clusters::update(system, &op, cast.eu_1, cluster("eu-1", None)).await.map(|_| ()),
+            clusters::update(system, &op, cast.eu_1, cluster_body("eu-1", None)).await.map(|_| ()),
             clusters::delete(system, &op, cast.eu_1).await,
         ] {
-            assert_eq!(no(refused), "you need the permission policies.manage for that", "{scope}");
+            assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}");
         }
-        clusters::update(system, &op, cast.eu_1, cluster("eu-9", Some("production"))).await.unwrap();
+        clusters::update(system, &op, cast.eu_1, cluster_body("eu-9", Some("production"))).await.unwrap();
     }
 }
 
@@ -241,38 +254,41 @@ async fn another_organizations_resources_are_not_found() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let zoe = world.other_owner().await;
-    assert_eq!(no(projects::show(system, &zoe, cast.api).await), "project not found");
-    assert_eq!(no(projects::update(system, &zoe, cast.api, project("x")).await), "project not found");
-    assert_eq!(no(environments::show(system, &zoe, cast.staging).await), "environment not found");
-    let body = environment("", "x", None);
-    assert_eq!(no(environments::update(system, &zoe, cast.staging, body).await), "environment not found");
-    assert_eq!(no(environments::delete(system, &zoe, cast.staging).await), "environment not found");
-    assert_eq!(no(clusters::show(system, &zoe, cast.eu_1).await), "cluster not found");
-    assert_eq!(no(clusters::update(system, &zoe, cast.eu_1, cluster("x", None)).await), "cluster not found");
-    assert_eq!(no(clusters::delete(system, &zoe, cast.eu_1).await), "cluster not found");
-    let foreign = environment(&cast.api.to_string(), "x", None);
+    assert_eq!(error_text(projects::show(system, &zoe, cast.api).await), "project not found");
+    assert_eq!(error_text(projects::update(system, &zoe, cast.api, project_body("x")).await), "project not found");
+    assert_eq!(error_text(environments::show(system, &zoe, cast.staging).await), "environment not found");
+    let body = environment_body("", "x", None);
+    assert_eq!(error_text(environments::update(system, &zoe, cast.staging, body).await), "environment not found");
+    assert_eq!(error_text(environments::delete(system, &zoe, cast.staging).await), "environment not found");
+    assert_eq!(error_text(clusters::show(system, &zoe, cast.eu_1).await), "cluster not found");
+    assert_eq!(
+        error_text(clusters::update(system, &zoe, cast.eu_1, cluster_body("x", None)).await),
+        "cluster not found"
+    );
+    assert_eq!(error_text(clusters::delete(system, &zoe, cast.eu_1).await), "cluster not found");
+    let foreign = environment_body(&cast.api.to_string(), "x", None);
     assert!(matches!(environments::create(system, &zoe, foreign, None).await, Err(Error::Invalid(_))));
     assert_eq!(projects::list(system, &zoe).await.unwrap().len(), 0);
-    world.project(&zoe, "api").await;
+    world.create_project(&zoe, "api").await;
 }
 
 #[tokio::test]
-async fn whoever_may_not_manage_policies_cannot_delete_a_project_with_bindings() {
+async fn deleting_a_project_with_bindings_needs_policies_manage() {
     for bound_to_project in [true, false] {
         let (world, cast) = world_with_cast().await;
         let system = &world.system;
-        let op = operator(&world, &cast).await;
+        let op = add_operator(&world, &cast).await;
         let (scope, at) = if bound_to_project {
-            ("project", At::Project(cast.api))
+            ("project", BindingPlace::Project(cast.api))
         } else {
-            ("environment", At::Environment(cast.staging))
+            ("environment", BindingPlace::Environment(cast.staging))
         };
-        bind(&world, &cast, scope, at).await;
+        bind_new_policy(&world, &cast, scope, at).await;
         let roles = Some(vec!["member".to_owned(), "operator".to_owned()]);
         let body = MemberBody { org_roles: roles, ..MemberBody::default() };
         members::update(system, &cast.di, op.member, body, None).await.unwrap();
         let refused = requests::gated::delete_project(system, &op, cast.api, "retired").await;
-        assert_eq!(no(refused), "you need the permission policies.manage for that", "{scope}");
+        assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}");
         let body = OpenBody {
             action: "project.delete".into(),
             target: TargetBody { project: Some("api".into()), ..TargetBody::default() },
@@ -280,8 +296,8 @@ async fn whoever_may_not_manage_policies_cannot_delete_a_project_with_bindings()
             ..OpenBody::default()
         };
         let refused = requests::open(system, &op, body, None).await;
-        assert_eq!(no(refused), "you need the permission policies.manage for that", "{scope}, as a request");
-        let elsewhere = world.project(&cast.di, "web").await;
+        assert_eq!(error_text(refused), "you need the permission policies.manage for that", "{scope}, as a request");
+        let elsewhere = world.create_project(&cast.di, "web").await;
         requests::gated::delete_project(system, &op, elsewhere, "retired").await.unwrap();
     }
 }
@@ -292,7 +308,7 @@ async fn a_project_with_a_frozen_environment_is_not_deleted() {
     let system = &world.system;
     requests::gated::freeze(system, &cast.di, cast.staging, "Christmas").await.unwrap();
     let refused = requests::gated::delete_project(system, &cast.di, cast.api, "retired").await;
-    assert_eq!(no(refused), "staging is frozen. Unfreeze it first");
+    assert_eq!(error_text(refused), "staging is frozen. Unfreeze it first");
     requests::gated::unfreeze(system, &cast.di, cast.staging, "").await.unwrap();
     requests::gated::delete_project(system, &cast.di, cast.api, "retired").await.unwrap();
 }

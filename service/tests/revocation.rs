@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 #[tokio::test]
-async fn a_call_that_waited_behind_a_revocation_is_refused() {
+async fn call_queued_behind_a_revocation_is_refused() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let admin = &world.join(&cast.di, "max@example.com", &["admin"]).await;
@@ -49,11 +49,11 @@ async fn a_call_that_waited_behind_a_revocation_is_refused() {
     for (index, error) in <[_; 8]>::from(errors).into_iter().enumerate() {
         assert!(matches!(error, Some(Error::Unauthenticated | Error::Forbidden(_))), "call {index}: {error:?}");
     }
-    assert!(world.told(&cast.di).await.last().unwrap().starts_with("Di deactivated"));
+    assert!(world.audit_lines(&cast.di).await.last().unwrap().starts_with("Di deactivated"));
 }
 
 #[tokio::test]
-async fn a_write_that_has_not_locked_cannot_authorize() {
+async fn write_transaction_cannot_check_permissions_without_the_lock() {
     let (world, cast) = world_with_cast().await;
     let store = &world.system.store;
     assert!(store.write().await.unwrap().permissions(&cast.di).await.is_err());

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 #[tokio::test]
-async fn nothing_changes_or_removes_an_event() {
+async fn events_cannot_be_updated_or_deleted() {
     let (world, _) = world_with_cast().await;
     for statement in ["UPDATE events SET subject = 'nothing happened'", "DELETE FROM events", "TRUNCATE events"] {
         let tx = world.system.store.write().await.unwrap();
@@ -22,7 +22,7 @@ async fn nothing_changes_or_removes_an_event() {
 }
 
 #[tokio::test]
-async fn a_database_is_taken_for_a_demo_by_its_people_or_while_it_holds_no_organization() {
+async fn database_is_a_demo_if_it_has_demo_members_or_no_organization() {
     let empty = Database::empty().await;
     if !empty.url.starts_with("sqlite") {
         return;
@@ -45,11 +45,11 @@ async fn a_database_is_taken_for_a_demo_by_its_people_or_while_it_holds_no_organ
 #[tokio::test]
 async fn processes_that_start_together_migrate_once() {
     let database = Database::empty().await;
-    start_together(&database.url).await;
+    migrate_concurrently(&database.url).await;
 }
 
 #[tokio::test]
-async fn processes_migrate_once_where_transactions_see_one_state() {
+async fn processes_migrate_once_under_repeatable_read_isolation() {
     let database = Database::empty().await;
     let (_, name) = database.url.rsplit_once('/').unwrap();
     if !database.url.starts_with("postgres") {
@@ -59,23 +59,23 @@ async fn processes_migrate_once_where_transactions_see_one_state() {
     let default = format!("ALTER DATABASE {name} SET default_transaction_isolation = 'repeatable read'");
     connection.execute_unprepared(&default).await.unwrap();
     connection.close().await.unwrap();
-    start_together(&database.url).await;
+    migrate_concurrently(&database.url).await;
 }
 
 #[tokio::test]
-async fn a_database_that_is_being_read_is_brought_up_to_date() {
+async fn migration_succeeds_while_a_read_transaction_is_open() {
     let database = Database::create().await;
     let store = Store::connect(&database.url).await.unwrap();
     let earlier = sea_orm::Database::connect(&database.url).await.unwrap();
     Migrator::down(&earlier, Some(2)).await.unwrap();
     let reader = store.read().await.unwrap();
-    assert_eq!(migration::pending(&*reader).await.unwrap(), 2);
-    start_together(&database.url).await;
+    assert_eq!(migration::pending_count(&*reader).await.unwrap(), 2);
+    migrate_concurrently(&database.url).await;
     drop(reader);
 }
 
 #[tokio::test]
-async fn a_migration_that_fails_leaves_nothing_behind() {
+async fn failed_migration_is_rolled_back_completely() {
     let database = Database::empty().await;
     let url = database.url.as_str();
     let connection = sea_orm::Database::connect(url).await.unwrap();
@@ -90,7 +90,7 @@ async fn a_migration_that_fails_leaves_nothing_behind() {
 }
 
 #[tokio::test]
-async fn a_new_file_that_another_process_writes_is_opened_when_it_is_done() {
+async fn opening_a_new_sqlite_file_waits_for_another_writer() {
     let folder = tempfile::TempDir::new().unwrap();
     let url = format!("sqlite://{}?mode=rwc", folder.path().join("new.db").display());
     let other = sea_orm::Database::connect(&url).await.unwrap();
@@ -131,7 +131,7 @@ async fn every_column_is_copied_to_another_database() {
 }
 
 #[tokio::test]
-async fn what_refers_to_an_event_is_found_by_an_index() {
+async fn foreign_keys_to_events_are_indexed() {
     let database = Database::create().await;
     if !database.url.starts_with("sqlite") {
         return;
@@ -149,11 +149,11 @@ async fn what_refers_to_an_event_is_found_by_an_index() {
 }
 
 /// Migrates the database from three simulated processes at once, and asserts that each finds it up to date.
-async fn start_together(url: &str) {
+async fn migrate_concurrently(url: &str) {
     let start = async || {
         migration::up(url).await.unwrap();
         let store = Store::connect(url).await.unwrap();
-        assert_eq!(migration::pending(&*store.read().await.unwrap()).await.unwrap(), 0);
+        assert_eq!(migration::pending_count(&*store.read().await.unwrap()).await.unwrap(), 0);
     };
     tokio::join!(start(), start(), start());
 }

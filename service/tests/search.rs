@@ -5,12 +5,12 @@ use governance::Place;
 use governance::wire::requests::{OpenBody, TargetBody};
 use serde_json::json;
 use service::actions;
-use service::page::Seek;
-use service::requests::{self, Filter};
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter};
 use service::search::search;
 
 #[tokio::test]
-async fn letters_beyond_ascii_are_found_and_wildcards_stand_for_themselves() {
+async fn search_matches_non_ascii_letters_and_treats_wildcards_literally() {
     let (world, cast) = world_with_cast().await;
     let reasons = ["Ölçüm servisini güncelle", "ÄRGER mit 100% CPU", "Fix a_b", "C:\\temp", "Οδόστρωμα προσθήκη"];
     for reason in reasons {
@@ -19,8 +19,8 @@ async fn letters_beyond_ascii_are_found_and_wildcards_stand_for_themselves() {
         requests::open(&world.system, &cast.el, body, None).await.unwrap();
     }
     let found = async |text: &str| {
-        let filter = Filter { text: Some(text.into()), ..Filter::default() };
-        let page = requests::list(&world.system, &cast.el, &filter, &Seek::default()).await.unwrap();
+        let filter = RequestListFilter { text: Some(text.into()), ..RequestListFilter::default() };
+        let page = requests::list(&world.system, &cast.el, &filter, &PageRequest::default()).await.unwrap();
         page.items.into_iter().map(|request| request.reason).collect::<Vec<_>>()
     };
     for (text, reason) in [
@@ -44,7 +44,7 @@ async fn letters_beyond_ascii_are_found_and_wildcards_stand_for_themselves() {
 }
 
 #[tokio::test]
-async fn anything_is_found_by_its_number_or_a_few_words() {
+async fn global_search_finds_requests_teams_members_and_resources() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let open = async |environment: &str, reason: &str| {
@@ -78,7 +78,7 @@ async fn anything_is_found_by_its_number_or_a_few_words() {
 }
 
 #[tokio::test]
-async fn the_list_and_the_search_of_all_pages_find_the_same_requests() {
+async fn list_filter_and_global_search_find_the_same_requests() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
     let action = json!({ "key": "dns.change", "name": "Records", "verb": "Repoint" });
@@ -100,8 +100,8 @@ async fn the_list_and_the_search_of_all_pages_find_the_same_requests() {
         ("api", &[dns, deploy]),
         ("deploy staging", &[]),
     ] {
-        let filter = Filter { text: Some(text.into()), ..Filter::default() };
-        let listed = requests::list(system, &cast.ana, &filter, &Seek::default()).await.unwrap().items;
+        let filter = RequestListFilter { text: Some(text.into()), ..RequestListFilter::default() };
+        let listed = requests::list(system, &cast.ana, &filter, &PageRequest::default()).await.unwrap().items;
         let found = search(system, &cast.ana, text).await.unwrap().requests;
         assert_eq!(listed.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "list: {text}");
         assert_eq!(found.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "search: {text}");

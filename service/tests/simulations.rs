@@ -1,12 +1,12 @@
 //! Simulations and replays, which report their results without writing anything.
 
 use crate::history::History;
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::ids::TemplateId;
-use governance::policy::{Matched, Mode, Policy};
-use governance::replay::{Difference, LISTED};
+use governance::policy::{Mode, Policy, PolicyMatch};
+use governance::replay::{Difference, MAX_LISTED_REQUESTS};
 use governance::request::Verdict;
 use governance::samples::production_gate_body;
 use governance::wire::policies::PlaceBody;
@@ -19,7 +19,7 @@ use service::store::entities::{events, requests as rows};
 use service::{Caller, Error, bindings, policies, replay, requests, simulations};
 
 /// Creates a world in which production requires approval from two teams.
-async fn gated() -> (World, Cast, TemplateId) {
+async fn world_with_policy() -> (World, Cast, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
     let environment = Some("api/production".into());
@@ -28,64 +28,69 @@ async fn gated() -> (World, Cast, TemplateId) {
     (world, cast, policy)
 }
 
-fn to_production() -> TargetBody {
+fn production_target() -> TargetBody {
     TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None }
 }
 
-fn deployment(actor: &str, approvals: &[&str]) -> SimulationBody {
+fn deployment_simulation(actor: &str, approvals: &[&str]) -> SimulationBody {
     let approve = |by: &&str| SimulatedReview { by: (*by).to_owned(), verdict: Verdict::Approve };
     SimulationBody {
         actor: Some(actor.into()),
         action: "release.deploy".into(),
-        target: to_production(),
+        target: production_target(),
         reviews: approvals.iter().map(approve).collect(),
         ..SimulationBody::default()
     }
 }
 
-async fn open(world: &World, caller: &Caller) -> governance::wire::requests::RequestView {
-    let body = OpenBody { action: "release.deploy".into(), target: to_production(), ..OpenBody::default() };
+async fn open_deployment(world: &World, caller: &Caller) -> governance::wire::requests::RequestView {
+    let body = OpenBody { action: "release.deploy".into(), target: production_target(), ..OpenBody::default() };
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
-async fn written(world: &World) -> (u64, u64) {
+async fn request_and_event_counts(world: &World) -> (u64, u64) {
     let tx = world.system.store.read().await.unwrap();
     (rows::Entity::find().count(&*tx).await.unwrap(), events::Entity::find().count(&*tx).await.unwrap())
 }
 
 #[tokio::test]
-async fn a_simulation_tells_what_would_happen_and_writes_nothing() {
-    let (world, cast, _) = gated().await;
-    let before = written(&world).await;
-    let told = |approvals: &'static [&str]| simulations::simulate(&world.system, &cast.el, deployment("El", approvals));
+async fn simulation_predicts_the_outcome_and_writes_nothing() {
+    let (world, cast, _) = world_with_policy().await;
+    let before = request_and_event_counts(&world).await;
+    let told = |approvals: &'static [&str]| {
+        simulations::simulate(&world.system, &cast.el, deployment_simulation("El", approvals))
+    };
     let waits = told(&["Bo"]).await.unwrap();
     assert_eq!((waits.state, waits.finish.unwrap().says.as_str()), (Some(StateName::Pending), "Ana"));
     assert_eq!(told(&["Bo", "Ana"]).await.unwrap().state, Some(StateName::Approved));
-    assert_eq!(written(&world).await, before);
+    assert_eq!(request_and_event_counts(&world).await, before);
 }
 
 #[tokio::test]
-async fn an_earlier_request_can_be_tried_again() {
-    let (world, cast, _) = gated().await;
-    let request = open(&world, &cast.el).await;
-    let body = simulations::of_request(&world.system, &cast.ana, request.id).await.unwrap();
-    assert_eq!((body.actor.as_deref(), &body.target), (Some(cast.el.member.to_string().as_str()), &to_production()));
+async fn existing_request_can_be_simulated() {
+    let (world, cast, _) = world_with_policy().await;
+    let request = open_deployment(&world, &cast.el).await;
+    let body = simulations::body_from_request(&world.system, &cast.ana, request.id).await.unwrap();
+    assert_eq!(
+        (body.actor.as_deref(), &body.target),
+        (Some(cast.el.member.to_string().as_str()), &production_target())
+    );
     let told = simulations::simulate(&world.system, &cast.ana, body).await.unwrap();
     assert_eq!(told.says, "approval required by Production Deploy Gate");
 }
 
 #[tokio::test]
-async fn nothing_of_another_organization_can_be_named() {
-    let (world, cast, policy) = gated().await;
+async fn simulations_and_replays_cannot_reference_another_organization() {
+    let (world, cast, policy) = world_with_policy().await;
     let zoe = world.other_owner().await;
     let system = &world.system;
-    let request = open(&world, &cast.el).await.id;
-    let missing = simulations::of_request(system, &zoe, request).await;
-    assert_eq!(no(missing), "request not found");
-    let foreign = SimulationBody { actor: Some(cast.el.member.to_string()), ..deployment("El", &[]) };
-    let actor = field(simulations::simulate(system, &zoe, foreign).await, "actor");
+    let request = open_deployment(&world, &cast.el).await.id;
+    let missing = simulations::body_from_request(system, &zoe, request).await;
+    assert_eq!(error_text(missing), "request not found");
+    let foreign = SimulationBody { actor: Some(cast.el.member.to_string()), ..deployment_simulation("El", &[]) };
+    let actor = field_error(simulations::simulate(system, &zoe, foreign).await, "actor");
     assert!(actor.ends_with("not found"), "{actor}");
-    let replayed = replay::of_policy(system, &zoe, policy, &ReplayBody::default()).await;
+    let replayed = replay::replay_policy(system, &zoe, policy, &ReplayBody::default()).await;
     assert!(matches!(replayed, Err(Error::NotFound("policy"))), "{replayed:?}");
     let draft = DraftReplayBody {
         days: None,
@@ -93,99 +98,99 @@ async fn nothing_of_another_organization_can_be_named() {
         places: Some(vec![PlaceBody { environment: Some(cast.production.to_string()), ..PlaceBody::default() }]),
     };
     // The draft's teams and roles don't exist in the other organization either.
-    assert!(matches!(replay::of_draft(system, &zoe, &draft).await, Err(Error::Invalid(_))));
+    assert!(matches!(replay::replay_draft(system, &zoe, &draft).await, Err(Error::Invalid(_))));
 }
 
 #[tokio::test]
 async fn a_replay_needs_policies_manage_and_a_number_of_days() {
-    let (world, cast, policy) = gated().await;
-    let refused = replay::of_policy(&world.system, &cast.el, policy, &ReplayBody::default()).await;
-    assert_eq!(no(refused), "you need the permission policies.manage for that");
+    let (world, cast, policy) = world_with_policy().await;
+    let refused = replay::replay_policy(&world.system, &cast.el, policy, &ReplayBody::default()).await;
+    assert_eq!(error_text(refused), "you need the permission policies.manage for that");
     for days in [0, 366] {
         let body = ReplayBody { days: Some(days), ..ReplayBody::default() };
-        let wrong = replay::of_policy(&world.system, &cast.di, policy, &body).await;
-        assert_eq!(field(wrong, "days"), "must be 1 to 365");
+        let wrong = replay::replay_policy(&world.system, &cast.di, policy, &body).await;
+        assert_eq!(field_error(wrong, "days"), "must be 1 to 365");
     }
 }
 
 #[tokio::test]
-async fn only_the_days_asked_for_are_looked_at_and_nothing_is_written() {
-    let (world, cast, policy) = gated().await;
-    open(&world, &cast.el).await;
+async fn replay_covers_only_the_requested_days_and_writes_nothing() {
+    let (world, cast, policy) = world_with_policy().await;
+    open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::days(2));
-    open(&world, &cast.el).await;
-    let before = written(&world).await;
+    open_deployment(&world, &cast.el).await;
+    let before = request_and_event_counts(&world).await;
     let over = |days| {
         let body = ReplayBody { days: Some(days), ..ReplayBody::default() };
         let (system, di) = (world.system.clone(), cast.di.clone());
-        async move { replay::of_policy(&system, &di, policy, &body).await.unwrap() }
+        async move { replay::replay_policy(&system, &di, policy, &body).await.unwrap() }
     };
     // Binding the policy was a request too.
     assert_eq!((over(1).await.requests, over(3).await.requests), (1, 3));
     assert_eq!(over(3).await.differences, []);
-    assert_eq!(written(&world).await, before);
+    assert_eq!(request_and_event_counts(&world).await, before);
 }
 
 #[tokio::test]
-async fn bindings_that_only_observe_are_left_out_unless_asked_for() {
-    let (world, cast, _) = gated().await;
+async fn replay_includes_observe_mode_bindings_only_on_request() {
+    let (world, cast, _) = world_with_policy().await;
     let body = governance::policy::PolicyBody { name: "Watch".into(), ..production_gate_body() };
     let watch = policies::create(&world.system, &cast.di, &body, None).await.unwrap().id;
     let environment = Some("api/production".into());
     let bind = BindBody { policy: watch.to_string(), environment, mode: Mode::Observe, ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
-    open(&world, &cast.el).await;
+    open_deployment(&world, &cast.el).await;
     let system = &world.system;
-    let left_out = replay::of_policy(system, &cast.di, watch, &ReplayBody::default()).await.unwrap();
+    let left_out = replay::replay_policy(system, &cast.di, watch, &ReplayBody::default()).await.unwrap();
     assert_eq!((left_out.observed, left_out.gated_now, left_out.differences.len()), (1, 0, 0));
     let body = ReplayBody { observed: true, ..ReplayBody::default() };
-    let counted = replay::of_policy(system, &cast.di, watch, &body).await.unwrap();
+    let counted = replay::replay_policy(system, &cast.di, watch, &body).await.unwrap();
     assert_eq!((counted.observed, counted.count(Difference::GatedAlso)), (0, 1));
 }
 
 #[tokio::test]
-async fn a_place_that_is_named_twice_counts_once_and_1000_can_be_named() {
-    let (world, cast, _) = gated().await;
-    open(&world, &cast.el).await;
+async fn replay_deduplicates_places_and_accepts_at_most_1000() {
+    let (world, cast, _) = world_with_policy().await;
+    open_deployment(&world, &cast.el).await;
     let place = PlaceBody { environment: Some("api/production".into()), ..PlaceBody::default() };
     let over = async |count| {
-        let body = DraftReplayBody { days: None, policy: other(), places: Some(vec![place.clone(); count]) };
-        replay::of_draft(&world.system, &cast.di, &body).await
+        let body = DraftReplayBody { days: None, policy: renamed_policy(), places: Some(vec![place.clone(); count]) };
+        replay::replay_draft(&world.system, &cast.di, &body).await
     };
     let told = over(1_000).await.unwrap();
     assert_eq!((told.places, told.gated_now), (vec!["api / production".to_owned()], 1));
-    assert_eq!(field(over(1_001).await, "places"), "must be at most 1000");
+    assert_eq!(field_error(over(1_001).await, "places"), "must be at most 1000");
 }
 
 #[tokio::test]
-async fn a_version_of_another_scope_is_replayed_only_at_places_of_that_scope() {
-    let (world, cast, policy) = gated().await;
-    open(&world, &cast.el).await;
+async fn replaying_a_draft_with_another_scope_needs_explicit_places() {
+    let (world, cast, policy) = world_with_policy().await;
+    open_deployment(&world, &cast.el).await;
     let body = |places| {
         let wider = governance::policy::PolicyBody { scope: "project".into(), ..production_gate_body() };
         ReplayBody { policy: Some(wider), places, ..ReplayBody::default() }
     };
-    let nowhere = replay::of_policy(&world.system, &cast.di, policy, &body(None)).await;
+    let nowhere = replay::replay_policy(&world.system, &cast.di, policy, &body(None)).await;
     assert_eq!(
-        field(nowhere, "places"),
+        field_error(nowhere, "places"),
         "is required, because the draft has the scope project, and the policy is bound at the level environment"
     );
     let project = PlaceBody { project: Some("api".into()), ..PlaceBody::default() };
-    let told = replay::of_policy(&world.system, &cast.di, policy, &body(Some(vec![project]))).await.unwrap();
+    let told = replay::replay_policy(&world.system, &cast.di, policy, &body(Some(vec![project]))).await.unwrap();
     assert_eq!((told.places, told.gated_now), (vec!["api".to_owned()], 1));
 }
 
 #[tokio::test]
 async fn a_request_whose_policies_were_all_dropped_counts_as_not_gated() {
-    let (world, cast, policy) = gated().await;
-    let request = open(&world, &cast.el).await;
+    let (world, cast, policy) = world_with_policy().await;
+    let request = open_deployment(&world, &cast.el).await;
     let draft = DraftReplayBody {
         days: None,
-        policy: other(),
+        policy: renamed_policy(),
         places: Some(vec![PlaceBody { environment: Some("api/production".into()), ..PlaceBody::default() }]),
     };
     let counts = async || {
-        let told = replay::of_draft(&world.system, &cast.di, &draft).await.unwrap();
+        let told = replay::replay_draft(&world.system, &cast.di, &draft).await.unwrap();
         (told.count(Difference::NewlyGated), told.count(Difference::GatedAlso))
     };
     assert_eq!(counts().await, (0, 1));
@@ -198,20 +203,20 @@ async fn a_request_whose_policies_were_all_dropped_counts_as_not_gated() {
 }
 
 /// Builds a copy of the bound policy under another name.
-fn other() -> governance::policy::PolicyBody {
+fn renamed_policy() -> governance::policy::PolicyBody {
     governance::policy::PolicyBody { name: "Other".into(), ..production_gate_body() }
 }
 
 #[tokio::test]
-async fn a_history_of_several_batches_is_read_once_from_end_to_end() {
+async fn replay_reads_each_request_once_across_several_batches() {
     const COUNT: u32 = 5_003;
-    let (world, cast, policy) = gated().await;
+    let (world, cast, policy) = world_with_policy().await;
     let tx = world.system.store.read().await.unwrap();
     let facts = service::store::facts::load(&tx, cast.organization).await.unwrap();
     drop(tx);
     let frozen: &Policy = facts.policies.policy(policy).unwrap();
     let bindings = facts.policies.bindings.clone();
-    let matched = [Matched { policy: frozen.clone(), bindings, mode: Mode::Enforce }];
+    let matched = [PolicyMatch { policy: frozen.clone(), bindings, mode: Mode::Enforce }];
     let target =
         governance::Target { project: Some(cast.api), environment: Some(cast.production), ..Default::default() };
     let requesters = [cast.el.member, cast.ana.member];
@@ -222,19 +227,20 @@ async fn a_history_of_several_batches_is_read_once_from_end_to_end() {
         targets: &[target],
         matched: &matched,
         count: COUNT,
-        pending: |_| false,
+        is_pending: |_| false,
         until,
     };
     history.write(&world.system.store).await;
     let body = ReplayBody { days: Some(60), ..ReplayBody::default() };
-    let told = replay::of_policy(&world.system, &cast.di, policy, &body).await.unwrap();
+    let told = replay::replay_policy(&world.system, &cast.di, policy, &body).await.unwrap();
     let gated = u64::from(COUNT.div_ceil(2));
     // One extra request bound the policy.
     assert_eq!((told.requests - 1, told.gated_then, told.gated_now), (COUNT.into(), gated, COUNT.into()));
     assert_eq!(told.count(Difference::NewlyGated), u64::from(COUNT) - gated);
     assert_eq!(told.differences.len(), 1);
     let listed: Vec<u64> = told.differences[0].requests.iter().map(|request| request.number).collect();
-    let newest: Vec<u64> = (0..LISTED as u64).map(|back| 1_000 + u64::from(COUNT) - 2 - 2 * back).collect();
+    let newest: Vec<u64> =
+        (0..MAX_LISTED_REQUESTS as u64).map(|back| 1_000 + u64::from(COUNT) - 2 - 2 * back).collect();
     assert_eq!(listed, newest, "the newest first");
     let waiting = told.waiting.unwrap();
     assert_eq!((waiting.decisions, waiting.median_seconds, waiting.p90_seconds), (1_000, 3_600, 3_600));

@@ -1,6 +1,6 @@
 //! Superseding older requests for the same action and target, and nudging approvers.
 
-use crate::support::{Cast, World, no, world_with_cast};
+use crate::support::{Cast, World, error_text, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use governance::event::EventKind;
@@ -15,12 +15,12 @@ use governance::wire::requests::{
 use governance::{Digest, Refusal, Superseding, Violation};
 use sea_orm::{ConnectionTrait, Database};
 use service::directory::organization;
-use service::page::Seek;
-use service::requests::{self, Filter};
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter};
 use service::{Caller, Error, bindings, policies};
 
 /// Creates a world in which production needs one approval by anyone.
-async fn gated() -> (World, Cast) {
+async fn world_with_policy() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let mut body = production_gate_body();
     body.quorum = Default::default();
@@ -32,11 +32,11 @@ async fn gated() -> (World, Cast) {
     (world, cast)
 }
 
-async fn open(world: &World, caller: &Caller) -> RequestView {
-    open_to(world, caller, "production").await
+async fn open_deployment(world: &World, caller: &Caller) -> RequestView {
+    open_deployment_to(world, caller, "production").await
 }
 
-async fn open_to(world: &World, caller: &Caller, environment: &str) -> RequestView {
+async fn open_deployment_to(world: &World, caller: &Caller, environment: &str) -> RequestView {
     let body = OpenBody {
         action: "release.deploy".into(),
         target: TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None },
@@ -46,7 +46,7 @@ async fn open_to(world: &World, caller: &Caller, environment: &str) -> RequestVi
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
-async fn wants_cancelled(world: &World, cast: &Cast) {
+async fn enable_auto_cancel(world: &World, cast: &Cast) {
     let body = OrganizationBody {
         name: "Acme".into(),
         timezone: "UTC".into(),
@@ -68,69 +68,73 @@ async fn approve(
     requests::review(&world.system, caller, id, body).await
 }
 
-async fn newest(world: &World, cast: &Cast, id: RequestId) -> Option<u64> {
+async fn superseding_number(world: &World, cast: &Cast, id: RequestId) -> Option<u64> {
     let shown = requests::show(&world.system, &cast.di, id).await.unwrap().superseded_by.map(|newer| newer.number);
-    let list = requests::list(&world.system, &cast.di, &Filter::default(), &Seek::first()).await.unwrap();
+    let list =
+        requests::list(&world.system, &cast.di, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
     let listed = list.items.into_iter().find(|request| request.id == id).unwrap();
     assert_eq!(listed.superseded_by.map(|newer| newer.number), shown, "lists tell the same");
     shown
 }
 
-async fn count(world: &World, cast: &Cast, id: RequestId, kind: EventKind) -> usize {
+async fn count_events(world: &World, cast: &Cast, id: RequestId, kind: EventKind) -> usize {
     let detail = requests::detail(&world.system, &cast.di, id).await.unwrap();
     detail.timeline.iter().filter(|event| event.kind == Some(kind)).count()
 }
 
 #[tokio::test]
-async fn the_newest_request_that_stands_supersedes_the_older_ones() {
-    let (world, cast) = gated().await;
-    let (first, second, third) =
-        (open(&world, &cast.el).await, open(&world, &cast.bo).await, open(&world, &cast.el).await);
-    assert_eq!(newest(&world, &cast, first.id).await, Some(third.number));
-    assert_eq!(newest(&world, &cast, second.id).await, Some(third.number));
-    assert_eq!(newest(&world, &cast, third.id).await, None);
-    let told = count(&world, &cast, first.id, EventKind::RequestSuperseded).await;
+async fn newest_open_request_supersedes_older_ones() {
+    let (world, cast) = world_with_policy().await;
+    let (first, second, third) = (
+        open_deployment(&world, &cast.el).await,
+        open_deployment(&world, &cast.bo).await,
+        open_deployment(&world, &cast.el).await,
+    );
+    assert_eq!(superseding_number(&world, &cast, first.id).await, Some(third.number));
+    assert_eq!(superseding_number(&world, &cast, second.id).await, Some(third.number));
+    assert_eq!(superseding_number(&world, &cast, third.id).await, None);
+    let told = count_events(&world, &cast, first.id, EventKind::RequestSuperseded).await;
     assert_eq!(told, 1, "what was superseded before is not told again");
-    assert_eq!(count(&world, &cast, second.id, EventKind::RequestSuperseded).await, 1);
+    assert_eq!(count_events(&world, &cast, second.id, EventKind::RequestSuperseded).await, 1);
 
     requests::cancel(&world.system, &cast.el, third.id, "").await.unwrap();
-    assert_eq!(newest(&world, &cast, first.id).await, Some(second.number), "of those that stand");
+    assert_eq!(superseding_number(&world, &cast, first.id).await, Some(second.number), "of those that stand");
     let reject = ReviewBody::new(Verdict::Reject, "");
     requests::review(&world.system, &cast.ana, second.id, reject).await.unwrap();
-    assert_eq!(newest(&world, &cast, first.id).await, None);
+    assert_eq!(superseding_number(&world, &cast, first.id).await, None);
     assert_eq!(approve(&world, &cast.ana, first.id, None).await.unwrap().state, StateName::Approved);
 }
 
 #[tokio::test]
-async fn a_newer_request_whose_deadline_has_come_supersedes_nothing_recorded_or_not() {
-    let (world, cast) = gated().await;
-    let older = open(&world, &cast.el).await;
-    let newer = open(&world, &cast.bo).await;
+async fn expired_request_supersedes_nothing_even_before_upkeep_runs() {
+    let (world, cast) = world_with_policy().await;
+    let older = open_deployment(&world, &cast.el).await;
+    let newer = open_deployment(&world, &cast.bo).await;
     approve(&world, &cast.ana, newer.id, None).await.unwrap();
-    assert_eq!(newest(&world, &cast, older.id).await, Some(newer.number), "an approved one stands");
+    assert_eq!(superseding_number(&world, &cast, older.id).await, Some(newer.number), "an approved one stands");
     world.clock.advance(TimeDelta::hours(24));
-    assert_eq!(newest(&world, &cast, older.id).await, None);
+    assert_eq!(superseding_number(&world, &cast, older.id).await, None);
 }
 
 #[tokio::test]
-async fn what_is_aimed_elsewhere_or_decided_or_of_others_is_left_alone() {
-    let (world, cast) = gated().await;
-    let staging = open_to(&world, &cast.el, "staging").await;
-    let decided = open(&world, &cast.el).await;
+async fn decided_requests_and_other_targets_are_not_superseded() {
+    let (world, cast) = world_with_policy().await;
+    let staging = open_deployment_to(&world, &cast.el, "staging").await;
+    let decided = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.ana, decided.id, None).await.unwrap();
-    open(&world, &cast.bo).await;
+    open_deployment(&world, &cast.bo).await;
     for id in [staging.id, decided.id] {
-        assert_eq!(newest(&world, &cast, id).await, None);
-        assert_eq!(count(&world, &cast, id, EventKind::RequestSuperseded).await, 0);
+        assert_eq!(superseding_number(&world, &cast, id).await, None);
+        assert_eq!(count_events(&world, &cast, id, EventKind::RequestSuperseded).await, 0);
     }
 }
 
 #[tokio::test]
-async fn approving_an_older_request_asks_until_the_newest_is_named() {
-    let (world, cast) = gated().await;
-    let older = open(&world, &cast.el).await;
-    let middle = open(&world, &cast.el).await;
-    let newer = open(&world, &cast.el).await;
+async fn approving_a_superseded_request_must_acknowledge_the_newest() {
+    let (world, cast) = world_with_policy().await;
+    let older = open_deployment(&world, &cast.el).await;
+    let middle = open_deployment(&world, &cast.el).await;
+    let newer = open_deployment(&world, &cast.el).await;
     for named in [None, Some(middle.number)] {
         let refused = approve(&world, &cast.ana, older.id, named).await.unwrap_err();
         assert!(matches!(refused, Error::Refused(Refusal::Superseded { by, .. }) if by == newer.number), "{refused:?}");
@@ -140,23 +144,23 @@ async fn approving_an_older_request_asks_until_the_newest_is_named() {
 }
 
 async fn claim(world: &World, caller: &Caller, id: RequestId, allow_older: bool) -> Result<ClaimView, Error> {
-    let body = ClaimBody { allow_older, ..ClaimBody::of(Digest::of("")) };
+    let body = ClaimBody { allow_older, ..ClaimBody::new(Digest::compute("")) };
     requests::claim(&world.system, caller, id, body, None).await
 }
 
-async fn end(world: &World, caller: &Caller, id: RequestId, status: ResultStatus) {
+async fn report_result(world: &World, caller: &Caller, id: RequestId, status: ResultStatus) {
     let claim_id = requests::show(&world.system, caller, id).await.unwrap().claim.unwrap().claim_id;
     let body = ResultBody { claim_id, status, detail: String::new() };
     requests::report(&world.system, caller, id, body).await.unwrap();
 }
 
 #[tokio::test]
-async fn an_older_approval_runs_after_a_newer_release_only_where_somebody_allows_it() {
-    let (world, cast) = gated().await;
+async fn older_release_runs_after_a_newer_one_only_if_explicitly_allowed() {
+    let (world, cast) = world_with_policy().await;
     let (system, el) = (&world.system, &cast.el);
     let mut approved = Vec::new();
     for _ in 0..4 {
-        let id = open(&world, el).await.id;
+        let id = open_deployment(&world, el).await.id;
         approved.push(approve(&world, &cast.ana, id, None).await.unwrap());
         world.clock.advance(TimeDelta::minutes(1));
     }
@@ -165,11 +169,11 @@ async fn an_older_approval_runs_after_a_newer_release_only_where_somebody_allows
 
     claim(&world, el, newest.id, false).await.unwrap();
     assert!(!world.can_run(el, first.id).await, "it runs");
-    end(&world, el, newest.id, ResultStatus::Failed).await;
+    report_result(&world, el, newest.id, ResultStatus::Failed).await;
     assert!(world.can_run(el, first.id).await, "what failed is not out");
 
     claim(&world, el, third.id, false).await.unwrap();
-    end(&world, el, third.id, ResultStatus::Succeeded).await;
+    report_result(&world, el, third.id, ResultStatus::Succeeded).await;
     assert!(!world.can_run(el, first.id).await);
     let refused = claim(&world, el, first.id, false).await.unwrap_err();
     let newer = Violation::newer_released(third.number);
@@ -177,23 +181,23 @@ async fn an_older_approval_runs_after_a_newer_release_only_where_somebody_allows
     assert_eq!(requests::show(system, el, first.id).await.unwrap().blocked_by, [newer]);
 
     claim(&world, el, first.id, true).await.unwrap();
-    assert_eq!(count(&world, &cast, first.id, EventKind::OlderAllowed).await, 1);
+    assert_eq!(count_events(&world, &cast, first.id, EventKind::OlderAllowed).await, 1);
     requests::allow_older(system, el, second.id).await.unwrap();
     claim(&world, el, second.id, false).await.unwrap();
-    assert!(no(requests::allow_older(system, el, third.id).await).contains("no newer request"));
+    assert!(error_text(requests::allow_older(system, el, third.id).await).contains("no newer request"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn of_claims_at_once_an_older_release_never_runs_after_a_newer_one() {
-    let (world, cast) = gated().await;
+async fn concurrent_claims_never_run_an_older_release_after_a_newer_one() {
+    let (world, cast) = world_with_policy().await;
     for _ in 0..6 {
-        let (older, newer) = (open(&world, &cast.el).await, open(&world, &cast.el).await);
+        let (older, newer) = (open_deployment(&world, &cast.el).await, open_deployment(&world, &cast.el).await);
         approve(&world, &cast.ana, newer.id, None).await.unwrap();
         approve(&world, &cast.ana, older.id, Some(newer.number)).await.unwrap();
         let (first, second) =
             tokio::join!(claim(&world, &cast.el, older.id, false), claim(&world, &cast.el, newer.id, false));
         second.unwrap();
-        let told = world.told(&cast.di).await;
+        let told = world.audit_lines(&cast.di).await;
         let claimed = |number: u64| {
             let says = format!("started running the request [#{number} ");
             told.iter().position(|line| line.contains(&says))
@@ -204,10 +208,10 @@ async fn of_claims_at_once_an_older_release_never_runs_after_a_newer_one() {
 }
 
 #[tokio::test]
-async fn an_approval_that_names_what_has_run_is_not_out_of_date() {
-    let (world, cast) = gated().await;
-    let older = open(&world, &cast.el).await;
-    let newer = open(&world, &cast.el).await;
+async fn approval_that_acknowledges_the_newer_release_can_be_claimed() {
+    let (world, cast) = world_with_policy().await;
+    let older = open_deployment(&world, &cast.el).await;
+    let newer = open_deployment(&world, &cast.el).await;
     approve(&world, &cast.ana, newer.id, None).await.unwrap();
     claim(&world, &cast.el, newer.id, false).await.unwrap();
     world.clock.advance(TimeDelta::minutes(1));
@@ -216,14 +220,14 @@ async fn an_approval_that_names_what_has_run_is_not_out_of_date() {
 }
 
 #[tokio::test]
-async fn where_the_organization_wants_it_older_requests_are_cancelled() {
-    let (world, cast) = gated().await;
-    wants_cancelled(&world, &cast).await;
-    let older = open(&world, &cast.el).await;
-    let newer = open(&world, &cast.bo).await;
+async fn older_requests_are_cancelled_if_the_organization_enables_it() {
+    let (world, cast) = world_with_policy().await;
+    enable_auto_cancel(&world, &cast).await;
+    let older = open_deployment(&world, &cast.el).await;
+    let newer = open_deployment(&world, &cast.bo).await;
     let seen = requests::show(&world.system, &cast.di, older.id).await.unwrap();
     assert_eq!((seen.state, seen.superseded_by), (StateName::Cancelled, None));
-    let told = world.told(&cast.di).await;
+    let told = world.audit_lines(&cast.di).await;
     let number = newer.number;
     assert_eq!(
         told[told.len() - 2..],
@@ -238,8 +242,8 @@ async fn where_the_organization_wants_it_older_requests_are_cancelled() {
 }
 
 #[tokio::test]
-async fn an_act_on_a_resource_supersedes_too_and_a_refused_opening_does_not() {
-    let (world, cast) = gated().await;
+async fn freeze_requests_supersede_and_invalid_requests_do_not() {
+    let (world, cast) = world_with_policy().await;
     let mut guard = production_gate_body();
     guard.name = "Freezes".into();
     guard.actions = vec!["environment.freeze".into()];
@@ -253,19 +257,19 @@ async fn an_act_on_a_resource_supersedes_too_and_a_refused_opening_does_not() {
     };
     let (first, second) = (freeze().await, freeze().await);
     let number = requests::show(&world.system, &cast.di, second).await.unwrap().number;
-    assert_eq!(newest(&world, &cast, first).await, Some(number));
+    assert_eq!(superseding_number(&world, &cast, first).await, Some(number));
 
-    let older = open(&world, &cast.el).await;
+    let older = open_deployment(&world, &cast.el).await;
     let body = OpenBody { action: "release.deploy".into(), reason: "x".into(), ..OpenBody::default() };
     assert!(requests::open(&world.system, &cast.bo, body, None).await.is_err());
-    assert_eq!(newest(&world, &cast, older.id).await, None);
+    assert_eq!(superseding_number(&world, &cast, older.id).await, None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn requests_opened_at_once_miss_none_of_each_other() {
-    let (world, cast) = gated().await;
-    wants_cancelled(&world, &cast).await;
-    let opened = join_all((0..8).map(|_| open(&world, &cast.el))).await;
+async fn concurrent_requests_leave_only_the_newest_pending() {
+    let (world, cast) = world_with_policy().await;
+    enable_auto_cancel(&world, &cast).await;
+    let opened = join_all((0..8).map(|_| open_deployment(&world, &cast.el))).await;
     let mut states = Vec::new();
     for request in &opened {
         states.push((request.number, requests::show(&world.system, &cast.di, request.id).await.unwrap().state));
@@ -277,18 +281,18 @@ async fn requests_opened_at_once_miss_none_of_each_other() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn an_opening_and_reviews_of_what_it_supersedes_at_once_leave_one_of_two_true_stories() {
-    let (world, cast) = gated().await;
-    wants_cancelled(&world, &cast).await;
+async fn concurrent_superseding_and_approval_have_one_winner() {
+    let (world, cast) = world_with_policy().await;
+    enable_auto_cancel(&world, &cast).await;
     for _ in 0..6 {
-        let older = open(&world, &cast.el).await;
+        let older = open_deployment(&world, &cast.el).await;
         let (reviewed, by_another, newer) = tokio::join!(
             approve(&world, &cast.ana, older.id, None),
             approve(&world, &cast.bo, older.id, None),
-            open(&world, &cast.el),
+            open_deployment(&world, &cast.el),
         );
         let state = requests::show(&world.system, &cast.di, older.id).await.unwrap().state;
-        let marked = count(&world, &cast, older.id, EventKind::RequestSuperseded).await;
+        let marked = count_events(&world, &cast, older.id, EventKind::RequestSuperseded).await;
         match [reviewed, by_another].iter().filter(|result| result.is_ok()).count() {
             0 => assert_eq!((state, marked), (StateName::Cancelled, 1)),
             _ => assert_eq!((state, marked), (StateName::Approved, 0)),
@@ -298,10 +302,10 @@ async fn an_opening_and_reviews_of_what_it_supersedes_at_once_leave_one_of_two_t
 }
 
 #[tokio::test]
-async fn requests_from_before_the_migration_are_compared_as_well() {
-    let (world, cast) = gated().await;
-    let older = open(&world, &cast.el).await;
-    let newer = open(&world, &cast.el).await;
+async fn requests_from_before_the_migration_can_be_superseded() {
+    let (world, cast) = world_with_policy().await;
+    let older = open_deployment(&world, &cast.el).await;
+    let newer = open_deployment(&world, &cast.el).await;
     requests::gated::freeze(&world.system, &cast.di, cast.production, "Incident").await.unwrap();
     let aims = async || {
         let database = Database::connect(&world.database.url).await.unwrap();
@@ -318,20 +322,23 @@ async fn requests_from_before_the_migration_are_compared_as_well() {
     world.migrate_again_since("m0009_superseding").await;
     assert_eq!(aims().await, as_opened);
     assert_eq!(as_opened.iter().flatten().count(), 3, "all but the binding: {as_opened:?}");
-    assert_eq!(newest(&world, &cast, older.id).await, Some(newer.number));
+    assert_eq!(superseding_number(&world, &cast, older.id).await, Some(newer.number));
 }
 
 #[tokio::test]
-async fn a_nudge_is_told_once_in_four_hours() {
-    let (world, cast) = gated().await;
+async fn nudge_is_allowed_after_a_day_and_then_every_four_hours() {
+    let (world, cast) = world_with_policy().await;
     let system = &world.system;
-    let request = open(&world, &cast.el).await;
-    assert!(no(requests::nudge(system, &cast.el, request.id).await).contains("once the request has waited for a day"));
+    let request = open_deployment(&world, &cast.el).await;
+    assert!(
+        error_text(requests::nudge(system, &cast.el, request.id).await)
+            .contains("once the request has waited for a day")
+    );
     world.clock.advance(TimeDelta::hours(25));
     let nudged = requests::nudge(system, &cast.el, request.id).await.unwrap();
     assert_eq!(nudged.nudge.unwrap().last, Some(system.now()));
     assert_eq!(
-        *world.told(&cast.di).await.last().unwrap(),
+        *world.audit_lines(&cast.di).await.last().unwrap(),
         format!("El nudged Ana, Bo and 2 others [#{} release.deploy to api / production]", request.number)
     );
     assert!(matches!(
@@ -340,15 +347,15 @@ async fn a_nudge_is_told_once_in_four_hours() {
     ));
     world.clock.advance(TimeDelta::hours(4));
     requests::nudge(system, &cast.di, request.id).await.unwrap();
-    assert_eq!(count(&world, &cast, request.id, EventKind::RequestNudged).await, 2);
+    assert_eq!(count_events(&world, &cast, request.id, EventKind::RequestNudged).await, 2);
 }
 
 #[tokio::test]
-async fn others_and_tokens_nudge_nobody_and_another_organizations_request_is_not_found() {
-    let (world, cast) = gated().await;
-    let request = open(&world, &cast.el).await;
+async fn other_members_tokens_and_other_organizations_cannot_nudge() {
+    let (world, cast) = world_with_policy().await;
+    let request = open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::hours(25));
-    let nudge = async |caller: &Caller| no(requests::nudge(&world.system, caller, request.id).await);
+    let nudge = async |caller: &Caller| error_text(requests::nudge(&world.system, caller, request.id).await);
     assert_eq!(nudge(&cast.ana).await, "you need the permission requests.manage for that");
     let token = world.token(&cast.di, &["requests.open", "requests.read"]).await;
     assert_eq!(nudge(&token).await, "API tokens can't nudge people");
@@ -356,11 +363,11 @@ async fn others_and_tokens_nudge_nobody_and_another_organizations_request_is_not
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn of_nudges_at_once_one_is_told() {
-    let (world, cast) = gated().await;
-    let request = open(&world, &cast.el).await;
+async fn only_one_of_several_concurrent_nudges_succeeds() {
+    let (world, cast) = world_with_policy().await;
+    let request = open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::hours(25));
     let results = join_all((0..6).map(|_| requests::nudge(&world.system, &cast.el, request.id))).await;
     assert_eq!(results.iter().filter(|result| result.is_ok()).count(), 1, "{results:?}");
-    assert_eq!(count(&world, &cast, request.id, EventKind::RequestNudged).await, 1);
+    assert_eq!(count_events(&world, &cast, request.id, EventKind::RequestNudged).await, 1);
 }

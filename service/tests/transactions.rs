@@ -8,29 +8,29 @@ use std::pin::pin;
 use std::task::Poll;
 use std::time::Duration;
 
-async fn note(tx: &Tx, number: i64) {
+async fn insert_note(tx: &Tx, number: i64) {
     tx.execute_unprepared(&format!("INSERT INTO notes VALUES ({number})")).await.unwrap();
 }
 
-async fn notes(tx: &Tx) -> i64 {
+async fn count_notes(tx: &Tx) -> i64 {
     let count = Statement::from_string(tx.get_database_backend(), "SELECT count(*) FROM notes");
     tx.query_one_raw(count).await.unwrap().unwrap().try_get_by_index(0).unwrap()
 }
 
-async fn with_notes(store: &Store) {
+async fn create_notes_table(store: &Store) {
     let tx = store.write().await.unwrap();
     tx.execute_unprepared("CREATE TABLE notes (number INTEGER)").await.unwrap();
     tx.commit().await.unwrap();
 }
 
 /// Runs `work`, but cancels it if it's still pending after `max_polls` polls.
-async fn given_up(after: i64, work: impl Future) {
+async fn cancel_after_polls(max_polls: i64, work: impl Future) {
     let mut work = pin!(work);
-    let mut looks = 0;
+    let mut polls = 0;
     std::future::poll_fn(|context| {
-        looks += 1;
+        polls += 1;
         match work.as_mut().poll(context) {
-            Poll::Pending if looks < after => Poll::Pending,
+            Poll::Pending if polls < max_polls => Poll::Pending,
             _ => Poll::Ready(()),
         }
     })
@@ -38,52 +38,52 @@ async fn given_up(after: i64, work: impl Future) {
 }
 
 #[tokio::test]
-async fn a_writer_who_gives_up_takes_nothing_from_one_who_is_answered() {
+async fn cancelled_writer_does_not_undo_another_writers_commit() {
     let database = Database::empty().await;
     let store = Store::connect(&database.url).await.unwrap();
-    with_notes(&store).await;
+    create_notes_table(&store).await;
     for after in 1..=8 {
         let first = store.write().await.unwrap();
-        note(&first, after).await;
+        insert_note(&first, after).await;
         // The second writer queues for the lock, and begins before the first one's commit completes.
         let second = async {
             let tx = store.write().await.unwrap();
-            note(&tx, -after).await;
+            insert_note(&tx, -after).await;
         };
-        let (kept, ()) = tokio::join!(first.commit(), given_up(after, second));
+        let (kept, ()) = tokio::join!(first.commit(), cancel_after_polls(after, second));
         kept.unwrap();
-        assert_eq!(notes(&store.read().await.unwrap()).await, after, "given up at look {after}");
+        assert_eq!(count_notes(&store.read().await.unwrap()).await, after, "given up at look {after}");
     }
 }
 
 #[tokio::test]
-async fn a_page_sees_what_it_wrote_though_another_part_of_it_read_meanwhile() {
+async fn page_render_sees_its_own_write_despite_an_earlier_read() {
     let world = world().await;
-    with_notes(&world.system.store).await;
+    create_notes_table(&world.system.store).await;
     let page = world.system.for_one_page().store;
     let writing = page.write().await.unwrap();
-    note(&writing, 1).await;
-    assert_eq!(notes(&page.read().await.unwrap()).await, 0);
+    insert_note(&writing, 1).await;
+    assert_eq!(count_notes(&page.read().await.unwrap()).await, 0);
     writing.commit().await.unwrap();
-    assert_eq!(notes(&page.read().await.unwrap()).await, 1);
+    assert_eq!(count_notes(&page.read().await.unwrap()).await, 1);
 }
 
 #[tokio::test]
-async fn a_page_reads_one_state() {
+async fn page_render_reads_one_consistent_snapshot() {
     let world = world().await;
     let store = &world.system.store;
-    with_notes(store).await;
+    create_notes_table(store).await;
     let page = world.system.for_one_page().store;
-    assert_eq!(notes(&page.read().await.unwrap()).await, 0);
+    assert_eq!(count_notes(&page.read().await.unwrap()).await, 0);
     let tx = store.write().await.unwrap();
-    note(&tx, 1).await;
+    insert_note(&tx, 1).await;
     tx.commit().await.unwrap();
-    assert_eq!(notes(&page.read().await.unwrap()).await, 0);
-    assert_eq!(notes(&store.read().await.unwrap()).await, 1);
+    assert_eq!(count_notes(&page.read().await.unwrap()).await, 0);
+    assert_eq!(count_notes(&store.read().await.unwrap()).await, 1);
 }
 
 #[tokio::test]
-async fn pages_that_take_long_leave_connections_to_others() {
+async fn slow_page_renders_do_not_exhaust_the_connection_pool() {
     let world = world().await;
     let pages: Vec<_> = (0..20).map(|_| world.system.for_one_page()).collect();
     for page in &pages {
@@ -93,13 +93,13 @@ async fn pages_that_take_long_leave_connections_to_others() {
 }
 
 #[tokio::test]
-async fn connections_of_a_busy_moment_are_closed_and_those_in_use_are_not() {
+async fn spare_connections_are_closed_but_connections_in_use_stay_open() {
     let database = Database::empty().await;
     let store = Store::connect(&database.url).await.unwrap();
     if store.sqlite_connections().is_none() {
         return store.close_spare_connections().await.unwrap();
     }
-    with_notes(&store).await;
+    create_notes_table(&store).await;
     let mut busy = Vec::new();
     for _ in 0..16 {
         busy.push(store.read().await.unwrap());
@@ -116,23 +116,23 @@ async fn connections_of_a_busy_moment_are_closed_and_those_in_use_are_not() {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     assert_eq!(store.sqlite_connections(), Some(5), "four that are idle, and one in use");
-    assert_eq!(notes(&busy[0]).await, 0);
+    assert_eq!(count_notes(&busy[0]).await, 0);
 }
 
 #[tokio::test]
-async fn a_caller_that_hangs_up_leaves_no_transaction_open() {
+async fn cancelled_call_leaves_no_transaction_open() {
     let world = world().await;
     let store = &world.system.store;
-    with_notes(store).await;
+    create_notes_table(store).await;
     for after in (1..=12).cycle().take(48) {
-        given_up(after, async { notes(&store.read().await.unwrap()).await }).await;
-        given_up(after, async {
+        cancel_after_polls(after, async { count_notes(&store.read().await.unwrap()).await }).await;
+        cancel_after_polls(after, async {
             let tx = store.write().await.unwrap();
-            note(&tx, after).await;
+            insert_note(&tx, after).await;
             tx.commit().await.unwrap();
         })
         .await;
-        notes(&store.read().await.unwrap()).await;
+        count_notes(&store.read().await.unwrap()).await;
     }
     store.write().await.unwrap().commit().await.unwrap();
     if store.sqlite_connections().is_some() {

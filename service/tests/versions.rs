@@ -1,32 +1,32 @@
 //! Policy versions (history, comparison and restoring), and the findings of policy analysis.
 
-use crate::support::{Cast, World, field, no, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world_with_cast};
 use governance::analysis::{Change, PolicyFlaw};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::samples::production_gate_body;
 use governance::wire::policies::{BindBody, Gated, VersionBody};
 use governance::wire::requests::{OpenBody, TargetBody};
-use service::page::Seek;
+use service::page::PageRequest;
 use service::{Error, bindings, policies, requests};
 
-fn asking(approvals: i64) -> PolicyBody {
+fn policy_requiring(approvals: i64) -> PolicyBody {
     let mut body = production_gate_body();
     body.quorum = Default::default();
     body.quorum.min_approvals = approvals;
     body
 }
 
-async fn save(world: &World, cast: &Cast, id: TemplateId, policy: PolicyBody) -> policies::Saved {
+async fn save_version(world: &World, cast: &Cast, id: TemplateId, policy: PolicyBody) -> policies::PolicySaveResult {
     let body = VersionBody { base_version: None, policy, reason: String::new(), confirm: None };
     policies::save(&world.system, &cast.di, id, &body).await.unwrap()
 }
 
 /// Creates an unbound policy with three versions, which need 2, 1 and 3 approvals.
-async fn three_versions(world: &World, cast: &Cast) -> TemplateId {
-    let id = policies::create(&world.system, &cast.di, &asking(2), None).await.unwrap().id;
-    save(world, cast, id, asking(1)).await;
-    save(world, cast, id, asking(3)).await;
+async fn create_three_versions(world: &World, cast: &Cast) -> TemplateId {
+    let id = policies::create(&world.system, &cast.di, &policy_requiring(2), None).await.unwrap().id;
+    save_version(world, cast, id, policy_requiring(1)).await;
+    save_version(world, cast, id, policy_requiring(3)).await;
     id
 }
 
@@ -36,13 +36,13 @@ async fn bind(world: &World, cast: &Cast, id: TemplateId, environment: &str) {
 }
 
 #[tokio::test]
-async fn every_version_tells_which_fields_it_changed_by_the_names_of_now() {
+async fn each_version_lists_its_changed_fields_using_current_names() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
-    let mut with_team = asking(3);
+    let id = create_three_versions(&world, &cast).await;
+    let mut with_team = policy_requiring(3);
     with_team.quorum.required_team_ids = vec!["SRE".into()];
-    save(&world, &cast, id, with_team).await;
-    let versions = policies::versions(&world.system, &cast.el, id, &Seek::first()).await.unwrap().items;
+    save_version(&world, &cast, id, with_team).await;
+    let versions = policies::versions(&world.system, &cast.el, id, &PageRequest::first()).await.unwrap().items;
     let told = versions.iter().map(|version| {
         let changes = version.changes.iter().map(|c| format!("{}: {} -> {}", c.field, c.was, c.is));
         format!("{} {}", version.version, changes.collect::<Vec<_>>().join("; "))
@@ -54,13 +54,13 @@ async fn every_version_tells_which_fields_it_changed_by_the_names_of_now() {
 }
 
 #[tokio::test]
-async fn a_page_of_versions_ends_with_what_its_last_one_changed_of_the_one_beyond() {
+async fn version_changes_are_correct_across_page_boundaries() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
-    let all = policies::versions(&world.system, &cast.el, id, &Seek::first()).await.unwrap();
+    let id = create_three_versions(&world, &cast).await;
+    let all = policies::versions(&world.system, &cast.el, id, &PageRequest::first()).await.unwrap();
     assert_eq!(all.next, None);
     let page = async |after| {
-        let seek = Seek { after, limit: Some(1) };
+        let seek = PageRequest { after, limit: Some(1) };
         policies::versions(&world.system, &cast.el, id, &seek).await.unwrap()
     };
     let (mut paged, mut after) = (Vec::new(), None);
@@ -73,20 +73,20 @@ async fn a_page_of_versions_ends_with_what_its_last_one_changed_of_the_one_beyon
         }
     }
     assert_eq!(paged, all.items);
-    let seek = Seek { after: Some("newest".into()), limit: None };
+    let seek = PageRequest { after: Some("newest".into()), limit: None };
     assert!(matches!(policies::versions(&world.system, &cast.el, id, &seek).await, Err(Error::Invalid(_))));
 }
 
 #[tokio::test]
-async fn policies_are_listed_in_their_current_version_live_and_archived_apart() {
+async fn active_and_archived_policies_are_listed_separately_at_latest_version() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
-    let mut old = asking(1);
+    let id = create_three_versions(&world, &cast).await;
+    let mut old = policy_requiring(1);
     old.name = "Old".into();
     let old = policies::create(&world.system, &cast.di, &old, None).await.unwrap().id;
     policies::archive(&world.system, &cast.di, old, "").await.unwrap();
     let list = async |archived| {
-        let page = policies::list(&world.system, &cast.el, archived, &Seek::first()).await.unwrap();
+        let page = policies::list(&world.system, &cast.el, archived, &PageRequest::first()).await.unwrap();
         let told = page.items.into_iter().map(|policy| (policy.id, policy.version, policy.body.quorum.min_approvals));
         told.collect::<Vec<_>>()
     };
@@ -98,7 +98,7 @@ async fn policies_are_listed_in_their_current_version_live_and_archived_apart() 
 async fn pending_requests_under_an_older_version_are_counted_until_they_are_re_evaluated() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
-    let id = policies::create(system, &cast.di, &asking(1), None).await.unwrap().id;
+    let id = policies::create(system, &cast.di, &policy_requiring(1), None).await.unwrap().id;
     bind(&world, &cast, id, "api/production").await;
     let body = OpenBody {
         action: "release.deploy".into(),
@@ -106,9 +106,9 @@ async fn pending_requests_under_an_older_version_are_counted_until_they_are_re_e
         ..OpenBody::default()
     };
     let older = requests::open(system, &cast.el, body.clone(), None).await.unwrap().request;
-    let count = async || requests::on_older_versions(system, &cast.el, id).await.unwrap();
+    let count = async || requests::count_on_older_versions(system, &cast.el, id).await.unwrap();
     assert_eq!(count().await, 0);
-    save(&world, &cast, id, asking(2)).await;
+    save_version(&world, &cast, id, policy_requiring(2)).await;
     requests::open(system, &cast.el, body, None).await.unwrap();
     assert_eq!(count().await, 1, "the second one is under the new version");
     requests::reevaluate(system, &cast.di, older.id).await.unwrap();
@@ -116,9 +116,9 @@ async fn pending_requests_under_an_older_version_are_counted_until_they_are_re_e
 }
 
 #[tokio::test]
-async fn any_two_versions_compare_and_by_default_the_last_two() {
+async fn any_two_versions_can_be_compared_defaulting_to_the_last_two() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
+    let id = create_three_versions(&world, &cast).await;
     let change = async |from, to| {
         let view = policies::compare(&world.system, &cast.el, id, from, to).await.unwrap();
         (view.from, view.to.unwrap(), view.change)
@@ -139,8 +139,8 @@ async fn any_two_versions_compare_and_by_default_the_last_two() {
 #[tokio::test]
 async fn a_draft_is_compared_with_the_current_version_where_the_policy_is_bound() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
-    let mut only_production = asking(3);
+    let id = create_three_versions(&world, &cast).await;
+    let mut only_production = policy_requiring(3);
     only_production.conditions.environments = vec!["production".into()];
     let view = policies::compare_draft(&world.system, &cast.di, id, &only_production).await.unwrap();
     assert_eq!((view.from, view.to, view.change), (3, None, Change::Weaker));
@@ -157,31 +157,31 @@ async fn a_draft_is_compared_with_the_current_version_where_the_policy_is_bound(
     assert_eq!(view.change, Change::Same, "bound to production alone nothing changes");
     assert_eq!(view.fields.len(), 1);
 
-    let refused = policies::compare_draft(&world.system, &cast.di, id, &asking(0)).await;
-    assert!(field(refused, "quorum.minApprovals").contains("requires nothing"));
-    let without = policies::compare_draft(&world.system, &cast.el, id, &asking(1)).await;
+    let refused = policies::compare_draft(&world.system, &cast.di, id, &policy_requiring(0)).await;
+    assert!(field_error(refused, "quorum.minApprovals").contains("requires nothing"));
+    let without = policies::compare_draft(&world.system, &cast.el, id, &policy_requiring(1)).await;
     assert!(matches!(without, Err(Error::Forbidden(_))));
 }
 
 #[tokio::test]
-async fn a_new_policy_is_looked_at_before_it_is_saved() {
+async fn new_policy_is_analyzed_before_it_is_saved() {
     let (world, cast) = world_with_cast().await;
-    let mut typed = asking(1);
-    assert!(policies::findings_of_new(&world.system, &cast.di, &typed).await.unwrap().is_empty());
+    let mut typed = policy_requiring(1);
+    assert!(policies::findings_for_new_policy(&world.system, &cast.di, &typed).await.unwrap().is_empty());
     typed.conditions.environments = vec!["prodution".into()];
-    let found = policies::findings_of_new(&world.system, &cast.di, &typed).await.unwrap();
+    let found = policies::findings_for_new_policy(&world.system, &cast.di, &typed).await.unwrap();
     let [finding] = &found[..] else { panic!("{found:?}") };
     assert!(finding.says.contains("named prodution") && finding.advice == "Did you mean production?", "{finding:?}");
-    let without = policies::findings_of_new(&world.system, &cast.el, &typed).await;
+    let without = policies::findings_for_new_policy(&world.system, &cast.el, &typed).await;
     assert!(matches!(without, Err(Error::Forbidden(_))));
 }
 
 #[tokio::test]
-async fn a_draft_of_another_scope_is_not_compared_at_the_places_of_the_current_one() {
+async fn comparing_a_draft_with_another_scope_ignores_current_bindings() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
+    let id = create_three_versions(&world, &cast).await;
     bind(&world, &cast, id, "api/production").await;
-    let mut wider = asking(3);
+    let mut wider = policy_requiring(3);
     wider.scope = "organization".into();
     wider.conditions.environments = vec!["production".into()];
     let view = policies::compare_draft(&world.system, &cast.di, id, &wider).await.unwrap();
@@ -190,9 +190,9 @@ async fn a_draft_of_another_scope_is_not_compared_at_the_places_of_the_current_o
 }
 
 #[tokio::test]
-async fn findings_are_looked_for_anew_where_anything_changed() {
+async fn findings_are_recomputed_after_a_change() {
     let (world, cast) = world_with_cast().await;
-    let mut named = asking(1);
+    let mut named = policy_requiring(1);
     named.conditions.environments = vec!["production".into(), "qa".into()];
     let id = policies::create(&world.system, &cast.di, &named, None).await.unwrap().id;
     bind(&world, &cast, id, "api/production").await;
@@ -202,18 +202,18 @@ async fn findings_are_looked_for_anew_where_anything_changed() {
     };
     assert_eq!(found().await, [PolicyFlaw::UnknownEnvironment]);
     assert_eq!(found().await, [PolicyFlaw::UnknownEnvironment]);
-    world.environment(&cast.di, "api", "qa", None).await;
+    world.create_environment(&cast.di, "api", "qa", None).await;
     assert_eq!(found().await, []);
 }
 
 #[tokio::test]
-async fn restoring_makes_a_new_version_and_leaves_the_history() {
+async fn restoring_creates_a_new_version_and_keeps_the_history() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
+    let id = create_three_versions(&world, &cast).await;
     let saved = policies::restore(&world.system, &cast.di, id, 1, "").await.unwrap();
     assert_eq!((saved.policy.version, saved.outcome), (4, Some(Gated::Done { request: None })));
     assert_eq!(saved.policy.body.quorum.min_approvals, 2);
-    let versions = policies::versions(&world.system, &cast.di, id, &Seek::first()).await.unwrap().items;
+    let versions = policies::versions(&world.system, &cast.di, id, &PageRequest::first()).await.unwrap().items;
     assert_eq!(versions.iter().map(|v| v.body.quorum.min_approvals).collect::<Vec<_>>(), [2, 3, 1, 2]);
     assert_eq!(versions[0].saved_by.name, "Di");
 
@@ -224,14 +224,14 @@ async fn restoring_makes_a_new_version_and_leaves_the_history() {
 }
 
 #[tokio::test]
-async fn restoring_a_bound_policy_waits_for_the_approvals_that_it_asks_for_itself() {
+async fn restoring_a_policy_that_protects_itself_requires_approval() {
     let (world, cast) = world_with_cast().await;
-    let mut every_action = asking(1);
+    let mut every_action = policy_requiring(1);
     every_action.actions.clear();
     let id = policies::create(&world.system, &cast.di, &every_action, None).await.unwrap().id;
     let mut stricter = every_action.clone();
     stricter.quorum.min_approvals = 2;
-    save(&world, &cast, id, stricter).await;
+    save_version(&world, &cast, id, stricter).await;
     bind(&world, &cast, id, "api/production").await;
     let saved = policies::restore(&world.system, &cast.di, id, 1, "Too slow").await.unwrap();
     assert!(matches!(saved.outcome, Some(Gated::Pending { .. })), "{:?}", saved.outcome);
@@ -239,23 +239,23 @@ async fn restoring_a_bound_policy_waits_for_the_approvals_that_it_asks_for_itsel
 }
 
 #[tokio::test]
-async fn a_version_that_names_a_team_that_is_gone_is_not_restored() {
+async fn version_that_names_a_deleted_team_cannot_be_restored() {
     let (world, cast) = world_with_cast().await;
-    let mut named = asking(1);
-    named.quorum.required_team_ids = vec![world.team(&cast.di, "ghosts", &[&cast.ana]).await.to_string()];
+    let mut named = policy_requiring(1);
+    named.quorum.required_team_ids = vec![world.create_team(&cast.di, "ghosts", &[&cast.ana]).await.to_string()];
     let id = policies::create(&world.system, &cast.di, &named, None).await.unwrap().id;
-    save(&world, &cast, id, asking(1)).await;
+    save_version(&world, &cast, id, policy_requiring(1)).await;
     let ghosts = service::directory::teams::list(&world.system, &cast.di).await.unwrap();
     let ghosts = ghosts.into_iter().find(|team| team.name == "ghosts").unwrap().id;
     service::directory::teams::delete(&world.system, &cast.di, ghosts.into(), None).await.unwrap();
     let refused = policies::restore(&world.system, &cast.di, id, 1, "").await;
-    assert!(field(refused, "quorum.requiredTeamIds").contains("not found"));
+    assert!(field_error(refused, "quorum.requiredTeamIds").contains("not found"));
 }
 
 #[tokio::test]
-async fn findings_tell_of_the_live_policies_alone() {
+async fn findings_ignore_archived_policies() {
     let (world, cast) = world_with_cast().await;
-    let id = three_versions(&world, &cast).await;
+    let id = create_three_versions(&world, &cast).await;
     let found = async || {
         let all = policies::findings(&world.system, &cast.el).await.unwrap();
         all.into_iter().map(|finding| (finding.code, finding.policy.id)).collect::<Vec<_>>()
@@ -263,7 +263,7 @@ async fn findings_tell_of_the_live_policies_alone() {
     assert_eq!(found().await, [(PolicyFlaw::Unbound, id.0)]);
     bind(&world, &cast, id, "api/production").await;
     assert_eq!(found().await, []);
-    let mut lax = asking(1);
+    let mut lax = policy_requiring(1);
     lax.name = "Lax".into();
     let lax = policies::create(&world.system, &cast.di, &lax, None).await.unwrap().id;
     bind(&world, &cast, lax, "api/production").await;
@@ -271,5 +271,5 @@ async fn findings_tell_of_the_live_policies_alone() {
     policies::archive(&world.system, &cast.di, id, "").await.unwrap();
     assert_eq!(found().await, []);
     let token = world.token(&cast.di, &["requests.open"]).await;
-    assert!(no(policies::findings(&world.system, &token).await).contains("requests.read"));
+    assert!(error_text(policies::findings(&world.system, &token).await).contains("requests.read"));
 }

@@ -1,6 +1,6 @@
 //! Webhooks and their outbox: queueing, leasing, signing, retrying and purging deliveries.
 
-use crate::support::{Cast, World, field, no, world, world_with_cast};
+use crate::support::{Cast, World, error_text, field_error, world, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use governance::action::ActionBody;
@@ -12,16 +12,16 @@ use governance::wire::directory::TeamBody;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use governance::{Permission, wire::directory::TeamView};
-use messages::outgoing::{CdEventsVersion, DEAD_MOST, Format, MOST_ATTEMPTS, Message, Outcome};
+use messages::outgoing::{CdEventsVersion, DeliveryOutcome, Format, MAX_ATTEMPTS, MAX_DEAD_DELIVERIES, WebhookMessage};
 use messages::webhooks::{DeliveryState, DeliveryView, RotateBody, WebhookBody, WebhookCreated};
 use sea_orm::ConnectionTrait;
 use service::directory::teams;
 use service::outbox::{HttpAttempt, Outbox, OutgoingDelivery, Webhooks};
-use service::page::Seek;
+use service::page::PageRequest;
 use service::{Caller, Error, Idempotency, System, actions, bindings, policies, requests, webhooks};
 use std::time::Duration;
 
-fn body(name: &str, events: &[&str]) -> WebhookBody {
+fn webhook_body(name: &str, events: &[&str]) -> WebhookBody {
     WebhookBody {
         name: name.into(),
         format: None,
@@ -33,19 +33,19 @@ fn body(name: &str, events: &[&str]) -> WebhookBody {
     }
 }
 
-async fn create(world: &World, cast: &Cast, name: &str, events: &[&str]) -> WebhookCreated {
-    webhooks::create(&world.system, &cast.di, body(name, events), None).await.unwrap()
+async fn create_webhook(world: &World, cast: &Cast, name: &str, events: &[&str]) -> WebhookCreated {
+    webhooks::create(&world.system, &cast.di, webhook_body(name, events), None).await.unwrap()
 }
 
 /// Creates a team, which records a `team.created` event.
-async fn happen(world: &World, caller: &Caller, name: &str) -> TeamView {
+async fn trigger_team_event(world: &World, caller: &Caller, name: &str) -> TeamView {
     let body = TeamBody { name: name.into(), members: Vec::new() };
     teams::create(&world.system, caller, body, None).await.unwrap()
 }
 
-fn answered(system: &System, status: u16, retry_after: Option<&str>) -> HttpAttempt {
+fn attempt_with_status(system: &System, status: u16, retry_after: Option<&str>) -> HttpAttempt {
     HttpAttempt {
-        outcome: Outcome::of_answer(status, retry_after, system.now()),
+        outcome: DeliveryOutcome::from_response(status, retry_after, system.now()),
         status: Some(status),
         at: system.now(),
         took: Duration::from_millis(12),
@@ -53,45 +53,45 @@ fn answered(system: &System, status: u16, retry_after: Option<&str>) -> HttpAtte
     }
 }
 
-async fn take(world: &World) -> Vec<OutgoingDelivery> {
+async fn lease_deliveries(world: &World) -> Vec<OutgoingDelivery> {
     Webhooks.lease_due(&world.system, &[]).await.unwrap()
 }
 
-async fn settle(world: &World, delivery: &OutgoingDelivery, status: u16) {
-    Webhooks.settle(&world.system, delivery, &answered(&world.system, status, None)).await.unwrap();
+async fn record_response(world: &World, delivery: &OutgoingDelivery, status: u16) {
+    Webhooks.settle(&world.system, delivery, &attempt_with_status(&world.system, status, None)).await.unwrap();
 }
 
-async fn list(world: &World, cast: &Cast, id: WebhookId, state: Option<DeliveryState>) -> Vec<DeliveryView> {
-    webhooks::deliveries(&world.system, &cast.di, id, state, &Seek::first()).await.unwrap().items
+async fn list_deliveries(world: &World, cast: &Cast, id: WebhookId, state: Option<DeliveryState>) -> Vec<DeliveryView> {
+    webhooks::deliveries(&world.system, &cast.di, id, state, &PageRequest::first()).await.unwrap().items
 }
 
-async fn state(world: &World, cast: &Cast, id: DeliveryId) -> DeliveryView {
+async fn show_delivery(world: &World, cast: &Cast, id: DeliveryId) -> DeliveryView {
     webhooks::delivery(&world.system, &cast.di, id).await.unwrap().delivery
 }
 
 /// Fails all due deliveries `attempts` times, advancing the clock two days each time.
-async fn give_up(world: &World, count: u32) {
-    for _ in 0..count {
-        let deliveries = take(world).await;
+async fn fail_attempts(world: &World, attempts: u32) {
+    for _ in 0..attempts {
+        let deliveries = lease_deliveries(world).await;
         assert!(!deliveries.is_empty());
         for delivery in &deliveries {
-            settle(world, delivery, 500).await;
+            record_response(world, delivery, 500).await;
         }
         world.clock.advance(TimeDelta::days(2));
     }
 }
 
 #[tokio::test]
-async fn an_event_is_on_its_way_to_each_enabled_webhook_that_wants_it() {
+async fn event_is_queued_for_each_enabled_subscribed_webhook() {
     let (world, cast) = world_with_cast().await;
-    let teams = create(&world, &cast, "Teams", &["team.*"]).await.webhook;
-    let all = create(&world, &cast, "All", &["*"]).await.webhook;
-    let requests = create(&world, &cast, "Requests", &["request.*"]).await.webhook;
-    let off = WebhookBody { enabled: false, ..body("Off", &["*"]) };
+    let teams = create_webhook(&world, &cast, "Teams", &["team.*"]).await.webhook;
+    let all = create_webhook(&world, &cast, "All", &["*"]).await.webhook;
+    let requests = create_webhook(&world, &cast, "Requests", &["request.*"]).await.webhook;
+    let off = WebhookBody { enabled: false, ..webhook_body("Off", &["*"]) };
     let off = webhooks::create(&world.system, &cast.di, off, None).await.unwrap().webhook;
-    happen(&world, &cast.di, "night shift").await;
+    trigger_team_event(&world, &cast.di, "night shift").await;
     let kinds = async |id| {
-        let all = list(&world, &cast, id, None).await;
+        let all = list_deliveries(&world, &cast, id, None).await;
         all.into_iter().map(|delivery| delivery.event.unwrap().kind.unwrap().key()).collect::<Vec<_>>()
     };
     assert_eq!(kinds(teams.id).await, ["team.created"]);
@@ -102,19 +102,19 @@ async fn an_event_is_on_its_way_to_each_enabled_webhook_that_wants_it() {
 }
 
 #[tokio::test]
-async fn what_happens_elsewhere_is_not_sent_here() {
+async fn webhooks_are_isolated_between_organizations() {
     let (world, cast) = world_with_cast().await;
-    let ours = create(&world, &cast, "Ours", &["team.*"]).await.webhook;
+    let ours = create_webhook(&world, &cast, "Ours", &["team.*"]).await.webhook;
     let zoe = world.other_owner().await;
-    happen(&world, &zoe, "theirs").await;
-    assert!(list(&world, &cast, ours.id, None).await.is_empty());
+    trigger_team_event(&world, &zoe, "theirs").await;
+    assert!(list_deliveries(&world, &cast, ours.id, None).await.is_empty());
     for result in [
         webhooks::show(&world.system, &zoe, ours.id).await.map(drop),
-        webhooks::change(&world.system, &zoe, ours.id, &body("Mine", &["*"])).await.map(drop),
+        webhooks::change(&world.system, &zoe, ours.id, &webhook_body("Mine", &["*"])).await.map(drop),
         webhooks::rotate(&world.system, &zoe, ours.id, &RotateBody::default()).await.map(drop),
         webhooks::test(&world.system, &zoe, ours.id).await.map(drop),
         webhooks::retry_dead(&world.system, &zoe, ours.id).await.map(drop),
-        webhooks::deliveries(&world.system, &zoe, ours.id, None, &Seek::first()).await.map(drop),
+        webhooks::deliveries(&world.system, &zoe, ours.id, None, &PageRequest::first()).await.map(drop),
         webhooks::delete(&world.system, &zoe, ours.id).await,
     ] {
         assert!(matches!(result, Err(Error::NotFound("webhook"))), "{result:?}");
@@ -122,14 +122,14 @@ async fn what_happens_elsewhere_is_not_sent_here() {
 }
 
 #[tokio::test]
-async fn webhooks_are_for_those_who_manage_the_organization() {
+async fn managing_webhooks_needs_organization_manage() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["*"]).await.webhook;
+    let hook = create_webhook(&world, &cast, "Hook", &["*"]).await.webhook;
     let token = world.token(&cast.di, &["requests.read"]).await;
     for caller in [&cast.el, &token] {
         for result in [
             webhooks::list(&world.system, caller).await.map(drop),
-            webhooks::create(&world.system, caller, body("New", &["*"]), None).await.map(drop),
+            webhooks::create(&world.system, caller, webhook_body("New", &["*"]), None).await.map(drop),
             webhooks::delete(&world.system, caller, hook.id).await,
         ] {
             let refused =
@@ -140,14 +140,14 @@ async fn webhooks_are_for_those_who_manage_the_organization() {
 }
 
 #[tokio::test]
-async fn what_is_sent_is_signed_with_the_secret_that_was_shown() {
+async fn delivery_is_signed_with_the_secret_returned_at_creation() {
     let (world, cast) = world_with_cast().await;
-    let made = create(&world, &cast, "Hook", &["team.*"]).await;
-    happen(&world, &cast.di, "night shift").await;
-    let [delivery] = &take(&world).await[..] else { panic!("expected one delivery") };
+    let made = create_webhook(&world, &cast, "Hook", &["team.*"]).await;
+    trigger_team_event(&world, &cast.di, "night shift").await;
+    let [delivery] = &lease_deliveries(&world).await[..] else { panic!("expected one delivery") };
     let secret: messages::outgoing::WebhookSecret = made.secret.unwrap().parse().unwrap();
     let (id, at) = (delivery.id.to_string(), world.system.now().timestamp());
-    let message = Message { id: &id, at, body: delivery.body.as_bytes() };
+    let message = WebhookMessage { id: &id, timestamp: at, body: delivery.body.as_bytes() };
     let [.., (_, signature)] = message.headers(&delivery.secrets);
     secret.verify(&message, &signature, at, 300).unwrap();
     let sent: serde_json::Value = serde_json::from_str(&delivery.body).unwrap();
@@ -158,14 +158,14 @@ async fn what_is_sent_is_signed_with_the_secret_that_was_shown() {
 }
 
 #[tokio::test]
-async fn for_a_while_both_secrets_sign() {
+async fn both_secrets_sign_during_the_rotation_grace_period() {
     let (world, cast) = world_with_cast().await;
-    let made = create(&world, &cast, "Hook", &["team.*"]).await;
+    let made = create_webhook(&world, &cast, "Hook", &["team.*"]).await;
     let rotated = webhooks::rotate(&world.system, &cast.di, made.webhook.id, &RotateBody::default()).await.unwrap();
     assert_eq!(rotated.previous_valid_until, world.system.now() + TimeDelta::hours(24));
     let secrets = async |team: &str| {
-        happen(&world, &cast.di, team).await;
-        let delivery = take(&world).await.pop().unwrap();
+        trigger_team_event(&world, &cast.di, team).await;
+        let delivery = lease_deliveries(&world).await.pop().unwrap();
         delivery.secrets.iter().map(|secret| secret.reveal().to_string()).collect::<Vec<_>>()
     };
     assert_eq!(secrets("one").await, [rotated.secret.clone(), made.secret.unwrap()]);
@@ -176,25 +176,25 @@ async fn for_a_while_both_secrets_sign() {
     assert_eq!(secrets("three").await, [last.secret]);
     let long = RotateBody { keep_previous_hours: Some(169) };
     let long = webhooks::rotate(&world.system, &cast.di, made.webhook.id, &long).await;
-    assert_eq!(field(long, "keepPreviousHours"), "must be from 0 to 168");
+    assert_eq!(field_error(long, "keepPreviousHours"), "must be from 0 to 168");
 }
 
 #[tokio::test]
-async fn what_failed_is_tried_again_with_the_same_bytes_until_it_arrives() {
+async fn failed_delivery_is_retried_with_the_same_body_until_it_succeeds() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    happen(&world, &cast.di, "night shift").await;
-    let first = take(&world).await.pop().unwrap();
-    settle(&world, &first, 503).await;
-    assert!(take(&world).await.is_empty(), "not at once");
-    let waits = state(&world, &cast, first.id).await;
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    trigger_team_event(&world, &cast.di, "night shift").await;
+    let first = lease_deliveries(&world).await.pop().unwrap();
+    record_response(&world, &first, 503).await;
+    assert!(lease_deliveries(&world).await.is_empty(), "not at once");
+    let waits = show_delivery(&world, &cast, first.id).await;
     let wait = waits.next_attempt_at.unwrap() - world.system.now();
     assert!(wait >= TimeDelta::seconds(4) && wait <= TimeDelta::seconds(6), "{wait}");
     assert_eq!(waits.last.unwrap().error.as_deref(), Some("the receiver answered 503"));
     world.clock.advance(TimeDelta::seconds(6));
-    let second = take(&world).await.pop().unwrap();
+    let second = lease_deliveries(&world).await.pop().unwrap();
     assert_eq!((second.id, &second.body, second.number), (first.id, &first.body, 2));
-    settle(&world, &second, 204).await;
+    record_response(&world, &second, 204).await;
     let detail = webhooks::delivery(&world.system, &cast.di, first.id).await.unwrap();
     assert_eq!((detail.delivery.state, detail.delivery.attempts), (DeliveryState::Delivered, 2));
     assert_eq!(detail.attempts.iter().map(|attempt| attempt.status).collect::<Vec<_>>(), [Some(503), Some(204)]);
@@ -204,35 +204,35 @@ async fn what_failed_is_tried_again_with_the_same_bytes_until_it_arrives() {
 }
 
 #[tokio::test]
-async fn who_dies_while_sending_gives_the_delivery_back_and_what_they_say_later_changes_nothing() {
+async fn expired_lease_is_taken_over_and_its_late_failure_is_ignored() {
     let (world, cast) = world_with_cast().await;
-    create(&world, &cast, "Hook", &["team.*"]).await;
-    happen(&world, &cast.di, "night shift").await;
-    let lost = take(&world).await.pop().unwrap();
-    assert!(take(&world).await.is_empty(), "it is taken");
+    create_webhook(&world, &cast, "Hook", &["team.*"]).await;
+    trigger_team_event(&world, &cast.di, "night shift").await;
+    let lost = lease_deliveries(&world).await.pop().unwrap();
+    assert!(lease_deliveries(&world).await.is_empty(), "it is taken");
     world.clock.advance(TimeDelta::seconds(60));
-    let again = take(&world).await.pop().unwrap();
+    let again = lease_deliveries(&world).await.pop().unwrap();
     assert_eq!((again.id, again.number), (lost.id, 2));
-    settle(&world, &lost, 500).await;
-    let now = state(&world, &cast, lost.id).await;
+    record_response(&world, &lost, 500).await;
+    let now = show_delivery(&world, &cast, lost.id).await;
     assert_eq!(
         (now.state, now.next_attempt_at),
         (DeliveryState::Waiting, Some(world.system.now() + TimeDelta::seconds(60)))
     );
-    settle(&world, &again, 200).await;
-    assert_eq!(state(&world, &cast, lost.id).await.state, DeliveryState::Delivered);
+    record_response(&world, &again, 200).await;
+    assert_eq!(show_delivery(&world, &cast, lost.id).await.state, DeliveryState::Delivered);
 }
 
 #[tokio::test]
-async fn several_who_take_at_once_never_take_the_same() {
+async fn concurrent_workers_never_lease_the_same_delivery() {
     let (world, cast) = world_with_cast().await;
     for name in ["One", "Two", "Three"] {
-        create(&world, &cast, name, &["team.*"]).await;
+        create_webhook(&world, &cast, name, &["team.*"]).await;
     }
     for team in 0..4 {
-        happen(&world, &cast.di, &format!("team {team}")).await;
+        trigger_team_event(&world, &cast.di, &format!("team {team}")).await;
     }
-    let taken = join_all((0..6).map(|_| take(&world))).await.concat();
+    let taken = join_all((0..6).map(|_| lease_deliveries(&world))).await.concat();
     let mut ids: Vec<_> = taken.iter().map(|delivery| delivery.id).collect();
     ids.sort();
     ids.dedup();
@@ -240,12 +240,12 @@ async fn several_who_take_at_once_never_take_the_same() {
 }
 
 #[tokio::test]
-async fn a_webhook_that_is_being_sent_to_keeps_no_other_waiting() {
+async fn busy_webhook_does_not_block_other_webhooks() {
     let (world, cast) = world_with_cast().await;
-    let slow = create(&world, &cast, "Slow", &["team.*"]).await.webhook;
-    let fast = create(&world, &cast, "Fast", &["team.*"]).await.webhook;
+    let slow = create_webhook(&world, &cast, "Slow", &["team.*"]).await.webhook;
+    let fast = create_webhook(&world, &cast, "Fast", &["team.*"]).await.webhook;
     for team in 0..10 {
-        happen(&world, &cast.di, &format!("team {team}")).await;
+        trigger_team_event(&world, &cast.di, &format!("team {team}")).await;
     }
     let taken = Webhooks.lease_due(&world.system, &[slow.id]).await.unwrap();
     assert_eq!(taken.len(), Webhooks::LIMITS.max_per_receiver);
@@ -253,134 +253,144 @@ async fn a_webhook_that_is_being_sent_to_keeps_no_other_waiting() {
 }
 
 #[tokio::test]
-async fn what_fails_for_days_is_given_up_and_can_be_tried_again_by_hand() {
+async fn delivery_is_given_up_after_max_attempts_and_can_be_retried_manually() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    happen(&world, &cast.di, "night shift").await;
-    give_up(&world, MOST_ATTEMPTS).await;
-    let [dead] = &list(&world, &cast, hook.id, Some(DeliveryState::Dead)).await[..] else {
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    trigger_team_event(&world, &cast.di, "night shift").await;
+    fail_attempts(&world, MAX_ATTEMPTS).await;
+    let [dead] = &list_deliveries(&world, &cast, hook.id, Some(DeliveryState::Dead)).await[..] else {
         panic!("expected one dead delivery")
     };
-    assert_eq!((dead.attempts, dead.next_attempt_at), (MOST_ATTEMPTS, None));
-    assert!(take(&world).await.is_empty());
+    assert_eq!((dead.attempts, dead.next_attempt_at), (MAX_ATTEMPTS, None));
+    assert!(lease_deliveries(&world).await.is_empty());
     assert_eq!(webhooks::retry_dead(&world.system, &cast.di, hook.id).await.unwrap(), 1);
-    let delivery = take(&world).await.pop().unwrap();
-    settle(&world, &delivery, 500).await;
-    assert_eq!(state(&world, &cast, dead.id).await.state, DeliveryState::Waiting, "it has all its attempts again");
+    let delivery = lease_deliveries(&world).await.pop().unwrap();
+    record_response(&world, &delivery, 500).await;
+    assert_eq!(
+        show_delivery(&world, &cast, dead.id).await.state,
+        DeliveryState::Waiting,
+        "it has all its attempts again"
+    );
     world.clock.advance(TimeDelta::minutes(1));
-    let delivery = take(&world).await.pop().unwrap();
-    settle(&world, &delivery, 200).await;
+    let delivery = lease_deliveries(&world).await.pop().unwrap();
+    record_response(&world, &delivery, 200).await;
     let sent_again = webhooks::retry(&world.system, &cast.di, dead.id).await.unwrap();
     assert_eq!(sent_again.state, DeliveryState::Waiting, "also what had arrived");
 }
 
 #[tokio::test]
-async fn a_receiver_that_answers_410_is_disabled_and_what_waits_is_cancelled() {
+async fn status_410_disables_the_webhook_and_cancels_queued_deliveries() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*", "webhook.*"]).await.webhook;
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*", "webhook.*"]).await.webhook;
     for team in 0..6 {
-        happen(&world, &cast.di, &format!("team {team}")).await;
+        trigger_team_event(&world, &cast.di, &format!("team {team}")).await;
     }
-    let deliveries = take(&world).await;
-    settle(&world, &deliveries[0], 410).await;
+    let deliveries = lease_deliveries(&world).await;
+    record_response(&world, &deliveries[0], 410).await;
     let shown = webhooks::show(&world.system, &cast.di, hook.id).await.unwrap();
     assert!(!shown.enabled);
     assert_eq!(shown.disabled_because.as_deref(), Some("the receiver answered 410: it wants no more events"));
     assert_eq!((shown.waiting, shown.dead), (0, 1));
-    settle(&world, &deliveries[1], 410).await;
-    happen(&world, &cast.di, "later").await;
-    assert!(take(&world).await.is_empty());
-    let told = world.told(&cast.di).await;
+    record_response(&world, &deliveries[1], 410).await;
+    trigger_team_event(&world, &cast.di, "later").await;
+    assert!(lease_deliveries(&world).await.is_empty());
+    let told = world.audit_lines(&cast.di).await;
     let disabled =
         "Countersign disabled the webhook: the receiver answered 410: it wants no more events [webhook Hook]";
     assert_eq!(told.iter().filter(|line| *line == disabled).count(), 1, "{told:?}");
-    assert_eq!(no(webhooks::test(&world.system, &cast.di, hook.id).await), "this webhook is disabled. Enable it first");
-    let enabled = webhooks::change(&world.system, &cast.di, hook.id, &body("Hook", &["team.*"])).await.unwrap();
+    assert_eq!(
+        error_text(webhooks::test(&world.system, &cast.di, hook.id).await),
+        "this webhook is disabled. Enable it first"
+    );
+    let enabled = webhooks::change(&world.system, &cast.di, hook.id, &webhook_body("Hook", &["team.*"])).await.unwrap();
     assert_eq!((enabled.enabled, enabled.disabled_because), (true, None));
 }
 
 #[tokio::test]
-async fn a_receiver_that_takes_nothing_for_long_is_disabled() {
+async fn webhook_is_disabled_after_ten_consecutive_dead_deliveries() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    for team in 0..DEAD_MOST {
-        happen(&world, &cast.di, &format!("team {team}")).await;
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    for team in 0..MAX_DEAD_DELIVERIES {
+        trigger_team_event(&world, &cast.di, &format!("team {team}")).await;
     }
     let shown = async || webhooks::show(&world.system, &cast.di, hook.id).await.unwrap();
     while shown().await.enabled {
-        for delivery in take(&world).await {
-            settle(&world, &delivery, 500).await;
+        for delivery in lease_deliveries(&world).await {
+            record_response(&world, &delivery, 500).await;
         }
         world.clock.advance(TimeDelta::days(2));
     }
     let shown = shown().await;
-    assert_eq!((shown.waiting, shown.dead), (0, DEAD_MOST));
+    assert_eq!((shown.waiting, shown.dead), (0, MAX_DEAD_DELIVERIES));
     assert_eq!(shown.disabled_because.as_deref(), Some("10 deliveries in a row were given up"));
 }
 
 #[tokio::test]
-async fn a_test_tells_what_came_of_it_and_is_no_event() {
+async fn test_delivery_reports_its_result_and_records_no_event() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    let before = world.told(&cast.di).await;
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    let before = world.audit_lines(&cast.di).await;
     let test = webhooks::test(&world.system, &cast.di, hook.id).await.unwrap();
     assert_eq!((test.kind.as_str(), test.event.is_none()), ("dev.countersign.webhook.test", true));
-    let delivery = take(&world).await.pop().unwrap();
+    let delivery = lease_deliveries(&world).await.pop().unwrap();
     assert_eq!(delivery.id, test.id);
-    settle(&world, &delivery, 200).await;
-    assert_eq!(state(&world, &cast, test.id).await.state, DeliveryState::Delivered);
-    assert_eq!(world.told(&cast.di).await, before);
+    record_response(&world, &delivery, 200).await;
+    assert_eq!(show_delivery(&world, &cast, test.id).await.state, DeliveryState::Delivered);
+    assert_eq!(world.audit_lines(&cast.di).await, before);
 }
 
 #[tokio::test]
 async fn a_failed_delivery_is_deleted_after_30_days() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    happen(&world, &cast.di, "fails").await;
-    give_up(&world, 16).await;
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    trigger_team_event(&world, &cast.di, "fails").await;
+    fail_attempts(&world, 16).await;
     assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 0, "it still waits for its last attempt");
-    give_up(&world, 1).await;
+    fail_attempts(&world, 1).await;
     world.clock.advance(TimeDelta::days(30));
     assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 1);
-    assert!(list(&world, &cast, hook.id, None).await.is_empty());
+    assert!(list_deliveries(&world, &cast, hook.id, None).await.is_empty());
 }
 
 #[tokio::test]
-async fn a_delivery_is_kept_for_a_month_or_while_it_waits() {
+async fn delivery_is_purged_after_30_days_unless_still_queued() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    happen(&world, &cast.di, "arrives").await;
-    let delivery = take(&world).await.pop().unwrap();
-    settle(&world, &delivery, 200).await;
-    happen(&world, &cast.di, "waits").await;
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    trigger_team_event(&world, &cast.di, "arrives").await;
+    let delivery = lease_deliveries(&world).await.pop().unwrap();
+    record_response(&world, &delivery, 200).await;
+    trigger_team_event(&world, &cast.di, "waits").await;
     world.clock.advance(TimeDelta::days(30));
     assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 0);
     world.clock.advance(TimeDelta::seconds(1));
     assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 1);
-    assert_eq!(list(&world, &cast, hook.id, None).await.len(), 1);
+    assert_eq!(list_deliveries(&world, &cast, hook.id, None).await.len(), 1);
 }
 
 #[tokio::test]
-async fn a_deleted_webhook_takes_what_was_on_its_way_with_it() {
+async fn deleting_a_webhook_drops_its_in_flight_deliveries() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
-    happen(&world, &cast.di, "night shift").await;
-    let delivery = take(&world).await.pop().unwrap();
+    let hook = create_webhook(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    trigger_team_event(&world, &cast.di, "night shift").await;
+    let delivery = lease_deliveries(&world).await.pop().unwrap();
     webhooks::delete(&world.system, &cast.di, hook.id).await.unwrap();
-    settle(&world, &delivery, 200).await;
-    settle(&world, &delivery, 410).await;
+    record_response(&world, &delivery, 200).await;
+    record_response(&world, &delivery, 410).await;
     assert!(matches!(webhooks::show(&world.system, &cast.di, hook.id).await, Err(Error::NotFound("webhook"))));
-    assert!(take(&world).await.is_empty());
+    assert!(lease_deliveries(&world).await.is_empty());
 }
 
 #[tokio::test]
-async fn what_is_wrong_with_a_webhook_is_told_by_field() {
+async fn invalid_webhook_is_rejected_with_field_errors() {
     let (world, cast) = world_with_cast().await;
-    create(&world, &cast, "Hook", &["*"]).await;
+    create_webhook(&world, &cast, "Hook", &["*"]).await;
     let try_one = async |body: WebhookBody| webhooks::create(&world.system, &cast.di, body, None).await;
-    assert_eq!(field(try_one(body("Hook", &["*"])).await, "name"), "is the name of another webhook");
-    assert_eq!(field(try_one(body("", &["*"])).await, "name"), "is required");
-    assert_eq!(field(try_one(body("New", &[])).await, "events"), "needs at least one event. Use `*` for all events");
+    assert_eq!(field_error(try_one(webhook_body("Hook", &["*"])).await, "name"), "is the name of another webhook");
+    assert_eq!(field_error(try_one(webhook_body("", &["*"])).await, "name"), "is required");
+    assert_eq!(
+        field_error(try_one(webhook_body("New", &[])).await, "events"),
+        "needs at least one event. Use `*` for all events"
+    );
     for url in [
         "",
         "hooks",
@@ -391,27 +401,27 @@ async fn what_is_wrong_with_a_webhook_is_told_by_field() {
         "https://169.254.169.254/latest",
         "https://u:p@hooks.example/",
     ] {
-        let body = WebhookBody { url: url.into(), ..body("New", &["*"]) };
-        assert!(!field(try_one(body).await, "url").is_empty(), "{url}");
+        let body = WebhookBody { url: url.into(), ..webhook_body("New", &["*"]) };
+        assert!(!field_error(try_one(body).await, "url").is_empty(), "{url}");
     }
-    let second = create(&world, &cast, "Second", &["*"]).await.webhook;
-    let taken = webhooks::change(&world.system, &cast.di, second.id, &body("Hook", &["*"])).await;
-    assert_eq!(field(taken, "name"), "is the name of another webhook");
+    let second = create_webhook(&world, &cast, "Second", &["*"]).await.webhook;
+    let taken = webhooks::change(&world.system, &cast.di, second.id, &webhook_body("Hook", &["*"])).await;
+    assert_eq!(field_error(taken, "name"), "is the name of another webhook");
 }
 
 #[tokio::test]
-async fn changes_are_told_without_what_a_path_may_hide() {
+async fn audit_events_omit_the_path_of_the_webhook_url() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["*"]).await.webhook;
+    let hook = create_webhook(&world, &cast, "Hook", &["*"]).await.webhook;
     let changed = WebhookBody {
         url: "https://other.example.com/services/T000/SECRET".into(),
         events: vec!["request.*".into()],
-        ..body("Chat", &[])
+        ..webhook_body("Chat", &[])
     };
     webhooks::change(&world.system, &cast.di, hook.id, &changed).await.unwrap();
     webhooks::change(&world.system, &cast.di, hook.id, &changed).await.unwrap();
     webhooks::delete(&world.system, &cast.di, hook.id).await.unwrap();
-    let told = world.told(&cast.di).await;
+    let told = world.audit_lines(&cast.di).await;
     assert_eq!(
         told[told.len() - 3..],
         [
@@ -423,12 +433,12 @@ async fn changes_are_told_without_what_a_path_may_hide() {
 }
 
 #[tokio::test]
-async fn a_key_makes_one_webhook_and_shows_its_secret_once() {
+async fn idempotency_key_creates_one_webhook_and_shows_its_secret_once() {
     let (world, cast) = world_with_cast().await;
-    let key = Idempotency::new("k1", "webhooks", &body("Hook", &["*"])).unwrap();
-    let create = || webhooks::create(&world.system, &cast.di, body("Hook", &["*"]), Some(&key));
+    let key = Idempotency::new("k1", "webhooks", &webhook_body("Hook", &["*"])).unwrap();
+    let create = || webhooks::create(&world.system, &cast.di, webhook_body("Hook", &["*"]), Some(&key));
     let made = create().await.unwrap();
-    let says = no(create().await);
+    let says = error_text(create().await);
     assert!(says.contains(&made.webhook.id.to_string()) && says.contains("rotate"), "{says}");
     assert_eq!(webhooks::list(&world.system, &cast.di).await.unwrap().len(), 1);
 }
@@ -437,30 +447,30 @@ async fn a_key_makes_one_webhook_and_shows_its_secret_once() {
 async fn an_installation_with_no_webhook_sends_nothing() {
     let world = world().await;
     world.set_up().await;
-    assert!(take(&world).await.is_empty());
+    assert!(lease_deliveries(&world).await.is_empty());
     assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 0);
 }
 
-fn slack(name: &str) -> WebhookBody {
+fn slack_webhook_body(name: &str) -> WebhookBody {
     WebhookBody {
         format: Some(Format::Slack),
         url: "https://hooks.slack.com/services/T012/B345/aBcDeFgHiJkL".into(),
-        ..body(name, &["team.*", "request.*"])
+        ..webhook_body(name, &["team.*", "request.*"])
     }
 }
 
 #[tokio::test]
 async fn a_slack_webhook_gets_messages_without_signatures() {
     let (world, cast) = world_with_cast().await;
-    let made = webhooks::create(&world.system, &cast.di, slack("#releases"), None).await.unwrap();
+    let made = webhooks::create(&world.system, &cast.di, slack_webhook_body("#releases"), None).await.unwrap();
     assert_eq!((made.secret, made.webhook.format), (None, Format::Slack));
-    happen(&world, &cast.di, "night shift").await;
-    let delivery = take(&world).await.remove(0);
+    trigger_team_event(&world, &cast.di, "night shift").await;
+    let delivery = lease_deliveries(&world).await.remove(0);
     assert!(delivery.secrets.is_empty() && delivery.format == Format::Slack);
     let message: serde_json::Value = serde_json::from_str(&delivery.body).unwrap();
     assert_eq!(message["blocks"][0]["text"]["text"], "Team created: team night shift");
     assert!(
-        no(webhooks::rotate(&world.system, &cast.di, made.webhook.id, &RotateBody::default()).await)
+        error_text(webhooks::rotate(&world.system, &cast.di, made.webhook.id, &RotateBody::default()).await)
             .contains("only secret is its address")
     );
     let test = webhooks::test(&world.system, &cast.di, made.webhook.id).await.unwrap();
@@ -469,7 +479,7 @@ async fn a_slack_webhook_gets_messages_without_signatures() {
 }
 
 #[tokio::test]
-async fn a_slack_message_names_an_own_action_in_its_words() {
+async fn slack_message_uses_the_wording_of_a_custom_action() {
     let (world, cast) = world_with_cast().await;
     let action =
         ActionBody { key: "terraform.apply".into(), verb: "Apply Terraform plan to".into(), ..ActionBody::default() };
@@ -479,7 +489,7 @@ async fn a_slack_message_names_an_own_action_in_its_words() {
     let bind =
         BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
-    webhooks::create(&world.system, &cast.di, slack("#releases"), None).await.unwrap();
+    webhooks::create(&world.system, &cast.di, slack_webhook_body("#releases"), None).await.unwrap();
     let body = OpenBody {
         action: action.key,
         target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
@@ -487,49 +497,50 @@ async fn a_slack_message_names_an_own_action_in_its_words() {
         ..OpenBody::default()
     };
     let number = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.number;
-    let message: serde_json::Value = serde_json::from_str(&take(&world).await[0].body).unwrap();
+    let message: serde_json::Value = serde_json::from_str(&lease_deliveries(&world).await[0].body).unwrap();
     let title = format!("#{number} needs approval: Apply Terraform plan to api / production");
     assert_eq!(message["blocks"][0]["text"]["text"], title);
 }
 
 /// Extracts "team number N" from a delivery's body.
-fn team(delivery: &OutgoingDelivery) -> String {
+fn mentioned_team(delivery: &OutgoingDelivery) -> String {
     let at = delivery.body.find("team number ").unwrap();
     delivery.body[at..].chars().take(13).collect()
 }
 
 #[tokio::test]
-async fn a_receiver_that_asks_to_be_left_alone_gets_nothing_else_either() {
+async fn retry_after_pauses_all_deliveries_of_that_webhook() {
     let (world, cast) = world_with_cast().await;
-    let busy = create(&world, &cast, "Busy", &["team.*"]).await.webhook;
-    let other = create(&world, &cast, "Other", &["team.*"]).await.webhook;
+    let busy = create_webhook(&world, &cast, "Busy", &["team.*"]).await.webhook;
+    let other = create_webhook(&world, &cast, "Other", &["team.*"]).await.webhook;
     for number in 0..6 {
-        happen(&world, &cast.di, &format!("number {number}")).await;
+        trigger_team_event(&world, &cast.di, &format!("number {number}")).await;
     }
-    let deliveries: Vec<_> = take(&world).await.into_iter().filter(|delivery| delivery.webhook == busy.id).collect();
-    let limited = answered(&world.system, 429, Some("90"));
+    let deliveries: Vec<_> =
+        lease_deliveries(&world).await.into_iter().filter(|delivery| delivery.webhook == busy.id).collect();
+    let limited = attempt_with_status(&world.system, 429, Some("90"));
     Webhooks.settle(&world.system, &deliveries[0], &limited).await.unwrap();
-    let shorter = answered(&world.system, 429, Some("5"));
+    let shorter = attempt_with_status(&world.system, 429, Some("5"));
     Webhooks.settle(&world.system, &deliveries[1], &shorter).await.unwrap();
     for delivery in &deliveries[2..] {
-        settle(&world, delivery, 200).await;
+        record_response(&world, delivery, 200).await;
     }
-    happen(&world, &cast.di, "number 6").await;
+    trigger_team_event(&world, &cast.di, "number 6").await;
     world.clock.advance(TimeDelta::seconds(89));
-    assert!(take(&world).await.iter().all(|delivery| delivery.webhook == other.id));
-    let waiting = list(&world, &cast, busy.id, Some(DeliveryState::Waiting)).await;
+    assert!(lease_deliveries(&world).await.iter().all(|delivery| delivery.webhook == other.id));
+    let waiting = list_deliveries(&world, &cast, busy.id, Some(DeliveryState::Waiting)).await;
     let until = world.system.now() + TimeDelta::seconds(1);
     assert!(waiting.iter().all(|delivery| delivery.next_attempt_at == Some(until)), "{waiting:?}");
     world.clock.advance(TimeDelta::seconds(1));
-    assert!(take(&world).await.iter().any(|delivery| delivery.webhook == busy.id));
+    assert!(lease_deliveries(&world).await.iter().any(|delivery| delivery.webhook == busy.id));
 }
 
 #[tokio::test]
 async fn a_webhook_keeps_its_version_of_cdevents_until_another_one_is_chosen() {
     let (world, cast) = world_with_cast().await;
-    let hook = create(&world, &cast, "Hook", &["request.*"]).await.webhook;
+    let hook = create_webhook(&world, &cast, "Hook", &["request.*"]).await.webhook;
     let change = async |cdevents| {
-        let body = WebhookBody { cdevents, ..body("Hook", &["request.*"]) };
+        let body = WebhookBody { cdevents, ..webhook_body("Hook", &["request.*"]) };
         webhooks::change(&world.system, &cast.di, hook.id, &body).await.unwrap().cdevents
     };
     assert_eq!(hook.cdevents, Some(CdEventsVersion::V04), "who names none gets what there was before");
@@ -542,26 +553,26 @@ async fn a_webhook_keeps_its_version_of_cdevents_until_another_one_is_chosen() {
         ..OpenBody::default()
     };
     requests::open(&world.system, &cast.el, ask, None).await.unwrap();
-    let body: serde_json::Value = serde_json::from_str(&take(&world).await[0].body).unwrap();
+    let body: serde_json::Value = serde_json::from_str(&lease_deliveries(&world).await[0].body).unwrap();
     assert_eq!(body["data"]["context"]["specversion"], "0.6.0-draft");
 }
 
 #[tokio::test]
-async fn a_chat_gets_one_message_at_a_time_and_in_order() {
+async fn chat_webhook_gets_one_message_at_a_time_in_order() {
     let (world, cast) = world_with_cast().await;
-    webhooks::create(&world.system, &cast.di, slack("#releases"), None).await.unwrap();
+    webhooks::create(&world.system, &cast.di, slack_webhook_body("#releases"), None).await.unwrap();
     for number in 0..4 {
-        happen(&world, &cast.di, &format!("number {number}")).await;
+        trigger_team_event(&world, &cast.di, &format!("number {number}")).await;
     }
     let mut told = Vec::new();
     for status in [200, 500, 200, 400, 200, 200] {
-        let taken = join_all((0..6).map(|_| take(&world))).await.concat();
+        let taken = join_all((0..6).map(|_| lease_deliveries(&world))).await.concat();
         let [delivery] = &taken[..] else { panic!("expected one leased delivery: {taken:?}") };
-        assert!(take(&world).await.is_empty(), "it is on its way");
-        told.push((team(delivery), status));
-        settle(&world, delivery, status).await;
+        assert!(lease_deliveries(&world).await.is_empty(), "it is on its way");
+        told.push((mentioned_team(delivery), status));
+        record_response(&world, delivery, status).await;
         if status == 500 {
-            assert!(take(&world).await.is_empty(), "the others wait for it");
+            assert!(lease_deliveries(&world).await.is_empty(), "the others wait for it");
             world.clock.advance(TimeDelta::seconds(6));
         }
         if told.len() == 5 {
@@ -573,14 +584,14 @@ async fn a_chat_gets_one_message_at_a_time_and_in_order() {
 }
 
 #[tokio::test]
-async fn why_a_request_was_rejected_is_told_once_in_every_channel_that_hears_of_it() {
+async fn rejection_reason_is_posted_once_in_each_subscribed_channel() {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap();
     let bind =
         BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
     for (name, events) in [("#reviews", "request.reviewed"), ("#all", "request.*")] {
-        let channel = WebhookBody { events: vec![events.into()], ..slack(name) };
+        let channel = WebhookBody { events: vec![events.into()], ..slack_webhook_body(name) };
         webhooks::create(&world.system, &cast.di, channel, None).await.unwrap();
     }
     let ask = OpenBody {
@@ -594,14 +605,14 @@ async fn why_a_request_was_rejected_is_told_once_in_every_channel_that_hears_of_
     requests::review(&world.system, &cast.ana, id, says).await.unwrap();
     let mut told: Vec<(String, bool)> = Vec::new();
     loop {
-        let deliveries = take(&world).await;
+        let deliveries = lease_deliveries(&world).await;
         if deliveries.is_empty() {
             break;
         }
         for delivery in deliveries {
             let name = webhooks::show(&world.system, &cast.di, delivery.webhook).await.unwrap().name;
             told.push((name, delivery.body.contains("Not on a Friday")));
-            settle(&world, &delivery, 200).await;
+            record_response(&world, &delivery, 200).await;
         }
     }
     told.sort();
@@ -611,57 +622,60 @@ async fn why_a_request_was_rejected_is_told_once_in_every_channel_that_hears_of_
 }
 
 #[tokio::test]
-async fn the_address_of_a_slack_webhook_is_never_shown_and_stays_unless_another_one_is_given() {
+async fn slack_url_is_masked_and_kept_unless_replaced() {
     let (world, cast) = world_with_cast().await;
-    let id = webhooks::create(&world.system, &cast.di, slack("#releases"), None).await.unwrap().webhook.id;
+    let id = webhooks::create(&world.system, &cast.di, slack_webhook_body("#releases"), None).await.unwrap().webhook.id;
     let masked = "https://hooks.slack.com/…iJkL";
     for url in ["", masked] {
-        let body = WebhookBody { url: url.into(), format: None, ..slack("#ops") };
+        let body = WebhookBody { url: url.into(), format: None, ..slack_webhook_body("#ops") };
         assert_eq!(webhooks::change(&world.system, &cast.di, id, &body).await.unwrap().url, masked);
-        happen(&world, &cast.di, if url.is_empty() { "one" } else { "two" }).await;
-        let delivery = take(&world).await.remove(0);
-        assert_eq!(delivery.url, slack("").url);
-        settle(&world, &delivery, 200).await;
+        trigger_team_event(&world, &cast.di, if url.is_empty() { "one" } else { "two" }).await;
+        let delivery = lease_deliveries(&world).await.remove(0);
+        assert_eq!(delivery.url, slack_webhook_body("").url);
+        record_response(&world, &delivery, 200).await;
     }
-    let other = WebhookBody { url: "https://hooks.slack.com/services/T012/B345/another-one1".into(), ..slack("#ops") };
+    let other = WebhookBody {
+        url: "https://hooks.slack.com/services/T012/B345/another-one1".into(),
+        ..slack_webhook_body("#ops")
+    };
     let changed = webhooks::change(&world.system, &cast.di, id, &other).await.unwrap();
     assert_eq!(changed.url, "https://hooks.slack.com/…one1");
-    let standard = WebhookBody { format: Some(Format::Standard), ..slack("#ops") };
-    let says = field(webhooks::change(&world.system, &cast.di, id, &standard).await, "format");
+    let standard = WebhookBody { format: Some(Format::Standard), ..slack_webhook_body("#ops") };
+    let says = field_error(webhooks::change(&world.system, &cast.di, id, &standard).await, "format");
     assert_eq!(says, "can't be changed. Create another webhook");
-    let told = world.told(&cast.di).await.join("\n");
+    let told = world.audit_lines(&cast.di).await.join("\n");
     assert!(told.contains("hooks.slack.com") && !told.contains("services"), "{told}");
-    let new = WebhookBody { url: String::new(), ..slack("#other") };
-    assert_eq!(field(webhooks::create(&world.system, &cast.di, new, None).await, "url"), "is required");
+    let new = WebhookBody { url: String::new(), ..slack_webhook_body("#other") };
+    assert_eq!(field_error(webhooks::create(&world.system, &cast.di, new, None).await, "url"), "is required");
 }
 
 #[tokio::test]
-async fn a_delivery_that_cannot_be_put_together_keeps_no_other_from_being_sent() {
+async fn failure_to_build_one_delivery_does_not_block_others() {
     let (world, cast) = world_with_cast().await;
-    let bad = create(&world, &cast, "Bad", &["team.*"]).await.webhook;
-    let good = create(&world, &cast, "Good", &["team.*"]).await.webhook;
-    happen(&world, &cast.di, "night shift").await;
+    let bad = create_webhook(&world, &cast, "Bad", &["team.*"]).await.webhook;
+    let good = create_webhook(&world, &cast, "Good", &["team.*"]).await.webhook;
+    trigger_team_event(&world, &cast.di, "night shift").await;
     // Break the delivery by removing its event.
     let tx = world.system.store.write().await.unwrap();
     let broken = "UPDATE deliveries SET event_id = NULL \
                   WHERE webhook_id = (SELECT id FROM webhooks WHERE name = 'Bad')";
     tx.execute_unprepared(broken).await.unwrap();
     tx.commit().await.unwrap();
-    happen(&world, &cast.di, "day shift").await;
+    trigger_team_event(&world, &cast.di, "day shift").await;
 
-    let deliveries = take(&world).await;
+    let deliveries = lease_deliveries(&world).await;
     let to = |id| deliveries.iter().filter(|delivery| delivery.webhook == id).count();
     assert_eq!((to(bad.id), to(good.id)), (1, 2));
     for delivery in &deliveries {
-        settle(&world, delivery, 200).await;
+        record_response(&world, delivery, 200).await;
     }
     let waiting = async || {
-        let waiting = list(&world, &cast, bad.id, Some(DeliveryState::Waiting)).await;
+        let waiting = list_deliveries(&world, &cast, bad.id, Some(DeliveryState::Waiting)).await;
         waiting.into_iter().map(|delivery| (delivery.attempts, delivery.next_attempt_at)).collect::<Vec<_>>()
     };
     let until = world.system.now() + TimeDelta::minutes(1);
     assert_eq!(waiting().await, [(0, Some(until))], "nobody tried it");
     world.clock.advance(TimeDelta::minutes(1));
-    assert!(take(&world).await.is_empty());
+    assert!(lease_deliveries(&world).await.is_empty());
     assert_eq!(waiting().await, [(0, Some(until + TimeDelta::minutes(1)))]);
 }

@@ -7,7 +7,7 @@ mod call;
 mod markup;
 mod text;
 
-use call::Call;
+use call::TextCall;
 use proc_macro::TokenStream;
 use quote::quote;
 
@@ -15,7 +15,7 @@ use quote::quote;
 /// author.name)`. `count` chooses between the plural forms `one` and `other`.
 #[proc_macro]
 pub fn t(input: TokenStream) -> TokenStream {
-    expanded(Call::read(input.into()).map(|call| call.string()))
+    or_compile_error(TextCall::parse(input.into()).map(|call| call.expand()))
 }
 
 /// Wraps Leptos's `view!` and expands texts first, so elements without placeholders stay static HTML.
@@ -23,15 +23,15 @@ pub fn t(input: TokenStream) -> TokenStream {
 /// A child can also be `{rich!(area.key, name, link = <a href="/">…</a>)}`: a text whose placeholders are views.
 #[proc_macro]
 pub fn view(input: TokenStream) -> TokenStream {
-    expanded(markup::with_texts(input.into()).map(|markup| quote!(::leptos::view! { #markup })))
+    or_compile_error(markup::expand_texts(input.into()).map(|markup| quote!(::leptos::view! { #markup })))
 }
 
 /// Makes cargo recompile the crate when one of its text files changes. Each crate with texts calls this macro once.
 #[proc_macro]
 pub fn track(_: TokenStream) -> TokenStream {
-    expanded(area::files().map(|files| quote!(#(const _: &[u8] = include_bytes!(#files);)*)))
+    or_compile_error(area::files().map(|files| quote!(#(const _: &[u8] = include_bytes!(#files);)*)))
 }
 
-fn expanded(result: Result<proc_macro2::TokenStream, String>) -> TokenStream {
+fn or_compile_error(result: Result<proc_macro2::TokenStream, String>) -> TokenStream {
     result.unwrap_or_else(|message| quote!(::core::compile_error! { #message })).into()
 }

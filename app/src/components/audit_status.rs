@@ -11,24 +11,25 @@ use crate::server_functions::audit::VerifyLog;
 
 /// A status line for an intact or unverified log, or a prominent notice if verification failed.
 #[component]
-pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
+pub fn AuditStatus(verification: VerificationView, moment: Moment) -> impl IntoView {
     let verify = view! {
         <Form action={form::action::<VerifyLog>()} bare=true>
             <Button size=Size::Small icon=Glyph::RotateCcw>{t!(audit.verify)}</Button>
         </Form>
     };
-    let signed = known.checkpoint.as_ref().map(|signed| {
+    let signed = verification.checkpoint.as_ref().map(|signed| {
         view! { <span>{t!(audit.signed_up_to, number = signed.sequence)} {moment.ago(signed.at)}</span> }
     });
-    let checked = known.checked_at.map(|at| view! { <span>{rich!(audit.checked, when = moment.ago(at))}</span> });
-    let key = known.key.clone().map(|key| {
+    let checked =
+        verification.checked_at.map(|at| view! { <span>{rich!(audit.checked, when = moment.ago(at))}</span> });
+    let key = verification.key.clone().map(|key| {
         view! {
             <span>
                 {rich!(audit.key, key = <Code>{key}</Code>, link = <a class="link" href="/api/v1/audit-events/key.pem" download="countersign-audit.pem">{t!(audit.download_key)}</a>)}
             </span>
         }
     });
-    let unsigned = known.unsigned.clone().map(|why| {
+    let unsigned = verification.unsigned.clone().map(|why| {
         view! {
             <span class="status tone-danger">
                 <Icon glyph=Glyph::TriangleAlert />
@@ -36,26 +37,26 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
             </span>
         }
     });
-    match (known.status, known.fault) {
+    match (verification.status, verification.fault) {
         (VerificationStatus::Broken, Some(fault)) => {
-            let found = known.found_at.map(|at| view! { {rich!(audit.broken_found, when = moment.ago(at))} });
+            let found = verification.found_at.map(|at| view! { {rich!(audit.broken_found, when = moment.ago(at))} });
             let sequence = fault.sequence;
-            let holds = match known.verified {
+            let verified_range = match verification.verified {
                 0 => t!(audit.none_verified).to_owned(),
                 last => {
                     t!(audit.verified_up_to, number = last)
                 }
             };
             // The linked page starts with the broken event, or with the previous event if the broken one was deleted.
-            let there = format!("/audit?after={}#event-{sequence}", sequence.saturating_add(1));
+            let event_href = format!("/audit?after={}#event-{sequence}", sequence.saturating_add(1));
             view! {
                 <Notice tone=Tone::Danger title=t!(audit.broken_title, number = sequence)>
                     <div class="grid gap-2">
-                        <p>{fault.says} "." {found} " " {holds}</p>
+                        <p>{fault.says} "." {found} " " {verified_range}</p>
                         <p class="font-semibold">{t!(audit.advice_title)}</p>
                         <ol class="list-decimal ps-5 grid gap-1">
-                            <li><a class="link" href=there>{t!(audit.advice_check, number = sequence)}</a></li>
-                            {known.advice.map(|advice| view! { <li>{advice} "."</li> })}
+                            <li><a class="link" href=event_href>{t!(audit.advice_check, number = sequence)}</a></li>
+                            {verification.advice.map(|advice| view! { <li>{advice} "."</li> })}
                             <li>{t!(audit.advice_back_up)}</li>
                             <li>
                                 {rich!(audit.advice_export, command = <Code>"countersign audit verify --public-key … --witness …"</Code>)}
@@ -80,7 +81,7 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
             <div class="audit-status">
                 <span class="status tone-ok">
                     <Icon glyph=Glyph::ShieldCheck />
-                    <span>{t!(audit.intact, count = known.verified)}</span>
+                    <span>{t!(audit.intact, count = verification.verified)}</span>
                 </span>
                 {unsigned} {checked} {signed} {verify}
             </div>

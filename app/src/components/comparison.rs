@@ -1,7 +1,7 @@
 //! Shows how two versions of a policy differ, and whether the new one is weaker or stronger.
 
 use governance::analysis::{Change, PolicyFinding};
-use governance::policy::words::FieldChange;
+use governance::policy::describe::FieldChange;
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
 use words::view;
@@ -10,7 +10,7 @@ use crate::kit::{Fact, Facts, Notice, Tone};
 
 /// Shows the change in strength, example requests that demonstrate it, and the analysis findings for the new version.
 #[component]
-pub fn Strength(comparison: ComparisonView) -> impl IntoView {
+pub fn StrengthComparison(comparison: ComparisonView) -> impl IntoView {
     let ComparisonView { change, says, weaker, stronger, fields, findings, .. } = comparison;
     let (tone, title) = match change {
         Change::Same => (Tone::Neutral, t!(policies.comparison_same)),
@@ -39,13 +39,13 @@ pub fn Strength(comparison: ComparisonView) -> impl IntoView {
     });
     view! {
         {strength}
-        <WouldBeFound findings />
+        <DraftFindings findings />
     }
 }
 
 /// Warnings that policy analysis would raise for the draft.
 #[component]
-fn WouldBeFound(findings: Vec<PolicyFinding>) -> impl IntoView {
+fn DraftFindings(findings: Vec<PolicyFinding>) -> impl IntoView {
     let notices = findings.into_iter().map(|finding| {
         view! {
             <Notice tone=Tone::Warn title=finding.code.title()>

@@ -3,6 +3,8 @@
 #[cfg(feature = "ssr")]
 pub mod accounts;
 #[cfg(feature = "ssr")]
+pub mod app_layout;
+#[cfg(feature = "ssr")]
 pub mod audit_status;
 #[cfg(feature = "ssr")]
 pub mod break_glass;
@@ -11,13 +13,13 @@ pub mod comparison;
 #[cfg(feature = "ssr")]
 pub mod events;
 #[cfg(feature = "ssr")]
-pub mod inside;
-#[cfg(feature = "ssr")]
 pub mod insights;
 #[cfg(feature = "ssr")]
 pub mod markdown;
 #[cfg(feature = "ssr")]
 pub mod notifications;
+#[cfg(feature = "ssr")]
+mod one_time_secret;
 #[cfg(feature = "ssr")]
 pub mod payload;
 #[cfg(feature = "ssr")]
@@ -37,12 +39,10 @@ pub mod settings;
 #[cfg(feature = "ssr")]
 pub mod shell;
 #[cfg(feature = "ssr")]
-mod shown_once;
-#[cfg(feature = "ssr")]
 pub mod simulations;
 pub mod studio;
 #[cfg(feature = "ssr")]
 pub mod zones;
 
 #[cfg(feature = "ssr")]
-pub use shown_once::ShownOnce;
+pub use one_time_secret::OneTimeSecretCard;

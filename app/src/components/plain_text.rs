@@ -1,28 +1,28 @@
 //! Renders reasons and results. They aren't treated as Markdown, because pipelines write them as often as people do.
 
 use governance::markdown;
-use governance::terminal::{Colour, Ink, settled};
+use governance::terminal::{Colour, TerminalStyle, collapse_progress};
 use leptos::prelude::*;
 use words::view;
 
-use super::markdown::addresses;
-use super::requests::visible::{code, signs, visible};
+use super::markdown::find_urls;
+use super::requests::hidden_chars::{find_special_sequences, format_code_point, reveal_hidden};
 
 /// A text with more lines or more bytes than this is collapsed.
-const WHOLE_MOST: (usize, usize) = (15, 1_600);
+const MAX_UNCOLLAPSED_LINES_AND_BYTES: (usize, usize) = (15, 1_600);
 /// The size of the visible start of a collapsed text.
-const FIRST: (usize, usize) = (10, 1_200);
+const PREVIEW_LINES_AND_BYTES: (usize, usize) = (10, 1_200);
 
 /// Renders text with its line breaks, spaces and ANSI colours, and turns URLs into links. A long text is collapsed to a
 /// preview that the user can expand.
 #[component]
 pub fn PlainText(#[prop(into)] text: String) -> impl IntoView {
-    let text = settled(&text);
+    let text = collapse_progress(&text);
     let text = text.trim_end().trim_start_matches('\n');
-    let (first, rest) = folded(text);
-    let mut ink = Ink::default();
-    let first = drawn(first, &mut ink);
-    let rest = (!rest.is_empty()).then(|| drawn(rest, &mut ink));
+    let (first, rest) = split_preview(text);
+    let mut ink = TerminalStyle::default();
+    let first = render_ansi(first, &mut ink);
+    let rest = (!rest.is_empty()).then(|| render_ansi(rest, &mut ink));
     let rest = rest.map(|rest| {
         view! {
             <details class="plain-text-rest">
@@ -36,20 +36,21 @@ pub fn PlainText(#[prop(into)] text: String) -> impl IntoView {
 
 /// Joins the text into one line, removes colours and reveals hidden characters, for use in lists.
 pub fn one_line(text: &str) -> String {
-    visible(&markdown::plain(text)).0.split_whitespace().collect::<Vec<_>>().join(" ")
+    reveal_hidden(&markdown::plain(text)).0.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Splits a text into the visible preview and the collapsed rest.
-fn folded(text: &str) -> (&str, &str) {
-    if text.len() <= WHOLE_MOST.1 && text.matches('\n').count() < WHOLE_MOST.0 {
+fn split_preview(text: &str) -> (&str, &str) {
+    if text.len() <= MAX_UNCOLLAPSED_LINES_AND_BYTES.1 && text.matches('\n').count() < MAX_UNCOLLAPSED_LINES_AND_BYTES.0
+    {
         return (text, "");
     }
-    let lines = text.match_indices('\n').nth(FIRST.0 - 1).map_or(text.len(), |(at, _)| at);
-    if lines <= FIRST.1 {
+    let lines = text.match_indices('\n').nth(PREVIEW_LINES_AND_BYTES.0 - 1).map_or(text.len(), |(at, _)| at);
+    if lines <= PREVIEW_LINES_AND_BYTES.1 {
         return (&text[..lines], &text[lines + 1..]);
     }
     // Split between lines if possible, or else between words.
-    let first = &text[..text.floor_char_boundary(FIRST.1)];
+    let first = &text[..text.floor_char_boundary(PREVIEW_LINES_AND_BYTES.1)];
     match first.rfind('\n') {
         Some(at) => (&text[..at], &text[at + 1..]),
         None => text.split_at(first.rfind(' ').map_or(first.len(), |at| at + 1)),
@@ -57,40 +58,40 @@ fn folded(text: &str) -> (&str, &str) {
 }
 
 /// Renders text with ANSI colours. `ink` carries the current style from one call to the next.
-fn drawn(text: &str, ink: &mut Ink) -> Vec<AnyView> {
+fn render_ansi(text: &str, ink: &mut TerminalStyle) -> Vec<AnyView> {
     let mut views = Vec::new();
     let (mut at, mut now, mut run) = (0, *ink, String::new());
-    for sign in signs(text, ink) {
+    for sign in find_special_sequences(text, ink) {
         run.push_str(&text[at..sign.range.start]);
         at = sign.range.end;
         match sign.ink {
-            None => run.extend(text[sign.range].chars().map(code)),
+            None => run.extend(text[sign.range].chars().map(format_code_point)),
             Some(next) if next != now => {
-                views.extend(inked(&std::mem::take(&mut run), now));
+                views.extend(render_styled(&std::mem::take(&mut run), now));
                 now = next;
             }
             Some(_) => {}
         }
     }
     run.push_str(&text[at..]);
-    views.extend(inked(&run, now));
+    views.extend(render_styled(&run, now));
     views
 }
 
 /// Renders text in one style. Returns `None` for empty text, which Leptos would render as a space.
-fn inked(text: &str, ink: Ink) -> Option<AnyView> {
-    (!text.is_empty()).then(|| match class(ink) {
-        "" => linked(text).into_any(),
-        class => view! { <span class=class>{linked(text)}</span> }.into_any(),
+fn render_styled(text: &str, ink: TerminalStyle) -> Option<AnyView> {
+    (!text.is_empty()).then(|| match ansi_class(ink) {
+        "" => render_with_links(text).into_any(),
+        class => view! { <span class=class>{render_with_links(text)}</span> }.into_any(),
     })
 }
 
 /// Renders text with its URLs as links.
-fn linked(text: &str) -> Vec<AnyView> {
+fn render_with_links(text: &str) -> Vec<AnyView> {
     let plain = |part: &str| (!part.is_empty()).then(|| part.to_owned().into_any());
     let mut views = Vec::new();
     let mut at = 0;
-    for address in addresses(text) {
+    for address in find_urls(text) {
         views.extend(plain(&text[at..address.start]));
         at = address.end;
         let address = text[address].to_owned();
@@ -102,7 +103,7 @@ fn linked(text: &str) -> Vec<AnyView> {
 }
 
 /// Returns the CSS class for an ANSI style, or an empty string for unstyled text.
-pub fn class(ink: Ink) -> &'static str {
+pub fn ansi_class(ink: TerminalStyle) -> &'static str {
     match (ink.colour, ink.bold) {
         (None, false) => "",
         (None, true) => "ink-bold",
@@ -128,21 +129,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_text_folds_between_lines_and_nothing_of_it_is_lost() {
+    fn long_text_is_split_between_lines_without_loss() {
         let list: String = (0..40).map(|line| format!("- {line}\n")).collect();
-        let (first, rest) = folded(&list);
-        assert_eq!((first.lines().count(), format!("{first}\n{rest}")), (FIRST.0, list.clone()));
+        let (first, rest) = split_preview(&list);
+        assert_eq!((first.lines().count(), format!("{first}\n{rest}")), (PREVIEW_LINES_AND_BYTES.0, list.clone()));
         let long = "word ".repeat(1_000);
-        let (first, rest) = folded(&long);
-        assert!(first.len() <= FIRST.1 && first.ends_with(' ') && format!("{first}{rest}") == long);
+        let (first, rest) = split_preview(&long);
+        assert!(first.len() <= PREVIEW_LINES_AND_BYTES.1 && first.ends_with(' ') && format!("{first}{rest}") == long);
         let solid = "é".repeat(2_000);
-        let (first, rest) = folded(&solid);
+        let (first, rest) = split_preview(&solid);
         assert_eq!(format!("{first}{rest}"), solid);
-        assert_eq!(folded("short\ntext"), ("short\ntext", ""));
+        assert_eq!(split_preview("short\ntext"), ("short\ntext", ""));
     }
 
     #[test]
-    fn lists_have_it_on_one_line_with_every_character() {
+    fn one_line_joins_lines_and_reveals_invisible_characters() {
         assert_eq!(one_line("Scale to 2*3*4\n\n- \u{1b}[31mnow\u{1b}[0m\u{202e}"), "Scale to 2*3*4 - now⟨U+202E⟩");
     }
 }

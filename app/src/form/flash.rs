@@ -9,14 +9,14 @@ use leptos::prelude::*;
 use leptos::server_fn::ServerFn;
 use serde::{Deserialize, Serialize};
 
-use super::Filled;
-use crate::Refused;
+use super::FormState;
+use crate::AppError;
 
 /// The result of a form submission, such as a notice or a refused form, stored in the session until the next page.
 ///
 /// The server moves it from the session into the context before it renders a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Flash {
+pub struct SessionFlash {
     /// A message such as "Project created." An optional second line gives the current status, and is shown only until
     /// someone else acts.
     pub notice: Option<String>,
@@ -28,19 +28,19 @@ pub struct Flash {
     pub secret: Option<String>,
     /// The link with which a user who logged out can also log out of their identity provider.
     #[serde(default)]
-    pub farewell: Option<Farewell>,
+    pub farewell: Option<ProviderLogout>,
     /// The results of a bulk review.
     #[serde(default)]
-    pub reviewed: Option<Reviewed>,
-    pub refusal: Option<Refusal>,
+    pub reviewed: Option<BulkReviewResults>,
+    pub refusal: Option<RefusedForm>,
     /// Forms that the user submitted after their session had expired.
     #[serde(default)]
-    pub unsent: Vec<Refusal>,
+    pub unsent: Vec<RefusedForm>,
 }
 
 /// A logout link for an identity provider at which the browser is still logged in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Farewell {
+pub struct ProviderLogout {
     /// The provider's name.
     pub provider: String,
     /// The provider's logout URL.
@@ -49,7 +49,7 @@ pub struct Farewell {
 
 /// The per-request results of a bulk review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reviewed {
+pub struct BulkReviewResults {
     pub verdict: Verdict,
     pub comment: String,
     /// The requests whose review was recorded.
@@ -60,104 +60,108 @@ pub struct Reviewed {
 
 /// A refused form submission, with its values and errors.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refusal {
+pub struct RefusedForm {
     /// The URL that the form posted to.
     pub form: String,
     /// The submitted fields, without passwords.
     pub values: Vec<(String, String)>,
     /// The reason for the refusal.
-    pub refused: Refused,
+    pub refused: AppError,
 }
 
 /// A slot through which a successful server function passes its flash data to the session.
 ///
 /// The server puts an empty slot into the context of every POST, and reads it afterwards.
 #[derive(Clone, Debug, Default)]
-pub struct Done(Arc<Mutex<Option<Flash>>>);
+pub struct FlashSlot(Arc<Mutex<Option<SessionFlash>>>);
 
-impl Done {
+impl FlashSlot {
     /// Takes the flash data and leaves the slot empty.
-    pub fn take(&self) -> Option<Flash> {
+    pub fn take(&self) -> Option<SessionFlash> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
-    fn leave(flash: Flash) {
-        if let Some(done) = use_context::<Self>().filter(|_| flash != Flash::default()) {
-            *done.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(flash);
+    fn set(flash: SessionFlash) {
+        if let Some(slot) = use_context::<Self>().filter(|_| flash != SessionFlash::default()) {
+            *slot.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(flash);
         }
     }
 }
 
 /// Redirects to `path` after a successful submission, and shows `notice` once unless it's empty.
-pub fn done(path: &str, notice: &str) {
-    Done::leave(Flash { notice: (!notice.is_empty()).then(|| notice.to_owned()), ..Flash::default() });
+pub fn redirect_with_notice(path: &str, notice: &str) {
+    FlashSlot::set(SessionFlash { notice: (!notice.is_empty()).then(|| notice.to_owned()), ..SessionFlash::default() });
     leptos_axum::redirect(path);
 }
 
 /// Redirects to `path` with a notice that links back to `subject_url`, the page that the user acted on.
-pub fn done_and_on(path: &str, notice: &str, about: String) {
-    Done::leave(Flash { notice: Some(notice.to_owned()), about: Some(about), ..Flash::default() });
+pub fn redirect_with_linked_notice(path: &str, notice: &str, subject_url: String) {
+    FlashSlot::set(SessionFlash {
+        notice: Some(notice.to_owned()),
+        about: Some(subject_url),
+        ..SessionFlash::default()
+    });
     leptos_axum::redirect(path);
 }
 
 /// Redirects to `path` with a new secret, such as a token or a one-time link. The page reads it with [`secret`] and
 /// shows it once. Until then, it's stored only in the user's session.
-pub fn done_with_secret(path: &str, notice: &str, secret: String) {
-    Done::leave(Flash { notice: Some(notice.to_owned()), secret: Some(secret), ..Flash::default() });
+pub fn redirect_with_secret(path: &str, notice: &str, secret: String) {
+    FlashSlot::set(SessionFlash { notice: Some(notice.to_owned()), secret: Some(secret), ..SessionFlash::default() });
     leptos_axum::redirect(path);
 }
 
 /// Redirects to `path` with the results of a bulk review, which the page reads with [`bulk_review_results`].
-pub fn done_with_results(path: &str, reviewed: Reviewed) {
-    Done::leave(Flash { reviewed: Some(reviewed), ..Flash::default() });
+pub fn redirect_with_review_results(path: &str, reviewed: BulkReviewResults) {
+    FlashSlot::set(SessionFlash { reviewed: Some(reviewed), ..SessionFlash::default() });
     leptos_axum::redirect(path);
 }
 
 /// Redirects to `page` after an action that can require approval. The page shows `notice` if the action ran, or links
 /// to the pending request (`?waits=…`).
-pub fn gated(outcome: &Gated, page: &str, notice: &str) {
+pub fn redirect_after_gate(outcome: &Gated, page: &str, notice: &str) {
     match outcome {
-        Gated::Done { .. } => done(page, notice),
-        Gated::Pending { request, .. } => done(&format!("{page}?waits={request}"), ""),
+        Gated::Done { .. } => redirect_with_notice(page, notice),
+        Gated::Pending { request, .. } => redirect_with_notice(&format!("{page}?waits={request}"), ""),
     }
 }
 
 /// Returns the secret that the last submission created. Only this page can read it.
 pub fn secret() -> Option<String> {
-    use_context::<Flash>()?.secret
+    use_context::<SessionFlash>()?.secret
 }
 
 /// Returns the logout link of the identity provider, if the user just logged out here but is still logged in there.
-pub fn farewell() -> Option<Farewell> {
-    use_context::<Flash>()?.farewell
+pub fn provider_logout() -> Option<ProviderLogout> {
+    use_context::<SessionFlash>()?.farewell
 }
 
 /// Returns the results of the bulk review that was just submitted.
-pub fn reviewed() -> Option<Reviewed> {
-    use_context::<Flash>()?.reviewed
+pub fn bulk_review_results() -> Option<BulkReviewResults> {
+    use_context::<SessionFlash>()?.reviewed
 }
 
 /// Returns the notice from the last submission, if any.
 pub fn notice() -> Option<String> {
-    use_context::<Flash>()?.notice
+    use_context::<SessionFlash>()?.notice
 }
 
 /// Returns the link to the notice's subject, if that is on another page.
-pub fn notice_about() -> Option<String> {
-    use_context::<Flash>()?.about
+pub fn notice_link() -> Option<String> {
+    use_context::<SessionFlash>()?.about
 }
 
 /// Returns the state of the form for server function `F`, with the submitted values if it was just refused.
-pub fn of<F: ServerFn>() -> Filled {
-    use_context::<Flash>()
+pub fn state_for<F: ServerFn>() -> FormState {
+    use_context::<SessionFlash>()
         .and_then(|flash| flash.refusal.into_iter().chain(flash.unsent).find(|refusal| refusal.form == F::PATH))
-        .map(|refusal| Filled { values: refusal.values, refused: Some(refusal.refused) })
+        .map(|refusal| FormState { values: refusal.values, refused: Some(refusal.refused) })
         .unwrap_or_default()
 }
 
 /// Like [`state_for`], for a form that is repeated in every row. Only the row whose hidden field `name` equals `value`
 /// gets the submitted state.
-pub fn of_row<F: ServerFn>(name: &str, value: &str) -> Filled {
-    let form = of::<F>();
-    if form.value(name, "") == value { form } else { Filled::default() }
+pub fn state_for_row<F: ServerFn>(name: &str, value: &str) -> FormState {
+    let form = state_for::<F>();
+    if form.value(name, "") == value { form } else { FormState::default() }
 }

@@ -25,33 +25,34 @@
 
 use leptos::server_fn::ServerFn;
 
-mod filled;
 #[cfg(feature = "ssr")]
 mod flash;
+mod form_state;
+mod handle;
 #[cfg(feature = "ssr")]
-mod once;
-mod typed;
+mod idempotency;
 #[cfg(feature = "ssr")]
 mod unsent;
 
-pub use filled::Filled;
 #[cfg(feature = "ssr")]
 pub use flash::{
-    Done, Farewell, Flash, Refusal, Reviewed, done, done_and_on, done_with_results, done_with_secret, farewell, gated,
-    notice, notice_about, of, of_row, reviewed, secret,
+    BulkReviewResults, FlashSlot, ProviderLogout, RefusedForm, SessionFlash, bulk_review_results, notice, notice_link,
+    provider_logout, redirect_after_gate, redirect_with_linked_notice, redirect_with_notice,
+    redirect_with_review_results, redirect_with_secret, secret, state_for, state_for_row,
 };
+pub use form_state::FormState;
+pub use handle::FormHandle;
 #[cfg(feature = "ssr")]
-pub use once::{Once, OnceScript, made_before};
-pub use typed::Typed;
+pub use idempotency::{IdempotencyKeyInput, SubmitOnceScript, previously_created_id};
 #[cfg(feature = "ssr")]
-pub use unsent::Unsent;
+pub use unsent::UnsentForm;
 
 /// Parses a numeric field, and returns `None` if it's empty. Unparsable text maps to `invalid_value`, so validation
 /// reports the field.
 #[cfg(feature = "ssr")]
-pub fn number<T: std::str::FromStr>(text: &str, odd: T) -> Option<T> {
+pub fn parse_number<T: std::str::FromStr>(text: &str, invalid_value: T) -> Option<T> {
     let text = text.trim();
-    (!text.is_empty()).then(|| text.parse().unwrap_or(odd))
+    (!text.is_empty()).then(|| text.parse().unwrap_or(invalid_value))
 }
 
 /// Returns the URL that a form for server function `F` posts to.

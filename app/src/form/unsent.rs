@@ -4,12 +4,12 @@ use governance::Timestamp;
 use governance::ids::{LoginId, OrganizationId};
 use serde::{Deserialize, Serialize};
 
-use super::Refusal;
+use super::RefusedForm;
 
 /// A form that was refused because its author was logged out. The browser's session stores it until the same user logs
 /// in again, and its page then restores the input. No one else can see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Unsent {
+pub struct UnsentForm {
     /// The author's login.
     pub login: LoginId,
     /// The organization that the author was working in.
@@ -19,10 +19,10 @@ pub struct Unsent {
     /// The time of the submission.
     pub at: Timestamp,
     /// The form's URL and submitted values.
-    pub refusal: Refusal,
+    pub refusal: RefusedForm,
 }
 
-impl Unsent {
+impl UnsentForm {
     /// The session key of the list of unsent forms.
-    pub const KEY: &str = "unsent";
+    pub const SESSION_KEY: &str = "unsent";
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use governance::action::Actions;
-use governance::preview::Draft;
+use governance::preview::DraftPreview;
 use governance::wire::studio::StudioFacts;
 use governance::{Roster, Timestamp};
 use leptos::prelude::*;
@@ -14,60 +14,67 @@ use leptos::web_sys::js_sys::futures::JsFuture;
 use leptos::web_sys::{RequestInit, Response};
 
 use crate::form;
+use crate::server_functions::policies::editor_facts::LoadEditorFacts;
 use crate::server_functions::policies::form::PolicyForm;
-use crate::server_functions::policies::studio::LoadStudio;
 
 /// Starts fetching the facts, and returns a signal that is set when they arrive. Call this from an effect, so that it
 /// never runs on the server.
-pub(super) fn fetch() -> RwSignal<Option<Arc<Known>>> {
-    let known = RwSignal::new(None);
+pub(super) fn fetch() -> RwSignal<Option<Arc<PreviewContext>>> {
+    let context = RwSignal::new(None);
     spawn_local(async move {
         // If the fetch fails, the server keeps rendering the preview, and the preview button still works.
         if let Some(facts) = load().await {
-            known.set(Some(Arc::new(Known::of(facts))));
+            context.set(Some(Arc::new(PreviewContext::new(facts))));
         }
     });
-    known
+    context
 }
 
-/// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_studio` also encodes arguments
+/// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_editor_facts` also encodes arguments
 /// and decodes refusals, which would make the wasm larger.
 async fn load() -> Option<StudioFacts> {
     // The server's base path, if its public URL has one.
     let base = document().document_element().and_then(|page| page.get_attribute("data-base")).unwrap_or_default();
     let post = RequestInit::new();
     post.set_method("POST");
-    let answer = window().fetch_with_str_and_init(&(base + form::action::<LoadStudio>()), &post);
-    let answer: Response = JsFuture::from(answer).await.ok()?.dyn_into().ok()?;
-    let facts = JsFuture::from(answer.text().ok()?).await.ok()?;
+    let response = window().fetch_with_str_and_init(&(base + form::action::<LoadEditorFacts>()), &post);
+    let response: Response = JsFuture::from(response).await.ok()?.dyn_into().ok()?;
+    let facts = JsFuture::from(response.text().ok()?).await.ok()?;
     serde_json::from_str(&facts.as_string()?).ok()
 }
 
 /// The organization's facts, converted to the types that policy evaluation uses.
-pub(super) struct Known {
+pub(super) struct PreviewContext {
     roster: Roster,
     actions: Actions,
     facts: StudioFacts,
     /// The browser's clock when the facts arrived, in milliseconds. Only elapsed time is used, because the clock can be
     /// wrong.
-    fetched: f64,
+    fetched_at_ms: f64,
 }
 
-impl Known {
-    fn of(facts: StudioFacts) -> Self {
-        Self { roster: facts.roster(), actions: facts.actions(), facts, fetched: Date::now() }
+impl PreviewContext {
+    fn new(facts: StudioFacts) -> Self {
+        Self { roster: facts.roster(), actions: facts.actions(), facts, fetched_at_ms: Date::now() }
     }
 
     /// Validates and previews the form's values, using the server's time.
-    pub(super) fn draft(&self, form: PolicyForm) -> Draft {
+    pub(super) fn draft(&self, form: PolicyForm) -> DraftPreview {
         let new_teams = form.new_team_names();
         let roster = if new_teams.is_empty() { self.roster.clone() } else { self.facts.roster_with(&new_teams) };
-        Draft::by(&self.facts.clocks, &form.body(), &roster, &self.actions, self.facts.zone, self.now())
+        DraftPreview::with_clocks(
+            &self.facts.clocks,
+            &form.into_body(),
+            &roster,
+            &self.actions,
+            self.facts.zone,
+            self.now(),
+        )
     }
 
     fn now(&self) -> Timestamp {
         #[expect(clippy::cast_possible_truncation, reason = "the milliseconds since the page was loaded fit in an i64")]
-        let passed = (Date::now() - self.fetched) as i64;
-        self.facts.now + chrono::TimeDelta::milliseconds(passed)
+        let elapsed_ms = (Date::now() - self.fetched_at_ms) as i64;
+        self.facts.now + chrono::TimeDelta::milliseconds(elapsed_ms)
     }
 }

@@ -3,7 +3,7 @@
 //! An island's props are sent to the browser, so never pass data that the user isn't allowed to see.
 
 mod facts;
-mod marks;
+mod inline_errors;
 pub mod studio;
 
 use leptos::prelude::*;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use governance::preview::Draft;
+use governance::preview::DraftPreview;
 use leptos::ev;
 use leptos::leptos_dom::helpers::debounce;
 use leptos::prelude::*;
@@ -10,9 +10,9 @@ use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, FormData, HtmlFormElement};
 use words::view;
 
-use super::marks::{Marks, SAMPLE};
+use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
 use super::{facts, hydrated};
-use crate::components::studio::StudioView;
+use crate::components::studio::PolicyPreviewCards;
 use crate::form;
 use crate::kit::field::FieldError;
 use crate::kit::{Button, Glyph, Size};
@@ -20,7 +20,7 @@ use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PreviewPolicy;
 
 /// The pause in typing after which the preview is updated.
-const PAUSE: Duration = Duration::from_millis(120);
+const DEBOUNCE_DELAY: Duration = Duration::from_millis(120);
 
 /// Updates the policy preview and the inline errors whenever a field changes. It only calls the server once, to fetch
 /// the facts. Without JavaScript, a button posts the form and the server renders the same preview.
@@ -32,7 +32,7 @@ pub fn Studio(
     /// The form's element ID.
     form: String,
     /// The draft for the form's initial values.
-    first: Draft,
+    first: DraftPreview,
 ) -> impl IntoView {
     let hydrated = hydrated();
     let draft = RwSignal::new(first);
@@ -40,17 +40,17 @@ pub fn Studio(
     let drawn = RwSignal::new(false);
     let id = form.clone();
     Effect::new(move |_| {
-        let marks = draft.with_untracked(|draft| StoredValue::new(Marks::new(&id, &draft.problems)));
-        let known = facts::fetch();
-        let read = {
+        let inline_errors = draft.with_untracked(|draft| StoredValue::new(InlineErrors::new(&id, &draft.problems)));
+        let context = facts::fetch();
+        let refresh = {
             let id = id.clone();
             move |()| {
-                let Some(known) = known.get_untracked() else { return };
-                let Some(form) = fields(&id) else { return };
-                let next = known.draft(form);
+                let Some(context) = context.get_untracked() else { return };
+                let Some(form) = read_policy_form(&id) else { return };
+                let next = context.draft(form);
                 let readable = next.preview.is_some();
                 stale.set(!readable && draft.with_untracked(|draft| draft.preview.is_some()));
-                marks.with_value(|marks| marks.show(&next.problems));
+                inline_errors.with_value(|inline_errors| inline_errors.show(&next.problems));
                 draft.update(|draft| {
                     draft.problems = next.problems;
                     // Keep the last preview while the input is temporarily invalid.
@@ -61,44 +61,46 @@ pub fn Studio(
                 }
             }
         };
-        let typed = ArcTrigger::new();
-        let mut soon = debounce(PAUSE, read);
+        let input_trigger = ArcTrigger::new();
+        let mut soon = debounce(DEBOUNCE_DELAY, refresh);
         // Browsers restore form values on back navigation, so read the form once even without an input event.
         Effect::new({
-            let typed = typed.clone();
+            let input_trigger = input_trigger.clone();
             move |_| {
-                typed.track();
-                if known.with(Option::is_some) {
+                input_trigger.track();
+                if context.with(Option::is_some) {
                     soon(());
                 }
             }
         });
         let id = id.clone();
-        let filled_in = move |event: &Event, left: bool| {
+        let on_edit = move |event: &Event, committed: bool| {
             let field = event.target().and_then(|target| target.dyn_into::<Element>().ok());
             // Don't use the form's `id` property, because a field named `id` would shadow it.
-            let within = |field: &Element| field.closest(&format!("form#{id}")).is_ok_and(|form| form.is_some());
-            if let Some(field) = field.filter(within) {
-                marks.update_value(|marks| marks.touch(&field.get_attribute("name").unwrap_or_default(), left));
-                typed.notify();
+            let is_in_form = |field: &Element| field.closest(&format!("form#{id}")).is_ok_and(|form| form.is_some());
+            if let Some(field) = field.filter(is_in_form) {
+                inline_errors.update_value(|inline_errors| {
+                    inline_errors.touch(&field.get_attribute("name").unwrap_or_default(), committed)
+                });
+                input_trigger.notify();
             }
         };
-        let typing = window_event_listener(ev::input, {
-            let filled_in = filled_in.clone();
-            move |event| filled_in(&event, false)
+        let input_listener = window_event_listener(ev::input, {
+            let on_edit = on_edit.clone();
+            move |event| on_edit(&event, false)
         });
-        let leaving = window_event_listener(ev::change, move |event| filled_in(&event, true));
+        let change_listener = window_event_listener(ev::change, move |event| on_edit(&event, true));
         on_cleanup(move || {
-            typing.remove();
-            leaving.remove();
+            input_listener.remove();
+            change_listener.remove();
         });
     });
     let button = preview_button(form, drawn.into());
     let drawn = move || drawn.get().then_some("true");
     view! {
         <div class="stack" data-hydrated=hydrated data-drawn=drawn>
-            <StudioView draft stale button />
-            <div hidden><FieldError id=SAMPLE.to_owned() error=String::new().into() /></div>
+            <PolicyPreviewCards draft stale button />
+            <div hidden><FieldError id=ERROR_TEMPLATE_ID.to_owned() error=String::new().into() /></div>
         </div>
     }
 }
@@ -114,7 +116,7 @@ pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
 }
 
 /// Reads the form's current values from the DOM.
-fn fields(form: &str) -> Option<PolicyForm> {
+fn read_policy_form(form: &str) -> Option<PolicyForm> {
     let form: HtmlFormElement = document().get_element_by_id(form)?.dyn_into().ok()?;
     let fields = FormData::new_with_form(&form).ok()?;
     let one = |name: &str| fields.get(name).as_string().unwrap_or_default();
@@ -122,5 +124,5 @@ fn fields(form: &str) -> Option<PolicyForm> {
         let values = fields.get_all(&format!("{name}[]"));
         values.iter().filter_map(|value| value.as_string()).collect::<Vec<_>>()
     };
-    Some(PolicyForm::read(one, many))
+    Some(PolicyForm::from_fields(one, many))
 }

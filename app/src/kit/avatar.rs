@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::classes;
 
 /// The number of `hue-*` classes in `style/kit/badges.css`.
-const HUES: usize = 6;
+const HUE_COUNT: usize = 6;
 
 fn initials(name: &str) -> String {
     let mut words = name.split_whitespace().filter_map(|word| word.chars().find(|letter| letter.is_alphanumeric()));
@@ -16,7 +16,7 @@ fn initials(name: &str) -> String {
 
 /// Derives a hue from the name, so that a person has the same colour everywhere.
 fn hue(name: &str) -> usize {
-    name.bytes().fold(7_usize, |sum, byte| sum.wrapping_mul(31).wrapping_add(usize::from(byte))) % HUES
+    name.bytes().fold(7_usize, |sum, byte| sum.wrapping_mul(31).wrapping_add(usize::from(byte))) % HUE_COUNT
 }
 
 /// Shows a person's initials. It's hidden from screen readers, so show the name next to it.

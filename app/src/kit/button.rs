@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, classes, given};
+use super::{Glyph, Icon, classes, non_empty};
 
 /// The visual emphasis of a button. A page has one primary button.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub enum Size {
     Large,
 }
 
-fn class_of(variant: Variant, size: Size, wide: bool, icon_only: bool, class: &str) -> String {
+fn button_classes(variant: Variant, size: Size, wide: bool, icon_only: bool, class: &str) -> String {
     let variant = match variant {
         Variant::Primary => "btn-primary",
         Variant::Secondary => "btn-secondary",
@@ -51,7 +51,7 @@ fn class_of(variant: Variant, size: Size, wide: bool, icon_only: bool, class: &s
 
 /// Returns whether a button must be protected from accidental submission, because it's destructive or submits a
 /// decision as its value.
-fn decides(variant: Variant, name: &str) -> bool {
+fn needs_enter_guard(variant: Variant, name: &str) -> bool {
     match variant {
         Variant::Danger => true,
         Variant::Primary | Variant::DangerQuiet => !name.is_empty(),
@@ -67,7 +67,7 @@ fn EnterGuard(form: String) -> impl IntoView {
         <button
             type="submit"
             class="sr-only"
-            form=given(form)
+            form=non_empty(form)
             formmethod="dialog"
             tabindex="-1"
             aria-hidden="true"
@@ -116,22 +116,22 @@ pub fn Button(
     class: String,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
-    let class = class_of(variant, size, wide, children.is_none(), &class);
+    let class = button_classes(variant, size, wide, children.is_none(), &class);
     let action = (!closes.is_empty()).then_some("hide");
-    let target = given(opens).or(given(closes));
-    let guard =
-        (target.is_none() && (guarded || decides(variant, &name))).then(|| view! { <EnterGuard form=form.clone() /> });
+    let target = non_empty(opens).or(non_empty(closes));
+    let guard = (target.is_none() && (guarded || needs_enter_guard(variant, &name)))
+        .then(|| view! { <EnterGuard form=form.clone() /> });
     view! {
         {guard}
         <button
             type=if target.is_some() { "button" } else { "submit" }
             class=class
-            name=given(name)
-            value=given(value)
-            form=given(form)
+            name=non_empty(name)
+            value=non_empty(value)
+            form=non_empty(form)
             popovertarget=target
             popovertargetaction=action
-            aria-label=given(label)
+            aria-label=non_empty(label)
             disabled=move || disabled.get()
         >
             {icon.map(|glyph| view! { <Icon glyph /> })}
@@ -160,9 +160,9 @@ pub fn LinkButton(
     class: String,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
-    let class = class_of(variant, size, wide, children.is_none(), &class);
+    let class = button_classes(variant, size, wide, children.is_none(), &class);
     view! {
-        <a href=href class=class aria-label=given(label)>
+        <a href=href class=class aria-label=non_empty(label)>
             {icon.map(|glyph| view! { <Icon glyph /> })}
             {children.map(|children| children())}
         </a>
@@ -176,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn enter_in_a_field_never_presses_a_button_that_destroys_or_decides() {
+    fn enter_never_activates_a_destructive_or_decision_button() {
         let has_guard = |html: String| html.contains(r#"formmethod="dialog""#);
         let guarded = |variant: Variant, name: &str, opens: &str| {
             let button = || view! { <Button variant name opens>"Go"</Button> };

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{classes, given};
+use super::{classes, non_empty};
 
 #[component]
 pub fn Card(
@@ -28,14 +28,14 @@ pub fn Card(
             <div class="card-header">
                 <h2>{title}</h2>
                 {actions.map(|actions| view! { <div class="actions">{actions}</div> })}
-                {given(description).map(|description| view! { <p>{description}</p> })}
+                {non_empty(description).map(|description| view! { <p>{description}</p> })}
             </div>
         }
     });
     let body =
         if flush { children().into_any() } else { view! { <div class="card-body">{children()}</div> }.into_any() };
     view! {
-        <section class=classes(&["card", if flush { "card-flush" } else { "" }, &class]) id=given(id)>
+        <section class=classes(&["card", if flush { "card-flush" } else { "" }, &class]) id=non_empty(id)>
             {header}
             {body}
             {footer.map(|footer| view! { <div class="card-footer">{footer}</div> })}

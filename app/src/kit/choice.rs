@@ -6,7 +6,7 @@ use words::view;
 use super::{
     Disclosure, classes,
     field::{FieldError, described_by, required_mark},
-    given,
+    non_empty,
 };
 
 /// An option of a checkbox group, a radio group or a [`Select`](super::Select).
@@ -87,7 +87,7 @@ pub fn Checkbox(
     view! {
         <label class="choice">
             <input type="checkbox" id=name.clone() name=name value=value checked=checked disabled=disabled />
-            <span>{label} {given(hint).map(hint_line)}</span>
+            <span>{label} {non_empty(hint).map(hint_line)}</span>
         </label>
     }
 }
@@ -108,7 +108,7 @@ pub fn CheckboxGroup(
     required: bool,
     #[prop(optional)] layout: ChoiceLayout,
 ) -> impl IntoView {
-    group("checkbox", name, legend, choices, selected, hint, error, required, layout)
+    choice_group("checkbox", name, legend, choices, selected, hint, error, required, layout)
 }
 
 /// A group of radio buttons under one legend.
@@ -123,10 +123,10 @@ pub fn RadioGroup(
     #[prop(optional)] required: bool,
     #[prop(optional)] layout: ChoiceLayout,
 ) -> impl IntoView {
-    group("radio", name, legend, choices, vec![selected], hint, error, required, layout)
+    choice_group("radio", name, legend, choices, vec![selected], hint, error, required, layout)
 }
 
-fn group(
+fn choice_group(
     kind: &'static str,
     name: String,
     legend: String,
@@ -138,14 +138,14 @@ fn group(
     layout: ChoiceLayout,
 ) -> impl IntoView {
     let class = classes(&["choices", layout.class()]);
-    let mut options = Options::new(kind, name, selected, required && kind == "radio");
+    let mut options = OptionRenderer::new(kind, name, selected, required && kind == "radio");
     let groups: Vec<_> = choices
         .chunk_by(|one, next| one.group == next.group)
         .enumerate()
-        .map(|(place, group)| {
+        .map(|(index, group)| {
             let heading = group[0].group.clone();
-            let open = place == 0 || options.any_chosen(group);
-            let list: Vec<_> = group.iter().map(|choice| options.option(choice)).collect();
+            let open = index == 0 || options.is_any_selected(group);
+            let list: Vec<_> = group.iter().map(|choice| options.render(choice)).collect();
             let list = view! { <div class="choices-list">{list}</div> };
             if heading.is_empty() {
                 list.into_any()
@@ -162,38 +162,42 @@ fn group(
             }
         })
         .collect();
-    fieldset(class, options.bare, legend, hint, error, required, groups)
+    fieldset(class, options.base_name, legend, hint, error, required, groups)
 }
 
 /// Renders the inputs of one form field, and numbers their IDs.
-pub(super) struct Options {
-    kind: &'static str,
+pub(super) struct OptionRenderer {
+    input_type: &'static str,
     name: String,
     /// The name without `[]`, used for IDs and errors.
-    pub(super) bare: String,
+    pub(super) base_name: String,
     selected: Vec<String>,
     required: bool,
-    index: usize,
+    next_index: usize,
 }
 
-impl Options {
+impl OptionRenderer {
     pub(super) fn new(kind: &'static str, name: String, selected: Vec<String>, required: bool) -> Self {
         let bare = name.strip_suffix("[]").unwrap_or(&name).to_owned();
-        Self { kind, name, bare, selected, required, index: 0 }
+        Self { input_type: kind, name, base_name: bare, selected, required, next_index: 0 }
     }
 
-    pub(super) fn any_chosen(&self, choices: &[Choice]) -> bool {
+    pub(super) fn is_any_selected(&self, choices: &[Choice]) -> bool {
         choices.iter().any(|choice| self.selected.contains(&choice.value))
     }
 
     /// Renders an option and assigns it the next ID.
-    pub(super) fn option(&mut self, choice: &Choice) -> impl IntoView + use<> {
-        let (kind, required, checked) = (self.kind, self.required, self.selected.contains(&choice.value));
+    pub(super) fn render(&mut self, choice: &Choice) -> impl IntoView + use<> {
+        let (kind, required, checked) = (self.input_type, self.required, self.selected.contains(&choice.value));
         // The first control gets the group's ID, so that the error summary can link to it.
-        let id = if self.index == 0 { self.bare.clone() } else { format!("{}-{}", self.bare, self.index) };
-        self.index += 1;
+        let id = if self.next_index == 0 {
+            self.base_name.clone()
+        } else {
+            format!("{}-{}", self.base_name, self.next_index)
+        };
+        self.next_index += 1;
         let (name, value, label) = (self.name.clone(), choice.value.clone(), choice.label.clone());
-        let hint = given(choice.hint.clone()).map(hint_line);
+        let hint = non_empty(choice.hint.clone()).map(hint_line);
         view! {
             <label class="choice">
                 <input type=kind id=id name=name value=value checked=checked required=required />
@@ -206,15 +210,15 @@ impl Options {
 /// Wraps rendered options in a `<fieldset>`, with the legend above and the hint and error below.
 pub(super) fn fieldset(
     class: String,
-    bare: String,
+    base_name: String,
     legend: String,
     hint: String,
     error: MaybeProp<String>,
     required: bool,
     options: impl IntoView + 'static,
 ) -> impl IntoView {
-    let hint = given(hint);
-    let (described, has_hint) = (bare.clone(), hint.is_some());
+    let hint = non_empty(hint);
+    let (described, has_hint) = (base_name.clone(), hint.is_some());
     view! {
         <fieldset
             class=move || if error.get().is_some() { format!("{class} choices-invalid") } else { class.clone() }
@@ -222,8 +226,8 @@ pub(super) fn fieldset(
         >
             <legend class="field-label">{legend} {required.then(required_mark)}</legend>
             {options}
-            {hint.map(|hint| view! { <p class="field-hint" id=format!("{bare}-hint")>{hint}</p> })}
-            <FieldError id=bare.clone() error />
+            {hint.map(|hint| view! { <p class="field-hint" id=format!("{base_name}-hint")>{hint}</p> })}
+            <FieldError id=base_name.clone() error />
         </fieldset>
     }
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::VisuallyHidden;
-use super::choice::{Choice, Options, fieldset};
+use super::choice::{Choice, OptionRenderer, fieldset};
 
 /// A group of checkboxes, each with a second checkbox of the same value that is only visible while the first is
 /// checked.
@@ -28,11 +28,11 @@ pub fn CheckboxPairs(
     second_selected: Vec<String>,
     #[prop(into, optional)] hint: String,
 ) -> impl IntoView {
-    let mut options = Options::new("checkbox", name, selected, false);
+    let mut options = OptionRenderer::new("checkbox", name, selected, false);
     let pairs: Vec<_> = choices
         .iter()
         .map(|choice| {
-            let (first, checked) = (options.option(choice), second_selected.contains(&choice.value));
+            let (first, checked) = (options.render(choice), second_selected.contains(&choice.value));
             let (name, value, label) = (second.clone(), choice.value.clone(), second_label.clone());
             view! {
                 <div class="choice-pair">
@@ -45,7 +45,7 @@ pub fn CheckboxPairs(
             }
         })
         .collect();
-    fieldset("choices".to_owned(), options.bare, legend, hint, MaybeProp::default(), false, pairs)
+    fieldset("choices".to_owned(), options.base_name, legend, hint, MaybeProp::default(), false, pairs)
 }
 
 #[cfg(all(test, feature = "ssr"))]
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_second_of_a_pair_stands_below_the_first_and_says_of_which_it_is() {
+    fn second_checkbox_has_its_own_field_and_names_the_first() {
         let choices = vec![Choice::new("decided", "It is decided"), Choice::new("waiting", "It waits")];
         let (selected, second_selected) = (vec!["waiting".to_owned()], vec!["waiting".to_owned()]);
         let html = Owner::new().with(|| {

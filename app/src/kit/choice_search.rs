@@ -5,7 +5,7 @@ use words::view;
 
 use super::Script;
 
-const MANY: usize = 21;
+const MIN_CHOICES_FOR_SEARCH: usize = 21;
 
 /// Filters the choice groups inside it as the user types. The field only appears if there are many choices. Without
 /// JavaScript, all choices stay visible.
@@ -18,7 +18,7 @@ pub fn ChoiceSearch(
     count: usize,
     children: Children,
 ) -> impl IntoView {
-    if count < MANY {
+    if count < MIN_CHOICES_FOR_SEARCH {
         return children().into_any();
     }
     view! {
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_few_choices_need_no_search() {
+    fn search_field_is_omitted_for_few_choices() {
         let html = |count| {
             Owner::new()
                 .with(|| view! { <ChoiceSearch label="Search actions" count>"choices"</ChoiceSearch> }.to_html())

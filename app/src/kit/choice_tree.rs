@@ -3,15 +3,15 @@
 use leptos::prelude::*;
 
 use super::Disclosure;
-use super::choice::{Choice, Options, fieldset};
+use super::choice::{Choice, OptionRenderer, fieldset};
 
 /// A group in a [`CheckboxTree`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Branch {
+pub struct CheckboxBranch {
     /// The choice that covers the whole group.
     pub all: Choice,
     /// The individual choices, shown while `all` is unchecked.
-    pub single: Vec<Choice>,
+    pub items: Vec<Choice>,
 }
 
 /// A tree of checkboxes under one legend. Checking a parent hides its children.
@@ -25,7 +25,7 @@ pub fn CheckboxTree(
     #[prop(into)] legend: String,
     /// The root choice, which covers all branches.
     everything: Choice,
-    branches: Vec<Branch>,
+    branches: Vec<CheckboxBranch>,
     selected: Vec<String>,
     /// The label of the toggle that expands a branch.
     #[prop(into)]
@@ -36,15 +36,15 @@ pub fn CheckboxTree(
     #[prop(optional)]
     required: bool,
 ) -> impl IntoView {
-    let mut options = Options::new("checkbox", name, selected, false);
-    let everything = options.option(&everything);
+    let mut options = OptionRenderer::new("checkbox", name, selected, false);
+    let everything = options.render(&everything);
     let branches: Vec<_> = branches
         .iter()
         .map(|branch| {
-            let all = options.option(&branch.all);
-            let open = options.any_chosen(&branch.single);
-            let summary = t!(controls.unfold_group, choices = unfold, group = within(&branch.all.label));
-            let single: Vec<_> = branch.single.iter().map(|single| options.option(single)).collect();
+            let all = options.render(&branch.all);
+            let open = options.is_any_selected(&branch.items);
+            let summary = t!(controls.unfold_group, choices = unfold, group = mid_sentence_case(&branch.all.label));
+            let single: Vec<_> = branch.items.iter().map(|single| options.render(single)).collect();
             view! {
                 <div class="choice-branch">
                     {all}
@@ -56,11 +56,11 @@ pub fn CheckboxTree(
         })
         .collect();
     let tree = view! { {everything} <div class="choice-branches">{branches}</div> };
-    fieldset("choices choice-tree".to_owned(), options.bare, legend, hint, error, required, tree)
+    fieldset("choices choice-tree".to_owned(), options.base_name, legend, hint, error, required, tree)
 }
 
 /// Lowercases a label's first letter unless it starts an acronym: "teams", but "API tokens".
-fn within(label: &str) -> String {
+fn mid_sentence_case(label: &str) -> String {
     let mut chars = label.chars();
     match (chars.next(), chars.as_str().starts_with(char::is_uppercase)) {
         (Some(first), false) => first.to_lowercase().chain(chars).collect(),
@@ -70,10 +70,13 @@ fn within(label: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::within;
+    use super::mid_sentence_case;
 
     #[test]
-    fn a_label_within_a_sentence_keeps_its_initials() {
-        assert_eq!(["Teams", "Org roles", "API tokens", ""].map(within), ["teams", "org roles", "API tokens", ""]);
+    fn mid_sentence_case_preserves_acronyms() {
+        assert_eq!(
+            ["Teams", "Org roles", "API tokens", ""].map(mid_sentence_case),
+            ["teams", "org roles", "API tokens", ""]
+        );
     }
 }

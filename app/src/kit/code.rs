@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{classes, given};
+use super::{classes, non_empty};
 
 /// Inline code, such as a name, a digest or a key.
 #[component]
@@ -29,7 +29,7 @@ pub fn CodeBlock(
             class=classes(&["code", if wrap { "code-wrap" } else { "" }, &class])
             tabindex="0"
             role="region"
-            aria-label=given(label)
+            aria-label=non_empty(label)
         >
             <code>{text}</code>
         </pre>

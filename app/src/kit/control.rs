@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, classes, escaped, field::FieldContext, given};
+use super::{Glyph, Icon, classes, escape_html_text, field::FieldContext, non_empty};
 
 /// A single-line `<input>`, such as for text, an email address, a password, a date or a URL.
 #[component]
@@ -33,7 +33,7 @@ pub fn TextInput(
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {
-    let field = FieldContext::of_control(id, name, required);
+    let field = FieldContext::for_control(id, name, required);
     let described = field.clone();
     let invalid = field.clone();
     view! {
@@ -43,13 +43,13 @@ pub fn TextInput(
             name=field.name
             class=classes(&["input", if mono { "input-mono" } else { "" }, &class])
             value=value
-            placeholder=given(placeholder)
-            autocomplete=given(autocomplete)
+            placeholder=non_empty(placeholder)
+            autocomplete=non_empty(autocomplete)
             required=field.required
             autofocus=autofocus
-            aria-label=given(label)
+            aria-label=non_empty(label)
             aria-describedby=move || described.described_by()
-            aria-invalid=move || invalid.invalid()
+            aria-invalid=move || invalid.aria_invalid()
         />
     }
 }
@@ -90,24 +90,24 @@ pub fn TextArea(
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {
-    let field = FieldContext::of_control(id, name, required);
+    let field = FieldContext::for_control(id, name, required);
     let described = field.clone();
     let invalid = field.clone();
     // HTML drops a leading line break in a textarea, so add one to preserve the value.
     let content = if value.starts_with('\n') { format!("\n{value}") } else { value };
-    let content = if cfg!(feature = "ssr") { escaped(&content) } else { content };
+    let content = if cfg!(feature = "ssr") { escape_html_text(&content) } else { content };
     view! {
         <textarea
             id=field.id
             name=field.name
             class=classes(&["input", if mono { "input-mono" } else { "" }, &class])
             rows=rows.to_string()
-            placeholder=given(placeholder)
+            placeholder=non_empty(placeholder)
             required=field.required
             spellcheck=if mono { "false" } else { "true" }
-            aria-label=given(label)
+            aria-label=non_empty(label)
             aria-describedby=move || described.described_by()
-            aria-invalid=move || invalid.invalid()
+            aria-invalid=move || invalid.aria_invalid()
         >
             {content}
         </textarea>
@@ -138,7 +138,7 @@ mod tests {
     use super::TextArea;
 
     #[test]
-    fn what_was_typed_stays_text_whatever_it_looks_like() {
+    fn text_area_escapes_html_and_keeps_a_leading_newline() {
         let typed = "\nA & B</textarea><h1>";
         let html = Owner::new().with(|| view! { <TextArea name="reason" value=typed /> }.to_html());
         assert!(html.contains(">\n\nA &amp; B&lt;/textarea>&lt;h1></textarea>"), "{html}");

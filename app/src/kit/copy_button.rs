@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_button_waits_for_its_script() {
+    fn button_is_disabled_until_its_script_loads() {
         let html = Owner::new()
             .with(|| view! { <CopyButton text="csn_1".to_owned() label="Copy secret".to_owned() /> }.to_html());
         assert!(html.contains(r#" text="csn_1""#) && html.contains(r#"data-says-copied="Copied""#), "{html}");

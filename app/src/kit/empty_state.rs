@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, given};
+use super::{Glyph, Icon, non_empty};
 
 /// Explains why there is nothing to show, and offers the next step.
 #[component]
@@ -30,7 +30,7 @@ pub fn EmptyState(
                 <Icon glyph=icon class="icon-lg" />
             </span>
             {title}
-            {given(text).map(|text| view! { <p class="empty-text">{text}</p> })}
+            {non_empty(text).map(|text| view! { <p class="empty-text">{text}</p> })}
             {children.map(|children| view! { <div class="empty-action actions">{children()}</div> })}
         </div>
     }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, given};
+use super::{Glyph, Icon, non_empty};
 
 /// Lists a form's errors, each with a link to its field. Takes the focus when the page loads, and renders nothing if
 /// there are no errors.
@@ -21,9 +21,9 @@ pub fn ErrorSummary(
             return None;
         }
         let fields = errors.iter().filter(|(field, _)| !field.is_empty()).count();
-        let title = given(title.clone()).unwrap_or_else(|| default_title(fields));
+        let title = non_empty(title.clone()).unwrap_or_else(|| default_title(fields));
         let items: Vec<_> =
-            errors.into_iter().map(|(field, message)| view! { <li>{linked(&field, message)}</li> }).collect();
+            errors.into_iter().map(|(field, message)| view! { <li>{error_link(&field, message)}</li> }).collect();
         Some(view! {
             <div class="notice tone-danger" role="alert" tabindex="-1" autofocus=true>
                 <Icon glyph=Glyph::CircleAlert />
@@ -41,7 +41,7 @@ pub(crate) fn default_title(fields: usize) -> String {
     if fields == 0 { t!(forms.not_submitted).to_owned() } else { t!(forms.fix_fields, count = fields) }
 }
 
-fn linked(field: &str, message: String) -> AnyView {
+fn error_link(field: &str, message: String) -> AnyView {
     if field.is_empty() {
         message.into_any()
     } else {
@@ -55,25 +55,25 @@ mod tests {
 
     use super::*;
 
-    fn html(errors: &[(&str, &str)]) -> String {
+    fn render_summary(errors: &[(&str, &str)]) -> String {
         let errors: Vec<_> = errors.iter().map(|(field, text)| ((*field).to_owned(), (*text).to_owned())).collect();
         Owner::new().with(|| view! { <ErrorSummary errors /> }.to_html())
     }
 
     #[test]
-    fn a_summary_without_errors_is_not_there() {
-        assert!(!html(&[]).contains("alert"));
+    fn renders_nothing_without_errors() {
+        assert!(!render_summary(&[]).contains("alert"));
     }
 
     #[test]
-    fn a_refusal_that_names_no_field_asks_to_fix_none() {
-        let html = html(&[("", "Someone else changed this")]);
+    fn title_has_no_field_count_without_field_errors() {
+        let html = render_summary(&[("", "Someone else changed this")]);
         assert!(html.contains("submit this form") && !html.contains("to continue"), "{html}");
     }
 
     #[test]
-    fn every_error_leads_to_its_field_and_one_of_the_whole_form_leads_nowhere() {
-        let html = html(&[("name", "Enter a name"), ("", "The policy asks for nothing")]);
+    fn only_field_errors_are_links() {
+        let html = render_summary(&[("name", "Enter a name"), ("", "The policy asks for nothing")]);
         assert!(html.contains("Fix 1 field to continue"), "{html}");
         assert!(html.contains(r##"href="#name""##), "{html}");
         assert!(html.contains("<li>The policy asks for nothing"), "{html}");

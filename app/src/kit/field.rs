@@ -2,7 +2,7 @@
 
 use leptos::{context::Provider, prelude::*};
 
-use super::{Glyph, Icon, given};
+use super::{Glyph, Icon, non_empty};
 
 /// The attributes that a control inherits from the surrounding [`Field`].
 #[derive(Clone)]
@@ -16,11 +16,12 @@ pub(crate) struct FieldContext {
 
 impl FieldContext {
     /// Combines a control's own props with those of the surrounding field, if there is one.
-    pub(crate) fn of_control(id: String, name: String, required: bool) -> Self {
-        let around = use_context::<Self>();
-        let name = given(name).or_else(|| around.as_ref().map(|field| field.name.clone())).unwrap_or_default();
-        let id = given(id).or_else(|| around.as_ref().map(|field| field.id.clone())).unwrap_or_else(|| name.clone());
-        match around {
+    pub(crate) fn for_control(id: String, name: String, required: bool) -> Self {
+        let parent = use_context::<Self>();
+        let name = non_empty(name).or_else(|| parent.as_ref().map(|field| field.name.clone())).unwrap_or_default();
+        let id =
+            non_empty(id).or_else(|| parent.as_ref().map(|field| field.id.clone())).unwrap_or_else(|| name.clone());
+        match parent {
             Some(field) => Self { id, name, required: required || field.required, ..field },
             None => Self { id, name, required, has_hint: false, error: MaybeProp::default() },
         }
@@ -31,7 +32,7 @@ impl FieldContext {
         described_by(&self.id, self.has_hint, self.error)
     }
 
-    pub(crate) fn invalid(&self) -> Option<&'static str> {
+    pub(crate) fn aria_invalid(&self) -> Option<&'static str> {
         self.error.get().map(|_| "true")
     }
 }
@@ -64,8 +65,8 @@ pub fn Field(
     class: String,
     children: Children,
 ) -> impl IntoView {
-    let id = given(id).unwrap_or_else(|| name.clone());
-    let hint = given(hint);
+    let id = non_empty(id).unwrap_or_else(|| name.clone());
+    let hint = non_empty(hint);
     let context = FieldContext { id: id.clone(), name, required, has_hint: hint.is_some(), error };
     view! {
         <div class=super::classes(&["field", &class])>
@@ -110,7 +111,7 @@ mod tests {
 
     use crate::kit::{Field, TextInput};
 
-    fn html(error: Option<String>) -> String {
+    fn render_field(error: Option<String>) -> String {
         Owner::new().with(|| {
             view! {
                 <Field name="email" label="Email" hint="Where we write to." error required=true>
@@ -122,8 +123,8 @@ mod tests {
     }
 
     #[test]
-    fn a_control_takes_its_name_and_label_and_required_from_the_field_around_it() {
-        let html = html(None);
+    fn control_inherits_name_label_and_required_from_its_field() {
+        let html = render_field(None);
         assert!(html.contains(r#"for="email""#), "{html}");
         assert!(html.contains(r#"id="email" name="email""#), "{html}");
         assert!(html.contains(r#"aria-describedby="email-hint""#), "{html}");
@@ -132,8 +133,8 @@ mod tests {
     }
 
     #[test]
-    fn an_error_stands_beside_its_field_and_is_read_out_with_it() {
-        let html = html(Some("Enter a whole address".to_owned()));
+    fn error_is_rendered_and_linked_with_aria_attributes() {
+        let html = render_field(Some("Enter a whole address".to_owned()));
         assert!(html.contains(r#"aria-describedby="email-hint email-error""#), "{html}");
         assert!(html.contains(r#"aria-invalid="true""#), "{html}");
         assert!(html.contains(r#"id="email-error""#), "{html}");

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::{Glyph, Icon, LinkButton, Script, Size, Variant, given};
+use super::{Glyph, Icon, LinkButton, Script, Size, Variant, non_empty};
 
 /// Submits the form inside it whenever a control changes, and reloads parts of the page.
 ///
@@ -30,12 +30,12 @@ pub struct ActiveFilter {
     /// The filter's description, such as "Team: SRE".
     pub label: String,
     /// The list's URL without this filter.
-    pub without: String,
+    pub remove_url: String,
 }
 
 impl ActiveFilter {
-    pub fn new(label: impl Into<String>, without: impl Into<String>) -> Self {
-        Self { label: label.into(), without: without.into() }
+    pub fn new(label: impl Into<String>, remove_url: impl Into<String>) -> Self {
+        Self { label: label.into(), remove_url: remove_url.into() }
     }
 }
 
@@ -44,7 +44,7 @@ impl ActiveFilter {
 pub fn FilterChip(filter: ActiveFilter) -> impl IntoView {
     view! {
         <li>
-            <a class="chip" href=filter.without>
+            <a class="chip" href=filter.remove_url>
                 <span dir="auto">{filter.label}</span>
                 <Icon glyph=Glyph::X />
                 <span class="sr-only">{t!(controls.remove_filter)}</span>
@@ -65,7 +65,7 @@ pub fn FilterChips(
         return None;
     }
     let chips: Vec<_> = filters.into_iter().map(|filter| view! { <FilterChip filter /> }).collect();
-    let clear = given(clear).map(|href| {
+    let clear = non_empty(clear).map(|href| {
         view! { <LinkButton href variant=Variant::Ghost size=Size::Small>{t!(controls.clear_filters)}</LinkButton> }
     });
     Some(view! {
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_filter_can_be_taken_away_and_all_of_them() {
+    fn chips_link_to_removing_one_filter_or_all() {
         let html = |filters: Vec<ActiveFilter>| {
             Owner::new().with(|| view! { <FilterChips filters clear="/settings/members" /> }.to_html())
         };

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::{Button, Count, Glyph, Icon, SearchInput, given};
+use super::{Button, Count, Glyph, Icon, SearchInput, non_empty};
 
 /// A GET form, so that a filtered list has a shareable URL and needs no JavaScript. Inside a
 /// [`FilterForm`](super::FilterForm), changes apply immediately.
@@ -27,23 +27,23 @@ pub fn Filters(
     /// The selects and date inputs, each with its `label`, and any hidden fields to preserve.
     children: Children,
 ) -> impl IntoView {
-    let (shown, folded) = match active {
-        Some(active) => (None, Some(view! { <FilterFold active>{children()}</FilterFold> })),
+    let (inline_fields, collapsible_fields) = match active {
+        Some(active) => (None, Some(view! { <CollapsibleFilters active>{children()}</CollapsibleFilters> })),
         None => (Some(view! { <div class="filters-fields">{children()}</div> }), None),
     };
     view! {
         <form method="get" class="filters" role="search" aria-label=label autocomplete="off">
-            {given(search).map(|label| view! { <SearchInput label value=searched /> })}
-            {shown}
+            {non_empty(search).map(|label| view! { <SearchInput label value=searched /> })}
+            {inline_fields}
             <Button icon=Glyph::Funnel class="filters-send">{t!(controls.filter_button)}</Button>
-            {folded}
+            {collapsible_fields}
         </form>
     }
 }
 
 /// Filter fields that collapse on narrow screens, followed by their own submit button.
 #[component]
-pub fn FilterFold(
+pub fn CollapsibleFilters(
     /// The number of active filters.
     active: u64,
     children: Children,
@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_that_fold_say_how_many_of_them_narrow() {
+    fn collapsible_filters_show_the_active_count() {
         let html =
             |active| Owner::new().with(|| view! { <Filters label="Filter events" active>"fields"</Filters> }.to_html());
         let folded = html(2);

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{classes, given};
+use super::{classes, non_empty};
 
 /// A POST form. Browser validation is off, because the server validates and shows errors next to the fields.
 #[component]
@@ -19,9 +19,9 @@ pub fn Form(
     class: String,
     children: Children,
 ) -> impl IntoView {
-    let class = given(classes(&[if bare { "" } else { "form" }, &class]));
+    let class = non_empty(classes(&[if bare { "" } else { "form" }, &class]));
     view! {
-        <form method="post" action=action id=given(id) class=class novalidate=true>
+        <form method="post" action=action id=non_empty(id) class=class novalidate=true>
             {children()}
         </form>
     }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Script, given};
+use super::{Script, non_empty};
 
 /// A page fragment that is re-rendered from a form's values whenever a field changes. A server function returns its
 /// HTML, built with [`render_fragment`].
@@ -28,7 +28,7 @@ pub fn FormAnswer(
         <form-answer
             form=form
             action=action
-            fields=given(fields)
+            fields=non_empty(fields)
             pause=pause.map(|pause| pause.to_string())
         >
             {children()}
@@ -38,6 +38,6 @@ pub fn FormAnswer(
 }
 
 /// Renders a fragment to an HTML string.
-pub fn html<V: IntoView>(part: impl FnOnce() -> V) -> String {
+pub fn render_fragment<V: IntoView>(part: impl FnOnce() -> V) -> String {
     Owner::new().with(|| part().to_html())
 }

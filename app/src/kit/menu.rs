@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, classes, given};
+use super::{Glyph, Icon, classes, non_empty};
 
 /// A button and its dropdown menu. The menu is a native popover, so it works without JavaScript.
 #[component]
@@ -60,7 +60,7 @@ pub fn MenuItem(
     };
     if href.is_empty() {
         view! {
-            <button type="submit" class="menu-item" name=given(name) value=given(value) aria-current=current_mark>
+            <button type="submit" class="menu-item" name=non_empty(name) value=non_empty(value) aria-current=current_mark>
                 {content}
             </button>
         }

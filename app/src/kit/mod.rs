@@ -60,7 +60,7 @@ pub use choice::{Checkbox, CheckboxGroup, Choice, ChoiceLayout, RadioGroup};
 pub use choice_pairs::CheckboxPairs;
 #[cfg(feature = "ssr")]
 pub use choice_search::ChoiceSearch;
-pub use choice_tree::{Branch, CheckboxTree};
+pub use choice_tree::{CheckboxBranch, CheckboxTree};
 pub use code::{Code, CodeBlock};
 pub use control::{NumberInput, SearchInput, TextArea, TextInput};
 #[cfg(feature = "ssr")]
@@ -73,7 +73,7 @@ pub use facts::{Fact, Facts};
 pub use field::Field;
 #[cfg(feature = "ssr")]
 pub use filter_form::{ActiveFilter, FilterChip, FilterChips, FilterForm};
-pub use filters::{FilterFold, Filters};
+pub use filters::{CollapsibleFilters, Filters};
 pub use form::{Form, FormFooter, FormRow};
 #[cfg(feature = "ssr")]
 pub use form_answer::FormAnswer;
@@ -89,7 +89,7 @@ pub use select::Select;
 pub use stat::Stat;
 pub use table::{Cell, Column, Row, Table};
 pub use tabs::{Tab, Tabs};
-pub use time::{Time, absolute, relative};
+pub use time::{Time, format_absolute, format_relative};
 pub use timeline::{Timeline, TimelineItem};
 pub use tone::Tone;
 pub use visually_hidden::VisuallyHidden;
@@ -99,12 +99,12 @@ pub(crate) fn classes(names: &[&str]) -> String {
     names.iter().copied().filter(|name| !name.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
-pub(crate) fn given(text: String) -> Option<String> {
+pub(crate) fn non_empty(text: String) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
 /// Escapes text for `<textarea>` and `<title>`. Leptos escapes text everywhere else, but writes it verbatim into these
 /// elements.
-pub(crate) fn escaped(text: &str) -> String {
+pub(crate) fn escape_html_text(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
 }

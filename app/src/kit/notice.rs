@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, Tone, classes, given};
+use super::{Glyph, Icon, Tone, classes, non_empty};
 
-fn glyph_of(tone: Tone) -> Glyph {
+fn default_glyph(tone: Tone) -> Glyph {
     match tone {
         Tone::Neutral | Tone::Accent | Tone::Info => Glyph::Info,
         Tone::Ok => Glyph::CircleCheck,
@@ -33,9 +33,9 @@ pub fn Notice(
     let role = live.then_some(if tone == Tone::Danger { "alert" } else { "status" });
     view! {
         <div class=classes(&["notice", tone.class()]) role=role tabindex=live.then_some("-1") autofocus=live>
-            <Icon glyph=icon.unwrap_or_else(|| glyph_of(tone)) />
+            <Icon glyph=icon.unwrap_or_else(|| default_glyph(tone)) />
             <div class="notice-body">
-                {given(title).map(|title| view! { <p class="notice-title">{title}</p> })}
+                {non_empty(title).map(|title| view! { <p class="notice-title">{title}</p> })}
                 {children.map(|children| view! { <div>{children()}</div> })}
             </div>
         </div>
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_takes_the_focus_and_other_messages_do_not() {
+    fn only_live_notices_take_the_focus() {
         let html = |live: bool| Owner::new().with(|| view! { <Notice live title="Done" /> }.to_html());
         assert!(html(true).contains(r#"role="status" tabindex="-1" autofocus"#), "{}", html(true));
         assert!(!html(false).contains("autofocus") && !html(false).contains("tabindex"), "{}", html(false));

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::{Glyph, Icon, given};
+use super::{Glyph, Icon, non_empty};
 
 /// A breadcrumb link to a parent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,7 +63,7 @@ pub fn PageHeader(
                     <h1>{title}</h1>
                     {badges}
                 </div>
-                {given(description).map(|description| view! { <p class="page-description">{description}</p> })}
+                {non_empty(description).map(|description| view! { <p class="page-description">{description}</p> })}
             </div>
             {actions.map(|actions| view! { <div class="actions">{actions}</div> })}
         </header>

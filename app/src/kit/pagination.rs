@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::{Glyph, Icon, LinkButton, Size, given};
+use super::{Glyph, Icon, LinkButton, Size, non_empty};
 
 /// Links to the first page and the next page of a list. Without either link, only the summary is shown.
 #[component]
@@ -31,10 +31,10 @@ pub fn Pagination(
     let (left, right) = if calendar { (older, newest) } else { (newest, older) };
     view! {
         <nav class="pagination" aria-label=t!(controls.pagination_label)>
-            {given(summary).map(|summary| view! { <p>{summary}</p> })}
+            {non_empty(summary).map(|summary| view! { <p>{summary}</p> })}
             <div class="actions">
-                {left.map(|(href, says)| view! { <LinkButton href size=Size::Small icon=Glyph::ChevronLeft>{says}</LinkButton> })}
-                {right.map(|(href, says)| view! { <LinkButton href size=Size::Small>{says} <Icon glyph=Glyph::ChevronRight /></LinkButton> })}
+                {left.map(|(href, label)| view! { <LinkButton href size=Size::Small icon=Glyph::ChevronLeft>{label}</LinkButton> })}
+                {right.map(|(href, label)| view! { <LinkButton href size=Size::Small>{label} <Icon glyph=Glyph::ChevronRight /></LinkButton> })}
             </div>
         </nav>
     }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 /// Larger totals are scaled down to this many segments.
-const SEGMENTS: u32 = 8;
+const MAX_SEGMENTS: u32 = 8;
 
 /// Draws `done` out of `total` steps as filled segments.
 #[component]
@@ -14,8 +14,8 @@ pub fn Progress(
     #[prop(into)]
     label: String,
 ) -> impl IntoView {
-    let segments = total.clamp(1, SEGMENTS);
-    let filled = if total <= SEGMENTS { done.min(total) } else { done.min(total) * SEGMENTS / total };
+    let segments = total.clamp(1, MAX_SEGMENTS);
+    let filled = if total <= MAX_SEGMENTS { done.min(total) } else { done.min(total) * MAX_SEGMENTS / total };
     let class = if done >= total { "progress progress-complete" } else { "progress" };
     let steps: Vec<_> =
         (0..segments).map(|step| view! { <span class=(step < filled).then_some("done")></span> }).collect();

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Choice, classes, field::FieldContext, given};
+use super::{Choice, classes, field::FieldContext, non_empty};
 
 /// A native `<select>`. Choices with a group are placed in an `<optgroup>`.
 #[component]
@@ -27,14 +27,14 @@ pub fn Select(
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {
-    let field = FieldContext::of_control(id, name, required);
+    let field = FieldContext::for_control(id, name, required);
     let described = field.clone();
     let invalid = field.clone();
     let groups: Vec<_> = choices
         .chunk_by(|one, next| one.group == next.group)
         .map(|group| {
             let heading = group[0].group.clone();
-            let options: Vec<_> = group.iter().map(|choice| option_of(choice, &selected)).collect();
+            let options: Vec<_> = group.iter().map(|choice| render_option(choice, &selected)).collect();
             if heading.is_empty() {
                 options.into_any()
             } else {
@@ -48,17 +48,17 @@ pub fn Select(
             name=field.name
             class=classes(&["input", &class])
             required=field.required
-            aria-label=given(label)
+            aria-label=non_empty(label)
             aria-describedby=move || described.described_by()
-            aria-invalid=move || invalid.invalid()
+            aria-invalid=move || invalid.aria_invalid()
         >
-            {given(blank).map(|blank| view! { <option value="">{blank}</option> })}
+            {non_empty(blank).map(|blank| view! { <option value="">{blank}</option> })}
             {groups}
         </select>
     }
 }
 
-fn option_of(choice: &Choice, selected: &str) -> impl IntoView + use<> {
+fn render_option(choice: &Choice, selected: &str) -> impl IntoView + use<> {
     let chosen = choice.value == selected;
     view! { <option value=choice.value.clone() selected=chosen>{choice.label.clone()}</option> }
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::given;
+use super::non_empty;
 
 /// Shows a metric's label and value, with an optional note.
 #[component]
@@ -19,9 +19,9 @@ pub fn Stat(
     let figure = view! {
         <p class="stat-label">{label}</p>
         <p class="stat-value">{value}</p>
-        {given(note).map(|note| view! { <p class="stat-note">{note}</p> })}
+        {non_empty(note).map(|note| view! { <p class="stat-note">{note}</p> })}
     };
-    match given(href) {
+    match non_empty(href) {
         Some(href) => view! { <a class="stat" href=href>{figure}</a> }.into_any(),
         None => view! { <div class="stat">{figure}</div> }.into_any(),
     }

@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
-use super::{VisuallyHidden, classes, given};
+use super::{VisuallyHidden, classes, non_empty};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum ColumnKind {
     Text,
     Number,
     Actions,
@@ -15,23 +15,23 @@ enum Kind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
     name: String,
-    kind: Kind,
+    kind: ColumnKind,
 }
 
 impl Column {
     /// Creates a text column.
     pub fn text(name: impl Into<String>) -> Self {
-        Self { name: name.into(), kind: Kind::Text }
+        Self { name: name.into(), kind: ColumnKind::Text }
     }
 
     /// Creates a right-aligned column of numbers.
     pub fn number(name: impl Into<String>) -> Self {
-        Self { name: name.into(), kind: Kind::Number }
+        Self { name: name.into(), kind: ColumnKind::Number }
     }
 
     /// Creates a right-aligned column of buttons. Its name is only available to screen readers.
     pub fn actions(name: impl Into<String>) -> Self {
-        Self { name: name.into(), kind: Kind::Actions }
+        Self { name: name.into(), kind: ColumnKind::Actions }
     }
 }
 
@@ -54,11 +54,11 @@ pub fn Table(
     let head: Vec<_> = columns
         .into_iter()
         .map(|column| match column.kind {
-            Kind::Text => view! { <th scope="col" role="columnheader">{column.name}</th> }.into_any(),
-            Kind::Number => {
+            ColumnKind::Text => view! { <th scope="col" role="columnheader">{column.name}</th> }.into_any(),
+            ColumnKind::Number => {
                 view! { <th scope="col" role="columnheader" class="cell-number">{column.name}</th> }.into_any()
             }
-            Kind::Actions => {
+            ColumnKind::Actions => {
                 view! { <th scope="col" role="columnheader"><VisuallyHidden>{column.name}</VisuallyHidden></th> }
                     .into_any()
             }
@@ -109,7 +109,7 @@ pub fn Cell(
         _ => None,
     };
     view! {
-        <td role="cell" class=class data-label=given(label)>
+        <td role="cell" class=class data-label=non_empty(label)>
             <div class="cell">{children()}</div>
         </td>
     }

@@ -6,11 +6,11 @@ use chrono::{DateTime, SecondsFormat, TimeDelta, TimeZone, Utc};
 use leptos::prelude::*;
 
 /// Formats a time relative to `now` in its largest unit, such as "just now", "3 hours ago" or "in 2 days".
-pub fn relative(at: DateTime<Utc>, now: DateTime<Utc>) -> String {
+pub fn format_relative(at: DateTime<Utc>, now: DateTime<Utc>) -> String {
     let distance = now - at;
     let ahead = distance < TimeDelta::zero();
     // Round future times up to the minute, so that a 24-hour deadline that was just set reads "in 1 day".
-    match in_one_unit(if ahead { distance.abs() + TimeDelta::seconds(59) } else { distance }) {
+    match format_largest_unit(if ahead { distance.abs() + TimeDelta::seconds(59) } else { distance }) {
         None => t!(time.just_now).to_owned(),
         Some(length) if ahead => t!(time.ahead, length),
         Some(length) => t!(time.ago, length),
@@ -18,7 +18,7 @@ pub fn relative(at: DateTime<Utc>, now: DateTime<Utc>) -> String {
 }
 
 /// Formats the full date and time in the zone of `at`, such as "22 Nov 2026, 14:32 UTC".
-pub fn absolute<Tz: TimeZone>(at: &DateTime<Tz>) -> String
+pub fn format_absolute<Tz: TimeZone>(at: &DateTime<Tz>) -> String
 where
     Tz::Offset: Display,
 {
@@ -26,7 +26,7 @@ where
 }
 
 /// Formats a duration in its largest unit. Returns `None` for less than a minute.
-fn in_one_unit(length: TimeDelta) -> Option<String> {
+fn format_largest_unit(length: TimeDelta) -> Option<String> {
     match (length.num_minutes(), length.num_hours(), length.num_days()) {
         (0, _, _) => None,
         (count, 0, _) => Some(t!(time.minutes, count)),
@@ -59,15 +59,15 @@ where
     Tz::Offset: Display,
 {
     let instant = at.to_utc();
-    let whole = if seconds { at.format("%-d %b %Y, %H:%M:%S %Z").to_string() } else { absolute(&at) };
-    let shown = match (clock, full) {
+    let full_date = if seconds { at.format("%-d %b %Y, %H:%M:%S %Z").to_string() } else { format_absolute(&at) };
+    let text = match (clock, full) {
         (true, _) => at.format(if seconds { "%H:%M:%S" } else { "%H:%M" }).to_string(),
-        (_, true) => whole.clone(),
-        _ => relative(instant, now),
+        (_, true) => full_date.clone(),
+        _ => format_relative(instant, now),
     };
-    let hidden = (!full).then(|| view! { <span class="sr-only">{format!(" ({whole})")}</span> });
+    let hidden = (!full).then(|| view! { <span class="sr-only">{format!(" ({full_date})")}</span> });
     view! {
-        <time datetime=instant.to_rfc3339_opts(SecondsFormat::Secs, true) title=whole.clone()>{shown}{hidden}</time>
+        <time datetime=instant.to_rfc3339_opts(SecondsFormat::Secs, true) title=full_date.clone()>{text}{hidden}</time>
     }
 }
 
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn a_distance_is_told_in_its_largest_unit() {
+    fn relative_time_uses_its_largest_unit() {
         let now = at("2026-11-22T12:00:00Z");
         let cases = [
             ("2026-11-22T11:59:30Z", "just now"),
@@ -93,13 +93,13 @@ mod tests {
             ("2026-11-23T11:59:58Z", "in 1 day"),
             ("2026-11-29T12:00:00Z", "in 7 days"),
         ];
-        for (time, told) in cases {
-            assert_eq!(relative(at(time), now), told, "{time}");
+        for (time, expected) in cases {
+            assert_eq!(format_relative(at(time), now), expected, "{time}");
         }
     }
 
     #[test]
-    fn a_time_to_the_second_has_its_seconds_in_what_is_shown_and_on_hover() {
+    fn seconds_appear_in_both_text_and_tooltip() {
         let html = Owner::new().with(|| {
             let now = at("2026-11-02T12:00:00Z");
             view! { <Time at=at("2026-11-02T04:05:06Z") now clock=true seconds=true /> }.to_html()
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn the_whole_date_names_its_zone() {
-        assert_eq!(absolute(&at("2026-11-02T04:05:06Z")), "2 Nov 2026, 04:05 UTC");
+    fn absolute_time_includes_its_zone() {
+        assert_eq!(format_absolute(&at("2026-11-02T04:05:06Z")), "2 Nov 2026, 04:05 UTC");
     }
 }

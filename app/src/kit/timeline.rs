@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::{Glyph, Icon, Tone, classes, given};
+use super::{Glyph, Icon, Tone, classes, non_empty};
 
 /// A list of events joined by a line.
 #[component]
@@ -34,7 +34,7 @@ pub fn TimelineItem(
     children: Option<Children>,
 ) -> impl IntoView {
     view! {
-        <li id=given(id) class=classes(&["event", if prominent { "event-prominent" } else { "" }, if prominent { tone.class() } else { "" }])>
+        <li id=non_empty(id) class=classes(&["event", if prominent { "event-prominent" } else { "" }, if prominent { tone.class() } else { "" }])>
             <span class=classes(&["event-mark", tone.class()])>
                 <Icon glyph=icon />
             </span>

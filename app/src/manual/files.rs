@@ -3,7 +3,7 @@
 use super::links;
 
 /// The Markdown source of a manual page.
-pub struct Source {
+pub struct PageSource {
     /// The path from the repository's root.
     pub path: &'static str,
     /// The page's group in the table of contents.
@@ -14,33 +14,33 @@ pub struct Source {
 }
 
 /// An embedded image or example file.
-pub struct File {
+pub struct ManualAsset {
     /// The path from the repository's root.
     pub path: &'static str,
     pub bytes: &'static [u8],
 }
 
-impl File {
+impl ManualAsset {
     /// Returns the URL path at which the file is served.
     pub fn address(&self) -> String {
-        links::address_of(self.path).unwrap_or_default()
+        links::url_for_path(self.path).unwrap_or_default()
     }
 }
 
 macro_rules! sources {
     ($($group:expr => { $($path:literal => $title:expr,)+ })+) => {
-        &[$($(Source { path: $path, group: $group, title: $title, text: include_str!(concat!("../../../", $path)) }),+),+]
+        &[$($(PageSource { path: $path, group: $group, title: $title, text: include_str!(concat!("../../../", $path)) }),+),+]
     };
 }
 
 macro_rules! files {
     ($($path:literal)+) => {
-        &[$(File { path: $path, bytes: include_bytes!(concat!("../../../", $path)) }),+]
+        &[$(ManualAsset { path: $path, bytes: include_bytes!(concat!("../../../", $path)) }),+]
     };
 }
 
 /// All pages, in the order of the table of contents. The README uses the same groups.
-pub const SOURCES: &[Source] = sources! {
+pub const SOURCES: &[PageSource] = sources! {
     t!(manual.group_use) => {
         "docs/getting-started.md" => t!(manual.getting_started),
         "docs/concepts.md" => t!(manual.concepts),
@@ -87,7 +87,7 @@ pub const SOURCES: &[Source] = sources! {
 };
 
 /// The images and example files that the pages refer to.
-pub const FILES: &[File] = files! {
+pub const FILES: &[ManualAsset] = files! {
     "docs/approvals.png"
     "docs/integrations/Jenkinsfile"
     "docs/integrations/argo-rollouts.yaml"

@@ -1,7 +1,7 @@
 //! Maps application pages to their help pages in the manual.
 
 /// Pairs of path prefix and manual page. The first matching prefix wins.
-const HELP: &[(&str, &str)] = &[
+const HELP_PAGES: &[(&str, &str)] = &[
     ("/", "/docs/getting-started"),
     ("/approvals", "/docs/approving"),
     ("/requests/new", "/docs/concepts"),
@@ -27,9 +27,9 @@ const HELP: &[(&str, &str)] = &[
 ];
 
 /// Returns the manual page for the application page at `path`, or the manual's index if there is none.
-pub fn help(path: &str) -> &'static str {
+pub fn help_url(path: &str) -> &'static str {
     let is_below = |start: &str| path.strip_prefix(start).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-    HELP.iter().find(|(start, _)| is_below(start)).map_or("/docs", |(_, address)| *address)
+    HELP_PAGES.iter().find(|(start, _)| is_below(start)).map_or("/docs", |(_, address)| *address)
 }
 
 #[cfg(test)]
@@ -38,15 +38,15 @@ mod tests {
     use crate::manual::pages;
 
     #[test]
-    fn pages_of_the_product_lead_to_pages_that_exist() {
-        for (_, address) in HELP {
+    fn help_links_point_to_existing_manual_pages() {
+        for (_, address) in HELP_PAGES {
             assert!(pages().iter().any(|page| page.address == *address), "{address}");
         }
-        assert_eq!(help("/approval-policies/new"), "/docs/policies");
-        assert_eq!(help("/settings/webhooks"), "/docs/webhooks");
-        assert_eq!(help("/settings/actions/terraform.apply"), "/docs/actions");
-        assert_eq!(help("/settings/invitations"), "/docs/concepts");
-        assert_eq!(help("/"), "/docs/getting-started");
-        assert_eq!(help("/auditors"), "/docs");
+        assert_eq!(help_url("/approval-policies/new"), "/docs/policies");
+        assert_eq!(help_url("/settings/webhooks"), "/docs/webhooks");
+        assert_eq!(help_url("/settings/actions/terraform.apply"), "/docs/actions");
+        assert_eq!(help_url("/settings/invitations"), "/docs/concepts");
+        assert_eq!(help_url("/"), "/docs/getting-started");
+        assert_eq!(help_url("/auditors"), "/docs");
     }
 }

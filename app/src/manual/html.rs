@@ -10,7 +10,7 @@ use pulldown_cmark::{Alignment, BlockQuoteKind, Event, HeadingLevel, LinkType, O
 use super::{Section, links};
 
 /// The HTML and the searchable text of a Markdown file.
-pub struct Text {
+pub struct RenderedMarkdown {
     /// The first sentence of the first paragraph.
     pub summary: String,
     /// The whole content except for the first heading.
@@ -23,17 +23,17 @@ pub struct Text {
 pub const OPTIONS: Options = Options::ENABLE_TABLES.union(Options::ENABLE_STRIKETHROUGH).union(Options::ENABLE_GFM);
 
 /// Renders a Markdown file. Relative links are resolved against `path`, the file's path in the repository.
-pub fn render(markdown: &str, path: &str) -> Text {
-    let mut writer = Writer { path, ..Writer::default() };
+pub fn render(markdown: &str, path: &str) -> RenderedMarkdown {
+    let mut writer = HtmlWriter { path, ..HtmlWriter::default() };
     for event in Parser::new_ext(markdown, OPTIONS) {
         writer.write(event);
     }
     writer.end_section(Section::default());
-    Text { summary: writer.summary, html: writer.html, sections: writer.sections }
+    RenderedMarkdown { summary: writer.summary, html: writer.html, sections: writer.sections }
 }
 
 #[derive(Default)]
-struct Writer<'a> {
+struct HtmlWriter<'a> {
     path: &'a str,
     html: String,
     summary: String,
@@ -41,7 +41,7 @@ struct Writer<'a> {
     /// The section that is being written.
     section: Section,
     /// The offset of the current paragraph in the section's text.
-    paragraph: usize,
+    paragraph_start: usize,
     /// The anchors that are already used on the page.
     anchors: HashSet<String>,
     /// Inside a heading, its text so far and the offset at which its HTML starts.
@@ -49,12 +49,12 @@ struct Writer<'a> {
     /// Inside an image, its URL and its alt text.
     image: Option<(Option<String>, String)>,
     /// For each open link, whether an `<a>` tag was written.
-    links: Vec<bool>,
-    table: Table,
+    open_links: Vec<bool>,
+    table: TableState,
 }
 
 #[derive(Default)]
-struct Table {
+struct TableState {
     columns: Vec<Alignment>,
     /// The index of the current column.
     column: usize,
@@ -63,21 +63,21 @@ struct Table {
     cell: usize,
 }
 
-impl Writer<'_> {
+impl HtmlWriter<'_> {
     fn write(&mut self, event: Event<'_>) {
         match event {
             Event::Start(tag) => self.start(tag),
             Event::End(tag) => self.end(tag),
-            Event::Text(text) => self.text(&text),
+            Event::Text(text) => self.push_text(&text),
             Event::Code(code) => {
-                self.tag(r#"<code class="code-inline">"#);
-                self.text(&code);
-                self.tag("</code>");
+                self.push_html(r#"<code class="code-inline">"#);
+                self.push_text(&code);
+                self.push_html("</code>");
             }
-            Event::SoftBreak => self.text("\n"),
+            Event::SoftBreak => self.push_text("\n"),
             Event::HardBreak => self.line_break(),
             Event::InlineHtml(tag) if tag.starts_with("<br") => self.line_break(),
-            Event::Rule => self.tag("<hr>"),
+            Event::Rule => self.push_html("<hr>"),
             _ => {}
         }
     }
@@ -85,39 +85,43 @@ impl Writer<'_> {
     fn start(&mut self, tag: Tag<'_>) {
         match tag {
             Tag::Paragraph => {
-                self.tag("<p>");
-                self.paragraph = self.section.text.len();
+                self.push_html("<p>");
+                self.paragraph_start = self.section.text.len();
             }
             Tag::Heading { .. } => self.heading = Some((String::new(), self.html.len())),
             Tag::BlockQuote(kind) => {
-                self.tag("<blockquote>");
+                self.push_html("<blockquote>");
                 if let Some(kind) = kind {
-                    self.tag(&format!("<p><strong>{}</strong></p>", escaped(alert_heading(kind))));
+                    self.push_html(&format!("<p><strong>{}</strong></p>", escape_html(alert_heading(kind))));
                 }
             }
             // The `copy-button` script copies the content of the `<pre>`.
-            Tag::CodeBlock(_) => self.tag(r#"<copy-button class="manual-code"><pre class="code" tabindex="0"><code>"#),
-            Tag::List(None) => self.tag("<ul>"),
-            Tag::List(Some(first)) => self.tag(&format!(r#"<ol start="{first}">"#)),
-            Tag::Item => self.tag("<li>"),
+            Tag::CodeBlock(_) => {
+                self.push_html(r#"<copy-button class="manual-code"><pre class="code" tabindex="0"><code>"#)
+            }
+            Tag::List(None) => self.push_html("<ul>"),
+            Tag::List(Some(first)) => self.push_html(&format!(r#"<ol start="{first}">"#)),
+            Tag::Item => self.push_html("<li>"),
             Tag::Table(columns) => {
-                self.table = Table { columns, ..Table::default() };
-                self.tag(r#"<div class="table-scroll" tabindex="0"><table class="table table-tall"><thead>"#);
+                self.table = TableState { columns, ..TableState::default() };
+                self.push_html(r#"<div class="table-scroll" tabindex="0"><table class="table table-tall"><thead>"#);
             }
             Tag::TableHead | Tag::TableRow => {
                 self.table.in_head = matches!(tag, Tag::TableHead);
                 self.table.column = 0;
-                self.tag("<tr>");
+                self.push_html("<tr>");
             }
             Tag::TableCell => self.table.cell = self.html.len(),
-            Tag::Emphasis => self.tag("<em>"),
-            Tag::Strong => self.tag("<strong>"),
-            Tag::Strikethrough => self.tag("<del>"),
+            Tag::Emphasis => self.push_html("<em>"),
+            Tag::Strong => self.push_html("<strong>"),
+            Tag::Strikethrough => self.push_html("<del>"),
             Tag::Link { link_type: LinkType::Email, dest_url, .. } => {
                 self.start_link(Some(format!("mailto:{dest_url}")))
             }
-            Tag::Link { dest_url, .. } => self.start_link(links::address(&dest_url, self.path)),
-            Tag::Image { dest_url, .. } => self.image = Some((links::address(&dest_url, self.path), String::new())),
+            Tag::Link { dest_url, .. } => self.start_link(links::resolve_link(&dest_url, self.path)),
+            Tag::Image { dest_url, .. } => {
+                self.image = Some((links::resolve_link(&dest_url, self.path), String::new()))
+            }
             _ => {}
         }
     }
@@ -125,61 +129,61 @@ impl Writer<'_> {
     fn end(&mut self, tag: TagEnd) {
         match tag {
             TagEnd::Paragraph => {
-                self.tag("</p>");
+                self.push_html("</p>");
                 if self.summary.is_empty() {
-                    self.summary = first_sentence(&self.section.text[self.paragraph..]);
+                    self.summary = first_sentence(&self.section.text[self.paragraph_start..]);
                 }
             }
             TagEnd::Heading(level) => self.end_heading(level),
-            TagEnd::BlockQuote(_) => self.tag("</blockquote>"),
-            TagEnd::CodeBlock => self.tag(concat!(
+            TagEnd::BlockQuote(_) => self.push_html("</blockquote>"),
+            TagEnd::CodeBlock => self.push_html(concat!(
                 "</code></pre>",
                 r#"<button type="button" class="btn btn-secondary btn-sm" disabled><span>"#,
                 t!(manual.copy_code),
                 "</span></button>",
                 r#"<span class="sr-only" role="status"></span></copy-button>"#
             )),
-            TagEnd::List(is_ordered) => self.tag(if is_ordered { "</ol>" } else { "</ul>" }),
-            TagEnd::Item => self.tag("</li>"),
-            TagEnd::Table => self.tag("</tbody></table></div>"),
-            TagEnd::TableHead => self.tag("</tr></thead><tbody>"),
-            TagEnd::TableRow => self.tag("</tr>"),
+            TagEnd::List(is_ordered) => self.push_html(if is_ordered { "</ol>" } else { "</ul>" }),
+            TagEnd::Item => self.push_html("</li>"),
+            TagEnd::Table => self.push_html("</tbody></table></div>"),
+            TagEnd::TableHead => self.push_html("</tr></thead><tbody>"),
+            TagEnd::TableRow => self.push_html("</tr>"),
             TagEnd::TableCell => self.end_cell(),
             TagEnd::Image => self.end_image(),
             // Inline tags don't separate words, so they add no newline to the plain text.
-            TagEnd::Emphasis => return self.tag("</em>"),
-            TagEnd::Strong => return self.tag("</strong>"),
-            TagEnd::Strikethrough => return self.tag("</del>"),
+            TagEnd::Emphasis => return self.push_html("</em>"),
+            TagEnd::Strong => return self.push_html("</strong>"),
+            TagEnd::Strikethrough => return self.push_html("</del>"),
             TagEnd::Link => {
-                if self.links.pop() == Some(true) {
-                    self.tag("</a>");
+                if self.open_links.pop() == Some(true) {
+                    self.push_html("</a>");
                 }
                 return;
             }
             _ => return,
         }
-        self.plain().push('\n');
+        self.plain_text().push('\n');
     }
 
     /// Writes raw HTML, except inside an image's alt text.
-    fn tag(&mut self, html: &str) {
+    fn push_html(&mut self, html: &str) {
         if self.image.is_none() {
             self.html.push_str(html);
         }
     }
 
     /// Writes text to both the HTML and the plain text, or to the alt text inside an image.
-    fn text(&mut self, text: &str) {
-        if let Some((_, instead)) = &mut self.image {
-            instead.push_str(text);
+    fn push_text(&mut self, text: &str) {
+        if let Some((_, alt)) = &mut self.image {
+            alt.push_str(text);
         } else {
-            self.html.push_str(&escaped(text));
-            self.plain().push_str(text);
+            self.html.push_str(&escape_html(text));
+            self.plain_text().push_str(text);
         }
     }
 
     /// Returns the plain text buffer of the open heading, or else of the current section.
-    fn plain(&mut self) -> &mut String {
+    fn plain_text(&mut self) -> &mut String {
         match &mut self.heading {
             Some((heading, _)) => heading,
             None => &mut self.section.text,
@@ -187,31 +191,31 @@ impl Writer<'_> {
     }
 
     fn line_break(&mut self) {
-        self.tag("<br>");
-        self.text("\n");
+        self.push_html("<br>");
+        self.push_text("\n");
     }
 
     fn start_link(&mut self, address: Option<String>) {
         if let Some(address) = &address {
-            self.tag(&format!(r#"<a class="link" href="{}">"#, escaped(address)));
+            self.push_html(&format!(r#"<a class="link" href="{}">"#, escape_html(address)));
         }
-        self.links.push(address.is_some());
+        self.open_links.push(address.is_some());
     }
 
     fn end_image(&mut self) {
-        let Some((address, instead)) = self.image.take() else { return };
+        let Some((address, alt)) = self.image.take() else { return };
         // The content security policy would block images from other sites.
         match address.filter(|address| address.starts_with("/docs/")) {
             Some(address) => {
-                let (address, instead) = (escaped(&address), escaped(&instead));
-                self.tag(&format!(r#"<img src="{address}" alt="{instead}" loading="lazy">"#));
+                let (address, alt) = (escape_html(&address), escape_html(&alt));
+                self.push_html(&format!(r#"<img src="{address}" alt="{alt}" loading="lazy">"#));
             }
-            None => self.text(&instead),
+            None => self.push_text(&alt),
         }
     }
 
     fn end_cell(&mut self) {
-        let Table { columns, column, in_head, cell } = &mut self.table;
+        let TableState { columns, column, in_head, cell } = &mut self.table;
         let content = self.html.split_off(*cell);
         let class = if columns.get(*column) == Some(&Alignment::Right) { r#" class="cell-number""# } else { "" };
         // An empty header cell becomes a `td`, so that screen readers don't announce it as a header.
@@ -223,7 +227,7 @@ impl Writer<'_> {
     fn end_heading(&mut self, level: HeadingLevel) {
         let Some((heading, start)) = self.heading.take() else { return };
         let heading = heading.trim().to_owned();
-        let anchor = links::unique(&links::anchor(&heading), &mut self.anchors);
+        let anchor = links::unique_anchor(&links::anchor(&heading), &mut self.anchors);
         let content = self.html.split_off(start);
         if self.sections.is_empty() && self.section.heading.is_empty() {
             self.section = Section { level: 1, anchor, heading, ..mem::take(&mut self.section) };
@@ -257,7 +261,7 @@ fn first_sentence(paragraph: &str) -> String {
 }
 
 /// Escapes text for HTML content and for double-quoted attributes.
-pub fn escaped(text: &str) -> String {
+pub fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
@@ -265,7 +269,7 @@ pub fn escaped(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn html(markdown: &str) -> String {
+    fn render_body(markdown: &str) -> String {
         render(&format!("# Title\n\n{markdown}"), "docs/page.md").html
     }
 
@@ -281,13 +285,13 @@ mod tests {
             ("> [!NOTE]\n> a", "<blockquote><p><strong>Note</strong></p><p>a</p></blockquote>"),
             ("3. a\n4. b", r#"<ol start="3"><li>a</li><li>b</li></ol>"#),
         ] {
-            assert_eq!(html(markdown), expected, "{markdown}");
+            assert_eq!(render_body(markdown), expected, "{markdown}");
         }
     }
 
     #[test]
     fn tables_scroll_and_have_no_empty_headers() {
-        let html = html("| a | |\n|--:|---|\n| 1 | b |");
+        let html = render_body("| a | |\n|--:|---|\n| 1 | b |");
         assert!(html.starts_with(r#"<div class="table-scroll" tabindex="0"><table"#), "{html}");
         let rows = r#"<tr><th class="cell-number">a</th><td></td></tr></thead><tbody><tr><td class="cell-number">1</td><td>b</td></tr>"#;
         assert!(html.contains(rows), "{html}");
@@ -295,9 +299,9 @@ mod tests {
 
     #[test]
     fn html_in_a_file_is_left_out() {
-        assert_eq!(html("a<br>b <b onclick=\"x\">c</b>"), "<p>a<br>\nb c</p>");
-        assert_eq!(html("<script>alert(1)</script>\n\n<!-- a -->\n\nb"), "<p>b</p>");
-        assert_eq!(html("[a](x\"y)"), r#"<p><a class="link" href="/docs/x&quot;y">a</a></p>"#);
+        assert_eq!(render_body("a<br>b <b onclick=\"x\">c</b>"), "<p>a<br>\nb c</p>");
+        assert_eq!(render_body("<script>alert(1)</script>\n\n<!-- a -->\n\nb"), "<p>b</p>");
+        assert_eq!(render_body("[a](x\"y)"), r#"<p><a class="link" href="/docs/x&quot;y">a</a></p>"#);
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 /// Returns the URL path at which a repository file is served, or `None` if it isn't part of the manual.
-pub fn address_of(path: &str) -> Option<String> {
+pub fn url_for_path(path: &str) -> Option<String> {
     match path {
         "README.md" | "docs" => Some("/docs".to_owned()),
         "CHANGELOG.md" => Some("/docs/changelog".to_owned()),
@@ -16,16 +16,16 @@ pub fn address_of(path: &str) -> Option<String> {
 }
 
 /// Resolves a link in the file at `from` to a URL. Returns `None` if the target isn't part of the manual.
-pub fn address(link: &str, from: &str) -> Option<String> {
+pub fn resolve_link(link: &str, from: &str) -> Option<String> {
     if ["#", "https://", "http://", "mailto:"].iter().any(|start| link.starts_with(start)) {
         return Some(link.to_owned());
     }
     let (path, anchor) = link.find('#').map_or((link, ""), |at| link.split_at(at));
-    Some(format!("{}{anchor}", address_of(&path_of(path, from)?)?))
+    Some(format!("{}{anchor}", url_for_path(&resolve_path(path, from)?)?))
 }
 
 /// Resolves a relative path in the file at `from` to a path from the repository's root.
-pub fn path_of(path: &str, from: &str) -> Option<String> {
+pub fn resolve_path(path: &str, from: &str) -> Option<String> {
     let mut parts: Vec<&str> = from.split('/').collect();
     parts.pop();
     for part in path.split('/') {
@@ -43,17 +43,17 @@ pub fn path_of(path: &str, from: &str) -> Option<String> {
 /// Returns the anchor that GitHub generates for a heading.
 pub fn anchor(heading: &str) -> String {
     let letters = heading.trim().chars().flat_map(char::to_lowercase);
-    let kept = letters.filter(|letter| letter.is_alphanumeric() || "_- ".contains(*letter));
-    kept.map(|letter| if letter == ' ' { '-' } else { letter }).collect()
+    let allowed = letters.filter(|letter| letter.is_alphanumeric() || "_- ".contains(*letter));
+    allowed.map(|letter| if letter == ' ' { '-' } else { letter }).collect()
 }
 
 /// Adds a numeric suffix to the anchor if it's already in `taken`, and records the result there.
-pub fn unique(anchor: &str, taken: &mut HashSet<String>) -> String {
+pub fn unique_anchor(anchor: &str, taken: &mut HashSet<String>) -> String {
     let mut unique = anchor.to_owned();
-    let mut again = 0;
+    let mut suffix = 0;
     while !taken.insert(unique.clone()) {
-        again += 1;
-        unique = format!("{anchor}-{again}");
+        suffix += 1;
+        unique = format!("{anchor}-{suffix}");
     }
     unique
 }
@@ -63,8 +63,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_between_files_leads_to_the_page() {
-        for (link, from, leads) in [
+    fn relative_links_resolve_to_manual_urls() {
+        for (link, from, expected) in [
             ("concepts.md#words", "docs/cli.md", Some("/docs/concepts#words")),
             ("./concepts.md", "docs/cli.md", Some("/docs/concepts")),
             ("approvals.png", "docs/cli.md", Some("/docs/approvals.png")),
@@ -80,12 +80,12 @@ mod tests {
             ("../ARCHITECTURE.md", "docs/cli.md", None),
             ("../../../x", "docs/cli.md", None),
         ] {
-            assert_eq!(address(link, from).as_deref(), leads, "{link} in {from}");
+            assert_eq!(resolve_link(link, from).as_deref(), expected, "{link} in {from}");
         }
     }
 
     #[test]
-    fn anchors_are_those_of_github() {
+    fn anchors_match_github() {
         for (heading, expected) in [
             ("Wait outside the queue", "wait-outside-the-queue"),
             ("countersign, the command", "countersign-the-command"),
@@ -96,7 +96,7 @@ mod tests {
             assert_eq!(anchor(heading), expected);
         }
         let mut taken = HashSet::new();
-        let anchors = ["a", "b", "a", "a"].map(|anchor| unique(anchor, &mut taken));
+        let anchors = ["a", "b", "a", "a"].map(|anchor| unique_anchor(anchor, &mut taken));
         assert_eq!(anchors, ["a", "b", "a-1", "a-2"]);
     }
 }

@@ -10,15 +10,15 @@ mod search;
 
 use std::sync::LazyLock;
 
-pub use files::{FILES, File};
-pub use help::help;
-pub use search::{Found, search};
+pub use files::{FILES, ManualAsset};
+pub use help::help_url;
+pub use search::{ManualSearchHit, search};
 
-use files::{SOURCES, Source};
+use files::{PageSource, SOURCES};
 
 /// A rendered page of the manual.
 #[derive(Debug)]
-pub struct Page {
+pub struct DocPage {
     /// The page's URL path, such as `/docs/policies`.
     pub address: String,
     /// The page's group in the table of contents.
@@ -45,22 +45,22 @@ pub struct Section {
     pub text: String,
 }
 
-static PAGES: LazyLock<Vec<Page>> = LazyLock::new(|| SOURCES.iter().map(Page::new).collect());
+static PAGES: LazyLock<Vec<DocPage>> = LazyLock::new(|| SOURCES.iter().map(DocPage::new).collect());
 
 /// Returns all pages, in the order of the table of contents.
-pub fn pages() -> &'static [Page] {
+pub fn pages() -> &'static [DocPage] {
     &PAGES
 }
 
 /// Returns the page at `/docs/{name}`.
-pub fn page(name: &str) -> Option<&'static Page> {
+pub fn page(name: &str) -> Option<&'static DocPage> {
     pages().iter().find(|page| page.address.strip_prefix("/docs/") == Some(name))
 }
 
-impl Page {
-    fn new(source: &Source) -> Self {
-        let html::Text { summary, html, sections } = html::render(source.text, source.path);
-        let address = links::address_of(source.path).unwrap_or_default();
+impl DocPage {
+    fn new(source: &PageSource) -> Self {
+        let html::RenderedMarkdown { summary, html, sections } = html::render(source.text, source.path);
+        let address = links::url_for_path(source.path).unwrap_or_default();
         Self { address, group: source.group, title: source.title, summary, html, sections }
     }
 
@@ -90,12 +90,12 @@ mod tests {
     }
 
     #[test]
-    fn no_heading_takes_an_id_of_the_frame() {
+    fn heading_anchors_do_not_collide_with_layout_ids() {
         let taken = ["main", "live", "alarm", "q", "bell", "me-menu", "theme-menu", "organization-menu"];
         for page in pages() {
             let anchors = page.sections.iter().map(|section| section.anchor.as_str());
-            let both: Vec<_> = anchors.filter(|anchor| taken.contains(anchor)).collect();
-            assert!(both.is_empty(), "rename the heading in {}: {both:?}", page.address);
+            let collisions: Vec<_> = anchors.filter(|anchor| taken.contains(anchor)).collect();
+            assert!(collisions.is_empty(), "rename the heading in {}: {collisions:?}", page.address);
         }
     }
 
@@ -107,7 +107,7 @@ mod tests {
             for event in Parser::new_ext(source.text, html::OPTIONS) {
                 let Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) = event else { continue };
                 let is_outside = dest_url.contains("://") || dest_url.contains('@');
-                if !is_outside && !leads_somewhere(&dest_url, source.path, &repository) {
+                if !is_outside && !link_resolves(&dest_url, source.path, &repository) {
                     dead.push(format!("{}: {dest_url}", source.path));
                 }
             }
@@ -116,15 +116,15 @@ mod tests {
     }
 
     /// Returns whether a link works in the repository, and also in the manual if that includes the target.
-    fn leads_somewhere(link: &str, from: &str, repository: &Path) -> bool {
+    fn link_resolves(link: &str, from: &str, repository: &Path) -> bool {
         let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
-        let path = if path.is_empty() { from.to_owned() } else { links::path_of(path, from).unwrap() };
-        let in_product = match links::address_of(&path) {
+        let path = if path.is_empty() { from.to_owned() } else { links::resolve_path(path, from).unwrap() };
+        let in_product = match links::url_for_path(&path) {
             None => true,
             Some(address) if address == "/docs" => anchor.is_empty(),
             Some(address) => {
                 let page = pages().iter().find(|page| page.address == address);
-                let has_anchor = |page: &Page| page.sections.iter().any(|section| section.anchor == anchor);
+                let has_anchor = |page: &DocPage| page.sections.iter().any(|section| section.anchor == anchor);
                 page.is_some_and(|page| anchor.is_empty() || has_anchor(page))
                     || FILES.iter().any(|file| file.path == path)
             }

@@ -3,85 +3,86 @@
 //! Rare words score higher than common ones, and headings higher than body text. Terms also match by stem and by
 //! prefix: "policies" finds "policy", and "approve" finds "approval".
 
-use super::html::escaped;
-use super::{Page, Section};
+use super::html::escape_html;
+use super::{DocPage, Section};
 
 /// Further words of a query are ignored.
-const TERMS_MOST: usize = 8;
-const FOUND_MOST: usize = 20;
-const EXCERPT: usize = 36;
-const BEFORE: usize = 6;
+const MAX_TERMS: usize = 8;
+const MAX_RESULTS: usize = 20;
+const EXCERPT_WORDS: usize = 36;
+const WORDS_BEFORE_MATCH: usize = 6;
 
 /// A section that matches a query.
 #[derive(Debug)]
-pub struct Found<'a> {
-    pub page: &'a Page,
+pub struct ManualSearchHit<'a> {
+    pub page: &'a DocPage,
     pub section: &'a Section,
     /// The passage with the most matches, as HTML with the matches in `<mark>`.
     pub excerpt: String,
 }
 
 /// Returns the sections that match the query, best first.
-pub fn search<'a>(pages: &'a [Page], query: &str) -> Vec<Found<'a>> {
+pub fn search<'a>(pages: &'a [DocPage], query: &str) -> Vec<ManualSearchHit<'a>> {
     let query = query.to_lowercase();
-    let terms: Vec<Term> = words(&query).take(TERMS_MOST).map(Term::new).collect();
+    let terms: Vec<SearchTerm> = words(&query).take(MAX_TERMS).map(SearchTerm::new).collect();
     let sections = pages.iter().flat_map(|page| page.sections.iter().map(move |section| (page, section)));
-    let weighed: Vec<_> = sections.map(|(page, section)| (page, section, weights(page, section, &terms))).collect();
+    let weighed: Vec<_> =
+        sections.map(|(page, section)| (page, section, term_weights(page, section, &terms))).collect();
     let rarity = |term: usize| {
-        let having = weighed.iter().filter(|(.., weights)| weights[term] > 0.0).count();
-        (1.0 + weighed.len() as f64 / (1 + having) as f64).ln()
+        let matching_sections = weighed.iter().filter(|(.., weights)| weights[term] > 0.0).count();
+        (1.0 + weighed.len() as f64 / (1 + matching_sections) as f64).ln()
     };
     let rarities: Vec<f64> = (0..terms.len()).map(rarity).collect();
 
     let score = |weights: &[f64]| {
-        let both = || weights.iter().zip(&rarities);
-        let had: f64 = both().filter(|(weight, _)| **weight > 0.0).map(|(_, rarity)| rarity).sum();
+        let pairs = || weights.iter().zip(&rarities);
+        let matched_rarity: f64 = pairs().filter(|(weight, _)| **weight > 0.0).map(|(_, rarity)| rarity).sum();
         // Multiplying by the rarity of the matched terms favours sections that contain all terms.
-        had * both().map(|(weight, rarity)| weight * rarity).sum::<f64>()
+        matched_rarity * pairs().map(|(weight, rarity)| weight * rarity).sum::<f64>()
     };
     let mut ranked: Vec<_> = weighed.iter().map(|(page, section, weights)| (score(weights), *page, *section)).collect();
     ranked.retain(|(score, ..)| *score > 0.0);
     ranked.sort_by(|(one, ..), (other, ..)| other.total_cmp(one));
-    let best = ranked.into_iter().take(FOUND_MOST);
-    best.map(|(_, page, section)| Found { page, section, excerpt: excerpt(&section.text, &terms) }).collect()
+    let best = ranked.into_iter().take(MAX_RESULTS);
+    best.map(|(_, page, section)| ManualSearchHit { page, section, excerpt: excerpt(&section.text, &terms) }).collect()
 }
 
 /// Returns the section's relevance for each term.
-fn weights(page: &Page, section: &Section, terms: &[Term<'_>]) -> Vec<f64> {
+fn term_weights(page: &DocPage, section: &Section, terms: &[SearchTerm<'_>]) -> Vec<f64> {
     let text = section.text.to_lowercase();
     let mut heading = section.heading.to_lowercase();
     let is_page = section.level == 1;
     if is_page {
         heading = format!("{heading} {}", page.title.to_lowercase());
     }
-    let weight = |term: &Term<'_>| {
-        let in_text: f64 = words(&text).map(|word| term.likeness(word)).sum();
-        let in_heading = words(&heading).map(|word| term.likeness(word)).fold(0.0, f64::max);
+    let weight = |term: &SearchTerm<'_>| {
+        let in_text: f64 = words(&text).map(|word| term.match_score(word)).sum();
+        let in_heading = words(&heading).map(|word| term.match_score(word)).fold(0.0, f64::max);
         // A match in a page's heading ranks above a match in a section's heading.
-        let heading_counts = if is_page { 5.0 } else { 3.0 };
-        heading_counts * in_heading + in_text / (in_text + 2.0)
+        let heading_weight = if is_page { 5.0 } else { 3.0 };
+        heading_weight * in_heading + in_text / (in_text + 2.0)
     };
     terms.iter().map(weight).collect()
 }
 
 /// A lowercase word of a query.
-struct Term<'a> {
+struct SearchTerm<'a> {
     word: &'a str,
     /// The prefix that the word shares with its other forms.
     stem: &'a str,
 }
 
-impl<'a> Term<'a> {
+impl<'a> SearchTerm<'a> {
     fn new(word: &'a str) -> Self {
         const ENDINGS: [&str; 11] = ["ation", "ment", "ing", "ion", "al", "ed", "er", "or", "ie", "e", "y"];
-        let long = |rest: &&str, least: usize| rest.chars().count() >= least;
+        let long = |rest: &&str, min_chars: usize| rest.chars().count() >= min_chars;
         let singular = word.strip_suffix('s').filter(|rest| long(rest, 3) && !rest.ends_with('s')).unwrap_or(word);
         let mut rests = ENDINGS.iter().filter_map(|ending| singular.strip_suffix(ending));
         Self { word, stem: rests.find(|rest| long(rest, 4)).unwrap_or(singular) }
     }
 
     /// Returns 1 if `word` starts with the term, 0.5 if it only starts with the stem, and 0 otherwise.
-    fn likeness(&self, word: &str) -> f64 {
+    fn match_score(&self, word: &str) -> f64 {
         if word.starts_with(self.word) {
             1.0
         } else if word.starts_with(self.stem) {
@@ -96,32 +97,39 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
-fn excerpt(text: &str, terms: &[Term<'_>]) -> String {
-    let is_found = |word: &str| {
+fn excerpt(text: &str, terms: &[SearchTerm<'_>]) -> String {
+    let is_match = |word: &str| {
         let word = word.to_lowercase();
-        words(&word).any(|word| terms.iter().any(|term| term.likeness(word) > 0.0))
+        words(&word).any(|word| terms.iter().any(|term| term.match_score(word) > 0.0))
     };
-    let all: Vec<(&str, bool)> = text.split_whitespace().map(|word| (word, is_found(word))).collect();
-    let near = |at: &usize| all[*at..].iter().take(EXCERPT - BEFORE).filter(|(_, is_found)| *is_found).count();
+    let all: Vec<(&str, bool)> = text.split_whitespace().map(|word| (word, is_match(word))).collect();
+    let matches_after = |at: &usize| {
+        all[*at..].iter().take(EXCERPT_WORDS - WORDS_BEFORE_MATCH).filter(|(_, is_match)| *is_match).count()
+    };
     // Iterate in reverse, so that the earliest of equally good passages wins.
-    let start = (0..all.len()).rev().filter(|at| all[*at].1).max_by_key(near).unwrap_or(0).saturating_sub(BEFORE);
-    let end = all.len().min(start + EXCERPT);
-    let shown = all[start..end].iter().map(|(word, is_found)| {
-        let word = escaped(word);
-        if *is_found { format!("<mark>{word}</mark>") } else { word }
+    let start = (0..all.len())
+        .rev()
+        .filter(|at| all[*at].1)
+        .max_by_key(matches_after)
+        .unwrap_or(0)
+        .saturating_sub(WORDS_BEFORE_MATCH);
+    let end = all.len().min(start + EXCERPT_WORDS);
+    let marked = all[start..end].iter().map(|(word, is_match)| {
+        let word = escape_html(word);
+        if *is_match { format!("<mark>{word}</mark>") } else { word }
     });
     let before = (start > 0).then(|| "…".to_owned());
     let after = (end < all.len()).then(|| "…".to_owned());
-    before.into_iter().chain(shown).chain(after).collect::<Vec<_>>().join(" ")
+    before.into_iter().chain(marked).chain(after).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manual::files::Source;
+    use crate::manual::files::PageSource;
 
-    fn found(query: &str) -> Vec<String> {
-        let page = |path, title, text| Page::new(&Source { path, group: "", title, text });
+    fn result_urls(query: &str) -> Vec<String> {
+        let page = |path, title, text| DocPage::new(&PageSource { path, group: "", title, text });
         let pages = [
             page(
                 "docs/policies.md",
@@ -140,15 +148,15 @@ mod tests {
     }
 
     #[test]
-    fn the_section_about_the_words_is_first() {
-        assert_eq!(found("Quorum"), ["/docs/policies#quorum", "/docs/break-glass#break-glass"]);
-        assert_eq!(found("policies")[0], "/docs/policies#policies");
-        assert_eq!(found("release quorum?")[0], "/docs/policies#quorum");
+    fn most_relevant_section_ranks_first() {
+        assert_eq!(result_urls("Quorum"), ["/docs/policies#quorum", "/docs/break-glass#break-glass"]);
+        assert_eq!(result_urls("policies")[0], "/docs/policies#policies");
+        assert_eq!(result_urls("release quorum?")[0], "/docs/policies#quorum");
         // The title in the table of contents is searched, too.
-        assert_eq!(found("command line"), ["/docs/cli#countersign"]);
-        assert_eq!(found("COUNTERSIGN_URL"), ["/docs/cli#countersign"]);
-        assert_eq!(found("rejection"), ["/docs/cli#exit-status"]);
-        assert!(found("").is_empty() && found("?!").is_empty() && found("xylophone").is_empty());
+        assert_eq!(result_urls("command line"), ["/docs/cli#countersign"]);
+        assert_eq!(result_urls("COUNTERSIGN_URL"), ["/docs/cli#countersign"]);
+        assert_eq!(result_urls("rejection"), ["/docs/cli#exit-status"]);
+        assert!(result_urls("").is_empty() && result_urls("?!").is_empty() && result_urls("xylophone").is_empty());
     }
 
     #[test]
@@ -161,19 +169,19 @@ mod tests {
             ("keys", "key"),
             ("notification", "notifications"),
         ] {
-            assert!(Term::new(word).likeness(other) > 0.0, "{word}: {other}");
+            assert!(SearchTerm::new(word).match_score(other) > 0.0, "{word}: {other}");
         }
         for (word, other) in [("role", "rollout"), ("access", "accept"), ("key", "keep")] {
-            assert!(Term::new(word).likeness(other) == 0.0, "{word}: {other}");
+            assert!(SearchTerm::new(word).match_score(other) == 0.0, "{word}: {other}");
         }
     }
 
     #[test]
-    fn an_excerpt_marks_the_words_and_shows_what_is_around_them() {
+    fn excerpt_highlights_matches_with_context() {
         let text = format!("{}Here is a <quorum>. {}", "Before it. ".repeat(40), "After it. ".repeat(40));
-        let excerpt = excerpt(&text, &[Term::new("quorum")]);
+        let excerpt = excerpt(&text, &[SearchTerm::new("quorum")]);
         assert!(excerpt.starts_with("… ") && excerpt.ends_with(" …"), "{excerpt}");
         assert!(excerpt.contains("Here is a <mark>&lt;quorum&gt;.</mark> After it."), "{excerpt}");
-        assert_eq!(excerpt.split(' ').count(), EXCERPT + 2);
+        assert_eq!(excerpt.split(' ').count(), EXCERPT_WORDS + 2);
     }
 }

@@ -10,7 +10,7 @@ use crate::moment::Moment;
 /// Renders the items in the given order, under a heading for each day in the time zone of `moment`.
 ///
 /// `at` returns an item's time. `show` renders one day's items, and is never called with an empty slice.
-pub fn by_day<T, V: IntoView + 'static>(
+pub fn group_by_day<T, V: IntoView + 'static>(
     items: &[T],
     moment: Moment,
     at: impl Fn(&T) -> Timestamp,
@@ -18,14 +18,14 @@ pub fn by_day<T, V: IntoView + 'static>(
 ) -> AnyView {
     let day = |item: &T| moment.local(at(item)).date_naive();
     let today = moment.local(moment.now);
-    let days = items.chunk_by(|one, next| day(one) == day(next)).enumerate().map(|(place, items)| {
+    let days = items.chunk_by(|one, next| day(one) == day(next)).enumerate().map(|(index, items)| {
         // Use the index as the ID, because a date can repeat if the clock was set back.
-        let id = format!("day-{}", place + 1);
+        let id = format!("day-{}", index + 1);
         let labelled_by = id.clone();
-        let (name, whole) = items.first().map(|first| heading(day(first), &today)).unwrap_or_default();
+        let (name, date) = items.first().map(|first| heading(day(first), &today)).unwrap_or_default();
         view! {
             <section aria-labelledby=labelled_by>
-                <h2 class="day" id=id>{name} " " <span class="text-muted font-normal">{whole}</span></h2>
+                <h2 class="day" id=id>{name} " " <span class="text-muted font-normal">{date}</span></h2>
                 {show(items)}
             </section>
         }

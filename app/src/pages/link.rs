@@ -19,7 +19,7 @@ mod tests {
     use super::link;
 
     #[test]
-    fn only_what_is_given_stands_in_the_address() {
+    fn empty_parameters_are_skipped_and_values_are_encoded() {
         assert_eq!(link("/audit", &[("actor", None), ("kind", Some(""))]), "/audit");
         assert_eq!(link("/audit", &[("q", Some("a&b c")), ("after", Some("7"))]), "/audit?q=a%26b+c&after=7");
     }

@@ -5,10 +5,10 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use crate::components::inside::Inside;
-use crate::components::shell::{OpenFrame, Theme};
+use crate::components::app_layout::AppLayout;
+use crate::components::shell::{PublicFrame, Theme};
 use crate::kit::{CopyScript, Crumb, EmptyState, Glyph, PageHeader, SearchInput};
-use crate::manual::{self, Found, Page, search};
+use crate::manual::{self, DocPage, ManualSearchHit, search};
 use crate::pages::problem::NotFound;
 use crate::{page, session};
 
@@ -18,7 +18,7 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 #[component]
 pub fn ManualPage() -> impl IntoView {
     let query = page::query("q");
-    framed(move || {
+    with_frame(move || {
         let searched = query.clone().unwrap_or_default();
         let content = match query {
             Some(query) => view! { <Results query /> }.into_any(),
@@ -33,7 +33,7 @@ pub fn ManualPage() -> impl IntoView {
 pub fn ManualTextPage() -> impl IntoView {
     let name: Option<String> = page::param("name").ok();
     match name.and_then(|name| manual::page(&name)) {
-        Some(page) => Either::Left(framed(move || {
+        Some(page) => Either::Left(with_frame(move || {
             view! { <Manual open=page.address.as_str()><TextPage page /></Manual> }.into_any()
         })),
         None => Either::Right(view! { <NotFound /> }),
@@ -41,15 +41,15 @@ pub fn ManualTextPage() -> impl IntoView {
 }
 
 /// Wraps `content` in the app frame, or in the public frame for someone who isn't logged in.
-fn framed(content: impl FnOnce() -> AnyView + Send + 'static) -> impl IntoView {
+fn with_frame(content: impl FnOnce() -> AnyView + Send + 'static) -> impl IntoView {
     Suspend::new(async move {
         let viewer = session::viewer().await;
         let content = content();
         match viewer {
-            Ok(viewer) => Either::Left(view! { <Inside viewer>{content}</Inside> }),
+            Ok(viewer) => Either::Left(view! { <AppLayout viewer>{content}</AppLayout> }),
             Err(_) => {
                 let theme = use_context::<Theme>().unwrap_or_default();
-                Either::Right(view! { <OpenFrame theme return_to=page::address()>{content}</OpenFrame> })
+                Either::Right(view! { <PublicFrame theme return_to=page::current_url()>{content}</PublicFrame> })
             }
         }
     })
@@ -90,12 +90,12 @@ fn Manual(
 }
 
 /// Returns the groups of the table of contents, each with its pages.
-fn groups() -> impl Iterator<Item = (&'static str, &'static [Page])> {
+fn groups() -> impl Iterator<Item = (&'static str, &'static [DocPage])> {
     let groups = manual::pages().chunk_by(|one, next| one.group == next.group);
     groups.filter_map(|pages| Some((pages.first()?.group, pages)))
 }
 
-fn trail() -> Vec<Crumb> {
+fn breadcrumbs() -> Vec<Crumb> {
     vec![Crumb::new(t!(manual.title), "/docs")]
 }
 
@@ -125,7 +125,7 @@ fn Overview() -> impl IntoView {
 }
 
 #[component]
-fn TextPage(page: &'static Page) -> impl IntoView {
+fn TextPage(page: &'static DocPage) -> impl IntoView {
     let parts: Vec<_> = page.sections.iter().filter(|section| section.level == 2).collect();
     let parts = (parts.len() > 1).then(|| {
         let links = parts.into_iter().map(|part| {
@@ -137,7 +137,7 @@ fn TextPage(page: &'static Page) -> impl IntoView {
     view! {
         <Title text=page.heading() />
         <div id=anchor>
-            <PageHeader title=page.heading() breadcrumb=trail() />
+            <PageHeader title=page.heading() breadcrumb=breadcrumbs() />
         </div>
         {parts}
         // All copy buttons in the article share these labels.
@@ -155,24 +155,24 @@ fn TextPage(page: &'static Page) -> impl IntoView {
 
 #[component]
 fn Results(query: String) -> impl IntoView {
-    let found = search(manual::pages(), &query);
-    let title = match found.len() {
+    let matches = search(manual::pages(), &query);
+    let title = match matches.len() {
         0 => t!(manual.no_results, query),
         count => t!(manual.results, count, query),
     };
-    let list = if found.is_empty() {
+    let list = if matches.is_empty() {
         view! { <EmptyState icon=Glyph::Search title=t!(manual.no_results_hint) /> }.into_any()
     } else {
-        view! { <ol class="manual-list">{found.into_iter().map(result).collect_view()}</ol> }.into_any()
+        view! { <ol class="manual-list">{matches.into_iter().map(search_result).collect_view()}</ol> }.into_any()
     };
     view! {
         <Title text=title.clone() />
-        <PageHeader title breadcrumb=trail() />
+        <PageHeader title breadcrumb=breadcrumbs() />
         {list}
     }
 }
 
-fn result(Found { page, section, excerpt }: Found<'static>) -> impl IntoView {
+fn search_result(ManualSearchHit { page, section, excerpt }: ManualSearchHit<'static>) -> impl IntoView {
     let title = if section.level == 1 { page.title.to_owned() } else { format!("{}: {}", page.title, section.heading) };
     view! {
         <li>

@@ -1,15 +1,15 @@
 //! Loads all members of the organization, for pages with a member picker.
 
 use governance::wire::directory::MemberView;
-use service::page::Seek;
+use service::page::PageRequest;
 use service::{Caller, System, directory};
 
-use crate::Refused;
+use crate::AppError;
 
 /// Returns all members, including inactive ones, sorted by name.
-pub async fn everyone(system: &System, caller: &Caller) -> Result<Vec<MemberView>, Refused> {
+pub async fn load_all_members(system: &System, caller: &Caller) -> Result<Vec<MemberView>, AppError> {
     let mut everyone = Vec::new();
-    let mut seek = Seek::first();
+    let mut seek = PageRequest::first();
     loop {
         let page = directory::members::list(system, caller, None, &seek).await?;
         everyone.extend(page.items);

@@ -5,20 +5,20 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use crate::components::inside::Inside;
+use crate::components::app_layout::AppLayout;
 use crate::components::shell::BareFrame;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, Variant};
-use crate::{Refused, page, session};
+use crate::{AppError, page, session};
 
 /// An error page, which fits in both the app frame and the logged-out frame.
 #[component]
 pub fn Problem(
     /// The error to show. The caller sets the response status.
-    refused: Refused,
+    refused: AppError,
 ) -> impl IntoView {
-    let (icon, title, next) = told(refused.status);
+    let (icon, title, next) = describe_status(refused.status);
     let details: Vec<_> = refused.details.into_iter().map(|detail| view! { <li>{detail}</li> }).collect();
-    let again = page::address();
+    let retry_url = page::current_url();
     view! {
         <Title text=title />
         <div class="page page-narrow" data-refused=refused.status.to_string()>
@@ -28,7 +28,7 @@ pub fn Problem(
                         {(!details.is_empty()).then(|| view! { <ul class="list-disc ps-5 text-start">{details}</ul> })}
                         <p class="max-w-md text-sm text-muted">{next}</p>
                         <div class="actions justify-center">
-                            {(refused.status >= 500).then(|| view! { <LinkButton href=again>{t!(problems.try_again)}</LinkButton> })}
+                            {(refused.status >= 500).then(|| view! { <LinkButton href=retry_url>{t!(problems.try_again)}</LinkButton> })}
                             {(refused.status == 401)
                                 .then(|| view! { <LinkButton href="/login" variant=Variant::Primary>{t!(problems.log_in)}</LinkButton> })}
                             <LinkButton href="/">{t!(problems.go_home)}</LinkButton>
@@ -41,7 +41,7 @@ pub fn Problem(
 }
 
 /// Returns the icon, title and next step for an HTTP status.
-fn told(status: u16) -> (Glyph, &'static str, &'static str) {
+fn describe_status(status: u16) -> (Glyph, &'static str, &'static str) {
     match status {
         401 => (Glyph::Lock, t!(problems.logged_out_title), t!(problems.logged_out_next)),
         403 => (Glyph::Lock, t!(problems.forbidden_title), t!(problems.forbidden_next)),
@@ -57,10 +57,10 @@ fn told(status: u16) -> (Glyph, &'static str, &'static str) {
 #[component]
 pub fn NotFound() -> impl IntoView {
     Suspend::new(async {
-        let refused = Refused::not_found();
-        page::answer(&refused);
+        let refused = AppError::not_found();
+        page::set_error_status(&refused);
         match session::viewer().await {
-            Ok(viewer) => Either::Left(view! { <Inside viewer><Problem refused /></Inside> }),
+            Ok(viewer) => Either::Left(view! { <AppLayout viewer><Problem refused /></AppLayout> }),
             Err(_) => Either::Right(view! { <BareFrame><Problem refused /></BareFrame> }),
         }
     })
@@ -73,7 +73,7 @@ mod tests {
     #[test]
     fn every_problem_page_says_what_to_do_next() {
         for status in [401, 403, 404, 409, 422, 429, 500, 503] {
-            let (_, title, next) = told(status);
+            let (_, title, next) = describe_status(status);
             assert!(!title.is_empty() && next.ends_with('.'), "{status}");
         }
     }

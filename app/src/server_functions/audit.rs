@@ -4,16 +4,16 @@ use governance::wire::audit::VerificationStatus;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Verifies the audit log now, and redirects to the audit page.
 #[server(endpoint = "audit/verify")]
-pub async fn verify_log() -> Result<(), Refused> {
-    let known = service::audit::verify(&system()?, &caller().await?).await?;
-    let notice = match known.status {
+pub async fn verify_log() -> Result<(), AppError> {
+    let verification = service::audit::verify(&system()?, &caller().await?).await?;
+    let notice = match verification.status {
         VerificationStatus::Broken => String::new(),
-        VerificationStatus::Intact | VerificationStatus::Unverified => known.says(),
+        VerificationStatus::Intact | VerificationStatus::Unverified => verification.summary(),
     };
-    form::done("/audit", &notice);
+    form::redirect_with_notice("/audit", &notice);
     Ok(())
 }

@@ -1,14 +1,14 @@
 //! Server functions that create, update and delete clusters.
 
 use governance::ids::ClusterId;
-use governance::labels::typed_labels;
+use governance::labels::parse_labels;
 use governance::wire::directory::ClusterBody;
 use leptos::prelude::*;
 use service::Idempotency;
 use service::directory::clusters;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates a cluster. `labels` and `aliases` have one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "clusters/create")]
@@ -19,11 +19,11 @@ pub async fn create_cluster(
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
-    let body = body(name, slug, environment, &labels, &aliases);
-    let key = Idempotency::of_form(&once, "clusters", &body)?;
+) -> Result<(), AppError> {
+    let body = cluster_body(name, slug, environment, &labels, &aliases);
+    let key = Idempotency::for_form(&once, "clusters", &body)?;
     let cluster = clusters::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/settings/clusters", &t!(clusters.created, name = cluster.name));
+    form::redirect_with_notice("/settings/clusters", &t!(clusters.created, name = cluster.name));
     Ok(())
 }
 
@@ -40,23 +40,23 @@ pub async fn update_cluster(
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
     #[server(default)] confirmed: String,
-) -> Result<(), Refused> {
-    let body = body(name, slug, environment, &labels, &aliases);
+) -> Result<(), AppError> {
+    let body = cluster_body(name, slug, environment, &labels, &aliases);
     let cluster = clusters::update_confirmed(&system()?, &caller().await?, id, body, confirmed.parse().ok()).await?;
-    form::done(&format!("/settings/clusters/{id}"), &t!(clusters.saved, name = cluster.name));
+    form::redirect_with_notice(&format!("/settings/clusters/{id}"), &t!(clusters.saved, name = cluster.name));
     Ok(())
 }
 
 /// Deletes a cluster and its bindings. Needs `policies.manage` if a binding applies to it. Fails with 409 while it
 /// hosts environments.
 #[server(endpoint = "clusters/delete")]
-pub async fn delete_cluster(id: ClusterId) -> Result<(), Refused> {
+pub async fn delete_cluster(id: ClusterId) -> Result<(), AppError> {
     service::directory::clusters::delete(&system()?, &caller().await?, id).await?;
-    form::done("/settings/clusters", t!(clusters.deleted));
+    form::redirect_with_notice("/settings/clusters", t!(clusters.deleted));
     Ok(())
 }
 
-fn body(name: String, slug: String, environment: String, labels: &str, aliases: &str) -> ClusterBody {
+fn cluster_body(name: String, slug: String, environment: String, labels: &str, aliases: &str) -> ClusterBody {
     let aliases = Some(aliases.lines().map(str::to_owned).collect());
-    ClusterBody { slug, name, environment: Some(environment), aliases, labels: Some(typed_labels(labels)) }
+    ClusterBody { slug, name, environment: Some(environment), aliases, labels: Some(parse_labels(labels)) }
 }

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use service::{Error, Idempotency, delegations};
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Lets `delegate` approve for the viewer from `first_day` through `last_day`. `once` is the form's idempotency key.
 #[server(endpoint = "delegations/create")]
@@ -22,7 +22,7 @@ pub async fn create_delegation(
     last_day: String,
     #[server(default)] note: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let mut errors = FieldErrors::default();
     if delegate.trim().is_empty() {
         errors.add("delegate", t!(delegation.delegate_missing));
@@ -38,18 +38,21 @@ pub async fn create_delegation(
         return Err(Error::Invalid(errors).into());
     }
     let body = DelegationBody { delegate, first_day, last_day, note };
-    let key = Idempotency::of_form(&once, "delegations", &body)?;
-    let made = delegations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/account#delegation", &t!(delegation.added, delegate = made.delegate.name, days = made.days()));
+    let key = Idempotency::for_form(&once, "delegations", &body)?;
+    let created = delegations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
+    form::redirect_with_notice(
+        "/account#delegation",
+        &t!(delegation.added, delegate = created.delegate.name, days = created.days()),
+    );
     Ok(())
 }
 
 /// Ends a delegation, and redirects to the page of `member` or else to the viewer's account. Anyone other than the
 /// delegator and the delegate needs `members.manage`.
 #[server(endpoint = "delegations/end")]
-pub async fn end_delegation(id: DelegationId, #[server(default)] member: Option<MemberId>) -> Result<(), Refused> {
+pub async fn end_delegation(id: DelegationId, #[server(default)] member: Option<MemberId>) -> Result<(), AppError> {
     delegations::end(&system()?, &caller().await?, id).await?;
     let page = member.map_or_else(|| "/account#delegation".to_owned(), |member| format!("/settings/members/{member}"));
-    form::done(&page, t!(delegation.ended));
+    form::redirect_with_notice(&page, t!(delegation.ended));
     Ok(())
 }

@@ -7,7 +7,7 @@ use messages::webhooks::RotateBody;
 use service::Idempotency;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates an executor for a project or cluster, and shows its secret one time. `once` is the form's idempotency key.
 #[server(endpoint = "executors/create")]
@@ -20,25 +20,25 @@ pub async fn create_executor(
     #[server(rename = "timeLimitMinutes")]
     time_limit_minutes: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
     let body = ExecutorBody {
         project: Some(project),
         cluster: Some(cluster),
         url,
         actions,
-        time_limit_minutes: minutes(&time_limit_minutes),
+        time_limit_minutes: parse_minutes(&time_limit_minutes),
         enabled: true,
     };
-    let key = Idempotency::of_form(&once, "executors", &body)?;
+    let key = Idempotency::for_form(&once, "executors", &body)?;
     match service::executors::create(&system, &caller, body, key.as_ref()).await {
-        Ok(made) => {
+        Ok(created) => {
             let notice = t!(executors.added);
-            form::done_with_secret(&page_of(&made.executor), notice, made.secret);
+            form::redirect_with_secret(&settings_url(&created.executor), notice, created.secret);
         }
         Err(error) => {
-            let id = form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(&page_of(&found(ExecutorId(id)).await?), "");
+            let id = form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(&settings_url(&load_executor(ExecutorId(id)).await?), "");
         }
     }
     Ok(())
@@ -54,10 +54,10 @@ pub async fn update_executor(
     #[server(rename = "timeLimitMinutes")]
     time_limit_minutes: String,
     #[server(default)] enabled: bool,
-) -> Result<(), Refused> {
-    let body = ExecutorChange { url, actions, time_limit_minutes: minutes(&time_limit_minutes), enabled };
+) -> Result<(), AppError> {
+    let body = ExecutorChange { url, actions, time_limit_minutes: parse_minutes(&time_limit_minutes), enabled };
     let executor = service::executors::change(&system()?, &caller().await?, id, &body).await?;
-    form::done(&page_of(&executor), t!(executors.saved));
+    form::redirect_with_notice(&settings_url(&executor), t!(executors.saved));
     Ok(())
 }
 
@@ -69,25 +69,25 @@ pub async fn rotate_executor_secret(
     #[server(default)]
     #[server(rename = "keepPreviousHours")]
     keep_previous_hours: String,
-) -> Result<(), Refused> {
-    let page = page_of(&found(id).await?);
-    let body = RotateBody { keep_previous_hours: form::number(&keep_previous_hours, u32::MAX) };
+) -> Result<(), AppError> {
+    let page = settings_url(&load_executor(id).await?);
+    let body = RotateBody { keep_previous_hours: form::parse_number(&keep_previous_hours, u32::MAX) };
     let rotated = service::executors::rotate(&system()?, &caller().await?, id, &body).await?;
-    form::done_with_secret(&page, t!(executors.rotated), rotated.secret);
+    form::redirect_with_secret(&page, t!(executors.rotated), rotated.secret);
     Ok(())
 }
 
 /// Deletes an executor, so that requesters run their approved requests themselves again.
 #[server(endpoint = "executors/delete")]
-pub async fn delete_executor(id: ExecutorId) -> Result<(), Refused> {
-    let page = page_of(&found(id).await?);
+pub async fn delete_executor(id: ExecutorId) -> Result<(), AppError> {
+    let page = settings_url(&load_executor(id).await?);
     service::executors::delete(&system()?, &caller().await?, id).await?;
-    form::done(&page, t!(executors.removed));
+    form::redirect_with_notice(&page, t!(executors.removed));
     Ok(())
 }
 
 /// Returns the settings URL of the executor's project or cluster.
-fn page_of(executor: &ExecutorView) -> String {
+fn settings_url(executor: &ExecutorView) -> String {
     match (&executor.project, &executor.cluster) {
         (Some(project), _) => format!("/settings/projects/{}", project.id),
         (None, Some(cluster)) => format!("/settings/clusters/{}", cluster.id),
@@ -95,11 +95,11 @@ fn page_of(executor: &ExecutorView) -> String {
     }
 }
 
-async fn found(id: ExecutorId) -> Result<ExecutorView, Refused> {
+async fn load_executor(id: ExecutorId) -> Result<ExecutorView, AppError> {
     Ok(service::executors::show(&system()?, &caller().await?, id).await?)
 }
 
 /// Parses minutes. Unparsable text becomes 0, so that validation reports the field.
-fn minutes(text: &str) -> u32 {
-    form::number(text, 0).unwrap_or_default()
+fn parse_minutes(text: &str) -> u32 {
+    form::parse_number(text, 0).unwrap_or_default()
 }

@@ -7,7 +7,7 @@ use service::accounts::invitations;
 use service::{Error, Idempotency};
 
 use crate::session::{caller, sign_in, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates an invitation, whose link appears only on the next page. The viewer must have every permission that the org
 /// roles would grant. `once` is the form's idempotency key.
@@ -19,20 +19,20 @@ pub async fn invite_member(
     #[server(rename = "orgRoles")]
     org_roles: Vec<String>,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = InvitationBody { email, org_roles, teams };
-    let key = Idempotency::of_form(&once, "invitations", &body)?;
+    let key = Idempotency::for_form(&once, "invitations", &body)?;
     let invited = invitations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
     let notice = t!(invitations.invited, email = invited.invitation.email);
-    form::done_with_secret("/settings/invitations", &notice, invited.url);
+    form::redirect_with_secret("/settings/invitations", &notice, invited.url);
     Ok(())
 }
 
 /// Revokes an invitation, so that its link stops working.
 #[server(endpoint = "invitations/revoke")]
-pub async fn revoke_invitation(id: InvitationId) -> Result<(), Refused> {
+pub async fn revoke_invitation(id: InvitationId) -> Result<(), AppError> {
     service::accounts::invitations::revoke(&system()?, &caller().await?, id).await?;
-    form::done("/settings/invitations", t!(invitations.revoked));
+    form::redirect_with_notice("/settings/invitations", t!(invitations.revoked));
     Ok(())
 }
 
@@ -42,14 +42,14 @@ pub async fn accept_invitation(
     secret: String,
     #[server(default)] name: String,
     #[server(default)] password: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let system = system()?;
     let signed_in =
         invitations::accept(&system, &secret, AcceptBody { name, password }).await.map_err(|error| match error {
-            Error::BadCredentials => Refused::invalid().field("password", t!(invitations.wrong_password)),
+            Error::BadCredentials => AppError::invalid().field("password", t!(invitations.wrong_password)),
             error => error.into(),
         })?;
     sign_in(signed_in).await?;
-    form::done("/", t!(invitations.welcome));
+    form::redirect_with_notice("/", t!(invitations.welcome));
     Ok(())
 }

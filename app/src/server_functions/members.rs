@@ -9,7 +9,7 @@ use service::accounts::recovery;
 use service::directory::{duplicates, erasure, members};
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Updates a member. `teams` and `org_roles` are complete lists of ids. The viewer must have every permission that the
 /// org roles would grant.
@@ -25,10 +25,10 @@ pub async fn update_member(
     #[server(rename = "orgRoles")]
     org_roles: Vec<String>,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = MemberBody { name: Some(name), active: None, teams: Some(teams), org_roles: Some(org_roles) };
     let member = members::update(&system()?, &caller().await?, id, body, confirmed).await?;
-    form::done(&format!("/settings/members/{id}"), &t!(members.saved, name = member.name));
+    form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.saved, name = member.name));
     Ok(())
 }
 
@@ -36,38 +36,38 @@ pub async fn update_member(
 ///
 /// Fails with 409 for the last owner, or if the change would block approvals and its impact isn't `confirmed`.
 #[server(endpoint = "members/deactivate")]
-pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
+pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), AppError> {
     let body = MemberBody { active: Some(false), ..MemberBody::default() };
     let member = members::update(&system()?, &caller().await?, id, body, confirmed).await?;
-    form::done(&format!("/settings/members/{id}"), &t!(members.was_deactivated, name = member.name));
+    form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.was_deactivated, name = member.name));
     Ok(())
 }
 
 /// Reactivates a member with their teams and org roles. The viewer must have every permission that the member gets
 /// back.
 #[server(endpoint = "members/reactivate")]
-pub async fn reactivate_member(id: MemberId) -> Result<(), Refused> {
+pub async fn reactivate_member(id: MemberId) -> Result<(), AppError> {
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
     let member = members::update(&system()?, &caller().await?, id, body, None).await?;
-    form::done(&format!("/settings/members/{id}"), &t!(members.was_reactivated, name = member.name));
+    form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.was_reactivated, name = member.name));
     Ok(())
 }
 
 /// Keeps the duplicate `id`, and deactivates the member that it duplicates. Fails with 409 if the identity provider
 /// deactivated the person.
 #[server(endpoint = "members/keep")]
-pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
-    let member = duplicates::keep(&system()?, &caller().await?, id, confirmed).await?;
-    form::done(&format!("/settings/members/{id}"), &t!(members.kept, name = member.name));
+pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), AppError> {
+    let member = duplicates::make_primary(&system()?, &caller().await?, id, confirmed).await?;
+    form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.kept, name = member.name));
     Ok(())
 }
 
 /// Marks a duplicate as a different person. Fails with 409 while an identity provider has the same email address for
 /// both members.
 #[server(endpoint = "members/separate")]
-pub async fn separate_member(id: MemberId) -> Result<(), Refused> {
+pub async fn separate_member(id: MemberId) -> Result<(), AppError> {
     let member = duplicates::separate(&system()?, &caller().await?, id).await?;
-    form::done(&format!("/settings/members/{id}"), &t!(members.separated, name = member.name));
+    form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.separated, name = member.name));
     Ok(())
 }
 
@@ -76,9 +76,9 @@ pub async fn separate_member(id: MemberId) -> Result<(), Refused> {
 /// The viewer must have all of the member's permissions, and only an owner can create a link for an owner. Fails with
 /// 409 for the viewer's own account, a deactivated member, or a login that also belongs to another organization.
 #[server(endpoint = "members/create-password-link")]
-pub async fn create_password_link(id: MemberId) -> Result<(), Refused> {
+pub async fn create_password_link(id: MemberId) -> Result<(), AppError> {
     let link = recovery::link_for(&system()?, &caller().await?, id).await?;
-    form::done_with_secret(&format!("/settings/members/{id}"), t!(members.link_created), link.url);
+    form::redirect_with_secret(&format!("/settings/members/{id}"), t!(members.link_created), link.url);
     Ok(())
 }
 
@@ -92,9 +92,9 @@ pub async fn erase_member(
     member_name: String,
     #[server(default)] reason: String,
     #[server(default)] texts: bool,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = ErasureBody { member_name, reason, texts };
     let member = erasure::erase(&system()?, &caller().await?, id, &body).await?;
-    form::done(&format!("/settings/members/{id}"), &t!(members.erased, name = member.name));
+    form::redirect_with_notice(&format!("/settings/members/{id}"), &t!(members.erased, name = member.name));
     Ok(())
 }

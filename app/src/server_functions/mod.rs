@@ -1,5 +1,5 @@
 //! The server functions that forms and scripts post to, grouped by resource. All are `POST /forms/<noun>/<verb>`,
-//! return `Result<_, AppError>`, and end with [`crate::form::done`]. Each sets its `endpoint`, so renaming a function
+//! return `Result<_, AppError>`, and end with [`crate::form::redirect_with_notice`]. Each sets its `endpoint`, so renaming a function
 //! or module doesn't change its URL.
 
 #[cfg(feature = "ssr")]

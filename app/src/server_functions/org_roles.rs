@@ -8,7 +8,7 @@ use service::Idempotency;
 use service::directory::org_roles;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates an org role. The viewer must have every permission that it grants. `once` is the form's idempotency key.
 #[server(endpoint = "org-roles/create")]
@@ -16,11 +16,11 @@ pub async fn create_org_role(
     #[server(default)] name: String,
     #[server(default)] permissions: Vec<String>,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = OrgRoleBody { name, permissions };
-    let key = Idempotency::of_form(&once, "org-roles", &body)?;
+    let key = Idempotency::for_form(&once, "org-roles", &body)?;
     let role = org_roles::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/settings/org-roles", &t!(org_roles.created, name = role.name));
+    form::redirect_with_notice("/settings/org-roles", &t!(org_roles.created, name = role.name));
     Ok(())
 }
 
@@ -34,17 +34,17 @@ pub async fn update_org_role(
     #[server(default)] name: String,
     #[server(default)] permissions: Vec<String>,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let role =
         org_roles::update(&system()?, &caller().await?, id, OrgRoleBody { name, permissions }, confirmed).await?;
-    form::done(&format!("/settings/org-roles/{id}"), &t!(org_roles.saved, name = role.name));
+    form::redirect_with_notice(&format!("/settings/org-roles/{id}"), &t!(org_roles.saved, name = role.name));
     Ok(())
 }
 
 /// Deletes an org role. Fails with 409 if it's built in or a member has it.
 #[server(endpoint = "org-roles/delete")]
-pub async fn delete_org_role(id: OrgRoleId) -> Result<(), Refused> {
+pub async fn delete_org_role(id: OrgRoleId) -> Result<(), AppError> {
     service::directory::org_roles::delete(&system()?, &caller().await?, id).await?;
-    form::done("/settings/org-roles", t!(org_roles.deleted));
+    form::redirect_with_notice("/settings/org-roles", t!(org_roles.deleted));
     Ok(())
 }

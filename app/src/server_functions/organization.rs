@@ -6,7 +6,7 @@ use governance::wire::privacy::Retention;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Updates the name, time zone, time limits, superseding behavior and second factor requirement.
 #[server(endpoint = "organization/update")]
@@ -23,7 +23,7 @@ pub async fn update_organization(
     #[server(default)]
     #[server(rename = "requireSecondFactor")]
     require_second_factor: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     // Map unparsable hours to an invalid value, so that validation reports the field.
     let hours = |text: &str| text.trim().parse().unwrap_or(0);
     let body = OrganizationBody {
@@ -35,7 +35,7 @@ pub async fn update_organization(
         require_second_factor: Some(require_second_factor == "true"),
     };
     service::directory::organization::update(&system()?, &caller().await?, body).await?;
-    form::done("/settings/organization", t!(organization.saved));
+    form::redirect_with_notice("/settings/organization", t!(organization.saved));
     Ok(())
 }
 
@@ -45,11 +45,11 @@ pub async fn set_retention(
     #[server(default)]
     #[server(rename = "payloadMonths")]
     payload_months: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     // Map empty or unparsable input to an invalid value. It must not be taken to mean "keep forever".
     let payload_months = payload_months.trim().parse().unwrap_or(u32::MAX);
     service::retention::change(&system()?, &caller().await?, Retention { payload_months }).await?;
-    form::done("/settings/organization", t!(organization.retention_saved));
+    form::redirect_with_notice("/settings/organization", t!(organization.retention_saved));
     Ok(())
 }
 
@@ -59,9 +59,9 @@ pub async fn set_message_settings(
     #[server(default)]
     #[server(rename = "showChanges")]
     show_changes: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let settings = governance::wire::directory::MessageSettings { show_changes: show_changes == "true" };
     service::directory::message_settings::change(&system()?, &caller().await?, settings).await?;
-    form::done("/settings/organization", t!(organization.saved));
+    form::redirect_with_notice("/settings/organization", t!(organization.saved));
     Ok(())
 }

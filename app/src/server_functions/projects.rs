@@ -8,7 +8,7 @@ use service::Idempotency;
 use service::directory::projects;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates a project without environments. `aliases` has one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "projects/create")]
@@ -17,12 +17,12 @@ pub async fn create_project(
     #[server(default)] slug: String,
     #[server(default)] aliases: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
-    let body = body(name, slug, &aliases);
-    let key = Idempotency::of_form(&once, "projects", &body)?;
+) -> Result<(), AppError> {
+    let body = project_body(name, slug, &aliases);
+    let key = Idempotency::for_form(&once, "projects", &body)?;
     let project = projects::create(&system()?, &caller().await?, body, key.as_ref()).await?;
     let notice = t!(projects.created, name = project.name);
-    form::done(&format!("/settings/projects/{}", project.id), &notice);
+    form::redirect_with_notice(&format!("/settings/projects/{}", project.id), &notice);
     Ok(())
 }
 
@@ -33,24 +33,26 @@ pub async fn update_project(
     #[server(default)] name: String,
     #[server(default)] slug: String,
     #[server(default)] aliases: String,
-) -> Result<(), Refused> {
-    let body = body(name, slug, &aliases);
+) -> Result<(), AppError> {
+    let body = project_body(name, slug, &aliases);
     let project = projects::update(&system()?, &caller().await?, id, body).await?;
-    form::done(&format!("/settings/projects/{id}"), &t!(projects.saved, name = project.name));
+    form::redirect_with_notice(&format!("/settings/projects/{id}"), &t!(projects.saved, name = project.name));
     Ok(())
 }
 
 /// Deletes a project with its environments and bindings, immediately or after approval if a policy requires it.
 #[server(endpoint = "projects/delete")]
-pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) -> Result<(), Refused> {
+pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) -> Result<(), AppError> {
     let gated = service::requests::gated::delete_project(&system()?, &caller().await?, id, &reason).await?;
     match gated {
-        Gated::Done { .. } => form::done("/settings/projects", t!(projects.deleted)),
-        Gated::Pending { request, .. } => form::done(&format!("/settings/projects/{id}?waits={request}"), ""),
+        Gated::Done { .. } => form::redirect_with_notice("/settings/projects", t!(projects.deleted)),
+        Gated::Pending { request, .. } => {
+            form::redirect_with_notice(&format!("/settings/projects/{id}?waits={request}"), "")
+        }
     }
     Ok(())
 }
 
-fn body(name: String, slug: String, aliases: &str) -> ProjectBody {
+fn project_body(name: String, slug: String, aliases: &str) -> ProjectBody {
     ProjectBody { slug, name, aliases: Some(aliases.lines().map(str::to_owned).collect()) }
 }

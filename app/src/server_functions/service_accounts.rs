@@ -10,9 +10,9 @@ use service::{Idempotency, service_accounts};
 use uuid::Uuid;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
-fn page_of(id: impl std::fmt::Display) -> String {
+fn service_account_url(id: impl std::fmt::Display) -> String {
     format!("/settings/service-accounts/{id}")
 }
 
@@ -24,11 +24,11 @@ pub async fn create_service_account(
     #[server(default)] team: String,
     #[server(default)] scopes: Vec<String>,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = ServiceAccountBody { name, team: Some(team), scopes, active: true };
-    let key = Idempotency::of_form(&once, "service accounts", &body)?;
+    let key = Idempotency::for_form(&once, "service accounts", &body)?;
     let account = service_accounts::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done(&page_of(account.id), &t!(service_accounts.created, name = account.name));
+    form::redirect_with_notice(&service_account_url(account.id), &t!(service_accounts.created, name = account.name));
     Ok(())
 }
 
@@ -40,10 +40,10 @@ pub async fn update_service_account(
     #[server(default)] team: String,
     #[server(default)] scopes: Vec<String>,
     #[server(default)] active: bool,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = ServiceAccountBody { name, team: Some(team), scopes, active };
     let account = service_accounts::change(&system()?, &caller().await?, id, &body).await?;
-    form::done(&page_of(id), &t!(service_accounts.saved, name = account.name));
+    form::redirect_with_notice(&service_account_url(id), &t!(service_accounts.saved, name = account.name));
     Ok(())
 }
 
@@ -60,7 +60,7 @@ pub async fn trust_pipeline(
     #[server(rename = "allowOutsideEvents")]
     allow_outside_events: bool,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = NewPipelineBody {
         host,
         issuer: Some(issuer),
@@ -69,17 +69,20 @@ pub async fn trust_pipeline(
         environment: Some(environment),
         allow_outside_events: Some(allow_outside_events),
     };
-    let key = Idempotency::of_form(&once, &format!("pipelines of service account {id}"), &body)?;
+    let key = Idempotency::for_form(&once, &format!("pipelines of service account {id}"), &body)?;
     let token = service_accounts::trust_pipeline(&system()?, &caller().await?, id, body, key.as_ref()).await?;
-    form::done(&page_of(id), &t!(service_accounts.trusted, account = token.owner.name, pipeline = token.name));
+    form::redirect_with_notice(
+        &service_account_url(id),
+        &t!(service_accounts.trusted, account = token.owner.name, pipeline = token.name),
+    );
     Ok(())
 }
 
 /// Resets the id that is stored for a GitHub or GitLab name.
 #[server(endpoint = "service-accounts/reset-id")]
-pub async fn reset_code_host_id(id: Uuid) -> Result<(), Refused> {
+pub async fn reset_code_host_id(id: Uuid) -> Result<(), AppError> {
     let old = code_host_ids::reset(&system()?, &caller().await?, id).await?;
-    form::done("/settings/service-accounts/ids", &t!(service_accounts.id_was_reset, name = old.name));
+    form::redirect_with_notice("/settings/service-accounts/ids", &t!(service_accounts.id_was_reset, name = old.name));
     Ok(())
 }
 
@@ -92,18 +95,18 @@ pub async fn issue_account_token(
     #[server(rename = "expiresInDays")]
     expires_in_days: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    let body = AccountTokenBody { name, expires_in_days: form::number(&expires_in_days, 0) };
-    let key = Idempotency::of_form(&once, &format!("tokens of service account {id}"), &body)?;
+    let body = AccountTokenBody { name, expires_in_days: form::parse_number(&expires_in_days, 0) };
+    let key = Idempotency::for_form(&once, &format!("tokens of service account {id}"), &body)?;
     match service_accounts::issue(&system, &caller, id, body, key.as_ref()).await {
         Ok(issued) => {
             let notice = t!(tokens.created, name = issued.token.name);
-            form::done_with_secret(&page_of(id), &notice, issued.secret);
+            form::redirect_with_secret(&service_account_url(id), &notice, issued.secret);
         }
         Err(error) => {
-            form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(&page_of(id), "");
+            form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(&service_account_url(id), "");
         }
     }
     Ok(())

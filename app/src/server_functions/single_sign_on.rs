@@ -7,9 +7,9 @@ use service::Idempotency;
 use service::accounts::providers::{rules, scim};
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
-const PAGE: &str = "/settings/single-sign-on";
+const SSO_SETTINGS_URL: &str = "/settings/single-sign-on";
 
 /// Adds a rule that lets people from a domain or group join without an invitation. The viewer must have every
 /// permission of the org role.
@@ -22,15 +22,15 @@ pub async fn allow_joining(
     #[server(rename = "orgRole")]
     org_role: String,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let rule = JoiningBody { provider: Some(provider), domain: Some(domain), group: Some(group), org_role };
     let add = |mut body: SignOnBody| {
         body.joining.push(rule.clone());
         body
     };
     let saved = rules::edit(&system()?, &caller().await?, confirmed, add).await;
-    saved.map_err(|error| of_one_rule(error.into()))?;
-    form::done(PAGE, t!(single_sign_on.rule_added));
+    saved.map_err(|error| strip_error_field_prefixes(error.into()))?;
+    form::redirect_with_notice(SSO_SETTINGS_URL, t!(single_sign_on.rule_added));
     Ok(())
 }
 
@@ -39,13 +39,13 @@ pub async fn allow_joining(
 pub async fn disallow_joining(
     #[server(default)] id: String,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let remove = |mut body: SignOnBody| {
-        body.joining.retain(|rule| joining_id(rule) != id);
+        body.joining.retain(|rule| join_rule_id(rule) != id);
         body
     };
     rules::edit(&system()?, &caller().await?, confirmed, remove).await?;
-    form::done(PAGE, t!(single_sign_on.rule_removed));
+    form::redirect_with_notice(SSO_SETTINGS_URL, t!(single_sign_on.rule_removed));
     Ok(())
 }
 
@@ -62,16 +62,16 @@ pub async fn map_group(
     #[server(rename = "orgRoles")]
     org_roles: Vec<String>,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let rule = GroupBody { provider: Some(provider), group: group.trim().to_owned(), teams, org_roles };
     let replace = |mut body: SignOnBody| {
-        body.groups.retain(|other| group_id(other) != group_id(&rule));
+        body.groups.retain(|other| group_mapping_id(other) != group_mapping_id(&rule));
         body.groups.push(rule.clone());
         body
     };
     let saved = rules::edit(&system()?, &caller().await?, confirmed, replace).await;
-    saved.map_err(|error| of_one_rule(error.into()))?;
-    form::done(PAGE, &t!(single_sign_on.group_saved, group = rule.group));
+    saved.map_err(|error| strip_error_field_prefixes(error.into()))?;
+    form::redirect_with_notice(SSO_SETTINGS_URL, &t!(single_sign_on.group_saved, group = rule.group));
     Ok(())
 }
 
@@ -82,13 +82,13 @@ pub async fn map_group(
 pub async fn unmap_group(
     #[server(default)] id: String,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let remove = |mut body: SignOnBody| {
-        body.groups.retain(|rule| group_id(rule) != id);
+        body.groups.retain(|rule| group_mapping_id(rule) != id);
         body
     };
     rules::edit(&system()?, &caller().await?, confirmed, remove).await?;
-    form::done(PAGE, t!(single_sign_on.group_removed));
+    form::redirect_with_notice(SSO_SETTINGS_URL, t!(single_sign_on.group_removed));
     Ok(())
 }
 
@@ -101,15 +101,15 @@ pub async fn connect_scim(
     #[server(rename = "orgRole")]
     org_role: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
     let body = ScimBody { provider: Some(provider), org_role };
-    let key = Idempotency::of_form(&once, "SCIM token", &body)?;
+    let key = Idempotency::for_form(&once, "SCIM token", &body)?;
     match scim::connect(&system, &caller, &body, key.as_ref()).await {
-        Ok(token) => form::done_with_secret(PAGE, t!(single_sign_on.token_created), token.secret),
+        Ok(token) => form::redirect_with_secret(SSO_SETTINGS_URL, t!(single_sign_on.token_created), token.secret),
         Err(error) => {
-            form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(PAGE, "");
+            form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(SSO_SETTINGS_URL, "");
         }
     }
     Ok(())
@@ -117,26 +117,26 @@ pub async fn connect_scim(
 
 /// Revokes a provider's SCIM token. Only owners can do this.
 #[server(endpoint = "single-sign-on/disconnect-scim")]
-pub async fn disconnect_scim(#[server(default)] provider: String) -> Result<(), Refused> {
+pub async fn disconnect_scim(#[server(default)] provider: String) -> Result<(), AppError> {
     scim::disconnect(&system()?, &caller().await?, Some(&provider)).await?;
-    form::done(PAGE, t!(single_sign_on.turned_off));
+    form::redirect_with_notice(SSO_SETTINGS_URL, t!(single_sign_on.turned_off));
     Ok(())
 }
 
 /// Returns the id of a join rule in forms: its issuer, domain and group, separated by spaces. An issuer has no spaces.
-pub fn joining_id(rule: &JoiningBody) -> String {
+pub fn join_rule_id(rule: &JoiningBody) -> String {
     let (provider, domain) = (rule.provider.as_deref().unwrap_or_default(), rule.domain.as_deref().unwrap_or_default());
     format!("{provider} {domain} {}", rule.group.as_deref().unwrap_or_default())
 }
 
 /// Returns the id of a group mapping in forms: its issuer and group, separated by a space.
-pub fn group_id(rule: &GroupBody) -> String {
+pub fn group_mapping_id(rule: &GroupBody) -> String {
     format!("{} {}", rule.provider.as_deref().unwrap_or_default(), rule.group)
 }
 
 /// Shortens error fields for a form that edits a single rule: `groups[3].teams` becomes `teams`.
-fn of_one_rule(refused: Refused) -> Refused {
+fn strip_error_field_prefixes(refused: AppError) -> AppError {
     let errors = refused.errors.into_iter();
-    let errors = errors.map(|(field, says)| (field.rsplit('.').next().unwrap_or_default().to_owned(), says));
-    Refused { errors: errors.collect(), ..refused }
+    let errors = errors.map(|(field, message)| (field.rsplit('.').next().unwrap_or_default().to_owned(), message));
+    AppError { errors: errors.collect(), ..refused }
 }

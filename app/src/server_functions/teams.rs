@@ -8,7 +8,7 @@ use service::Idempotency;
 use service::directory::teams;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates a team with these members. `once` is the form's idempotency key.
 #[server(endpoint = "teams/create")]
@@ -16,11 +16,11 @@ pub async fn create_team(
     #[server(default)] name: String,
     #[server(default)] members: Vec<String>,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = TeamBody { name, members };
-    let key = Idempotency::of_form(&once, "teams", &body)?;
+    let key = Idempotency::for_form(&once, "teams", &body)?;
     let team = teams::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/settings/teams", &t!(teams.created, name = team.name));
+    form::redirect_with_notice("/settings/teams", &t!(teams.created, name = team.name));
     Ok(())
 }
 
@@ -32,17 +32,17 @@ pub async fn update_team(
     #[server(default)] name: String,
     #[server(default)] members: Vec<String>,
     #[server(default)] confirmed: Option<Digest>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let team = teams::update(&system()?, &caller().await?, id, TeamBody { name, members }, confirmed).await?;
-    form::done(&format!("/settings/teams/{id}"), &t!(teams.saved, name = team.name));
+    form::redirect_with_notice(&format!("/settings/teams/{id}"), &t!(teams.saved, name = team.name));
     Ok(())
 }
 
 /// Deletes a team, but not its members. Fails with 409 if the change would block approvals and its impact isn't
 /// `confirmed`.
 #[server(endpoint = "teams/delete")]
-pub async fn delete_team(id: TeamId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
+pub async fn delete_team(id: TeamId, #[server(default)] confirmed: Option<Digest>) -> Result<(), AppError> {
     service::directory::teams::delete(&system()?, &caller().await?, id, confirmed).await?;
-    form::done("/settings/teams", t!(teams.deleted));
+    form::redirect_with_notice("/settings/teams", t!(teams.deleted));
     Ok(())
 }

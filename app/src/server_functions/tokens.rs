@@ -6,13 +6,13 @@ use leptos::prelude::*;
 use service::Idempotency;
 
 use crate::session::{caller, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-const PAGE: &str = "/settings/tokens";
+const TOKENS_URL: &str = "/settings/tokens";
 
 /// Returns `back`, which a service account's page sets to its own path, or else the token list.
-fn page_after(back: &str) -> &str {
-    if back.is_empty() { PAGE } else { page::local(back) }
+fn return_path(back: &str) -> &str {
+    if back.is_empty() { TOKENS_URL } else { page::safe_redirect_path(back) }
 }
 
 /// Creates a token for the viewer. Its secret appears only on the next page. `once` is the form's idempotency key.
@@ -24,18 +24,18 @@ pub async fn issue_token(
     #[server(rename = "expiresInDays")]
     expires_in_days: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    let body = TokenBody { name, scopes, expires_in_days: form::number(&expires_in_days, 0) };
-    let key = Idempotency::of_form(&once, "tokens", &body)?;
+    let body = TokenBody { name, scopes, expires_in_days: form::parse_number(&expires_in_days, 0) };
+    let key = Idempotency::for_form(&once, "tokens", &body)?;
     match service::tokens::issue(&system, &caller, body, key.as_ref()).await {
         Ok(issued) => {
             let notice = t!(tokens.created, name = issued.token.name);
-            form::done_with_secret(PAGE, &notice, issued.secret);
+            form::redirect_with_secret(TOKENS_URL, &notice, issued.secret);
         }
         Err(error) => {
-            form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(PAGE, "");
+            form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(TOKENS_URL, "");
         }
     }
     Ok(())
@@ -54,21 +54,21 @@ pub async fn rotate_token(
     expires_in_days: String,
     #[server(default)] back: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
     let body = RotateTokenBody {
-        keep_previous_hours: form::number(&keep_previous_hours, u32::MAX),
-        expires_in_days: form::number(&expires_in_days, 0),
+        keep_previous_hours: form::parse_number(&keep_previous_hours, u32::MAX),
+        expires_in_days: form::parse_number(&expires_in_days, 0),
     };
-    let key = Idempotency::of_form(&once, &format!("secret of token {id}"), &body)?;
+    let key = Idempotency::for_form(&once, &format!("secret of token {id}"), &body)?;
     match service::tokens::rotate(&system, &caller, id, body, key.as_ref()).await {
         Ok(rotated) => {
             let notice = t!(tokens.rotated, name = rotated.token.name);
-            form::done_with_secret(page_after(&back), &notice, rotated.secret);
+            form::redirect_with_secret(return_path(&back), &notice, rotated.secret);
         }
         Err(error) => {
-            form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(page_after(&back), "");
+            form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(return_path(&back), "");
         }
     }
     Ok(())
@@ -76,8 +76,8 @@ pub async fn rotate_token(
 
 /// Revokes a token permanently.
 #[server(endpoint = "tokens/revoke")]
-pub async fn revoke_token(id: TokenId, #[server(default)] back: String) -> Result<(), Refused> {
+pub async fn revoke_token(id: TokenId, #[server(default)] back: String) -> Result<(), AppError> {
     service::tokens::revoke(&system()?, &caller().await?, id).await?;
-    form::done(page_after(&back), t!(tokens.was_revoked));
+    form::redirect_with_notice(return_path(&back), t!(tokens.was_revoked));
     Ok(())
 }

@@ -7,7 +7,7 @@ use messages::webhooks::{RotateBody, WebhookBody};
 use service::Idempotency;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates a webhook. Its signing secret, if any, appears only on the next page. `once` is the form's idempotency key.
 #[server(endpoint = "webhooks/create")]
@@ -20,23 +20,23 @@ pub async fn create_webhook(
     #[server(default)] cdevents: Option<CdEventsVersion>,
     #[server(default)] chat: Option<Chat>,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
     let body = WebhookBody { name, format, url, events, enabled, cdevents, chat };
-    let key = Idempotency::of_form(&once, "webhooks", &body)?;
-    let made = match service::webhooks::create(&system, &caller, body, key.as_ref()).await {
-        Ok(made) => made,
+    let key = Idempotency::for_form(&once, "webhooks", &body)?;
+    let created = match service::webhooks::create(&system, &caller, body, key.as_ref()).await {
+        Ok(created) => created,
         Err(error) => {
-            let id = form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(&page_of(WebhookId(id)), "");
+            let id = form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(&webhook_url(WebhookId(id)), "");
             return Ok(());
         }
     };
-    let notice = t!(webhooks.was_created, name = made.webhook.name);
-    let page = page_of(made.webhook.id);
-    match made.secret {
-        Some(secret) => form::done_with_secret(&page, &notice, secret),
-        None => form::done(&page, &notice),
+    let notice = t!(webhooks.was_created, name = created.webhook.name);
+    let page = webhook_url(created.webhook.id);
+    match created.secret {
+        Some(secret) => form::redirect_with_secret(&page, &notice, secret),
+        None => form::redirect_with_notice(&page, &notice),
     }
     Ok(())
 }
@@ -51,10 +51,10 @@ pub async fn update_webhook(
     #[server(default)] enabled: bool,
     #[server(default)] cdevents: Option<CdEventsVersion>,
     #[server(default)] chat: Option<Chat>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = WebhookBody { name, format: None, url, events, enabled, cdevents, chat };
     let webhook = service::webhooks::change(&system()?, &caller().await?, id, &body).await?;
-    form::done(&page_of(id), &t!(webhooks.saved, name = webhook.name));
+    form::redirect_with_notice(&webhook_url(id), &t!(webhooks.saved, name = webhook.name));
     Ok(())
 }
 
@@ -66,49 +66,49 @@ pub async fn rotate_webhook_secret(
     #[server(default)]
     #[server(rename = "keepPreviousHours")]
     keep_previous_hours: String,
-) -> Result<(), Refused> {
-    let body = RotateBody { keep_previous_hours: form::number(&keep_previous_hours, u32::MAX) };
+) -> Result<(), AppError> {
+    let body = RotateBody { keep_previous_hours: form::parse_number(&keep_previous_hours, u32::MAX) };
     let rotated = service::webhooks::rotate(&system()?, &caller().await?, id, &body).await?;
-    form::done_with_secret(&page_of(id), t!(webhooks.rotated), rotated.secret);
+    form::redirect_with_secret(&webhook_url(id), t!(webhooks.rotated), rotated.secret);
     Ok(())
 }
 
 /// Deletes a webhook and its pending deliveries.
 #[server(endpoint = "webhooks/delete")]
-pub async fn delete_webhook(id: WebhookId) -> Result<(), Refused> {
+pub async fn delete_webhook(id: WebhookId) -> Result<(), AppError> {
     service::webhooks::delete(&system()?, &caller().await?, id).await?;
-    form::done("/settings/webhooks", t!(webhooks.deleted));
+    form::redirect_with_notice("/settings/webhooks", t!(webhooks.deleted));
     Ok(())
 }
 
 /// Queues a test delivery, and redirects to its page.
 #[server(endpoint = "webhooks/test")]
-pub async fn test_webhook(id: WebhookId) -> Result<(), Refused> {
+pub async fn test_webhook(id: WebhookId) -> Result<(), AppError> {
     let delivery = service::webhooks::test(&system()?, &caller().await?, id).await?;
-    form::done(&delivery_page(id, delivery.id), t!(webhooks.test_sent));
+    form::redirect_with_notice(&delivery_url(id, delivery.id), t!(webhooks.test_sent));
     Ok(())
 }
 
 /// Resends a delivery that succeeded, failed permanently or was cancelled.
 #[server(endpoint = "webhooks/retry")]
-pub async fn retry_delivery(id: DeliveryId) -> Result<(), Refused> {
+pub async fn retry_delivery(id: DeliveryId) -> Result<(), AppError> {
     let delivery = service::webhooks::retry(&system()?, &caller().await?, id).await?;
-    form::done(&delivery_page(delivery.webhook.id, id), t!(webhooks.resent));
+    form::redirect_with_notice(&delivery_url(delivery.webhook.id, id), t!(webhooks.resent));
     Ok(())
 }
 
 /// Resends all of a webhook's permanently failed deliveries.
 #[server(endpoint = "webhooks/retry-dead")]
-pub async fn retry_dead_deliveries(id: WebhookId) -> Result<(), Refused> {
+pub async fn retry_dead_deliveries(id: WebhookId) -> Result<(), AppError> {
     let retried = service::webhooks::retry_dead(&system()?, &caller().await?, id).await?;
-    form::done(&page_of(id), &t!(webhooks.retried, count = retried));
+    form::redirect_with_notice(&webhook_url(id), &t!(webhooks.retried, count = retried));
     Ok(())
 }
 
-fn page_of(webhook: WebhookId) -> String {
+fn webhook_url(webhook: WebhookId) -> String {
     format!("/settings/webhooks/{webhook}")
 }
 
-fn delivery_page(webhook: impl std::fmt::Display, delivery: DeliveryId) -> String {
+fn delivery_url(webhook: impl std::fmt::Display, delivery: DeliveryId) -> String {
     format!("/settings/webhooks/{webhook}/deliveries/{delivery}")
 }

@@ -8,8 +8,8 @@ use governance::audit::Fault;
 use governance::wire::accounts::Membership;
 use governance::wire::notifications::{AlertView, NotificationView};
 use service::audit;
-use service::break_glass::{self, Running};
-use service::notifications::{self, Bell};
+use service::break_glass::{self, VisibleActiveSessions};
+use service::notifications::{self, NotificationBell};
 use service::{Caller, Error, System, access, directory, live, requests};
 
 use crate::moment::Moment;
@@ -24,19 +24,19 @@ pub struct Viewer {
     /// The organizations that the viewer can switch to.
     pub memberships: Vec<Membership>,
     /// The numbers of requests that are waiting for the viewer and for others.
-    pub counts: requests::Counts,
+    pub counts: requests::InboxCounts,
     /// The sequence number of the organization's newest event. It's read first, so the page's data is at least this
     /// recent.
     pub sequence: i64,
-    pub unread: u64,
-    pub latest: Vec<NotificationView>,
-    pub alerts: u64,
+    pub unread_notifications: u64,
+    pub latest_notifications: Vec<NotificationView>,
+    pub unread_alerts: u64,
     /// The newest unread alerts.
-    pub alerting: Vec<AlertView>,
+    pub latest_alerts: Vec<AlertView>,
     /// The active break-glass sessions to show to the viewer.
-    pub running: Running,
+    pub active_break_glass: VisibleActiveSessions,
     /// The audit log's integrity fault, if there is one and the viewer gets security alerts.
-    pub alarm: Option<Fault>,
+    pub audit_fault: Option<Fault>,
     /// The built-in and custom actions of the current organization.
     pub actions: Actions,
     /// The current time, in the organization's time zone.
@@ -49,12 +49,12 @@ impl Viewer {
         let email = directory::members::show(system, &caller, caller.member).await?.email;
         let permissions = access::permissions(system, &caller).await?;
         let counts = requests::counts(system, &caller).await?;
-        let Bell { unread, alerts, alerting, latest } = notifications::bell(system, &caller).await?;
-        let running = break_glass::running(system, &caller).await?;
+        let NotificationBell { unread, alerts, alerting, latest } = notifications::bell(system, &caller).await?;
+        let running = break_glass::active_sessions(system, &caller).await?;
         let alarm =
             if permissions.contains(&Permission::SecurityAlerts) { audit::alarm(system, &caller).await? } else { None };
-        let actions = service::actions::known(system, &caller).await?;
-        let moment = Moment::of(system, &caller).await?;
+        let actions = service::actions::list(system, &caller).await?;
+        let moment = Moment::for_caller(system, &caller).await?;
         Ok(Self {
             caller,
             email,
@@ -62,12 +62,12 @@ impl Viewer {
             memberships,
             counts,
             sequence,
-            unread,
-            latest,
-            alerts,
-            alerting,
-            running,
-            alarm,
+            unread_notifications: unread,
+            latest_notifications: latest,
+            unread_alerts: alerts,
+            latest_alerts: alerting,
+            active_break_glass: running,
+            audit_fault: alarm,
             actions,
             moment,
         })
@@ -75,7 +75,7 @@ impl Viewer {
 
     /// Returns whether the viewer has a permission. Use it only to decide what to show. Service operations check
     /// permissions again.
-    pub fn may(&self, permission: Permission) -> bool {
+    pub fn can(&self, permission: Permission) -> bool {
         self.permissions.contains(&permission)
     }
 }

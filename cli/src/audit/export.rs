@@ -1,7 +1,7 @@
 //! `countersign audit export`: downloads the audit log.
 
-use crate::client::{Client, Failure, Server, given};
-use crate::output::{Output, json, thousands};
+use crate::client::{CliFailure, Client, ServerArgs, present_params};
+use crate::output::{OutputFormat, format_thousands, write_json};
 use crate::{Streams, exit, value_or_status};
 use clap::ValueEnum;
 use serde_json::json;
@@ -10,7 +10,7 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Format {
+enum ExportFormat {
     #[value(help = t!(help.audit_export_format_jsonl))]
     Jsonl,
     #[value(help = t!(help.audit_export_format_csv))]
@@ -23,7 +23,7 @@ enum Format {
 pub struct Args {
     #[arg(help = t!(help.audit_export_format))]
     #[arg(long, value_enum, default_value = "jsonl", value_name = "FORMAT")]
-    format: Format,
+    format: ExportFormat,
     #[arg(help = t!(help.audit_export_to))]
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
@@ -62,9 +62,9 @@ pub struct Args {
     query: Option<String>,
     #[arg(help = t!(help.audit_export_output))]
     #[arg(long, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 /// Writes the export to the `--to` file, or to stdout.
@@ -75,25 +75,25 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
             Err(status) => return Ok(status),
         };
     let Some(file) = &args.to else {
-        let copied = copy(&mut reader, streams.out)?;
+        let copied = copy_download(&mut reader, streams.out)?;
         streams.out.flush()?;
-        return Ok(value_or_status(copied, streams)?.map_or_else(|status| status, |_| exit::DONE));
+        return Ok(value_or_status(copied, streams)?.map_or_else(|status| status, |_| exit::SUCCESS));
     };
-    let bytes = match value_or_status(write(&mut reader, file), streams)? {
+    let bytes = match value_or_status(write_atomically(&mut reader, file), streams)? {
         Ok(bytes) => bytes,
         Err(status) => return Ok(status),
     };
     match args.output {
-        Output::Json => json(streams.out, &json!({ "file": file, "bytes": bytes }))?,
-        Output::Human => {
-            writeln!(streams.out, "{}", t!(audit.exported, file = file.display(), bytes = thousands(bytes)))?
+        OutputFormat::Json => write_json(streams.out, &json!({ "file": file, "bytes": bytes }))?,
+        OutputFormat::Human => {
+            writeln!(streams.out, "{}", t!(audit.exported, file = file.display(), bytes = format_thousands(bytes)))?
         }
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, Failure> {
-    let format = if args.format == Format::Csv { "csv" } else { "jsonl" };
+fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, CliFailure> {
+    let format = if args.format == ExportFormat::Csv { "csv" } else { "jsonl" };
     let filters = [
         ("actor", &args.actor),
         ("kind", &args.kind),
@@ -107,7 +107,7 @@ fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, Failure> 
         ("q", &args.query),
     ];
     let mut query = vec![("format", format)];
-    query.extend(given(filters));
+    query.extend(present_params(filters));
     if args.prominent {
         query.push(("prominent", "true"));
     }
@@ -115,7 +115,7 @@ fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, Failure> 
 }
 
 /// Copies the download and returns its size in bytes. The outer error is for writing, the inner one for reading.
-fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, Failure>> {
+fn copy_download(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, CliFailure>> {
     let (mut bytes, mut buffer) = (0, vec![0; 64 * 1024]);
     loop {
         let read = match reader.read(&mut buffer) {
@@ -123,8 +123,8 @@ fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, F
             Ok(read) => read,
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => {
-                let says = t!(audit.cut_off, count = bytes, bytes = thousands(bytes), error);
-                return Ok(Err(Failure::Away { says, status: None, after: None }));
+                let message = t!(audit.cut_off, count = bytes, bytes = format_thousands(bytes), error);
+                return Ok(Err(CliFailure::Unavailable { message, status: None, retry_after: None }));
             }
         };
         out.write_all(&buffer[..read])?;
@@ -133,17 +133,17 @@ fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, F
 }
 
 /// Writes to `FILE.part`, and renames it once the download is complete.
-fn write(reader: &mut impl Read, file: &Path) -> Result<u64, Failure> {
-    let unusable = |error: io::Error| Failure::Unusable(format!("{}: {error}", file.display()));
+fn write_atomically(reader: &mut impl Read, file: &Path) -> Result<u64, CliFailure> {
+    let file_error = |error: io::Error| CliFailure::InvalidInput(format!("{}: {error}", file.display()));
     let mut name = file.as_os_str().to_owned();
     name.push(".part");
     let part = PathBuf::from(name);
     let copied = File::create(&part).and_then(|mut out| {
-        let copied = copy(reader, &mut out)?;
+        let copied = copy_download(reader, &mut out)?;
         out.sync_all().map(|()| copied)
     });
-    let written = copied.map_err(unusable).flatten().and_then(|bytes| {
-        std::fs::rename(&part, file).map_err(unusable)?;
+    let written = copied.map_err(file_error).flatten().and_then(|bytes| {
+        std::fs::rename(&part, file).map_err(file_error)?;
         Ok(bytes)
     });
     written.inspect_err(|_| {

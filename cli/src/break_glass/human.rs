@@ -1,12 +1,12 @@
 //! Prints a break-glass session as text.
 
-use crate::output::{BOLD, DIM, RED, YELLOW, harmless, listed, span};
+use crate::output::{BOLD, DIM, RED, YELLOW, format_duration, join_names, sanitize};
 use governance::Timestamp;
 use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use std::io::{self, Write};
 
 pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
-    let holder = harmless(&session.holder.name);
+    let holder = sanitize(&session.holder.name);
     let (style, state) = match session.state {
         SessionState::Active => (RED, t!(break_glass.active)),
         SessionState::Ended => (DIM, t!(break_glass.ended)),
@@ -14,15 +14,19 @@ pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dy
     };
     let left = now.filter(|_| session.state == SessionState::Active).map(|now| {
         let left = (session.ends_at - now).to_std().unwrap_or_default();
-        t!(break_glass.time_left, duration = span(left))
+        t!(break_glass.time_left, duration = format_duration(left))
     });
     writeln!(out, "{BOLD}{holder}{BOLD:#} {style}{state}{style:#}{}", left.unwrap_or_default())?;
-    writeln!(out, "  {}", harmless(&session.reason))?;
+    writeln!(out, "  {}", sanitize(&session.reason))?;
     let actions: Vec<String> = session.actions.iter().map(ToString::to_string).collect();
-    writeln!(out, "  {}", t!(break_glass.covers, actions = listed(&actions), scope = harmless(&session.scope_says)))?;
+    writeln!(
+        out,
+        "  {}",
+        t!(break_glass.covers, actions = join_names(&actions), scope = sanitize(&session.scope_says))
+    )?;
     if !session.tokens.is_empty() {
-        let tokens: Vec<String> = session.tokens.iter().map(|token| harmless(&token.name)).collect();
-        writeln!(out, "  {DIM}{}{DIM:#}", t!(break_glass.tokens, tokens = listed(&tokens)))?;
+        let tokens: Vec<String> = session.tokens.iter().map(|token| sanitize(&token.name)).collect();
+        writeln!(out, "  {DIM}{}{DIM:#}", t!(break_glass.tokens, tokens = join_names(&tokens)))?;
     }
     writeln!(out, "  {DIM}{}{DIM:#}", t!(break_glass.skipped, count = session.bypassed))?;
     match session.debt {

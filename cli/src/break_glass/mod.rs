@@ -1,7 +1,7 @@
 //! The `countersign break-glass` subcommands.
 
+mod current_member;
 mod human;
-mod me;
 mod revoke;
 mod start;
 mod status;

@@ -1,9 +1,9 @@
 //! `countersign break-glass revoke [SESSION]`: ends a session. Requires a login, not an API token.
 
+use super::current_member::current_member_id;
 use super::human::print_session;
-use super::me::me;
-use crate::client::{Client, Failure, Place};
-use crate::output::{Output, json};
+use crate::client::{CliFailure, Client, ConnectionArgs};
+use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::ids::BreakGlassSessionId;
 use governance::wire::Page;
@@ -22,31 +22,31 @@ pub struct Args {
     reason: String,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    place: Place,
+    place: ConnectionArgs,
 }
 
 /// Ends the session and prints it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::in_person(&args.place).and_then(|client| Ok((revoked(args, &client)?, client.now())));
-    match value_or_status(got, streams)? {
+    let result = Client::for_session(&args.place).and_then(|client| Ok((revoke_session(args, &client)?, client.now())));
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok((session, _)) if args.output == Output::Json => json(streams.out, &session)?,
+        Ok((session, _)) if args.output == OutputFormat::Json => write_json(streams.out, &session)?,
         Ok((session, now)) => print_session(&session, now, streams.out)?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn revoked(args: &Args, client: &Client) -> Result<SessionView, Failure> {
-    let id = args.session.map_or_else(|| own(client), Ok)?;
+fn revoke_session(args: &Args, client: &Client) -> Result<SessionView, CliFailure> {
+    let id = args.session.map_or_else(|| find_own_session(client), Ok)?;
     client.post(&format!("/break-glass-sessions/{id}/revocation"), &RevokeBody { reason: args.reason.clone() })
 }
 
 /// Finds the current member's active session. A member has at most one, and all active sessions fit on one page.
-fn own(client: &Client) -> Result<BreakGlassSessionId, Failure> {
-    let me = me(client)?;
+fn find_own_session(client: &Client) -> Result<BreakGlassSessionId, CliFailure> {
+    let me = current_member_id(client)?;
     let page: Page<SessionView> = client.get("/break-glass-sessions", &[("status", "active"), ("limit", "200")])?;
     let own = page.items.iter().find(|session| session.holder.id == me).map(|session| session.id);
-    own.ok_or_else(|| Failure::Unusable(t!(break_glass.no_own_session).to_owned()))
+    own.ok_or_else(|| CliFailure::InvalidInput(t!(break_glass.no_own_session).to_owned()))
 }

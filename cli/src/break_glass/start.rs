@@ -2,10 +2,10 @@
 
 use super::human::print_session;
 use super::tokens;
-use crate::client::{Client, Failure, Place};
-use crate::login::confirmed;
-use crate::output::{BOLD, Output, YELLOW, json};
-use crate::request_args::{AnyAction, random_key};
+use crate::client::{CliFailure, Client, ConnectionArgs};
+use crate::login::with_step_up;
+use crate::output::{BOLD, OutputFormat, YELLOW, write_json};
+use crate::request_args::{ActionParser, random_idempotency_key};
 use crate::{Streams, exit, value_or_status};
 use governance::Action;
 use governance::wire::break_glass::{ScopeBody, StartBody, Started};
@@ -21,7 +21,7 @@ pub struct Args {
     reason: String,
     #[arg(help = t!(help.break_glass_start_action))]
     #[arg(long = "action", required = true, value_name = "ACTION")]
-    #[arg(value_parser = AnyAction, hide_possible_values = true)]
+    #[arg(value_parser = ActionParser, hide_possible_values = true)]
     actions: Vec<Action>,
     #[arg(help = t!(help.break_glass_start_organization))]
     #[arg(long, required_unless_present_any = ["projects", "environments", "clusters"])]
@@ -46,24 +46,24 @@ pub struct Args {
     understood: bool,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    place: Place,
+    place: ConnectionArgs,
 }
 
 /// Starts the session and prints it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::in_person(&args.place);
-    let (client, started) = match value_or_status(got.and_then(|client| start(args, client)), streams)? {
+    let connected = Client::for_session(&args.place);
+    let (client, started) = match value_or_status(connected.and_then(|client| start_session(args, client)), streams)? {
         Ok(started) => started,
         Err(status) => return Ok(status),
     };
-    let status = if matches!(started, Started::Pending { .. }) { exit::WAITS } else { exit::DONE };
+    let status = if matches!(started, Started::Pending { .. }) { exit::PENDING } else { exit::SUCCESS };
     match (args.output, &started) {
-        (Output::Json, started) => json(streams.out, started)?,
-        (Output::Human, Started::Active { session }) => print_session(session, client.now(), streams.out)?,
-        (Output::Human, Started::Pending { request, number }) => {
-            let url = client.page(&format!("/approvals/{request}"));
+        (OutputFormat::Json, started) => write_json(streams.out, started)?,
+        (OutputFormat::Human, Started::Active { session }) => print_session(session, client.now(), streams.out)?,
+        (OutputFormat::Human, Started::Pending { request, number }) => {
+            let url = client.page_url(&format!("/approvals/{request}"));
             writeln!(
                 streams.out,
                 "{YELLOW}{}{YELLOW:#}: {BOLD}{url}{BOLD:#}",
@@ -75,7 +75,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(status)
 }
 
-fn start(args: &Args, client: Client) -> Result<(Client, Started), Failure> {
+fn start_session(args: &Args, client: Client) -> Result<(Client, Started), CliFailure> {
     let body = StartBody {
         reason: args.reason.clone(),
         actions: args.actions.iter().map(|action| action.key().to_owned()).collect(),
@@ -85,16 +85,17 @@ fn start(args: &Args, client: Client) -> Result<(Client, Started), Failure> {
             environments: args.environments.clone(),
             clusters: args.clusters.clone(),
         },
-        minutes: minutes(args.time)?,
-        tokens: tokens::find(&client, &args.tokens)?,
+        minutes: to_whole_minutes(args.time)?,
+        tokens: tokens::resolve_ids(&client, &args.tokens)?,
         understood: args.understood,
     };
-    let started = confirmed(&client, || client.post_once("/break-glass-sessions", &random_key(), &body))?;
+    let started =
+        with_step_up(&client, || client.post_idempotent("/break-glass-sessions", &random_idempotency_key(), &body))?;
     Ok((client, started))
 }
 
-fn minutes(time: Duration) -> Result<i64, Failure> {
+fn to_whole_minutes(time: Duration) -> Result<i64, CliFailure> {
     let whole = time.as_secs().is_multiple_of(60) && time.subsec_nanos() == 0;
     let minutes = i64::try_from(time.as_secs() / 60).ok().filter(|_| whole);
-    minutes.ok_or_else(|| Failure::Unusable(t!(break_glass.whole_minutes).to_owned()))
+    minutes.ok_or_else(|| CliFailure::InvalidInput(t!(break_glass.whole_minutes).to_owned()))
 }

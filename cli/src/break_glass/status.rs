@@ -2,8 +2,8 @@
 //! review.
 
 use super::human::print_session;
-use crate::client::{Client, Failure, Server};
-use crate::output::{Output, json};
+use crate::client::{CliFailure, Client, ServerArgs};
+use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::ids::BreakGlassSessionId;
 use governance::wire::break_glass::SessionView;
@@ -22,33 +22,33 @@ pub struct Args {
     owing: bool,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| Ok((seen(args, &client)?, client.now())));
-    let (sessions, now) = match value_or_status(got, streams)? {
+    let result = Client::new(&args.server).and_then(|client| Ok((fetch_sessions(args, &client)?, client.now())));
+    let (sessions, now) = match value_or_status(result, streams)? {
         Ok(seen) => seen,
         Err(status) => return Ok(status),
     };
     match (args.output, args.session, sessions.as_slice()) {
-        (Output::Json, Some(_), [session]) => json(streams.out, session)?,
-        (Output::Json, _, sessions) => json(streams.out, &sessions)?,
-        (Output::Human, _, []) => writeln!(streams.out, "{}", none(args))?,
-        (Output::Human, _, sessions) => {
+        (OutputFormat::Json, Some(_), [session]) => write_json(streams.out, session)?,
+        (OutputFormat::Json, _, sessions) => write_json(streams.out, &sessions)?,
+        (OutputFormat::Human, _, []) => writeln!(streams.out, "{}", empty_message(args))?,
+        (OutputFormat::Human, _, sessions) => {
             sessions.iter().try_for_each(|session| print_session(session, now, streams.out))?
         }
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn none(args: &Args) -> &'static str {
+fn empty_message(args: &Args) -> &'static str {
     if args.owing { t!(break_glass.none_to_review) } else { t!(break_glass.none_active) }
 }
 
-fn seen(args: &Args, client: &Client) -> Result<Vec<SessionView>, Failure> {
+fn fetch_sessions(args: &Args, client: &Client) -> Result<Vec<SessionView>, CliFailure> {
     if let Some(id) = args.session {
         return Ok(vec![client.get(&format!("/break-glass-sessions/{id}"), &[])?]);
     }

@@ -8,11 +8,11 @@ use ureq::http::HeaderMap;
 
 /// The `Date` header of the last response, and when that response arrived. Clones share the value.
 #[derive(Clone, Default)]
-pub struct Clock(Arc<Mutex<Option<(Timestamp, Instant)>>>);
+pub struct ServerClock(Arc<Mutex<Option<(Timestamp, Instant)>>>);
 
-impl Clock {
+impl ServerClock {
     /// Updates the clock from the headers of a response that just arrived.
-    pub fn set(&self, headers: &HeaderMap) {
+    pub fn update(&self, headers: &HeaderMap) {
         let date = headers.get("date").and_then(|date| date.to_str().ok());
         if let Some(date) = date.and_then(|date| DateTime::parse_from_rfc2822(date).ok()) {
             *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some((date.with_timezone(&Utc), Instant::now()));

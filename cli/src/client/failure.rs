@@ -10,27 +10,27 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 #[derive(Debug)]
-pub enum Failure {
+pub enum CliFailure {
     /// A local input is invalid or missing, such as the URL, an argument, a file or the credentials.
-    Unusable(String),
+    InvalidInput(String),
     /// No Countersign server responds at the URL, and retrying won't help.
     Unreachable(String),
     /// The server is temporarily unavailable: it's restarting, or the network or a proxy is failing.
-    Away {
-        says: String,
+    Unavailable {
+        message: String,
         /// The HTTP status, if there was a response.
         status: Option<u16>,
         /// The delay from the `Retry-After` header.
-        after: Option<Duration>,
+        retry_after: Option<Duration>,
     },
     /// The server refused the operation.
-    Refused(Box<Problem>),
+    Refused(Box<ProblemDetails>),
 }
 
 /// The body of an error response (RFC 9457).
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Problem {
+pub struct ProblemDetails {
     /// The URL that documents the problem type.
     #[serde(rename = "type", default)]
     kind: String,
@@ -55,58 +55,58 @@ pub struct Problem {
     pub retry_after: Option<Duration>,
 }
 
-impl Failure {
+impl CliFailure {
     /// Prints the failure and returns its exit status.
-    pub fn tell(&self, err: &mut dyn Write) -> io::Result<u8> {
+    pub fn print(&self, err: &mut dyn Write) -> io::Result<u8> {
         match self {
-            Self::Unusable(says) => writeln!(err, "{RED}{}{RED:#}: {says}", t!(common.error))?,
-            Self::Unreachable(says) | Self::Away { says, .. } => {
-                writeln!(err, "{RED}{}{RED:#}: {says}", t!(connection.not_reachable))?
+            Self::InvalidInput(message) => writeln!(err, "{RED}{}{RED:#}: {message}", t!(common.error))?,
+            Self::Unreachable(message) | Self::Unavailable { message, .. } => {
+                writeln!(err, "{RED}{}{RED:#}: {message}", t!(connection.not_reachable))?
             }
-            Self::Refused(problem) => problem.tell(err)?,
+            Self::Refused(problem) => problem.print(err)?,
         }
-        Ok(self.status())
+        Ok(self.exit_status())
     }
 
-    pub fn status(&self) -> u8 {
+    pub fn exit_status(&self) -> u8 {
         match self {
-            Self::Unusable(_) => exit::UNREADABLE,
-            Self::Unreachable(_) | Self::Away { .. } => exit::UNREACHABLE,
+            Self::InvalidInput(_) => exit::USAGE_OR_IO,
+            Self::Unreachable(_) | Self::Unavailable { .. } => exit::UNREACHABLE,
             Self::Refused(_) => exit::REFUSED,
         }
     }
 
     /// Returns the minimum delay before a retry, or `None` if retrying won't help.
-    pub fn again_after(&self) -> Option<Duration> {
+    pub fn min_retry_delay(&self) -> Option<Duration> {
         match self {
-            Self::Away { after, .. } => Some(after.unwrap_or_default()),
+            Self::Unavailable { retry_after: after, .. } => Some(after.unwrap_or_default()),
             Self::Refused(problem) => problem.retry_after,
-            Self::Unusable(_) | Self::Unreachable(_) => None,
+            Self::InvalidInput(_) | Self::Unreachable(_) => None,
         }
     }
 
     /// Returns whether a rate limit rejected the call. The server did nothing, so any call is safe to retry.
-    pub fn asked_too_often(&self) -> bool {
+    pub fn is_rate_limited(&self) -> bool {
         match self {
-            Self::Away { status, .. } => *status == Some(429),
+            Self::Unavailable { status, .. } => *status == Some(429),
             Self::Refused(problem) => problem.retry_after.is_some(),
-            Self::Unusable(_) | Self::Unreachable(_) => false,
+            Self::InvalidInput(_) | Self::Unreachable(_) => false,
         }
     }
 
     /// Returns whether the server is up but asks for a later retry, or rolled the call back
     /// ([`Self::conflict_as_temporary`]).
-    pub fn asks_for_a_pause(&self) -> bool {
-        self.asked_too_often() || matches!(self, Self::Away { status: Some(409 | 503), .. })
+    pub fn is_server_busy(&self) -> bool {
+        self.is_rate_limited() || matches!(self, Self::Unavailable { status: Some(409 | 503), .. })
     }
 
     /// Makes a `conflict` or `busy` refusal retryable: the server rolled the call back because of a concurrent change.
     /// Only use this for calls that can't have any other kind of conflict.
     #[must_use]
-    pub fn or_undone(self) -> Self {
+    pub fn conflict_as_temporary(self) -> Self {
         match self {
             Self::Refused(problem) if matches!(problem.code(), "conflict" | "busy") => {
-                Self::Away { says: problem.detail, status: Some(409), after: None }
+                Self::Unavailable { message: problem.detail, status: Some(409), retry_after: None }
             }
             other => other,
         }
@@ -121,16 +121,16 @@ impl Failure {
     }
 }
 
-impl Problem {
+impl ProblemDetails {
     /// Returns the stable kebab-case code, such as `already-claimed`.
     pub fn code(&self) -> &str {
         self.kind.rsplit_once("#problem-").map_or("", |(_, code)| code)
     }
 
     /// Prints the refusal with all its violations, field errors and hints.
-    pub fn tell(&self, err: &mut dyn Write) -> io::Result<()> {
-        let says = if self.detail.is_empty() { &self.title } else { &self.detail };
-        writeln!(err, "{RED}{}{RED:#}: {says}", t!(connection.refused))?;
+    pub fn print(&self, err: &mut dyn Write) -> io::Result<()> {
+        let summary = if self.detail.is_empty() { &self.title } else { &self.detail };
+        writeln!(err, "{RED}{}{RED:#}: {summary}", t!(connection.refused))?;
         for Violation { code, message, policy } in &self.violations {
             // Many messages already start with the policy name.
             let policy = policy.as_deref().filter(|policy| !message.starts_with(policy));

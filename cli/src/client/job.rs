@@ -1,109 +1,112 @@
 //! Authenticates CI jobs without a stored API token, by exchanging the ID token from GitHub Actions or GitLab for one.
 
-use super::answer::read;
-use super::{Client, Failure, connections};
-use crate::ci::{self, IdTokens};
+use super::response::parse_response;
+use super::{CliFailure, Client, build_agent};
+use crate::ci::{self, IdTokenEndpoint};
 use governance::wire::service_accounts::{PipelineSession, PipelineSessionBody};
 use serde::Deserialize;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 /// The API token's minimum lifetime, minus a margin for network delays.
-const LASTS: Duration = Duration::from_secs(55 * 60);
+const TOKEN_TTL: Duration = Duration::from_secs(55 * 60);
 /// Only applies to jobs that can get more than one ID token.
-const RENEWED: Duration = Duration::from_secs(30 * 60);
+const TOKEN_REFRESH_INTERVAL: Duration = Duration::from_secs(30 * 60);
 
 /// The credential of a CI job. Clones share the cached API token.
 #[derive(Clone)]
-pub struct Job {
-    source: Source,
-    wanted: Wanted,
-    session: Arc<Mutex<Option<Session>>>,
+pub struct JobCredential {
+    source: IdTokenSource,
+    selector: ServiceAccountSelector,
+    cached_token: Arc<Mutex<Option<CachedApiToken>>>,
 }
 
 /// Selects the job's service account. Only needed if several service accounts trust the job.
 #[derive(Clone)]
-pub struct Wanted {
+pub struct ServiceAccountSelector {
     pub organization: Option<String>,
     pub service_account: Option<String>,
 }
 
 #[derive(Clone)]
-enum Source {
+enum IdTokenSource {
     /// An ID token that the user passed in. Can be exchanged only once.
-    Given(String),
-    GitHub(IdTokens),
+    Provided(String),
+    GitHub(IdTokenEndpoint),
 }
 
-struct Session {
+struct CachedApiToken {
     token: String,
-    began: Instant,
+    issued_at: Instant,
 }
 
-impl Job {
-    pub fn with(id_token: &str, wanted: Wanted) -> Self {
-        Self::of(Source::Given(id_token.to_owned()), wanted)
+impl JobCredential {
+    pub fn from_id_token(id_token: &str, selector: ServiceAccountSelector) -> Self {
+        Self::new(IdTokenSource::Provided(id_token.to_owned()), selector)
     }
 
     /// Returns `None` unless this process is a GitHub Actions job that can get ID tokens.
-    pub fn at_github(wanted: Wanted) -> Option<Self> {
-        Some(Self::of(Source::GitHub(IdTokens::here()?), wanted))
+    pub fn from_github_actions(selector: ServiceAccountSelector) -> Option<Self> {
+        Some(Self::new(IdTokenSource::GitHub(IdTokenEndpoint::from_env()?), selector))
     }
 
-    fn of(source: Source, wanted: Wanted) -> Self {
-        Self { source, wanted, session: Arc::default() }
+    fn new(source: IdTokenSource, selector: ServiceAccountSelector) -> Self {
+        Self { source, selector, cached_token: Arc::default() }
     }
 
     /// Returns a valid API token. Fetches it on first use, and refreshes it during long waits for approval.
-    pub fn token(&self, client: &Client) -> Result<String, Failure> {
-        let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
-        let once = matches!(self.source, Source::Given(_));
-        if let Some(Session { token, began }) = &*session
-            && (once || began.elapsed() < RENEWED)
+    pub fn token(&self, client: &Client) -> Result<String, CliFailure> {
+        let mut cached = self.cached_token.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_single_use = matches!(self.source, IdTokenSource::Provided(_));
+        if let Some(CachedApiToken { token, issued_at }) = &*cached
+            && (is_single_use || issued_at.elapsed() < TOKEN_REFRESH_INTERVAL)
         {
             return Ok(token.clone());
         }
-        match self.sign_in(client) {
+        match self.exchange_id_token(client) {
             Ok(token) => {
-                *session = Some(Session { token: token.clone(), began: Instant::now() });
+                *cached = Some(CachedApiToken { token: token.clone(), issued_at: Instant::now() });
                 Ok(token)
             }
-            Err(failure) => match &*session {
+            Err(failure) => match &*cached {
                 // The previous token is still valid.
-                Some(Session { token, began }) if began.elapsed() < LASTS => Ok(token.clone()),
+                Some(CachedApiToken { token, issued_at }) if issued_at.elapsed() < TOKEN_TTL => Ok(token.clone()),
                 _ => Err(failure),
             },
         }
     }
 
-    fn sign_in(&self, client: &Client) -> Result<String, Failure> {
+    fn exchange_id_token(&self, client: &Client) -> Result<String, CliFailure> {
         let id_token = match &self.source {
-            Source::Given(id_token) => id_token.clone(),
-            Source::GitHub(id_tokens) => from_github(id_tokens, client.url())?,
+            IdTokenSource::Provided(id_token) => id_token.clone(),
+            IdTokenSource::GitHub(endpoint) => fetch_github_id_token(endpoint, client.url())?,
         };
-        let Wanted { organization, service_account } = self.wanted.clone();
+        let ServiceAccountSelector { organization, service_account } = self.selector.clone();
         let body = PipelineSessionBody { id_token, organization, service_account, triggered_by: ci::rerun_by() };
-        let answer = client.agent.post(client.api("/session/pipeline")).send_json(&body);
-        Ok(read::<PipelineSession>(answer, &client.clock)?.token)
+        let response = client.agent.post(client.api_url("/session/pipeline")).send_json(&body);
+        Ok(parse_response::<PipelineSession>(response, &client.clock)?.token)
     }
 }
 
-fn from_github(IdTokens { url, token }: &IdTokens, audience: &str) -> Result<String, Failure> {
+fn fetch_github_id_token(
+    IdTokenEndpoint { url, token }: &IdTokenEndpoint,
+    audience: &str,
+) -> Result<String, CliFailure> {
     #[derive(Deserialize)]
-    struct Answer {
+    struct IdTokenResponse {
         value: String,
     }
-    let away = |why: String| {
-        let says = t!(connection.no_id_token, error = why);
-        Failure::Away { says, status: None, after: None }
+    let unavailable = |cause: String| {
+        let message = t!(connection.no_id_token, error = cause);
+        CliFailure::Unavailable { message, status: None, retry_after: None }
     };
-    let agent = connections(url, None)?;
+    let agent = build_agent(url, None)?;
     let request =
         agent.get(url.as_str()).query("audience", audience).header("authorization", format!("Bearer {token}"));
-    let mut answer = request.call().map_err(|error| away(error.to_string()))?;
-    if !answer.status().is_success() {
-        return Err(away(answer.status().to_string()));
+    let mut response = request.call().map_err(|error| unavailable(error.to_string()))?;
+    if !response.status().is_success() {
+        return Err(unavailable(response.status().to_string()));
     }
-    let Answer { value } = answer.body_mut().read_json().map_err(|error| away(error.to_string()))?;
+    let IdTokenResponse { value } = response.body_mut().read_json().map_err(|error| unavailable(error.to_string()))?;
     Ok(value)
 }

@@ -3,22 +3,22 @@
 //! All retries happen here. Idempotent calls are retried after temporary failures. Other calls are retried only after a
 //! rate limit, when the server is known to have done nothing.
 
-mod answer;
 mod clock;
 mod failure;
 mod job;
-mod patience;
+mod response;
+mod retry;
 mod server;
 mod tls;
 
-pub use failure::{Failure, Problem};
-pub use patience::Patience;
-pub use server::{Place, Server};
+pub use failure::{CliFailure, ProblemDetails};
+pub use retry::Retrier;
+pub use server::{ConnectionArgs, ServerArgs};
 
-use answer::{checked, read};
-use clock::Clock;
+use clock::ServerClock;
 use governance::Timestamp;
 use governance::wire::Page;
+use response::{check_status, parse_response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use server::Credential;
@@ -28,7 +28,7 @@ use std::time::Duration;
 use ureq::http::Uri;
 use ureq::{Agent, RequestBuilder};
 
-const TIMEOUT: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A client for one server. Clones share the connection pool.
@@ -38,38 +38,38 @@ pub struct Client {
     /// The base URL, without a trailing slash.
     url: String,
     credential: Credential,
-    clock: Clock,
-    patience: Patience,
+    clock: ServerClock,
+    retrier: Retrier,
 }
 
 impl Client {
     /// Creates a client with the first available credential: see [`ServerArgs::credential`].
-    pub fn new(server: &Server) -> Result<Self, Failure> {
+    pub fn new(server: &ServerArgs) -> Result<Self, CliFailure> {
         let client = Self::anonymous(&server.place)?;
         Ok(Self { credential: server.credential(&client.url)?, ..client })
     }
 
     /// Creates a client with the saved login session, for operations that API tokens can't perform.
-    pub fn in_person(place: &Place) -> Result<Self, Failure> {
-        let client = Self::anonymous(place)?;
-        Ok(Self { credential: server::person(&client.url)?, ..client })
+    pub fn for_session(connection: &ConnectionArgs) -> Result<Self, CliFailure> {
+        let client = Self::anonymous(connection)?;
+        Ok(Self { credential: server::saved_session(&client.url)?, ..client })
     }
 
     /// Creates a client that prefers the saved login session to a token, for lists that show a logged-in member more.
-    pub fn of_person_or_token(server: &Server) -> Result<Self, Failure> {
-        Self::in_person(&server.place).or_else(|_| Self::new(server))
+    pub fn for_session_or_token(server: &ServerArgs) -> Result<Self, CliFailure> {
+        Self::for_session(&server.place).or_else(|_| Self::new(server))
     }
 
     /// Creates a client without a credential.
-    pub fn anonymous(place: &Place) -> Result<Self, Failure> {
-        let url = place.url()?;
-        let (agent, credential) = (connections(&url, place.ca_file.as_deref())?, Credential::Nobody);
-        Ok(Self { agent, url, credential, clock: Clock::default(), patience: Patience::brief() })
+    pub fn anonymous(connection: &ConnectionArgs) -> Result<Self, CliFailure> {
+        let url = connection.url()?;
+        let (agent, credential) = (build_agent(&url, connection.ca_file.as_deref())?, Credential::Anonymous);
+        Ok(Self { agent, url, credential, clock: ServerClock::default(), retrier: Retrier::fail_fast() })
     }
 
     /// Returns a copy that uses `retrier` instead of the default, [`Retrier::fail_fast`].
-    pub fn patient(&self, patience: &Patience) -> Self {
-        Self { patience: patience.clone(), ..self.clone() }
+    pub fn with_retrier(&self, retrier: &Retrier) -> Self {
+        Self { retrier: retrier.clone(), ..self.clone() }
     }
 
     pub fn with_token(self, token: &str) -> Self {
@@ -80,7 +80,7 @@ impl Client {
         Self { credential: Credential::Session(cookie.to_owned()), ..self }
     }
 
-    pub fn is_person(&self) -> bool {
+    pub fn has_session(&self) -> bool {
         matches!(self.credential, Credential::Session(_))
     }
 
@@ -95,7 +95,7 @@ impl Client {
         &self.url
     }
 
-    pub fn page(&self, path: &str) -> String {
+    pub fn page_url(&self, path: &str) -> String {
         format!("{}{path}", self.url)
     }
 
@@ -105,27 +105,27 @@ impl Client {
     }
 
     /// Sends a GET request. In all methods, `path` is relative to `/api/v1`.
-    pub fn get<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Result<T, Failure> {
-        self.get_then(path, query, query)
+    pub fn get<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Result<T, CliFailure> {
+        self.get_with_retry_query(path, query, query)
     }
 
     /// Like [`Self::get`], but retries use `retry_query`.
-    pub fn get_then<T: DeserializeOwned>(
+    pub fn get_with_retry_query<T: DeserializeOwned>(
         &self,
         path: &str,
         query: &[(&str, &str)],
-        then: &[(&str, &str)],
-    ) -> Result<T, Failure> {
+        retry_query: &[(&str, &str)],
+    ) -> Result<T, CliFailure> {
         let mut query = query;
-        self.patience.ask(|| {
-            let request = self.known(self.agent.get(self.api(path)))?.query_pairs(query.iter().copied());
-            query = then;
-            read(request.call(), &self.clock)
+        self.retrier.run_idempotent(|| {
+            let request = self.authenticate(self.agent.get(self.api_url(path)))?.query_pairs(query.iter().copied());
+            query = retry_query;
+            parse_response(request.call(), &self.clock)
         })
     }
 
     /// Fetches all pages of a list.
-    pub fn list<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Result<Vec<T>, Failure> {
+    pub fn list<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Result<Vec<T>, CliFailure> {
         let (mut all, mut after) = (Vec::new(), None::<String>);
         loop {
             let mut query = query.to_vec();
@@ -141,32 +141,42 @@ impl Client {
     }
 
     /// Sends a POST request that isn't idempotent, so it's retried only after a rate limit.
-    pub fn post<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
-        self.patience.ask_once(|| self.posted(path, None, body))
+    pub fn post<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, CliFailure> {
+        self.retrier.run_non_idempotent(|| self.send_post(path, None, body))
     }
 
     /// Sends a POST request with an idempotency key, which makes retries safe.
-    pub fn post_once<T: DeserializeOwned>(&self, path: &str, key: &str, body: &impl Serialize) -> Result<T, Failure> {
-        self.patience.ask(|| self.posted(path, Some(key), body))
+    pub fn post_idempotent<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        key: &str,
+        body: &impl Serialize,
+    ) -> Result<T, CliFailure> {
+        self.retrier.run_idempotent(|| self.send_post(path, Some(key), body))
     }
 
     /// Sends a POST request, and also retries if the server rolled it back because of a conflict. The request must be
     /// idempotent, by `key` or by nature, and its conflicts must be temporary.
-    pub fn insist<T: DeserializeOwned>(
+    pub fn post_retrying_conflicts<T: DeserializeOwned>(
         &self,
         path: &str,
         key: Option<&str>,
         body: &impl Serialize,
-    ) -> Result<T, Failure> {
-        self.patience.ask(|| self.posted(path, key, body).map_err(Failure::or_undone))
+    ) -> Result<T, CliFailure> {
+        self.retrier.run_idempotent(|| self.send_post(path, key, body).map_err(CliFailure::conflict_as_temporary))
     }
 
-    fn posted<T: DeserializeOwned>(&self, path: &str, key: Option<&str>, body: &impl Serialize) -> Result<T, Failure> {
-        let mut request = self.known(self.agent.post(self.api(path)))?;
+    fn send_post<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        key: Option<&str>,
+        body: &impl Serialize,
+    ) -> Result<T, CliFailure> {
+        let mut request = self.authenticate(self.agent.post(self.api_url(path)))?;
         if let Some(key) = key {
             request = request.header("idempotency-key", key);
         }
-        read(request.send_json(body), &self.clock)
+        parse_response(request.send_json(body), &self.clock)
     }
 
     /// Posts a login, and returns the response with the session cookie that it sets.
@@ -174,11 +184,11 @@ impl Client {
         &self,
         path: &str,
         body: &impl Serialize,
-    ) -> Result<(T, Option<String>), Failure> {
-        self.patience.ask_once(|| {
-            let answer = checked(self.agent.post(self.api(path)).send_json(body), &self.clock)?;
-            let cookie = answer::session_cookie(answer.headers());
-            Ok((read(Ok(answer), &self.clock)?, cookie))
+    ) -> Result<(T, Option<String>), CliFailure> {
+        self.retrier.run_non_idempotent(|| {
+            let http_response = check_status(self.agent.post(self.api_url(path)).send_json(body), &self.clock)?;
+            let cookie = response::session_cookie(http_response.headers());
+            Ok((parse_response(Ok(http_response), &self.clock)?, cookie))
         })
     }
 
@@ -188,65 +198,67 @@ impl Client {
         path: &str,
         query: &[(&str, &str)],
         body: &impl Serialize,
-    ) -> Result<T, Failure> {
-        self.patience.ask_once(|| {
-            let request = self.known(self.agent.put(self.api(path)))?.query_pairs(query.iter().copied());
-            read(request.send_json(body), &self.clock)
+    ) -> Result<T, CliFailure> {
+        self.retrier.run_non_idempotent(|| {
+            let request = self.authenticate(self.agent.put(self.api_url(path)))?.query_pairs(query.iter().copied());
+            parse_response(request.send_json(body), &self.clock)
         })
     }
 
-    pub fn delete(&self, path: &str) -> Result<(), Failure> {
-        self.patience.ask(|| checked(self.known(self.agent.delete(self.api(path)))?.call(), &self.clock).map(|_| ()))
+    pub fn delete(&self, path: &str) -> Result<(), CliFailure> {
+        self.retrier.run_idempotent(|| {
+            check_status(self.authenticate(self.agent.delete(self.api_url(path)))?.call(), &self.clock).map(|_| ())
+        })
     }
 
     /// Streams a file, with no timeout for the body. The reader fails if the download is cut off.
-    pub fn download(&self, path: &str, query: &[(&str, &str)]) -> Result<impl Read + use<>, Failure> {
-        self.patience.ask(|| {
-            let request = self.known(self.agent.get(self.api(path)))?.query_pairs(query.iter().copied());
-            let request = request.config().timeout_global(None).timeout_recv_response(Some(TIMEOUT)).build();
-            Ok(checked(request.call(), &self.clock)?.into_body().into_reader())
+    pub fn download(&self, path: &str, query: &[(&str, &str)]) -> Result<impl Read + use<>, CliFailure> {
+        self.retrier.run_idempotent(|| {
+            let request = self.authenticate(self.agent.get(self.api_url(path)))?.query_pairs(query.iter().copied());
+            let request = request.config().timeout_global(None).timeout_recv_response(Some(REQUEST_TIMEOUT)).build();
+            Ok(check_status(request.call(), &self.clock)?.into_body().into_reader())
         })
     }
 
-    fn known<B>(&self, request: RequestBuilder<B>) -> Result<RequestBuilder<B>, Failure> {
+    fn authenticate<B>(&self, request: RequestBuilder<B>) -> Result<RequestBuilder<B>, CliFailure> {
         let bearer = |token: &str| format!("Bearer {token}");
         Ok(match &self.credential {
-            Credential::Nobody => request,
+            Credential::Anonymous => request,
             Credential::Token(token) => request.header("authorization", bearer(token)),
             Credential::Job(job) => request.header("authorization", bearer(&job.token(self)?)),
             Credential::Session(cookie) => request.header("cookie", cookie),
         })
     }
 
-    fn api(&self, path: &str) -> String {
+    fn api_url(&self, path: &str) -> String {
         format!("{}/api/v1{path}", self.url)
     }
 }
 
 /// Returns the query parameters that have a value.
-pub fn given<'a, const N: usize>(
+pub fn present_params<'a, const N: usize>(
     parameters: [(&'static str, &'a Option<String>); N],
 ) -> impl Iterator<Item = (&'static str, &'a str)> {
     parameters.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))
 }
 
 /// Builds an HTTP agent for `url` that trusts the certificates in `ca_file`, or else the public root certificates.
-fn connections(url: &str, ca_file: Option<&Path>) -> Result<Agent, Failure> {
-    let bad = || Failure::Unusable(t!(connection.bad_url, url));
-    let uri: Uri = url.parse().map_err(|_| bad())?;
-    let host = uri.host().filter(|_| matches!(uri.scheme_str(), Some("http" | "https"))).ok_or_else(bad)?;
+fn build_agent(url: &str, ca_file: Option<&Path>) -> Result<Agent, CliFailure> {
+    let invalid_url = || CliFailure::InvalidInput(t!(connection.bad_url, url));
+    let uri: Uri = url.parse().map_err(|_| invalid_url())?;
+    let host = uri.host().filter(|_| matches!(uri.scheme_str(), Some("http" | "https"))).ok_or_else(invalid_url)?;
     let mut config = Agent::config_builder()
         .http_status_as_error(false)
         // Report redirects instead of following them, because the token is only meant for this server.
         .max_redirects(0)
-        .timeout_global(Some(TIMEOUT))
+        .timeout_global(Some(REQUEST_TIMEOUT))
         .timeout_connect(Some(CONNECT_TIMEOUT))
         .user_agent(concat!("countersign/", env!("CARGO_PKG_VERSION")));
     if is_loopback(host) {
         config = config.proxy(None);
     }
     if let Some(file) = ca_file {
-        config = config.tls_config(tls::trusting(file)?);
+        config = config.tls_config(tls::config_from_ca_file(file)?);
     }
     Ok(config.build().into())
 }

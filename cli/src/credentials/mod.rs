@@ -4,7 +4,7 @@
 
 mod file;
 
-use crate::client::Failure;
+use crate::client::CliFailure;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -12,20 +12,20 @@ use std::collections::BTreeMap;
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
     /// Keyed by server URL, without a trailing slash.
-    servers: BTreeMap<String, Kept>,
+    servers: BTreeMap<String, ServerCredentials>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kept {
+pub struct ServerCredentials {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub session: Option<Session>,
+    pub session: Option<SavedSession>,
 }
 
 /// A member's login session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Session {
+pub struct SavedSession {
     /// The cookie as `name=value`.
     pub cookie: String,
     pub email: String,
@@ -33,25 +33,25 @@ pub struct Session {
 
 impl Credentials {
     /// Loads the credentials, which are empty if the file doesn't exist. Fails if other users can read the file.
-    pub fn load() -> Result<Self, Failure> {
+    pub fn load() -> Result<Self, CliFailure> {
         file::path().map_or_else(|| Ok(Self::default()), |path| file::load(&path))
     }
 
     /// Replaces the credentials file.
-    pub fn save(&self) -> Result<(), Failure> {
-        let nowhere = || Failure::Unusable(t!(login.nowhere_to_save).to_owned());
-        file::save(&file::path().ok_or_else(nowhere)?, self)
+    pub fn save(&self) -> Result<(), CliFailure> {
+        let no_config_folder = || CliFailure::InvalidInput(t!(login.nowhere_to_save).to_owned());
+        file::save(&file::path().ok_or_else(no_config_folder)?, self)
     }
 
-    pub fn of(&self, url: &str) -> Kept {
+    pub fn for_server(&self, url: &str) -> ServerCredentials {
         self.servers.get(url).cloned().unwrap_or_default()
     }
 
-    pub fn change(&mut self, url: &str, change: impl FnOnce(&mut Kept)) {
+    pub fn update(&mut self, url: &str, change: impl FnOnce(&mut ServerCredentials)) {
         change(self.servers.entry(url.to_owned()).or_default());
     }
 
-    pub fn forget(&mut self, url: &str) -> Option<Kept> {
+    pub fn remove(&mut self, url: &str) -> Option<ServerCredentials> {
         self.servers.remove(url)
     }
 

@@ -1,24 +1,24 @@
 //! Step-up authentication: prompts for a second-factor code when the server requires one.
 
 use super::secret;
-use crate::client::{Client, Failure};
+use crate::client::{CliFailure, Client};
 use serde_json::{Value, json};
 
 /// Calls `operation`. If the server requires step-up authentication, prompts for a code and calls it again.
-pub fn confirmed<T>(client: &Client, act: impl Fn() -> Result<T, Failure>) -> Result<T, Failure> {
-    match act() {
-        Err(refused) if asks_for_code(&refused) => {
-            client.post::<Value>("/session/confirmation", &json!({ "code": code()? }))?;
-            act()
+pub fn with_step_up<T>(client: &Client, operation: impl Fn() -> Result<T, CliFailure>) -> Result<T, CliFailure> {
+    match operation() {
+        Err(failure) if requires_step_up(&failure) => {
+            client.post::<Value>("/session/confirmation", &json!({ "code": prompt_for_code()? }))?;
+            operation()
         }
-        done => done,
+        result => result,
     }
 }
 
-pub(super) fn asks_for_code(refused: &Failure) -> bool {
-    refused.code() == "step-up-required"
+pub(super) fn requires_step_up(failure: &CliFailure) -> bool {
+    failure.code() == "step-up-required"
 }
 
-pub(super) fn code() -> Result<String, Failure> {
+pub(super) fn prompt_for_code() -> Result<String, CliFailure> {
     secret::read(t!(login.code_prompt))
 }

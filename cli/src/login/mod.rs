@@ -8,6 +8,6 @@ mod secret;
 mod sign_in;
 mod sign_out;
 
-pub use confirm::confirmed;
+pub use confirm::with_step_up;
 pub use sign_in::{Args as LoginArgs, run as login};
 pub use sign_out::{Args as LogoutArgs, run as logout};

@@ -1,26 +1,27 @@
 //! Reads a secret from a hidden prompt or from stdin.
 
-use crate::client::Failure;
+use crate::client::CliFailure;
 use std::io::{self, BufRead, IsTerminal};
 
 /// Prompts for a secret, or reads the first line of stdin if it isn't a terminal. Fails if the secret is empty. Secrets
 /// aren't passed as arguments, because other users can see those.
-pub fn read(what: &str) -> Result<String, Failure> {
-    let typed = if io::stdin().is_terminal() { rpassword::prompt_password(format!("{what}: ")) } else { line() };
-    let typed = typed.map_err(|error| Failure::Unusable(format!("{what}: {error}")))?;
-    let secret = without_frame(&typed);
+pub fn read(label: &str) -> Result<String, CliFailure> {
+    let input =
+        if io::stdin().is_terminal() { rpassword::prompt_password(format!("{label}: ")) } else { read_stdin_line() };
+    let input = input.map_err(|error| CliFailure::InvalidInput(format!("{label}: {error}")))?;
+    let secret = trim_bom_and_newline(&input);
     if secret.is_empty() {
-        Err(Failure::Unusable(t!(login.nothing_entered, prompt = what)))
+        Err(CliFailure::InvalidInput(t!(login.nothing_entered, prompt = label)))
     } else {
         Ok(secret.to_owned())
     }
 }
 
-fn without_frame(typed: &str) -> &str {
-    typed.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n'])
+fn trim_bom_and_newline(input: &str) -> &str {
+    input.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n'])
 }
 
-fn line() -> io::Result<String> {
+fn read_stdin_line() -> io::Result<String> {
     let mut line = String::new();
     io::stdin().lock().read_line(&mut line)?;
     Ok(line)
@@ -31,8 +32,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_secret_from_a_file_that_was_saved_on_windows_is_the_same() {
-        assert_eq!(without_frame("\u{feff}csn_x\r\n"), "csn_x");
-        assert_eq!(without_frame(" a password \n"), " a password ");
+    fn bom_and_newline_are_trimmed_but_spaces_are_kept() {
+        assert_eq!(trim_bom_and_newline("\u{feff}csn_x\r\n"), "csn_x");
+        assert_eq!(trim_bom_and_newline(" a password \n"), " a password ");
     }
 }

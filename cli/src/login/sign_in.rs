@@ -1,9 +1,9 @@
 //! `countersign login`: saves an API token or a login session.
 
 use super::{confirm, secret};
-use crate::client::{Client, Failure, Place};
-use crate::credentials::{Credentials, Session};
-use crate::output::{BOLD, Output, harmless, json};
+use crate::client::{CliFailure, Client, ConnectionArgs};
+use crate::credentials::{Credentials, SavedSession};
+use crate::output::{BOLD, OutputFormat, sanitize, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::Ref;
 use governance::wire::accounts::OrganizationRef;
@@ -23,14 +23,14 @@ pub struct Args {
     organization: Option<String>,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    place: Place,
+    place: ConnectionArgs,
 }
 
 /// The response of `GET /session`.
 #[derive(Serialize, Deserialize)]
-struct Me {
+struct CurrentIdentity {
     member: Ref,
     organization: OrganizationRef,
     permissions: Vec<String>,
@@ -40,50 +40,50 @@ struct Me {
 
 /// Verifies and saves the credential, and prints the logged-in member.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::anonymous(&args.place).and_then(|client| match &args.email {
-        Some(email) => in_person(args, email, client),
-        None => by_token(client),
+    let result = Client::anonymous(&args.place).and_then(|client| match &args.email {
+        Some(email) => log_in_with_password(args, email, client),
+        None => log_in_with_token(client),
     });
-    match value_or_status(got, streams)? {
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok((_, me)) if args.output == Output::Json => json(streams.out, &me)?,
-        Ok((url, me)) => {
-            let (name, organization) = (harmless(&me.member.name), harmless(&me.organization.name));
-            let through = me.scopes.map(|scopes| t!(login.with_token, scopes = scopes.join(", ")));
-            let through = through.unwrap_or_default();
-            writeln!(streams.out, "{}", t!(login.logged_in, url, BOLD, name, organization, with_token = through))?;
+        Ok((_, identity)) if args.output == OutputFormat::Json => write_json(streams.out, &identity)?,
+        Ok((url, identity)) => {
+            let (name, organization) = (sanitize(&identity.member.name), sanitize(&identity.organization.name));
+            let token_note = identity.scopes.map(|scopes| t!(login.with_token, scopes = scopes.join(", ")));
+            let token_note = token_note.unwrap_or_default();
+            writeln!(streams.out, "{}", t!(login.logged_in, url, BOLD, name, organization, with_token = token_note))?;
         }
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn by_token(client: Client) -> Result<(String, Me), Failure> {
+fn log_in_with_token(client: Client) -> Result<(String, CurrentIdentity), CliFailure> {
     let token = secret::read(t!(login.token_prompt))?;
     let client = client.with_token(&token);
-    let me = client.get("/session", &[])?;
+    let identity = client.get("/session", &[])?;
     let mut credentials = Credentials::load()?;
-    credentials.change(client.url(), |kept| kept.token = Some(token));
+    credentials.update(client.url(), |saved| saved.token = Some(token));
     credentials.save()?;
-    Ok((client.url().to_owned(), me))
+    Ok((client.url().to_owned(), identity))
 }
 
-fn in_person(args: &Args, email: &str, client: Client) -> Result<(String, Me), Failure> {
+fn log_in_with_password(args: &Args, email: &str, client: Client) -> Result<(String, CurrentIdentity), CliFailure> {
     let password = secret::read(t!(login.password_prompt))?;
     let mut body = json!({ "email": email, "password": password });
     if let Some(organization) = &args.organization {
         body["organization"] = organization.as_str().into();
     }
-    let (me, cookie) = match client.sign_in("/session", &body) {
-        Err(refused) if confirm::asks_for_code(&refused) => {
-            body["code"] = confirm::code()?.into();
+    let (identity, cookie) = match client.sign_in("/session", &body) {
+        Err(failure) if confirm::requires_step_up(&failure) => {
+            body["code"] = confirm::prompt_for_code()?.into();
             client.sign_in("/session", &body)?
         }
         signed_in => signed_in?,
     };
-    let none = || Failure::Unreachable(t!(login.no_session).to_owned());
-    let session = Session { cookie: cookie.ok_or_else(none)?, email: email.to_owned() };
+    let missing_cookie = || CliFailure::Unreachable(t!(login.no_session).to_owned());
+    let session = SavedSession { cookie: cookie.ok_or_else(missing_cookie)?, email: email.to_owned() };
     let mut credentials = Credentials::load()?;
-    credentials.change(client.url(), |kept| kept.session = Some(session));
+    credentials.update(client.url(), |saved| saved.session = Some(session));
     credentials.save()?;
-    Ok((client.url().to_owned(), me))
+    Ok((client.url().to_owned(), identity))
 }

@@ -1,8 +1,8 @@
 //! `countersign logout`: deletes the saved credentials and ends the login session.
 
-use crate::client::{Client, Failure, Place};
+use crate::client::{CliFailure, Client, ConnectionArgs};
 use crate::credentials::Credentials;
-use crate::output::{DIM, Output, json};
+use crate::output::{DIM, OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use serde_json::json;
 use std::io;
@@ -13,45 +13,45 @@ use std::io;
 pub struct Args {
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    place: Place,
+    place: ConnectionArgs,
 }
 
-struct Forgotten {
+struct LogoutResult {
     url: String,
-    anything: bool,
+    had_credentials: bool,
     /// The result of ending the session on the server. After an error, the session can still be active.
-    session: Result<(), Failure>,
+    end_session_result: Result<(), CliFailure>,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let Forgotten { url, anything, session } = match value_or_status(forget(args), streams)? {
-        Ok(forgotten) => forgotten,
+    let LogoutResult { url, had_credentials, end_session_result } = match value_or_status(log_out(args), streams)? {
+        Ok(result) => result,
         Err(status) => return Ok(status),
     };
-    match (args.output, anything) {
-        (Output::Json, signed_in) => json(streams.out, &json!({ "url": url, "wasSignedIn": signed_in }))?,
-        (Output::Human, true) => writeln!(streams.out, "{}", t!(login.logged_out, url))?,
-        (Output::Human, false) => writeln!(streams.out, "{}", t!(login.was_not_logged_in, url))?,
+    match (args.output, had_credentials) {
+        (OutputFormat::Json, signed_in) => write_json(streams.out, &json!({ "url": url, "wasSignedIn": signed_in }))?,
+        (OutputFormat::Human, true) => writeln!(streams.out, "{}", t!(login.logged_out, url))?,
+        (OutputFormat::Human, false) => writeln!(streams.out, "{}", t!(login.was_not_logged_in, url))?,
     }
-    if let Err(failure) = session {
-        failure.tell(streams.err)?;
+    if let Err(failure) = end_session_result {
+        failure.print(streams.err)?;
         writeln!(streams.err, "{DIM}{}{DIM:#}", t!(login.session_still_open))?;
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn forget(args: &Args) -> Result<Forgotten, Failure> {
+fn log_out(args: &Args) -> Result<LogoutResult, CliFailure> {
     let client = Client::anonymous(&args.place)?;
     let url = client.url().to_owned();
     let mut credentials = Credentials::load()?;
-    let kept = credentials.forget(&url);
-    if kept.is_some() {
+    let saved = credentials.remove(&url);
+    if saved.is_some() {
         credentials.save()?;
     }
-    let anything = kept.is_some();
-    let session = match kept.and_then(|kept| kept.session) {
+    let had_credentials = saved.is_some();
+    let session = match saved.and_then(|saved| saved.session) {
         Some(session) => match client.with_session(&session.cookie).delete("/session") {
             // The session has already ended.
             Err(failure) if failure.code() == "unauthenticated" => Ok(()),
@@ -59,5 +59,5 @@ fn forget(args: &Args) -> Result<Forgotten, Failure> {
         },
         None => Ok(()),
     };
-    Ok(Forgotten { url, anything, session })
+    Ok(LogoutResult { url, had_credentials, end_session_result: session })
 }

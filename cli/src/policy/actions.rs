@@ -1,7 +1,7 @@
 //! `countersign policy actions`: lists the actions that policies can cover.
 
-use crate::client::{Client, Server};
-use crate::output::{BOLD, DIM, Output, json};
+use crate::client::{Client, ServerArgs};
+use crate::output::{BOLD, DIM, OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::actions::ActionView;
 use std::io::{self, Write};
@@ -15,27 +15,27 @@ pub struct Args {
     archived: bool,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| client.list::<ActionView>("/actions", &[]));
-    let mut actions = match value_or_status(got, streams)? {
+    let result = Client::new(&args.server).and_then(|client| client.list::<ActionView>("/actions", &[]));
+    let mut actions = match value_or_status(result, streams)? {
         Ok(actions) => actions,
         Err(status) => return Ok(status),
     };
     actions.retain(|action| action.archived == args.archived);
     match args.output {
-        Output::Json => json(streams.out, &actions)?,
-        Output::Human if actions.is_empty() => writeln!(streams.out, "{}", t!(policies.no_actions))?,
-        Output::Human => tell(&actions, streams.out)?,
+        OutputFormat::Json => write_json(streams.out, &actions)?,
+        OutputFormat::Human if actions.is_empty() => writeln!(streams.out, "{}", t!(policies.no_actions))?,
+        OutputFormat::Human => print_actions(&actions, streams.out)?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn tell(actions: &[ActionView], out: &mut dyn Write) -> io::Result<()> {
+fn print_actions(actions: &[ActionView], out: &mut dyn Write) -> io::Result<()> {
     let widest = actions.iter().map(|action| action.key.key().len()).max().unwrap_or_default();
     for ActionView { key, name, risk, targets, .. } in actions {
         let key = format!("{:widest$}", key.key());

@@ -1,9 +1,9 @@
 //! `countersign policy apply FILE…`: updates policies and bindings to match policy files.
 
 use super::plan;
-use super::sources::Sources;
-use crate::client::{Client, Failure, Server};
-use crate::output::{BOLD, DIM, GREEN, Output, YELLOW, json};
+use super::sources::PolicySources;
+use crate::client::{CliFailure, Client, ServerArgs};
+use crate::output::{BOLD, DIM, GREEN, OutputFormat, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::Digest;
 use governance::policy_file::Plan;
@@ -32,14 +32,14 @@ pub struct Args {
     confirm: Option<Digest>,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 /// The JSON output: the plan, and the result of applying it.
 #[derive(Serialize)]
-struct Applied {
+struct ApplyResult {
     plan: Plan,
     /// Whether the changes were applied or need approval.
     #[serde(flatten)]
@@ -51,31 +51,33 @@ struct Applied {
 
 /// Fetches and prints the plan, applies it, and prints the result.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let Some(sources) = Sources::read(&args.files, streams.err)? else { return Ok(exit::UNREADABLE) };
+    let Some(sources) = PolicySources::read(&args.files, streams.err)? else { return Ok(exit::USAGE_OR_IO) };
     let client = match value_or_status(Client::new(&args.server), streams)? {
         Ok(client) => client,
         Err(status) => return Ok(status),
     };
-    let plan = match sources.value_or_status(plan::of(&sources, &client), streams)? {
+    let plan = match sources.value_or_status(plan::fetch_plan(&sources, &client), streams)? {
         Ok(plan) => plan,
         Err(status) => return Ok(status),
     };
-    if args.output == Output::Human {
-        plan::tell(&plan, streams.out)?;
-        plan::warn(&plan, streams.err)?;
+    if args.output == OutputFormat::Human {
+        plan::print_plan(&plan, streams.out)?;
+        plan::print_warnings(&plan, streams.err)?;
     }
-    let gated = match sources.value_or_status(put(args, &sources, &plan, &client), streams)? {
+    let gated = match sources.value_or_status(apply_plan(args, &sources, &plan, &client), streams)? {
         Ok(gated) => gated,
         Err(status) => return Ok(status),
     };
-    let waits = match &gated {
+    let pending = match &gated {
         Gated::Done { .. } => None,
-        Gated::Pending { request, number } => Some((client.page(&format!("/approvals/{request}")), *number)),
+        Gated::Pending { request, number } => Some((client.page_url(&format!("/approvals/{request}")), *number)),
     };
-    let status = if waits.is_some() { exit::WAITS } else { exit::DONE };
-    match (args.output, waits) {
-        (Output::Json, waits) => json(streams.out, &Applied { plan, gated, url: waits.map(|(url, _)| url) })?,
-        (Output::Human, Some((url, number))) => {
+    let status = if pending.is_some() { exit::PENDING } else { exit::SUCCESS };
+    match (args.output, pending) {
+        (OutputFormat::Json, pending) => {
+            write_json(streams.out, &ApplyResult { plan, gated, url: pending.map(|(url, _)| url) })?
+        }
+        (OutputFormat::Human, Some((url, number))) => {
             writeln!(
                 streams.out,
                 "{YELLOW}{}{YELLOW:#}: {BOLD}{url}{BOLD:#}",
@@ -83,18 +85,18 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
             )?;
             writeln!(streams.out, "{DIM}{}{DIM:#}", t!(policies.pending))?;
         }
-        (Output::Human, None) if plan.changes.is_empty() => {}
-        (Output::Human, None) => writeln!(streams.out, "{GREEN}{}{GREEN:#}", t!(policies.applied))?,
+        (OutputFormat::Human, None) if plan.changes.is_empty() => {}
+        (OutputFormat::Human, None) => writeln!(streams.out, "{GREEN}{}{GREEN:#}", t!(policies.applied))?,
     }
     Ok(status)
 }
 
 /// Applies the files. The base digest makes sure that exactly the planned changes are applied.
-fn put(args: &Args, sources: &Sources, plan: &Plan, client: &Client) -> Result<Gated, Failure> {
+fn apply_plan(args: &Args, sources: &PolicySources, plan: &Plan, client: &Client) -> Result<Gated, CliFailure> {
     let base = args.base.unwrap_or(plan.base).to_string();
     let prune = args.prune.to_string();
     let confirm = args.confirm.map(|confirm| confirm.to_string());
     let mut query = vec![("prune", prune.as_str()), ("base", base.as_str()), ("reason", args.reason.as_str())];
     query.extend(confirm.as_deref().map(|confirm| ("confirm", confirm)));
-    client.put("/policy-set", &query, &sources.together)
+    client.put("/policy-set", &query, &sources.merged)
 }

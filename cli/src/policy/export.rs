@@ -1,7 +1,7 @@
 //! `countersign policy export`: prints the current policies and bindings as a policy file.
 
-use crate::client::{Client, Server};
-use crate::output::{Output, json};
+use crate::client::{Client, ServerArgs};
+use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::policy_file::PolicyFile;
 use std::io;
@@ -12,17 +12,17 @@ use std::io;
 pub struct Args {
     #[arg(help = t!(help.policy_export_output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| client.get::<PolicyFile>("/policy-set", &[]));
-    match value_or_status(got, streams)? {
+    let result = Client::new(&args.server).and_then(|client| client.get::<PolicyFile>("/policy-set", &[]));
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok(file) if args.output == Output::Json => json(streams.out, &file)?,
+        Ok(file) if args.output == OutputFormat::Json => write_json(streams.out, &file)?,
         Ok(file) => streams.out.write_all(file.to_yaml().as_bytes())?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }

@@ -1,7 +1,7 @@
 //! `countersign policy list`: lists the policies by name.
 
-use crate::client::{Client, Server};
-use crate::output::{BOLD, DIM, Output, RED, json};
+use crate::client::{Client, ServerArgs};
+use crate::output::{BOLD, DIM, OutputFormat, RED, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::policies::PolicyView;
 use std::io;
@@ -15,32 +15,32 @@ pub struct Args {
     archived: bool,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let archived = args.archived.to_string();
     let query = [("archived", archived.as_str())];
-    let got = Client::new(&args.server).and_then(|client| client.list::<PolicyView>("/approval-policies", &query));
-    match value_or_status(got, streams)? {
+    let result = Client::new(&args.server).and_then(|client| client.list::<PolicyView>("/approval-policies", &query));
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok(policies) if args.output == Output::Json => json(streams.out, &policies)?,
+        Ok(policies) if args.output == OutputFormat::Json => write_json(streams.out, &policies)?,
         Ok(policies) if policies.is_empty() => writeln!(streams.out, "{}", t!(policies.no_policies))?,
-        Ok(policies) => policies.iter().try_for_each(|policy| tell(policy, streams))?,
+        Ok(policies) => policies.iter().try_for_each(|policy| print_policy(policy, streams))?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn tell(policy: &PolicyView, streams: &mut Streams) -> io::Result<()> {
+fn print_policy(policy: &PolicyView, streams: &mut Streams) -> io::Result<()> {
     let PolicyView { body, version, quorum_says, conditions_say, bindings, infeasible, in_vain, .. } = policy;
     writeln!(streams.out, "{}", t!(policies.heading, BOLD, policy = body.name, DIM, scope = body.scope, version))?;
     writeln!(streams.out, "  {quorum_says}; {conditions_say}")?;
-    let places: Vec<&str> = bindings.iter().map(|binding| binding.name.as_str()).collect();
-    match places.len() {
+    let targets: Vec<&str> = bindings.iter().map(|binding| binding.name.as_str()).collect();
+    match targets.len() {
         0 => writeln!(streams.out, "  {DIM}{}{DIM:#}", t!(policies.not_in_use))?,
-        1..=5 => writeln!(streams.out, "  {DIM}{}{DIM:#}", t!(policies.bound_to, targets = places.join(", ")))?,
+        1..=5 => writeln!(streams.out, "  {DIM}{}{DIM:#}", t!(policies.bound_to, targets = targets.join(", ")))?,
         many => writeln!(streams.out, "  {DIM}{}{DIM:#}", t!(policies.bound_to_many, count = many))?,
     }
     for reason in infeasible {

@@ -47,17 +47,17 @@ pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 /// Reads a text file, or stdin for `-`.
-fn read(file: &str) -> io::Result<String> {
+fn read_text(file: &str) -> io::Result<String> {
     if file != "-" {
-        return text(std::fs::read(file)?);
+        return decode_text(std::fs::read(file)?);
     }
     let mut bytes = Vec::new();
     io::stdin().lock().read_to_end(&mut bytes)?;
-    text(bytes)
+    decode_text(bytes)
 }
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark, which PowerShell writes.
-fn text(bytes: Vec<u8>) -> io::Result<String> {
+fn decode_text(bytes: Vec<u8>) -> io::Result<String> {
     let units = |pairs: &[u8], unit: fn([u8; 2]) -> u16| -> Vec<u16> {
         pairs.chunks_exact(2).filter_map(|pair| pair.try_into().ok()).map(unit).collect()
     };
@@ -69,6 +69,6 @@ fn text(bytes: Vec<u8>) -> io::Result<String> {
     text.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, t!(common.not_utf8)))
 }
 
-fn name(file: &str) -> String {
+fn display_name(file: &str) -> String {
     if file == "-" { t!(common.standard_input).to_owned() } else { file.to_owned() }
 }

@@ -2,11 +2,11 @@
 
 mod human;
 
-pub use human::{tell, warn};
+pub use human::{print_plan, print_warnings};
 
-use super::sources::Sources;
-use crate::client::{Client, Failure, Server};
-use crate::output::{Output, json};
+use super::sources::PolicySources;
+use crate::client::{CliFailure, Client, ServerArgs};
+use crate::output::{OutputFormat, write_json};
 use crate::{Streams, exit};
 use governance::policy_file::Plan;
 use std::io;
@@ -23,28 +23,28 @@ pub struct Args {
     exit_code: bool,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let Some(sources) = Sources::read(&args.files, streams.err)? else { return Ok(exit::UNREADABLE) };
-    let got = Client::new(&args.server).and_then(|client| of(&sources, &client));
-    let plan = match sources.value_or_status(got, streams)? {
+    let Some(sources) = PolicySources::read(&args.files, streams.err)? else { return Ok(exit::USAGE_OR_IO) };
+    let result = Client::new(&args.server).and_then(|client| fetch_plan(&sources, &client));
+    let plan = match sources.value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok(plan) => plan,
     };
     match args.output {
-        Output::Human => {
-            tell(&plan, streams.out)?;
-            warn(&plan, streams.err)?;
+        OutputFormat::Human => {
+            print_plan(&plan, streams.out)?;
+            print_warnings(&plan, streams.err)?;
         }
-        Output::Json => json(streams.out, &plan)?,
+        OutputFormat::Json => write_json(streams.out, &plan)?,
     }
-    Ok(if args.exit_code && !plan.changes.is_empty() { exit::WOULD_CHANGE } else { exit::DONE })
+    Ok(if args.exit_code && !plan.changes.is_empty() { exit::WOULD_CHANGE } else { exit::SUCCESS })
 }
 
-pub fn of(sources: &Sources, client: &Client) -> Result<Plan, Failure> {
-    client.insist("/policy-set/plan", None, &sources.together)
+pub fn fetch_plan(sources: &PolicySources, client: &Client) -> Result<Plan, CliFailure> {
+    client.post_retrying_conflicts("/policy-set/plan", None, &sources.merged)
 }

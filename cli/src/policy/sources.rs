@@ -1,7 +1,7 @@
 //! Merges policy files for the server, and maps the server's field errors back to files and lines.
 
-use super::{name, read};
-use crate::client::Failure;
+use super::{display_name, read_text};
+use crate::client::CliFailure;
 use crate::output::{BOLD, RED, YELLOW};
 use crate::{Streams, exit, value_or_status};
 use anstyle::Style;
@@ -10,28 +10,28 @@ use governance::{FieldError, yaml};
 use std::io::{self, Write};
 
 /// The policy files from the command line, and their merged contents.
-pub struct Sources {
-    files: Vec<Source>,
-    pub together: PolicyFile,
+pub struct PolicySources {
+    files: Vec<SourceFile>,
+    pub merged: PolicyFile,
 }
 
-struct Source {
+struct SourceFile {
     name: String,
     text: String,
     /// The index of this file's first action in the merged file.
-    actions: usize,
-    policies: usize,
-    bindings: usize,
+    action_offset: usize,
+    policy_offset: usize,
+    binding_offset: usize,
 }
 
-impl Sources {
+impl PolicySources {
     /// Reads the files and prints their warnings and errors. Returns `None` if any file can't be read or parsed.
     pub fn read(files: &[String], err: &mut dyn Write) -> io::Result<Option<Self>> {
-        let mut sources = Self { files: Vec::new(), together: PolicyFile::default() };
+        let mut sources = Self { files: Vec::new(), merged: PolicyFile::default() };
         let mut readable = true;
         for file in files {
-            let name = name(file);
-            let text = match read(file) {
+            let name = display_name(file);
+            let text = match read_text(file) {
                 Ok(text) => text,
                 Err(error) => {
                     readable = false;
@@ -41,49 +41,59 @@ impl Sources {
             };
             match PolicyFile::read(&text) {
                 Ok(read) => {
-                    for doubt in PolicyFile::doubts(&text) {
-                        tell(WARNING, &name, &doubt, err)?;
+                    for warning in PolicyFile::warnings(&text) {
+                        print_diagnostic(WARNING, &name, &warning, err)?;
                     }
                     sources.add(name, text, read);
                 }
                 Err(problem) => {
                     readable = false;
-                    tell(ERROR, &name, &problem, err)?;
+                    print_diagnostic(ERROR, &name, &problem, err)?;
                 }
             }
         }
         Ok(readable.then_some(sources))
     }
 
-    fn add(&mut self, name: String, text: String, read: PolicyFile) {
-        let PolicyFile { actions, policies, bindings } = &mut self.together;
+    fn add(&mut self, name: String, text: String, parsed: PolicyFile) {
+        let PolicyFile { actions, policies, bindings } = &mut self.merged;
         let before = actions.as_ref().map_or(0, Vec::len);
-        self.files.push(Source { name, text, actions: before, policies: policies.len(), bindings: bindings.len() });
-        if let Some(own) = read.actions {
+        self.files.push(SourceFile {
+            name,
+            text,
+            action_offset: before,
+            policy_offset: policies.len(),
+            binding_offset: bindings.len(),
+        });
+        if let Some(own) = parsed.actions {
             actions.get_or_insert_default().extend(own);
         }
-        policies.extend(read.policies);
-        bindings.extend(read.bindings);
+        policies.extend(parsed.policies);
+        bindings.extend(parsed.bindings);
     }
 
     /// Returns the value, or prints the failure and returns its exit status. Field errors are printed with their file
     /// and line.
-    pub fn value_or_status<T>(&self, got: Result<T, Failure>, streams: &mut Streams) -> io::Result<Result<T, u8>> {
-        match got {
-            Err(Failure::Refused(problem)) if !problem.errors.is_empty() => {
-                self.tell(&problem.errors, streams.err)?;
+    pub fn value_or_status<T>(
+        &self,
+        result: Result<T, CliFailure>,
+        streams: &mut Streams,
+    ) -> io::Result<Result<T, u8>> {
+        match result {
+            Err(CliFailure::Refused(problem)) if !problem.errors.is_empty() => {
+                self.print_field_errors(&problem.errors, streams.err)?;
                 Ok(Err(exit::REFUSED))
             }
             other => value_or_status(other, streams),
         }
     }
 
-    fn tell(&self, errors: &[FieldError], err: &mut dyn Write) -> io::Result<()> {
+    fn print_field_errors(&self, errors: &[FieldError], err: &mut dyn Write) -> io::Result<()> {
         for error in errors {
-            match self.origin(&error.field) {
+            match self.locate_field(&error.field) {
                 Some((source, field)) => {
                     let error = FieldError { field, message: error.message.clone() };
-                    tell(ERROR, &source.name, &yaml::Problem::of_field(&source.text, &error), err)?;
+                    print_diagnostic(ERROR, &source.name, &yaml::Problem::from_field_error(&source.text, &error), err)?;
                 }
                 None => {
                     writeln!(err, "{RED}{}{RED:#}: {BOLD}{}{BOLD:#}: {}", t!(common.error), error.field, error.message)?
@@ -94,28 +104,33 @@ impl Sources {
     }
 
     /// Maps a field path in the merged file to its source file and the path within that file.
-    fn origin(&self, field: &str) -> Option<(&Source, String)> {
+    fn locate_field(&self, field: &str) -> Option<(&SourceFile, String)> {
         let (list, rest) = field.split_once('[')?;
         let (index, rest) = rest.split_once(']')?;
         let index: usize = index.parse().ok()?;
-        let begins = |source: &&Source| match list {
-            "actions" => source.actions,
-            "policies" => source.policies,
-            _ => source.bindings,
+        let offset = |source: &&SourceFile| match list {
+            "actions" => source.action_offset,
+            "policies" => source.policy_offset,
+            _ => source.binding_offset,
         };
-        let source = self.files.iter().rev().find(|source| begins(source) <= index)?;
-        Some((source, format!("{list}[{}]{rest}", index - begins(&source))))
+        let source = self.files.iter().rev().find(|source| offset(source) <= index)?;
+        Some((source, format!("{list}[{}]{rest}", index - offset(&source))))
     }
 }
 
 /// The style and label of a diagnostic.
-type Kind = (Style, &'static str);
+type Severity = (Style, &'static str);
 
-const ERROR: Kind = (RED, t!(common.error));
-const WARNING: Kind = (YELLOW, t!(common.warning));
+const ERROR: Severity = (RED, t!(common.error));
+const WARNING: Severity = (YELLOW, t!(common.warning));
 
-fn tell((style, kind): Kind, name: &str, problem: &yaml::Problem, err: &mut dyn Write) -> io::Result<()> {
+fn print_diagnostic(
+    (style, label): Severity,
+    name: &str,
+    problem: &yaml::Problem,
+    err: &mut dyn Write,
+) -> io::Result<()> {
     let yaml::Problem { line, column, field, message, .. } = problem;
     let field = if field.is_empty() { String::new() } else { format!("{field}: ") };
-    writeln!(err, "{style}{kind}{style:#}: {BOLD}{name}{BOLD:#}:{line}:{column}: {field}{message}")
+    writeln!(err, "{style}{label}{style:#}: {BOLD}{name}{BOLD:#}:{line}:{column}: {field}{message}")
 }

@@ -1,47 +1,50 @@
 //! Prints a request's progress to stderr: permanent log lines, plus a live status line on a terminal.
 
-mod words;
+mod describe;
 
-pub use words::{Change, blocked, changes, ending, not_covered, overdue, reported, standing, superseded};
+pub use describe::{
+    ProgressChange, blocked_reason, changes_between, describe_execution, describe_state, describe_timeout,
+    status_summary, superseded_notice, token_not_covered_notice,
+};
 
 use crate::output::DIM;
 use std::io::Write;
 
 /// Terminal escape codes. Wrapping is disabled while the status line is drawn, so that it stays one line and can be
 /// cleared.
-const CLEAR: &str = "\r\x1b[2K";
-const CUT: &str = "\x1b[?7l";
-const WRAP: &str = "\x1b[?7h";
-const WHEEL: [&str; 8] = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧"];
+const CLEAR_LINE: &str = "\r\x1b[2K";
+const DISABLE_WRAP: &str = "\x1b[?7l";
+const ENABLE_WRAP: &str = "\x1b[?7h";
+const SPINNER_FRAMES: [&str; 8] = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧"];
 
 /// Writes progress messages. Ignores write errors, because a started run must finish and report its result even if no
 /// one reads the output.
-pub struct Progress<'a> {
+pub struct ProgressWriter<'a> {
     err: &'a mut dyn Write,
     /// Whether the stream supports a live status line.
-    live: bool,
-    drawn: bool,
-    turn: usize,
+    is_live: bool,
+    is_status_visible: bool,
+    spinner_frame: usize,
 }
 
-impl<'a> Progress<'a> {
-    pub fn new(err: &'a mut dyn Write, live: bool) -> Self {
-        Self { err, live, drawn: false, turn: 0 }
+impl<'a> ProgressWriter<'a> {
+    pub fn new(err: &'a mut dyn Write, is_live: bool) -> Self {
+        Self { err, is_live, is_status_visible: false, spinner_frame: 0 }
     }
 
-    pub fn live(&self) -> bool {
-        self.live
+    pub fn is_live(&self) -> bool {
+        self.is_live
     }
 
     /// Prints a permanent line.
-    pub fn say(&mut self, text: &str) {
-        self.clear();
+    pub fn log(&mut self, text: &str) {
+        self.clear_status();
         let _ = writeln!(self.err, "{DIM}countersign:{DIM:#} {text}");
     }
 
     /// Prints a question, and leaves the cursor on the same line for the answer.
-    pub fn ask(&mut self, text: &str) {
-        self.clear();
+    pub fn prompt(&mut self, text: &str) {
+        self.clear_status();
         let _ = write!(self.err, "{text} ");
         let _ = self.err.flush();
     }
@@ -52,34 +55,34 @@ impl<'a> Progress<'a> {
     }
 
     /// Redraws the live status line, if the stream supports one.
-    pub fn draw(&mut self, text: &str) {
-        if !self.live {
+    pub fn draw_status(&mut self, text: &str) {
+        if !self.is_live {
             return;
         }
-        self.turn = (self.turn + 1) % WHEEL.len();
-        let wheel = WHEEL[self.turn];
-        let _ = write!(self.err, "{CLEAR}{CUT}{wheel} {text}{WRAP}");
+        self.spinner_frame = (self.spinner_frame + 1) % SPINNER_FRAMES.len();
+        let spinner = SPINNER_FRAMES[self.spinner_frame];
+        let _ = write!(self.err, "{CLEAR_LINE}{DISABLE_WRAP}{spinner} {text}{ENABLE_WRAP}");
         let _ = self.err.flush();
-        self.drawn = true;
+        self.is_status_visible = true;
     }
 
-    pub fn clear(&mut self) {
-        if std::mem::take(&mut self.drawn) {
-            let _ = write!(self.err, "{CLEAR}");
+    pub fn clear_status(&mut self) {
+        if std::mem::take(&mut self.is_status_visible) {
+            let _ = write!(self.err, "{CLEAR_LINE}");
             let _ = self.err.flush();
         }
     }
 
     /// Clears the status line and returns the stream, for printing errors.
     pub fn err(&mut self) -> &mut dyn Write {
-        self.clear();
+        self.clear_status();
         self.err
     }
 }
 
-impl Drop for Progress<'_> {
+impl Drop for ProgressWriter<'_> {
     fn drop(&mut self) {
-        self.clear();
+        self.clear_status();
     }
 }
 
@@ -87,26 +90,26 @@ impl Drop for Progress<'_> {
 mod tests {
     use super::*;
 
-    fn written(live: bool) -> String {
+    fn render_output(is_live: bool) -> String {
         let mut err = Vec::new();
-        let mut progress = Progress::new(&mut err, live);
-        progress.draw("waiting");
-        progress.say("approved");
+        let mut progress = ProgressWriter::new(&mut err, is_live);
+        progress.draw_status("waiting");
+        progress.log("approved");
         drop(progress);
         String::from_utf8(err).unwrap()
     }
 
     #[test]
-    fn a_line_that_moves_is_gone_before_one_that_stays() {
-        let text = written(true);
-        let (moved, stayed) = text.split_once("waiting").unwrap();
-        assert!(moved.starts_with(CLEAR) && stayed.contains(CLEAR), "{text:?}");
-        assert!(stayed.ends_with("approved\n"), "{text:?}");
+    fn status_line_is_cleared_before_a_log_line() {
+        let text = render_output(true);
+        let (before, after) = text.split_once("waiting").unwrap();
+        assert!(before.starts_with(CLEAR_LINE) && after.contains(CLEAR_LINE), "{text:?}");
+        assert!(after.ends_with("approved\n"), "{text:?}");
     }
 
     #[test]
-    fn where_no_line_can_move_there_are_only_lines_that_stay() {
-        let text = written(false);
+    fn only_log_lines_are_printed_without_a_terminal() {
+        let text = render_output(false);
         assert!(!text.contains("waiting") && !text.contains('\r') && text.lines().count() == 1, "{text:?}");
     }
 }

@@ -1,9 +1,9 @@
 //! `countersign request cancel REQUEST`: cancels a request and prints its new state.
 
-use super::{Named, find};
-use crate::client::{Client, Failure, Server};
-use crate::output::{Output, json};
-use crate::progress::ending;
+use super::{RequestSelector, resolve_request_id};
+use crate::client::{CliFailure, Client, ServerArgs};
+use crate::output::{OutputFormat, write_json};
+use crate::progress::describe_state;
 use crate::{Streams, exit, value_or_status};
 use governance::wire::requests::{CommentBody, RequestView};
 use std::io;
@@ -14,7 +14,7 @@ use std::io;
 pub struct Args {
     #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
-    request: Named,
+    request: RequestSelector,
     #[arg(help = t!(help.reason))]
     #[arg(
         long,
@@ -27,22 +27,22 @@ pub struct Args {
     comment: String,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| cancelled(args, &client));
-    match value_or_status(got, streams)? {
+    let result = Client::new(&args.server).and_then(|client| cancel_request(args, &client));
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok(request) if args.output == Output::Json => json(streams.out, &request)?,
-        Ok(request) => writeln!(streams.out, "{}", ending(&request))?,
+        Ok(request) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
+        Ok(request) => writeln!(streams.out, "{}", describe_state(&request))?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn cancelled(args: &Args, client: &Client) -> Result<RequestView, Failure> {
+fn cancel_request(args: &Args, client: &Client) -> Result<RequestView, CliFailure> {
     let body = CommentBody { comment: args.comment.clone() };
-    client.post(&format!("/requests/{}/cancellation", find(client, args.request)?), &body)
+    client.post(&format!("/requests/{}/cancellation", resolve_request_id(client, args.request)?), &body)
 }

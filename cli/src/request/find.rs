@@ -1,6 +1,6 @@
 //! Resolves a request from its number, id or URL.
 
-use crate::client::{Client, Failure};
+use crate::client::{CliFailure, Client};
 use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::requests::RequestView;
@@ -8,12 +8,12 @@ use std::str::FromStr;
 
 /// A request as the user identifies it on the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Named {
+pub enum RequestSelector {
     Id(RequestId),
     Number(u64),
 }
 
-impl FromStr for Named {
+impl FromStr for RequestSelector {
     type Err = &'static str;
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = text.trim().trim_end_matches('/');
@@ -26,26 +26,26 @@ impl FromStr for Named {
 }
 
 /// Returns the request's id. A number is looked up on the server.
-pub fn find(client: &Client, named: Named) -> Result<RequestId, Failure> {
-    let number = match named {
-        Named::Id(id) => return Ok(id),
-        Named::Number(number) => number,
+pub fn resolve_request_id(client: &Client, selector: RequestSelector) -> Result<RequestId, CliFailure> {
+    let number = match selector {
+        RequestSelector::Id(id) => return Ok(id),
+        RequestSelector::Number(number) => number,
     };
     let page = list_without_approvers(client, &[("number", &number.to_string())])?;
     let found = page.items.first().map(|request| request.id);
-    found.ok_or_else(|| Failure::Unusable(t!(requests.not_found, number)))
+    found.ok_or_else(|| CliFailure::InvalidInput(t!(requests.not_found, number)))
 }
 
 /// Fetches a page of requests without the `eligible` field, which can list thousands of members.
-pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestView>, Failure> {
-    let mut counting = query.to_vec();
-    counting.push(("eligible", "false"));
-    match client.get("/requests", &counting) {
+pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestView>, CliFailure> {
+    let mut without_eligible = query.to_vec();
+    without_eligible.push(("eligible", "false"));
+    match client.get("/requests", &without_eligible) {
         // Servers up to 0.2.0 don't know the parameter.
-        Err(Failure::Refused(problem)) if problem.errors.iter().any(|error| error.field == "eligible") => {
+        Err(CliFailure::Refused(problem)) if problem.errors.iter().any(|error| error.field == "eligible") => {
             client.get("/requests", query)
         }
-        answer => answer,
+        result => result,
     }
 }
 
@@ -54,13 +54,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_is_named_by_its_number_its_id_or_its_address() {
+    fn selector_parses_a_number_an_id_or_a_url() {
         let id = "01900000-0000-7000-8000-000000000042";
-        let by_id = Ok(Named::Id(id.parse().unwrap()));
-        assert_eq!(id.parse::<Named>(), by_id);
-        assert_eq!(format!("https://countersign.example.com/approvals/{id}/").parse::<Named>(), by_id);
-        assert_eq!("#42".parse::<Named>(), Ok(Named::Number(42)));
-        assert_eq!(" 42 ".parse::<Named>(), Ok(Named::Number(42)));
-        assert!("api".parse::<Named>().is_err() && "".parse::<Named>().is_err());
+        let by_id = Ok(RequestSelector::Id(id.parse().unwrap()));
+        assert_eq!(id.parse::<RequestSelector>(), by_id);
+        assert_eq!(format!("https://countersign.example.com/approvals/{id}/").parse::<RequestSelector>(), by_id);
+        assert_eq!("#42".parse::<RequestSelector>(), Ok(RequestSelector::Number(42)));
+        assert_eq!(" 42 ".parse::<RequestSelector>(), Ok(RequestSelector::Number(42)));
+        assert!("api".parse::<RequestSelector>().is_err() && "".parse::<RequestSelector>().is_err());
     }
 }

@@ -8,10 +8,10 @@ mod poll;
 mod show;
 mod wait;
 
-pub use find::{Named, find, list_without_approvers};
+pub use find::{RequestSelector, list_without_approvers, resolve_request_id};
 pub use human::{print_request, print_summary};
 pub use poll::poll;
-pub use wait::can_pass;
+pub use wait::is_temporarily_blocked;
 
 use crate::{Streams, exit};
 use clap::Subcommand;
@@ -47,10 +47,10 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 /// Returns the exit status after waiting for approval. Executed requests were approved, so they count as success.
-pub const fn status_of(state: StateName) -> u8 {
+pub const fn exit_status_for(state: StateName) -> u8 {
     match state {
-        StateName::Pending => exit::WAITS,
-        StateName::Approved | StateName::Executing | StateName::Succeeded | StateName::Failed => exit::DONE,
+        StateName::Pending => exit::PENDING,
+        StateName::Approved | StateName::Executing | StateName::Succeeded | StateName::Failed => exit::SUCCESS,
         StateName::Rejected => exit::REJECTED,
         StateName::Expired => exit::EXPIRED,
         StateName::Cancelled => exit::CANCELLED,
@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_state_has_the_status_that_is_documented() {
-        assert_eq!(StateName::ALL.map(status_of), [20, 0, 0, 0, 0, 10, 12, 11]);
+    fn every_state_maps_to_its_documented_exit_status() {
+        assert_eq!(StateName::ALL.map(exit_status_for), [20, 0, 0, 0, 0, 10, 12, 11]);
     }
 }

@@ -1,8 +1,8 @@
 //! `countersign request open`: opens a request without waiting for a decision.
 
 use super::print_request;
-use crate::client::{Client, Failure, Patience, Server};
-use crate::output::{Output, json};
+use crate::client::{CliFailure, Client, Retrier, ServerArgs};
+use crate::output::{OutputFormat, write_json};
 use crate::request_args::RequestArgs;
 use crate::{Streams, exit, value_or_status};
 use governance::wire::requests::RequestView;
@@ -18,29 +18,29 @@ pub struct Args {
     patience: Duration,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
     request: RequestArgs,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| Ok((open(args, &client, streams)?, client.now())));
-    match value_or_status(got, streams)? {
+    let result = Client::new(&args.server).and_then(|client| Ok((open_request(args, &client, streams)?, client.now())));
+    match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
-        Ok((request, _)) if args.output == Output::Json => json(streams.out, &request)?,
+        Ok((request, _)) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
         Ok((request, now)) => print_request(&request, now, streams.out)?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn open(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, Failure> {
-    let inputs = args.request.inputs(Vec::new())?;
+fn open_request(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, CliFailure> {
+    let inputs = args.request.read_inputs(Vec::new())?;
     if let Some(warning) = inputs.payload.warning() {
         // Continue even if the warning can't be written.
         let _ = writeln!(streams.err, "{warning}");
     }
-    let (body, key) = (args.request.body(&inputs, client), args.request.key());
-    client.patient(&Patience::new(args.patience)).post_once("/requests", &key, &body)
+    let (body, key) = (args.request.body(&inputs, client), args.request.idempotency_key());
+    client.with_retrier(&Retrier::new(args.patience)).post_idempotent("/requests", &key, &body)
 }

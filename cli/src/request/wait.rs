@@ -1,9 +1,12 @@
 //! `countersign request wait REQUEST`: waits until a request is decided or executed.
 
-use super::{Named, find, poll, status_of};
-use crate::client::{Client, Failure, Patience, Server};
-use crate::output::{Output, json};
-use crate::progress::{Change, Progress, changes, ending, overdue, reported, standing, superseded};
+use super::{RequestSelector, exit_status_for, poll, resolve_request_id};
+use crate::client::{CliFailure, Client, Retrier, ServerArgs};
+use crate::output::{OutputFormat, write_json};
+use crate::progress::{
+    ProgressChange, ProgressWriter, changes_between, describe_execution, describe_state, describe_timeout,
+    status_summary, superseded_notice,
+};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::requests::RequestView;
 use governance::{StateName, Violation};
@@ -16,7 +19,7 @@ use std::time::{Duration, Instant};
 pub struct Args {
     #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
-    request: Named,
+    request: RequestSelector,
     #[arg(help = t!(help.request_wait_executed))]
     #[arg(long)]
     executed: bool,
@@ -28,83 +31,89 @@ pub struct Args {
     patience: Duration,
     #[arg(help = t!(help.request_wait_output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 /// Waits, and returns the exit status for the request's last state.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let client = Client::new(&args.server).map(|client| client.patient(&Patience::new(args.patience)));
-    let got = client.and_then(|client| wait(args, &client, streams));
-    let request = match value_or_status(got, streams)? {
+    let client = Client::new(&args.server).map(|client| client.with_retrier(&Retrier::new(args.patience)));
+    let result = client.and_then(|client| wait_for_request(args, &client, streams));
+    let request = match value_or_status(result, streams)? {
         Ok(request) => request,
         Err(status) => return Ok(status),
     };
-    if args.output == Output::Json {
-        json(streams.out, &request)?;
+    if args.output == OutputFormat::Json {
+        write_json(streams.out, &request)?;
     }
     Ok(match request.state {
-        StateName::Approved | StateName::Executing if args.executed => exit::WAITS,
+        StateName::Approved | StateName::Executing if args.executed => exit::PENDING,
         StateName::Failed if args.executed => exit::EXECUTION_FAILED,
-        StateName::Approved if can_pass(&request) => exit::WAITS,
+        StateName::Approved if is_temporarily_blocked(&request) => exit::PENDING,
         StateName::Approved if !request.blocked_by.is_empty() => exit::REFUSED,
-        state => status_of(state),
+        state => exit_status_for(state),
     })
 }
 
-fn wait(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, Failure> {
-    let mut progress = Progress::new(&mut *streams.err, false);
-    let mut request: RequestView = client.get(&format!("/requests/{}", find(client, args.request)?), &[])?;
-    let until = args.timeout.map(|timeout| Instant::now() + timeout);
+fn wait_for_request(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, CliFailure> {
+    let mut progress = ProgressWriter::new(&mut *streams.err, false);
+    let mut request: RequestView =
+        client.get(&format!("/requests/{}", resolve_request_id(client, args.request)?), &[])?;
+    let deadline = args.timeout.map(|timeout| Instant::now() + timeout);
     if request.state == StateName::Pending {
-        progress.say(&format!("#{}: {}", request.number, standing(&request, client.now())));
-        superseded(&request).iter().for_each(|says| progress.say(says));
-    } else if goes_on(args, &request) {
-        progress.say(&ending(&request));
+        progress.log(&format!("#{}: {}", request.number, status_summary(&request, client.now())));
+        superseded_notice(&request).iter().for_each(|message| progress.log(message));
+    } else if should_keep_waiting(args, &request) {
+        progress.log(&describe_state(&request));
     }
-    let mut told = ending(&request);
-    let mut heard = hear(&request, None, &mut progress);
-    while goes_on(args, &request) && until.is_none_or(|until| Instant::now() < until) {
-        let seen = poll(client, &request, until.map(left))?;
-        for change in changes(&request, &seen) {
+    let mut last_state = describe_state(&request);
+    let mut last_execution = log_execution_change(&request, None, &mut progress);
+    while should_keep_waiting(args, &request) && deadline.is_none_or(|deadline| Instant::now() < deadline) {
+        let latest = poll(client, &request, deadline.map(time_until))?;
+        for change in changes_between(&request, &latest) {
             match change {
-                Change::Said(says) => progress.say(&says),
-                Change::Standing => progress.say(&standing(&seen, client.now())),
+                ProgressChange::Message(message) => progress.log(&message),
+                ProgressChange::MissingApprovals => progress.log(&status_summary(&latest, client.now())),
             }
         }
-        request = seen;
-        let says = ending(&request);
-        if goes_on(args, &request) && says != told {
-            progress.say(&says);
-            told = says;
+        request = latest;
+        let message = describe_state(&request);
+        if should_keep_waiting(args, &request) && message != last_state {
+            progress.log(&message);
+            last_state = message;
         }
-        heard = hear(&request, heard, &mut progress);
+        last_execution = log_execution_change(&request, last_execution, &mut progress);
     }
-    let over = args.timeout.filter(|_| goes_on(args, &request));
-    progress.say(&over.map_or_else(|| ending(&request), |timeout| overdue(&request, timeout)));
+    let timed_out_after = args.timeout.filter(|_| should_keep_waiting(args, &request));
+    progress
+        .log(&timed_out_after.map_or_else(|| describe_state(&request), |timeout| describe_timeout(&request, timeout)));
     Ok(request)
 }
 
 /// Prints the execution's progress if it differs from `previous`, and returns the current progress.
-fn hear(request: &RequestView, heard: Option<String>, progress: &mut Progress) -> Option<String> {
-    let reported = reported(request);
-    if let Some(says) = reported.as_ref().filter(|_| reported != heard) {
-        progress.say(says);
+fn log_execution_change(
+    request: &RequestView,
+    previous: Option<String>,
+    progress: &mut ProgressWriter,
+) -> Option<String> {
+    let reported = describe_execution(request);
+    if let Some(message) = reported.as_ref().filter(|_| reported != previous) {
+        progress.log(message);
     }
     reported
 }
 
-fn goes_on(args: &Args, request: &RequestView) -> bool {
+fn should_keep_waiting(args: &Args, request: &RequestView) -> bool {
     let unfinished = matches!(request.state, StateName::Approved | StateName::Executing);
-    request.state == StateName::Pending || args.executed && unfinished || can_pass(request)
+    request.state == StateName::Pending || args.executed && unfinished || is_temporarily_blocked(request)
 }
 
 /// Returns whether an approved request is blocked only by violations that can clear with time.
-pub fn can_pass(request: &RequestView) -> bool {
-    !request.blocked_by.is_empty() && request.blocked_by.iter().all(Violation::can_pass)
+pub fn is_temporarily_blocked(request: &RequestView) -> bool {
+    !request.blocked_by.is_empty() && request.blocked_by.iter().all(Violation::is_temporary)
 }
 
-fn left(until: Instant) -> Duration {
-    until.saturating_duration_since(Instant::now())
+fn time_until(deadline: Instant) -> Duration {
+    deadline.saturating_duration_since(Instant::now())
 }

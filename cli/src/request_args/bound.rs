@@ -1,6 +1,6 @@
 //! Digests of the files and folders that `--bind` names (docs/payload-digest.md).
 
-use crate::client::Failure;
+use crate::client::CliFailure;
 use governance::payload::{BoundFile, Digest};
 use sha2::{Digest as _, Sha256};
 use std::fmt::Display;
@@ -12,14 +12,18 @@ use walkdir::WalkDir;
 
 /// Computes the current digest of a file or folder. Follows symbolic links, because a command reads their targets.
 /// Fails for pipes and devices, which can't be checked again.
-pub fn read(path: &str) -> Result<BoundFile, Failure> {
+pub fn digest_path(path: &str) -> Result<BoundFile, CliFailure> {
     let root = Path::new(path);
     if !root.is_dir() {
-        return Ok(BoundFile { path: path.to_owned(), digest: Digest::from_sha256(hash(root)?), file_count: None });
+        return Ok(BoundFile {
+            path: path.to_owned(),
+            digest: Digest::from_sha256(hash_file(root)?),
+            file_count: None,
+        });
     }
     let mut files = Vec::new();
     for entry in WalkDir::new(root).follow_links(true) {
-        let entry = entry.map_err(|error| unusable(root, error))?;
+        let entry = entry.map_err(|error| bind_error(root, error))?;
         if !entry.file_type().is_dir() {
             files.push(entry.into_path());
         }
@@ -27,7 +31,7 @@ pub fn read(path: &str) -> Result<BoundFile, Failure> {
     files.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
     let mut listing = Sha256::new();
     for file in &files {
-        listing.update(format!("{}  ./", hex::encode(hash(file)?)));
+        listing.update(format!("{}  ./", hex::encode(hash_file(file)?)));
         listing.update(file.strip_prefix(root).unwrap_or(file).as_os_str().as_bytes());
         listing.update([0]);
     }
@@ -35,18 +39,18 @@ pub fn read(path: &str) -> Result<BoundFile, Failure> {
     Ok(BoundFile { path: path.to_owned(), digest: Digest::from_sha256(listing.finalize().into()), file_count })
 }
 
-fn hash(file: &Path) -> Result<[u8; 32], Failure> {
+fn hash_file(file: &Path) -> Result<[u8; 32], CliFailure> {
     // Checked first, because opening a pipe waits for its writer.
-    if !fs::metadata(file).map_err(|error| unusable(file, error))?.is_file() {
-        return Err(unusable(file, t!(requests.bound_not_a_file)));
+    if !fs::metadata(file).map_err(|error| bind_error(file, error))?.is_file() {
+        return Err(bind_error(file, t!(requests.bound_not_a_file)));
     }
     let mut hash = Sha256::new();
-    File::open(file).and_then(|mut file| io::copy(&mut file, &mut hash)).map_err(|error| unusable(file, error))?;
+    File::open(file).and_then(|mut file| io::copy(&mut file, &mut hash)).map_err(|error| bind_error(file, error))?;
     Ok(hash.finalize().into())
 }
 
-fn unusable(path: &Path, why: impl Display) -> Failure {
-    Failure::Unusable(format!("--bind {}: {why}", path.display()))
+fn bind_error(path: &Path, reason: impl Display) -> CliFailure {
+    CliFailure::InvalidInput(format!("--bind {}: {reason}", path.display()))
 }
 
 #[cfg(test)]
@@ -55,33 +59,33 @@ mod tests {
     use std::os::unix::fs::symlink;
 
     #[test]
-    fn a_folder_is_digested_as_the_manual_says() {
+    fn folder_digest_matches_the_documented_algorithm() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().to_str().unwrap();
         fs::create_dir(folder.path().join("a")).unwrap();
         for (name, content) in [("a/1.sql", &b"one"[..]), ("a.sql", b"two"), (".hidden", b"\xff\x00")] {
             fs::write(folder.path().join(name), content).unwrap();
         }
-        let hex = |content: &[u8]| Digest::of(content).to_string().replace("sha256:", "");
+        let hex = |content: &[u8]| Digest::compute(content).to_string().replace("sha256:", "");
         let listing =
             format!("{}  ./.hidden\0{}  ./a.sql\0{}  ./a/1.sql\0", hex(b"\xff\x00"), hex(b"two"), hex(b"one"));
-        let bound = read(path).unwrap();
-        assert_eq!((bound.digest, bound.file_count), (Digest::of(listing), Some(3)));
-        assert_eq!(read(&format!("{path}/")).unwrap().digest, bound.digest);
-        assert_eq!(read(&format!("{path}/.hidden")).unwrap().digest, Digest::of(b"\xff\x00"));
+        let bound = digest_path(path).unwrap();
+        assert_eq!((bound.digest, bound.file_count), (Digest::compute(listing), Some(3)));
+        assert_eq!(digest_path(&format!("{path}/")).unwrap().digest, bound.digest);
+        assert_eq!(digest_path(&format!("{path}/.hidden")).unwrap().digest, Digest::compute(b"\xff\x00"));
     }
 
     #[test]
-    fn links_are_followed_and_what_can_not_be_checked_again_is_refused() {
+    fn symlinks_are_followed_and_uncheckable_paths_are_rejected() {
         let (folder, outside) = (tempfile::tempdir().unwrap(), tempfile::NamedTempFile::new().unwrap());
         let path = folder.path().to_str().unwrap();
         symlink(outside.path(), folder.path().join("link")).unwrap();
-        let before = read(path).unwrap();
+        let before = digest_path(path).unwrap();
         fs::write(outside.path(), "changed").unwrap();
-        assert_ne!(read(path).unwrap(), before);
+        assert_ne!(digest_path(path).unwrap(), before);
         symlink(folder.path(), folder.path().join("loop")).unwrap();
         for unusable in [path, "/dev/null", "no-such-file", ""] {
-            assert!(read(unusable).is_err(), "{unusable}");
+            assert!(digest_path(unusable).is_err(), "{unusable}");
         }
     }
 }

@@ -4,11 +4,11 @@ mod bound;
 mod inputs;
 mod payload;
 
-pub use inputs::{Inputs, Recheck};
-pub use payload::Payload;
+pub use inputs::{RecheckResult, RequestInputs};
+pub use payload::PayloadInput;
 
 use crate::ci;
-use crate::client::{Client, Failure};
+use crate::client::{CliFailure, Client};
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
 use governance::payload::BoundInputs;
 use governance::wire::requests::{NewRequestBody, TargetBody};
@@ -19,7 +19,7 @@ use std::ffi::OsStr;
 #[command(next_help_heading = t!(help.new_request_heading))]
 pub struct RequestArgs {
     #[arg(help = t!(help.new_request_action))]
-    #[arg(long, value_name = "ACTION", value_parser = AnyAction, hide_possible_values = true)]
+    #[arg(long, value_name = "ACTION", value_parser = ActionParser, hide_possible_values = true)]
     action: Action,
     #[arg(help = t!(help.new_request_project))]
     #[arg(long, value_name = "PROJECT")]
@@ -31,7 +31,7 @@ pub struct RequestArgs {
     #[arg(long, value_name = "CLUSTER")]
     cluster: Option<String>,
     #[arg(help = t!(help.reason))]
-    #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT", value_parser = any_text())]
+    #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT", value_parser = lossy_string_parser())]
     reason: String,
     #[arg(help = t!(help.new_request_payload))]
     #[arg(long, value_name = "FILE")]
@@ -59,21 +59,22 @@ impl RequestArgs {
         self.action.executor()
     }
 
-    pub fn action(&self) -> &str {
+    pub fn action_key(&self) -> &str {
         self.action.key()
     }
 
     /// Reads the payload and the bound files. `command` is the command line to bind, or empty.
-    pub fn inputs(&self, command: Vec<String>) -> Result<Inputs, Failure> {
+    pub fn read_inputs(&self, command: Vec<String>) -> Result<RequestInputs, CliFailure> {
         // Read the payload first, because a command that pipes it in can still be writing the bound files.
-        let payload = Payload::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?;
-        let files = self.bind.iter().map(|path| bound::read(path)).collect::<Result<_, _>>()?;
-        Ok(Inputs { payload, bound: BoundInputs { files, command } })
+        let payload = PayloadInput::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?;
+        let files = self.bind.iter().map(|path| bound::digest_path(path)).collect::<Result<_, _>>()?;
+        Ok(RequestInputs { payload, bound: BoundInputs { files, command } })
     }
 
     /// Builds the body for `POST /requests`.
-    pub fn body(&self, inputs: &Inputs, client: &Client) -> NewRequestBody {
-        let told = self.triggered_by.as_deref().map(str::trim).filter(|who| !who.is_empty()).map(str::to_owned);
+    pub fn body(&self, inputs: &RequestInputs, client: &Client) -> NewRequestBody {
+        let explicit_trigger =
+            self.triggered_by.as_deref().map(str::trim).filter(|who| !who.is_empty()).map(str::to_owned);
         NewRequestBody {
             action: self.action.key().to_owned(),
             target: TargetBody {
@@ -85,23 +86,23 @@ impl RequestArgs {
             payload: inputs.payload.body.clone(),
             bound: inputs.bound.clone(),
             resubmission_of: None,
-            triggered_by: told.or_else(|| ci::started_by().filter(|_| client.has_token())),
+            triggered_by: explicit_trigger.or_else(|| ci::started_by().filter(|_| client.has_token())),
         }
     }
 
     /// Returns the `--idempotency-key`, or a new random key.
-    pub fn key(&self) -> String {
+    pub fn idempotency_key(&self) -> String {
         let given = self.idempotency_key.as_deref().map(str::trim).filter(|key| !key.is_empty());
-        given.map_or_else(random_key, str::to_owned)
+        given.map_or_else(random_idempotency_key, str::to_owned)
     }
 }
 
 /// Accepts any action key, because only the server knows the custom actions. Offers the built-in ones for shell
 /// completion.
 #[derive(Clone)]
-pub struct AnyAction;
+pub struct ActionParser;
 
-impl TypedValueParser for AnyAction {
+impl TypedValueParser for ActionParser {
     type Value = Action;
 
     fn parse_ref(
@@ -119,11 +120,11 @@ impl TypedValueParser for AnyAction {
 }
 
 /// Accepts text that isn't valid UTF-8, such as old commit messages.
-fn any_text() -> impl TypedValueParser<Value = String> {
+fn lossy_string_parser() -> impl TypedValueParser<Value = String> {
     OsStringValueParser::new().map(|text| text.to_string_lossy().into_owned())
 }
 
-pub fn random_key() -> String {
+pub fn random_idempotency_key() -> String {
     format!("countersign-{:032x}", rand::random::<u128>())
 }
 
@@ -134,16 +135,16 @@ mod tests {
     use std::os::unix::ffi::OsStrExt;
 
     #[derive(Parser)]
-    struct Command {
+    struct TestCommand {
         #[command(flatten)]
         request: RequestArgs,
     }
 
     #[test]
-    fn a_commit_message_in_latin_1_is_a_reason() {
+    fn latin_1_text_is_accepted_as_a_reason() {
         let reason = OsStr::from_bytes(b"gr\xf6\xdfer");
         let args =
             ["countersign", "--action", "release.deploy", "--reason"].map(OsStr::new).into_iter().chain([reason]);
-        assert_eq!(Command::parse_from(args).request.reason, "gr\u{fffd}\u{fffd}er");
+        assert_eq!(TestCommand::parse_from(args).request.reason, "gr\u{fffd}\u{fffd}er");
     }
 }

@@ -2,15 +2,15 @@
 //!
 //! A byte order mark is stripped from JSON. Other text keeps it, because the digest covers the bytes that COMMAND gets.
 
-use crate::client::Failure;
-use governance::payload::{Digest, ExactJson, JsonError, digest, same_content};
+use crate::client::CliFailure;
+use governance::payload::{Digest, ExactJson, JsonError, digest, digest_to_compare};
 use governance::wire::requests::PayloadBody;
 use std::io::Read;
 
-const JSON: &str = "application/json";
+const JSON_MEDIA_TYPE: &str = "application/json";
 
-const TYPES: [(&str, &str); 12] = [
-    ("json", JSON),
+const MEDIA_TYPES_BY_EXTENSION: [(&str, &str); 12] = [
+    ("json", JSON_MEDIA_TYPE),
     ("yaml", "application/yaml"),
     ("yml", "application/yaml"),
     ("toml", "application/toml"),
@@ -26,62 +26,62 @@ const TYPES: [(&str, &str); 12] = [
 
 /// The payload from `--payload`. All fields are empty if that option isn't set.
 #[derive(Debug)]
-pub struct Payload {
+pub struct PayloadInput {
     /// The payload as it's sent to the server.
     pub body: Option<PayloadBody>,
     file: Option<String>,
     media_type: String,
     /// The text that was read from a pipe or stdin. `None` for a regular file.
-    text: Option<String>,
+    piped_text: Option<String>,
 }
 
-impl Payload {
+impl PayloadInput {
     /// Reads and validates the payload. Fails if it isn't text, doesn't match its media type, or is too large.
-    pub fn read(file: Option<&str>, media_type: Option<&str>, before: Option<&str>) -> Result<Self, Failure> {
+    pub fn read(file: Option<&str>, media_type: Option<&str>, before: Option<&str>) -> Result<Self, CliFailure> {
         let Some(file) = file else {
-            return Ok(Self { body: None, file: None, media_type: String::new(), text: None });
+            return Ok(Self { body: None, file: None, media_type: String::new(), piped_text: None });
         };
         if is_standard_input(file) && before.is_some_and(is_standard_input) {
-            return Err(Failure::Unusable(t!(requests.both_standard_input).to_owned()));
+            return Err(CliFailure::InvalidInput(t!(requests.both_standard_input).to_owned()));
         }
         let is_stream = is_standard_input(file) || std::fs::metadata(file).is_ok_and(|file| !file.is_file());
         if is_stream && before == Some(file) {
-            return Err(Failure::Unusable(t!(requests.pipe_used_twice, file)));
+            return Err(CliFailure::InvalidInput(t!(requests.pipe_used_twice, file)));
         }
-        let media_type = media_type.unwrap_or_else(|| guess(file)).to_owned();
-        let text = text(file)?;
-        let before = before.map(|before| Ok((before, self::text(before)?))).transpose()?;
-        let body = if media_type == JSON {
-            let before = before.map(|(name, text)| json(name, &text)).transpose()?;
-            PayloadBody { json: Some(json(file, &text)?), before, ..PayloadBody::default() }
+        let media_type = media_type.unwrap_or_else(|| guess_media_type(file)).to_owned();
+        let text = read_text(file)?;
+        let before = before.map(|before| Ok((before, self::read_text(before)?))).transpose()?;
+        let body = if media_type == JSON_MEDIA_TYPE {
+            let before = before.map(|(name, text)| parse_json(name, &text)).transpose()?;
+            PayloadBody { json: Some(parse_json(file, &text)?), before, ..PayloadBody::default() }
         } else {
             let before = before.map(|(_, text)| text.into());
             let media_type = Some(media_type.clone());
             PayloadBody { media_type, text: Some(text.clone()), before, ..PayloadBody::default() }
         };
-        checked(&body)?;
+        validate(&body)?;
         let text = is_stream.then_some(text);
-        Ok(Self { body: Some(body), file: Some(file.to_owned()), media_type, text })
+        Ok(Self { body: Some(body), file: Some(file.to_owned()), media_type, piped_text: text })
     }
 
     /// Returns the payload's current digest, for a claim. An unchanged payload gets the `approved` digest, even if an
     /// older server rounded large numbers when it computed that digest.
-    pub fn digest_now(&self, approved: Digest) -> Result<Digest, Failure> {
+    pub fn current_digest(&self, approved: Digest) -> Result<Digest, CliFailure> {
         let (Some(sent), Some(file)) = (&self.body, &self.file) else { return Ok(digest(None)) };
-        let sent = checked(sent)?;
-        let now = match self.text {
+        let sent = validate(sent)?;
+        let current = match self.piped_text {
             Some(_) => sent.digest(),
             None => match Self::read(Some(file), Some(&self.media_type), None)?.body {
-                Some(body) => checked(&body)?.digest(),
+                Some(body) => validate(&body)?.digest(),
                 None => digest(None),
             },
         };
-        Ok(same_content(approved, now, Some(&sent)))
+        Ok(digest_to_compare(approved, current, Some(&sent)))
     }
 
     /// Returns the payload's digest from when it was first read.
-    pub fn digest(&self) -> Result<Digest, Failure> {
-        Ok(digest(self.body.as_ref().map(checked).transpose()?.as_ref()))
+    pub fn original_digest(&self) -> Result<Digest, CliFailure> {
+        Ok(digest(self.body.as_ref().map(validate).transpose()?.as_ref()))
     }
 
     pub fn file(&self) -> Option<&str> {
@@ -91,61 +91,64 @@ impl Payload {
     /// Returns a warning if the payload is empty, which often means that the command that produced it failed.
     pub fn warning(&self) -> Option<String> {
         let text = self.body.as_ref()?.text.as_ref()?;
-        text.trim().is_empty().then(|| t!(requests.payload_empty, file = name(self.file().unwrap_or_default())))
+        text.trim().is_empty().then(|| t!(requests.payload_empty, file = display_name(self.file().unwrap_or_default())))
     }
 
     /// Returns the path of the pipe that the payload came from, which can't be read again. Stdin doesn't count, because
     /// its text is passed on to COMMAND.
     pub fn drained_pipe(&self) -> Option<&str> {
-        self.file().filter(|file| self.text.is_some() && !is_standard_input(file))
+        self.file().filter(|file| self.piped_text.is_some() && !is_standard_input(file))
     }
 
     /// Returns the text from a pipe or stdin, to pass on to COMMAND.
-    pub fn piped(&self) -> Option<&str> {
-        self.text.as_deref()
+    pub fn piped_text(&self) -> Option<&str> {
+        self.piped_text.as_deref()
     }
 }
 
-fn checked(body: &PayloadBody) -> Result<governance::Payload, Failure> {
-    let bad = |errors: governance::FieldErrors| {
-        let says = errors.0.iter().map(|error| format!("{}: {}", error.field, error.message)).collect::<Vec<_>>();
-        Failure::Unusable(says.join("; "))
+fn validate(body: &PayloadBody) -> Result<governance::Payload, CliFailure> {
+    let to_failure = |errors: governance::FieldErrors| {
+        let messages = errors.0.iter().map(|error| format!("{}: {}", error.field, error.message)).collect::<Vec<_>>();
+        CliFailure::InvalidInput(messages.join("; "))
     };
-    body.clone().check().map_err(bad)
+    body.clone().check().map_err(to_failure)
 }
 
-fn guess(file: &str) -> &'static str {
-    let end = file.rsplit_once('.').map_or("", |(_, end)| end).to_ascii_lowercase();
-    TYPES.iter().find(|(known, _)| *known == end).map_or("text/plain", |(_, media_type)| media_type)
+fn guess_media_type(file: &str) -> &'static str {
+    let extension = file.rsplit_once('.').map_or("", |(_, extension)| extension).to_ascii_lowercase();
+    MEDIA_TYPES_BY_EXTENSION
+        .iter()
+        .find(|(known, _)| *known == extension)
+        .map_or("text/plain", |(_, media_type)| media_type)
 }
 
 fn is_standard_input(file: &str) -> bool {
     matches!(file, "-" | "/dev/stdin" | "/dev/fd/0")
 }
 
-fn name(file: &str) -> &str {
+fn display_name(file: &str) -> &str {
     if file == "-" { t!(common.standard_input) } else { file }
 }
 
-fn text(file: &str) -> Result<String, Failure> {
-    let bad = |why: String| Failure::Unusable(format!("{}: {why}", name(file)));
+fn read_text(file: &str) -> Result<String, CliFailure> {
+    let file_error = |reason: String| CliFailure::InvalidInput(format!("{}: {reason}", display_name(file)));
     let mut bytes = Vec::new();
     let read = if is_standard_input(file) {
         std::io::stdin().lock().read_to_end(&mut bytes)
     } else {
         std::fs::File::open(file).and_then(|mut file| file.read_to_end(&mut bytes))
     };
-    read.map_err(|error| bad(error.to_string()))?;
-    String::from_utf8(bytes).map_err(|_| bad(t!(requests.payload_not_utf8).to_owned()))
+    read.map_err(|error| file_error(error.to_string()))?;
+    String::from_utf8(bytes).map_err(|_| file_error(t!(requests.payload_not_utf8).to_owned()))
 }
 
-fn json(file: &str, text: &str) -> Result<ExactJson, Failure> {
+fn parse_json(file: &str, text: &str) -> Result<ExactJson, CliFailure> {
     text.parse().map_err(|error| {
-        let why = match error {
+        let reason = match error {
             JsonError::Syntax(error) => t!(requests.payload_not_json, error),
             other => other.to_string(),
         };
-        Failure::Unusable(format!("{}: {why}", name(file)))
+        CliFailure::InvalidInput(format!("{}: {reason}", display_name(file)))
     })
 }
 
@@ -153,7 +156,7 @@ fn json(file: &str, text: &str) -> Result<ExactJson, Failure> {
 mod tests {
     use super::*;
 
-    fn file(name: &str, text: &str) -> (tempfile::TempDir, String) {
+    fn temp_file(name: &str, text: &str) -> (tempfile::TempDir, String) {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join(name);
         std::fs::write(&path, text).unwrap();
@@ -161,8 +164,8 @@ mod tests {
     }
 
     #[test]
-    fn the_digest_of_a_text_is_of_its_bytes_and_of_json_of_its_content() {
-        let other = Digest::of("other");
+    fn text_is_digested_as_bytes_and_json_in_canonical_form() {
+        let other = Digest::compute("other");
         let table = [
             ("a.yaml", "image: api:1.4.2", "image: api:1.4.2"),
             ("a.yaml", "image: api:1.4.2\n", "image: api:1.4.2\n"),
@@ -172,60 +175,60 @@ mod tests {
             ("a.yaml", "\u{feff}a: 1", "\u{feff}a: 1"),
         ];
         for (name, text, bytes) in table {
-            let (_folder, path) = file(name, text);
-            let payload = Payload::read(Some(&path), None, None).unwrap();
-            assert_eq!(payload.digest_now(other).unwrap(), Digest::of(bytes), "{name}");
+            let (_folder, path) = temp_file(name, text);
+            let payload = PayloadInput::read(Some(&path), None, None).unwrap();
+            assert_eq!(payload.current_digest(other).unwrap(), Digest::compute(bytes), "{name}");
         }
-        assert_eq!(Payload::read(None, None, None).unwrap().digest_now(other).unwrap(), Digest::of(""));
+        assert_eq!(PayloadInput::read(None, None, None).unwrap().current_digest(other).unwrap(), Digest::compute(""));
     }
 
     #[test]
-    fn the_digest_is_that_of_the_file_as_it_is_now() {
-        let (_folder, path) = file("a.yaml", "one");
-        let payload = Payload::read(Some(&path), None, None).unwrap();
+    fn current_digest_reads_the_file_again() {
+        let (_folder, path) = temp_file("a.yaml", "one");
+        let payload = PayloadInput::read(Some(&path), None, None).unwrap();
         std::fs::write(&path, "two").unwrap();
-        assert_eq!(payload.digest_now(Digest::of("one")).unwrap(), Digest::of("two"));
+        assert_eq!(payload.current_digest(Digest::compute("one")).unwrap(), Digest::compute("two"));
         std::fs::remove_file(&path).unwrap();
-        assert!(payload.digest_now(Digest::of("one")).is_err());
+        assert!(payload.current_digest(Digest::compute("one")).is_err());
     }
 
     #[test]
-    fn a_server_that_rounds_large_numbers_gets_its_own_digest_for_the_same_file_alone() {
-        let (_folder, path) = file("a.json", "{\"id\": 900719925474099301}");
-        let payload = Payload::read(Some(&path), None, None).unwrap();
-        let rounded = Digest::of("{\"id\":900719925474099300}");
-        assert_eq!(payload.digest_now(rounded).unwrap(), rounded);
+    fn rounded_server_digest_is_used_only_if_the_file_is_unchanged() {
+        let (_folder, path) = temp_file("a.json", "{\"id\": 900719925474099301}");
+        let payload = PayloadInput::read(Some(&path), None, None).unwrap();
+        let rounded = Digest::compute("{\"id\":900719925474099300}");
+        assert_eq!(payload.current_digest(rounded).unwrap(), rounded);
         std::fs::write(&path, "{\"id\": 900719925474099302}").unwrap();
-        assert_eq!(payload.digest_now(rounded).unwrap(), Digest::of("{\"id\":900719925474099302}"));
+        assert_eq!(payload.current_digest(rounded).unwrap(), Digest::compute("{\"id\":900719925474099302}"));
     }
 
     #[test]
-    fn the_media_type_is_guessed_from_the_name() {
+    fn media_type_is_guessed_from_the_extension() {
         let table = [
-            ("plan.JSON", JSON),
+            ("plan.JSON", JSON_MEDIA_TYPE),
             ("a/b.yml", "application/yaml"),
             ("x.patch", "text/x-diff"),
             ("Dockerfile", "text/plain"),
             ("-", "text/plain"),
         ];
         for (name, media_type) in table {
-            assert_eq!(guess(name), media_type, "{name}");
+            assert_eq!(guess_media_type(name), media_type, "{name}");
         }
     }
 
     #[test]
-    fn what_nobody_could_read_is_not_sent() {
-        let says = |name: &str, text: &str| {
-            let (_folder, path) = file(name, text);
-            match Payload::read(Some(&path), None, None) {
-                Err(Failure::Unusable(says)) => says,
+    fn invalid_json_and_binary_payloads_are_rejected() {
+        let message = |name: &str, text: &str| {
+            let (_folder, path) = temp_file(name, text);
+            match PayloadInput::read(Some(&path), None, None) {
+                Err(CliFailure::InvalidInput(message)) => message,
                 other => panic!("{other:?}"),
             }
         };
-        assert!(says("a.json", "{\"a\":1,\"a\":2}").contains("a.json: the key `a` appears twice"));
-        assert!(says("a.json", "{").contains("isn't valid JSON"));
-        let (_folder, path) = file("a.bin", "");
+        assert!(message("a.json", "{\"a\":1,\"a\":2}").contains("a.json: the key `a` appears twice"));
+        assert!(message("a.json", "{").contains("isn't valid JSON"));
+        let (_folder, path) = temp_file("a.bin", "");
         std::fs::write(&path, [0xff, 0xfe]).unwrap();
-        assert!(Payload::read(Some(&path), None, None).is_err());
+        assert!(PayloadInput::read(Some(&path), None, None).is_err());
     }
 }

@@ -1,9 +1,9 @@
 //! `countersign review approve|reject REQUEST`: submits a review. Requires a login, not an API token.
 
-use crate::client::{Client, Failure, Place};
-use crate::login::confirmed;
-use crate::output::{Output, json};
-use crate::request::{Named, find, print_request};
+use crate::client::{CliFailure, Client, ConnectionArgs};
+use crate::login::with_step_up;
+use crate::output::{OutputFormat, write_json};
+use crate::request::{RequestSelector, print_request, resolve_request_id};
 use crate::{Streams, exit, value_or_status};
 use governance::request::Verdict;
 use governance::wire::requests::{RequestView, ReviewBody};
@@ -15,7 +15,7 @@ use std::io;
 pub struct Args {
     #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
-    request: Named,
+    request: RequestSelector,
     #[arg(help = t!(help.review_comment))]
     #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT")]
     comment: String,
@@ -27,38 +27,38 @@ pub struct Args {
     on_behalf_of: Option<String>,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
-    place: Place,
+    place: ConnectionArgs,
 }
 
 /// Submits the review and prints the request.
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::in_person(&args.place);
-    let got = got.and_then(|client| Ok((reviewed(verdict, args, &client)?, client.now())));
-    let newer = match &got {
-        Err(Failure::Refused(problem)) => problem.superseded_by.clone(),
+    let result = Client::for_session(&args.place);
+    let result = result.and_then(|client| Ok((submit_review(verdict, args, &client)?, client.now())));
+    let newer = match &result {
+        Err(CliFailure::Refused(problem)) => problem.superseded_by.clone(),
         _ => None,
     };
-    match value_or_status(got, streams)? {
+    match value_or_status(result, streams)? {
         Err(status) => {
             if let Some(newer) = newer {
                 writeln!(streams.err, "  {}", t!(requests.superseded_hint, number = newer.number))?;
             }
             return Ok(status);
         }
-        Ok((request, _)) if args.output == Output::Json => json(streams.out, &request)?,
+        Ok((request, _)) if args.output == OutputFormat::Json => write_json(streams.out, &request)?,
         Ok((request, now)) => print_request(&request, now, streams.out)?,
     }
-    Ok(exit::DONE)
+    Ok(exit::SUCCESS)
 }
 
-fn reviewed(verdict: Verdict, args: &Args, client: &Client) -> Result<RequestView, Failure> {
+fn submit_review(verdict: Verdict, args: &Args, client: &Client) -> Result<RequestView, CliFailure> {
     let body = ReviewBody {
         superseded_by: args.superseded_by,
         on_behalf_of: args.on_behalf_of.clone(),
         ..ReviewBody::new(verdict, args.comment.clone())
     };
-    let path = format!("/requests/{}/reviews", find(client, args.request)?);
-    confirmed(client, || client.post(&path, &body))
+    let path = format!("/requests/{}/reviews", resolve_request_id(client, args.request)?);
+    with_step_up(client, || client.post(&path, &body))
 }

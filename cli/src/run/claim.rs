@@ -1,21 +1,21 @@
 //! Step 3 of `run`: claims the approved request. A request can be claimed only once.
 
-use super::Run;
-use super::command::Ended;
-use super::interrupts::Came;
-use crate::client::Failure;
+use super::RunContext;
+use super::command::CommandResult;
+use super::interrupts::WaitResult;
+use crate::client::CliFailure;
 use crate::exit;
 use crate::output::{RED, YELLOW};
-use crate::request_args::{Recheck, random_key};
+use crate::request_args::{RecheckResult, random_idempotency_key};
 use governance::ids::ClaimId;
 use governance::wire::requests::{ClaimBody, ClaimView};
 use governance::{StateName, Violation};
 use std::time::{Duration, Instant};
 
 /// The time to keep waiting for the claim's response after a signal.
-const AFTER_SIGNAL: Duration = Duration::from_secs(5);
+const SIGNAL_GRACE_PERIOD: Duration = Duration::from_secs(5);
 
-impl Run<'_> {
+impl RunContext<'_> {
     /// Claims the request. Returns `None` if it needs approval again.
     ///
     /// Retrying is safe: if a response was lost, the idempotency key returns the same claim. The key is unique to this
@@ -23,84 +23,85 @@ impl Run<'_> {
     pub(super) fn claim(&mut self) -> Result<Option<ClaimId>, u8> {
         let Some(request) = &self.request else { return Err(exit::UNREACHABLE) };
         let (id, approved) = (request.id, request.payload.digest);
-        let Recheck { digest: payload_digest, changed } =
-            self.inputs.recheck(approved).map_err(|failure| self.failed(&failure))?;
-        let ((client, watch), key) = (self.insistent(), random_key());
+        let RecheckResult { digest: payload_digest, changed } =
+            self.inputs.recheck(approved).map_err(|failure| self.print_failure(&failure))?;
+        let ((client, retrier), key) = (self.retrying_client(), random_idempotency_key());
         let (path, body) =
             (format!("/requests/{id}/claim"), ClaimBody { payload_digest, allow_older: self.args.allow_older });
-        let job =
-            self.interrupts.start(move || -> Result<ClaimView, Failure> { client.insist(&path, Some(&key), &body) });
-        let (mut signal, mut until) = (None, None);
-        let answer = loop {
+        let task = self.interrupts.spawn(move || -> Result<ClaimView, CliFailure> {
+            client.post_retrying_conflicts(&path, Some(&key), &body)
+        });
+        let (mut signal, mut deadline) = (None, None);
+        let response = loop {
             let progress = &mut self.progress;
-            let came = self.interrupts.wait(&job, until, || {
-                progress.draw(&watch.trouble().unwrap_or_else(|| t!(run.claiming).to_owned()));
+            let event = self.interrupts.wait(&task, deadline, || {
+                progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.claiming).to_owned()));
             });
-            match (came, signal) {
-                (Came::Done(answer), _) => break answer,
-                (Came::Signal(came), None) => {
-                    watch.give_up();
-                    (signal, until) = (Some(came), Some(Instant::now() + AFTER_SIGNAL));
+            match (event, signal) {
+                (WaitResult::Done(response), _) => break response,
+                (WaitResult::Signal(event), None) => {
+                    retrier.cancel();
+                    (signal, deadline) = (Some(event), Some(Instant::now() + SIGNAL_GRACE_PERIOD));
                 }
                 (_, signal) => {
-                    self.unknown();
-                    return Err(signal.map_or(exit::UNREACHABLE, |signal| exit::of_signal(signal.number)));
+                    self.warn_claim_state_unknown();
+                    return Err(signal.map_or(exit::UNREACHABLE, |signal| exit::from_signal(signal.number)));
                 }
             }
         };
-        match (answer, signal) {
+        match (response, signal) {
             (Ok(claim), None) => Ok(Some(claim.claim_id)),
             (Ok(claim), Some(signal)) => {
-                let ended = Ended::not_begun(signal.number);
-                self.report(claim.claim_id, &ended);
-                Err(ended.status)
+                let result = CommandResult::interrupted_before_start(signal.number);
+                self.report(claim.claim_id, &result);
+                Err(result.status)
             }
-            (Err(failure), signal) => match self.refused(&failure, &changed) {
-                Err(status) => Err(signal.map_or(status, |signal| exit::of_signal(signal.number))),
-                Ok(()) => signal.map_or(Ok(None), |signal| self.interrupted(signal).map(|()| None)),
+            (Err(failure), signal) => match self.handle_claim_failure(&failure, &changed) {
+                Err(status) => Err(signal.map_or(status, |signal| exit::from_signal(signal.number))),
+                Ok(()) => signal.map_or(Ok(None), |signal| self.handle_interrupt(signal).map(|()| None)),
             },
         }
     }
 
     /// Prints why the claim failed. Returns `Ok` if the request needs new approvals, so the run should wait again.
-    fn refused(&mut self, failure: &Failure, changed: &[String]) -> Result<(), u8> {
-        if matches!(failure, Failure::Away { .. }) {
-            let status = self.failed(failure);
-            self.unknown();
+    fn handle_claim_failure(&mut self, failure: &CliFailure, changed: &[String]) -> Result<(), u8> {
+        if matches!(failure, CliFailure::Unavailable { .. }) {
+            let status = self.print_failure(failure);
+            self.warn_claim_state_unknown();
             return Err(status);
         }
         // An executor took over during the wait. The notice about that replaces the refusal.
         if failure.code() == "executor-in-charge" {
-            self.look();
-            if self.in_other_hands() {
-                return Err(exit::EXECUTOR);
+            self.refresh_request();
+            if self.warn_if_run_by_executor() {
+                return Err(exit::RUN_BY_EXECUTOR);
             }
         }
-        let status = self.failed(failure);
-        if let Failure::Refused(problem) = failure
+        let status = self.print_failure(failure);
+        if let CliFailure::Refused(problem) = failure
             && problem.violations.iter().any(Violation::is_newer_released)
         {
-            self.progress.say(t!(run.allow_older_hint));
+            self.progress.log(t!(run.allow_older_hint));
         }
         for file in changed {
-            self.progress.say(&t!(run.payload_changed_hint, file));
+            self.progress.log(&t!(run.payload_changed_hint, file));
         }
-        self.look();
+        self.refresh_request();
         match self.request.as_ref().map(|request| request.state) {
             Some(StateName::Pending) => {
-                self.progress.say(&t!(run.approval_invalid, YELLOW));
+                self.progress.log(&t!(run.approval_invalid, YELLOW));
                 Ok(())
             }
             Some(StateName::Rejected | StateName::Expired | StateName::Cancelled) => self.wait(),
             _ => {
-                self.progress.say(t!(run.not_run));
+                self.progress.log(t!(run.not_run));
                 Err(status)
             }
         }
     }
 
-    fn unknown(&mut self) {
+    fn warn_claim_state_unknown(&mut self) {
         let url = self.request.as_ref().map_or_else(String::new, |request| request.url.clone());
-        self.progress.say(&t!(run.claim_lost, RED, url));
+        self.progress.log(&t!(run.claim_lost, RED, url));
     }
 }

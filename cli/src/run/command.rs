@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 
 #[derive(Debug, PartialEq, Eq)]
-pub struct Ended {
+pub struct CommandResult {
     /// The exit status for `countersign` itself.
     pub status: u8,
     pub succeeded: bool,
@@ -18,9 +18,9 @@ pub struct Ended {
     pub detail: String,
 }
 
-impl Ended {
+impl CommandResult {
     /// Names only the program in the detail, because arguments can contain secrets.
-    pub fn of(program: &OsStr, status: ExitStatus) -> Self {
+    pub fn from_exit_status(program: &OsStr, status: ExitStatus) -> Self {
         let program = Path::new(program).file_name().unwrap_or(program).display();
         match (status.code(), status.signal()) {
             (Some(code), _) => Self {
@@ -32,17 +32,17 @@ impl Ended {
                 let number = signal.unwrap_or_default();
                 let name = signal_hook::low_level::signal_name(number).unwrap_or(t!(run.unknown_signal));
                 let detail = t!(run.ended_by_signal, program, signal = name, number);
-                Self { status: exit::of_signal(number), succeeded: false, detail }
+                Self { status: exit::from_signal(number), succeeded: false, detail }
             }
         }
     }
 
-    pub fn not_begun(signal: i32) -> Self {
+    pub fn interrupted_before_start(signal: i32) -> Self {
         let detail = t!(run.interrupted_before_start).to_owned();
-        Self { status: exit::of_signal(signal), succeeded: false, detail }
+        Self { status: exit::from_signal(signal), succeeded: false, detail }
     }
 
-    pub fn not_started(program: &OsStr, error: &io::Error) -> Self {
+    pub fn from_spawn_error(program: &OsStr, error: &io::Error) -> Self {
         let status = if error.kind() == ErrorKind::NotFound { exit::NOT_FOUND } else { exit::NOT_EXECUTABLE };
         let program = Path::new(program).file_name().unwrap_or(program).display();
         Self { status, succeeded: false, detail: t!(run.not_started, program, error) }
@@ -51,7 +51,7 @@ impl Ended {
 
 /// Checks that a program exists and is executable, by its path or in `PATH`. Fails with the exit status and message
 /// that a shell would give.
-pub fn check(program: &OsStr) -> Result<(), (u8, String)> {
+pub fn check_executable(program: &OsStr) -> Result<(), (u8, String)> {
     let mut candidates: Vec<PathBuf> = if program.as_encoded_bytes().contains(&b'/') {
         vec![program.into()]
     } else {
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_status_is_the_commands_or_128_and_the_signal() {
+    fn status_is_the_exit_code_or_128_plus_the_signal() {
         let program = OsStr::new("./a/deploy.sh");
         // Raw wait(2) values: the exit code is in the second byte, and the signal in the first.
         let table = [
@@ -83,14 +83,14 @@ mod tests {
             (9, 137, false, "deploy.sh was ended by SIGKILL (9)"),
         ];
         for (raw, status, succeeded, detail) in table {
-            let ended = Ended { status, succeeded, detail: detail.to_owned() };
-            assert_eq!(Ended::of(program, ExitStatus::from_raw(raw)), ended);
+            let ended = CommandResult { status, succeeded, detail: detail.to_owned() };
+            assert_eq!(CommandResult::from_exit_status(program, ExitStatus::from_raw(raw)), ended);
         }
     }
 
     #[test]
-    fn a_program_is_found_as_a_shell_finds_it() {
-        let status = |program: &str| check(OsStr::new(program)).err().map(|(status, _)| status);
+    fn program_lookup_matches_the_shell() {
+        let status = |program: &str| check_executable(OsStr::new(program)).err().map(|(status, _)| status);
         assert_eq!(["sh", "/bin/sh"].map(status), [None; 2]);
         assert_eq!(["no-such-program", "./no-such-program", "/bin"].map(status), [Some(exit::NOT_FOUND); 3]);
         assert_eq!(status("./Cargo.toml"), Some(exit::NOT_EXECUTABLE));

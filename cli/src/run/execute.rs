@@ -1,10 +1,10 @@
 //! Step 4 of `run`: runs COMMAND once.
 
-use super::Run;
-use super::command::Ended;
+use super::RunContext;
+use super::command::CommandResult;
 use crate::exit;
-use crate::output::Output;
-use crate::request_args::Recheck;
+use crate::output::OutputFormat;
+use crate::request_args::RecheckResult;
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::consts::SIGCHLD;
 use std::ffi::OsString;
@@ -14,27 +14,27 @@ use std::thread;
 use std::time::Duration;
 
 /// The interval for checking whether COMMAND has exited, in case its SIGCHLD was merged with another signal.
-const LOOK: Duration = Duration::from_secs(1);
+const EXIT_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-impl Run<'_> {
+impl RunContext<'_> {
     /// Runs COMMAND until it exits, and forwards signals to it.
-    pub(super) fn execute(&mut self) -> Ended {
+    pub(super) fn execute(&mut self) -> CommandResult {
         let Some((program, args)) = self.args.command.split_first() else {
-            return Ended { status: 0, succeeded: true, detail: String::new() };
+            return CommandResult { status: 0, succeeded: true, detail: String::new() };
         };
         if let Some(detail) = self.changed_since_claim() {
-            return Ended { status: exit::REFUSED, succeeded: false, detail };
+            return CommandResult { status: exit::REFUSED, succeeded: false, detail };
         }
-        if let Some(signal) = self.stopped() {
-            return Ended::not_begun(signal);
+        if let Some(signal) = self.pending_signal() {
+            return CommandResult::interrupted_before_start(signal);
         }
-        self.progress.say(&t!(run.claimed, program = program.display()));
-        let ended = self.spawn(program, args).and_then(|child| self.attend(child));
+        self.progress.log(&t!(run.claimed, program = program.display()));
+        let ended = self.spawn(program, args).and_then(|child| self.wait_for_child(child));
         match ended {
-            Ok(status) => Ended::of(program, status),
+            Ok(status) => CommandResult::from_exit_status(program, status),
             Err(error) => {
-                let ended = Ended::not_started(program, &error);
-                self.progress.say(&ended.detail);
+                let ended = CommandResult::from_spawn_error(program, &error);
+                self.progress.log(&ended.detail);
                 ended
             }
         }
@@ -44,15 +44,15 @@ impl Run<'_> {
     /// if any changed or can't be read.
     fn changed_since_claim(&self) -> Option<String> {
         match self.inputs.recheck(self.request.as_ref()?.payload.digest) {
-            Ok(Recheck { changed, .. }) if changed.is_empty() => None,
-            Ok(Recheck { changed, .. }) => Some(t!(run.changed_after_claim, files = changed.join(", "))),
+            Ok(RecheckResult { changed, .. }) if changed.is_empty() => None,
+            Ok(RecheckResult { changed, .. }) => Some(t!(run.changed_after_claim, files = changed.join(", "))),
             Err(_) => Some(t!(run.unreadable_after_claim).to_owned()),
         }
     }
 
     /// Returns a signal that arrived after the claim but before COMMAND started.
-    fn stopped(&self) -> Option<i32> {
-        while let Some(signal) = self.interrupts.signal(Duration::ZERO) {
+    fn pending_signal(&self) -> Option<i32> {
+        while let Some(signal) = self.interrupts.next_signal(Duration::ZERO) {
             if signal.number != SIGCHLD {
                 return Some(signal.number);
             }
@@ -70,10 +70,10 @@ impl Run<'_> {
                 .env("COUNTERSIGN_REQUEST_URL", &request.url)
                 .env("COUNTERSIGN_PAYLOAD_DIGEST", request.payload.digest.to_string());
         }
-        if self.args.output == Output::Json {
+        if self.args.output == OutputFormat::Json {
             command.stdout(io::stderr());
         }
-        let Some(text) = self.inputs.payload.piped() else { return command.spawn() };
+        let Some(text) = self.inputs.payload.piped_text() else { return command.spawn() };
         let mut child = command.stdin(Stdio::piped()).spawn()?;
         if let Some(mut stdin) = child.stdin.take() {
             let text = text.to_owned();
@@ -85,13 +85,13 @@ impl Run<'_> {
 
     /// Waits for COMMAND to exit. Forwards only signals that a process sent, because the terminal's signals already
     /// reach COMMAND directly.
-    fn attend(&self, mut child: Child) -> io::Result<std::process::ExitStatus> {
+    fn wait_for_child(&self, mut child: Child) -> io::Result<std::process::ExitStatus> {
         loop {
             if let Some(status) = child.try_wait()? {
                 return Ok(status);
             }
-            let Some(signal) = self.interrupts.signal(LOOK) else { continue };
-            if signal.number == SIGCHLD || !signal.sent {
+            let Some(signal) = self.interrupts.next_signal(EXIT_POLL_INTERVAL) else { continue };
+            if signal.number == SIGCHLD || !signal.from_process {
                 continue;
             }
             let process = i32::try_from(child.id()).ok().and_then(Pid::from_raw);

@@ -7,15 +7,15 @@ mod claim;
 mod command;
 mod execute;
 mod interrupts;
-mod leave;
+mod on_interrupt;
 mod open;
 mod report;
 mod wait;
 
-use crate::client::{Client, Failure, Patience, Server};
-use crate::output::{Output, YELLOW, harmless, json};
-use crate::progress::Progress;
-use crate::request_args::{Inputs, RequestArgs};
+use crate::client::{CliFailure, Client, Retrier, ServerArgs};
+use crate::output::{OutputFormat, YELLOW, sanitize, write_json};
+use crate::progress::ProgressWriter;
+use crate::request_args::{RequestArgs, RequestInputs};
 use crate::{Streams, exit, value_or_status};
 use clap::ValueEnum;
 use governance::wire::executors::ExecutorRef;
@@ -56,11 +56,11 @@ pub struct Args {
     on_interrupt: Option<OnInterrupt>,
     #[arg(help = t!(help.run_output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
     #[command(flatten)]
     request: RequestArgs,
     #[command(flatten)]
-    server: Server,
+    server: ServerArgs,
 }
 
 /// Whether to cancel the request or leave it open when a signal interrupts the wait.
@@ -73,26 +73,26 @@ enum OnInterrupt {
 }
 
 /// The state that the steps of a run share.
-struct Run<'a> {
+struct RunContext<'a> {
     args: &'a Args,
     client: Client,
-    inputs: Inputs,
+    inputs: RequestInputs,
     interrupts: Interrupts,
-    progress: Progress<'a>,
+    progress: ProgressWriter<'a>,
     /// The latest known state of the request.
     request: Option<RequestView>,
 }
 
 /// Runs all steps and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let ready = ready(args).and_then(|()| Ok((Client::new(&args.server)?, inputs(args)?)));
+    let ready = validate_action(args).and_then(|()| Ok((Client::new(&args.server)?, read_inputs(args)?)));
     let (client, inputs) = match value_or_status(ready, streams)? {
         Ok(ready) => ready,
         Err(status) => return Ok(status),
     };
     // With --wait-only, a later job runs COMMAND, perhaps on another machine.
     let program = args.command.first().filter(|_| !(args.wait_only && args.bind_command));
-    if let Some((status, message)) = program.and_then(|program| command::check(program).err()) {
+    if let Some((status, message)) = program.and_then(|program| command::check_executable(program).err()) {
         // Fail before anyone is asked to approve a command that can't start.
         writeln!(streams.err, "{message}")?;
         return Ok(status);
@@ -101,61 +101,61 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         writeln!(streams.err, "{warning}")?;
     }
     let interrupts = Interrupts::listen()?;
-    let progress = Progress::new(&mut *streams.err, streams.terminal);
-    let mut run = Run { args, client, inputs, interrupts, progress, request: None };
-    let status = run.walk().unwrap_or_else(|status| status);
+    let progress = ProgressWriter::new(&mut *streams.err, streams.is_terminal);
+    let mut run = RunContext { args, client, inputs, interrupts, progress, request: None };
+    let status = run.run_steps().unwrap_or_else(|status| status);
     let request = run.request.take();
     drop(run);
-    if let (Output::Json, Some(request)) = (args.output, request) {
+    if let (OutputFormat::Json, Some(request)) = (args.output, request) {
         // Keep COMMAND's exit status even if stdout was closed.
-        let _ = json(streams.out, &request);
+        let _ = write_json(streams.out, &request);
     }
     Ok(status)
 }
 
 /// Rejects actions that Countersign runs itself, before a request is opened.
-fn ready(args: &Args) -> Result<(), Failure> {
+fn validate_action(args: &Args) -> Result<(), CliFailure> {
     if args.request.executor() == Executor::Countersign {
-        return Err(Failure::Unusable(t!(run.runs_by_itself, action = args.request.action())));
+        return Err(CliFailure::InvalidInput(t!(run.runs_by_itself, action = args.request.action_key())));
     }
     Ok(())
 }
 
-fn inputs(args: &Args) -> Result<Inputs, Failure> {
+fn read_inputs(args: &Args) -> Result<RequestInputs, CliFailure> {
     let text = |argument: &OsString| {
-        let not_text = || Failure::Unusable(t!(run.argument_not_text, argument = argument.display()));
+        let not_text = || CliFailure::InvalidInput(t!(run.argument_not_text, argument = argument.display()));
         argument.to_str().map(str::to_owned).ok_or_else(not_text)
     };
     let command = args.command.iter().filter(|_| args.bind_command).map(text).collect::<Result<_, _>>()?;
-    let inputs = args.request.inputs(command)?;
+    let inputs = args.request.read_inputs(command)?;
     if let Some(file) = inputs.payload.drained_pipe()
         && args
             .command
             .iter()
             .any(|argument| argument == file || argument.to_string_lossy().ends_with(&format!("={file}")))
     {
-        return Err(Failure::Unusable(t!(requests.pipe_used_twice, file)));
+        return Err(CliFailure::InvalidInput(t!(requests.pipe_used_twice, file)));
     }
     Ok(inputs)
 }
 
-impl Run<'_> {
-    fn walk(&mut self) -> Result<u8, u8> {
+impl RunContext<'_> {
+    fn run_steps(&mut self) -> Result<u8, u8> {
         self.open()?;
         // With --wait-only, a later run executes the request.
-        if (self.args.wait_only || !self.args.command.is_empty()) && self.in_other_hands() {
-            return Err(exit::EXECUTOR);
+        if (self.args.wait_only || !self.args.command.is_empty()) && self.warn_if_run_by_executor() {
+            return Err(exit::RUN_BY_EXECUTOR);
         }
         if self.args.wait_only || self.args.command.is_empty() {
             self.wait()?;
-            return if self.is_blocked() { Err(exit::REFUSED) } else { Ok(exit::DONE) };
+            return if self.is_blocked() { Err(exit::REFUSED) } else { Ok(exit::SUCCESS) };
         }
         loop {
             self.wait()?;
             if let Some(claim) = self.claim()? {
-                let ended = self.execute();
-                self.report(claim, &ended);
-                return Ok(ended.status);
+                let result = self.execute();
+                self.report(claim, &result);
+                return Ok(result.status);
             }
         }
     }
@@ -167,24 +167,24 @@ impl Run<'_> {
     }
 
     /// Returns whether a webhook executor runs the request, and prints a notice if so.
-    fn in_other_hands(&mut self) -> bool {
+    fn warn_if_run_by_executor(&mut self) -> bool {
         let Some(request) = &self.request else { return false };
         let Some(ExecutorRef { of, host, .. }) = &request.executor else { return false };
-        let (of, host, number) = (harmless(of), harmless(host), request.number);
-        self.progress.say(&t!(run.executor_runs_it, YELLOW, owner = of, host, number));
+        let (of, host, number) = (sanitize(of), sanitize(host), request.number);
+        self.progress.log(&t!(run.executor_runs_it, YELLOW, owner = of, host, number));
         true
     }
 
     /// Returns a client that retries for the `--patience` duration, and its retrier for reading the status or
     /// cancelling.
-    fn insistent(&self) -> (Client, Patience) {
-        let patience = Patience::new(self.args.patience);
-        (self.client.patient(&patience), patience)
+    fn retrying_client(&self) -> (Client, Retrier) {
+        let retrier = Retrier::new(self.args.patience);
+        (self.client.with_retrier(&retrier), retrier)
     }
 
     /// Prints a failure and returns its exit status.
-    fn failed(&mut self, failure: &Failure) -> u8 {
+    fn print_failure(&mut self, failure: &CliFailure) -> u8 {
         // The exit status is the same even if printing fails.
-        failure.tell(self.progress.err()).unwrap_or_else(|_| failure.status())
+        failure.print(self.progress.err()).unwrap_or_else(|_| failure.exit_status())
     }
 }

@@ -1,60 +1,60 @@
 //! Step 1 of `run`: opens the request.
 
-use super::Run;
-use super::interrupts::Came;
-use crate::client::Failure;
+use super::RunContext;
+use super::interrupts::WaitResult;
+use crate::client::CliFailure;
 use crate::exit;
-use crate::output::{BOLD, YELLOW, harmless};
-use crate::progress::{not_covered, superseded};
+use crate::output::{BOLD, YELLOW, sanitize};
+use crate::progress::{superseded_notice, token_not_covered_notice};
 use governance::StateName;
 use governance::wire::requests::RequestView;
 
-impl Run<'_> {
+impl RunContext<'_> {
     /// Opens the request, or finds the one with the same idempotency key, and prints its URL.
     ///
     /// A lost connection is safe: a retry with the same key returns the request that was already opened.
     pub(super) fn open(&mut self) -> Result<(), u8> {
-        let (client, watch) = self.insistent();
-        let (body, key) = (self.args.request.body(&self.inputs, &client), self.args.request.key());
-        let job = self.interrupts.start({
+        let (client, retrier) = self.retrying_client();
+        let (body, key) = (self.args.request.body(&self.inputs, &client), self.args.request.idempotency_key());
+        let task = self.interrupts.spawn({
             let key = key.clone();
-            move || client.post_once::<RequestView>("/requests", &key, &body)
+            move || client.post_idempotent::<RequestView>("/requests", &key, &body)
         });
         let progress = &mut self.progress;
-        let came = self.interrupts.wait(&job, None, || {
-            progress.draw(&watch.trouble().unwrap_or_else(|| t!(run.opening).to_owned()));
+        let event = self.interrupts.wait(&task, None, || {
+            progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.opening).to_owned()));
         });
-        match came {
-            Came::Done(Ok(request)) => {
-                self.opened(request);
+        match event {
+            WaitResult::Done(Ok(request)) => {
+                self.handle_opened(request);
                 Ok(())
             }
-            Came::Done(Err(failure)) => {
-                let status = self.failed(&failure);
-                if matches!(&failure, Failure::Refused(problem) if problem.detail.contains("Idempotency-Key")) {
-                    self.progress.say(t!(run.differs_from_first_run));
+            WaitResult::Done(Err(failure)) => {
+                let status = self.print_failure(&failure);
+                if matches!(&failure, CliFailure::Refused(problem) if problem.detail.contains("Idempotency-Key")) {
+                    self.progress.log(t!(run.differs_from_first_run));
                 }
                 Err(status)
             }
-            Came::Signal(signal) => {
-                self.progress.say(&t!(run.interrupted_opening, key));
-                Err(exit::of_signal(signal.number))
+            WaitResult::Signal(signal) => {
+                self.progress.log(&t!(run.interrupted_opening, key));
+                Err(exit::from_signal(signal.number))
             }
-            Came::Late => Err(exit::UNREACHABLE),
+            WaitResult::TimedOut => Err(exit::UNREACHABLE),
         }
     }
 
-    fn opened(&mut self, request: RequestView) {
+    fn handle_opened(&mut self, request: RequestView) {
         let RequestView { number, url, action, target, finish, state, .. } = &request;
-        self.progress.say(&t!(run.opened, number, action, target = harmless(&target.name), BOLD, url));
+        self.progress.log(&t!(run.opened, number, action, target = sanitize(&target.name), BOLD, url));
         let finish = finish.as_ref().filter(|finish| !finish.members.is_empty());
         if let (StateName::Pending, Some(finish)) = (state, finish) {
-            self.progress.say(&t!(requests.can_be_approved_by, approvers = harmless(&finish.says)));
+            self.progress.log(&t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)));
         }
-        if let Some(says) = not_covered(&request) {
-            self.progress.say(&format!("{YELLOW}{says}{YELLOW:#}"));
+        if let Some(notice) = token_not_covered_notice(&request) {
+            self.progress.log(&format!("{YELLOW}{notice}{YELLOW:#}"));
         }
-        superseded(&request).iter().for_each(|says| self.progress.say(says));
+        superseded_notice(&request).iter().for_each(|notice| self.progress.log(notice));
         self.request = Some(request);
     }
 }

@@ -1,66 +1,73 @@
 //! Step 5 of `run`: reports COMMAND's result to the server.
 
-use super::Run;
-use super::command::Ended;
-use super::interrupts::Came;
-use crate::client::{Client, Failure};
+use super::RunContext;
+use super::command::CommandResult;
+use super::interrupts::WaitResult;
+use crate::client::{CliFailure, Client};
 use crate::output::{GREEN, RED};
 use governance::StateName;
 use governance::ids::{ClaimId, RequestId};
 use governance::wire::requests::{ClaimState, RequestView, ResultBody, ResultStatus};
 
-impl Run<'_> {
+impl RunContext<'_> {
     /// Reports the result, with retries. If that fails, prints an error but keeps the exit status, because COMMAND has
     /// already run.
-    pub(super) fn report(&mut self, claim_id: ClaimId, ended: &Ended) {
+    pub(super) fn report(&mut self, claim_id: ClaimId, result: &CommandResult) {
         let Some(id) = self.request.as_ref().map(|request| request.id) else { return };
-        let status = if ended.succeeded { ResultStatus::Succeeded } else { ResultStatus::Failed };
-        let body = ResultBody { claim_id, status, detail: ended.detail.clone() };
-        let ((client, watch), path) = (self.insistent(), format!("/requests/{id}/result"));
-        let job = self.interrupts.start(move || {
+        let status = if result.succeeded { ResultStatus::Succeeded } else { ResultStatus::Failed };
+        let body = ResultBody { claim_id, status, detail: result.detail.clone() };
+        let ((client, retrier), path) = (self.retrying_client(), format!("/requests/{id}/result"));
+        let task = self.interrupts.spawn(move || {
             // The server refuses a duplicate report, which happens if the first response was lost.
-            client.insist(&path, None, &body).or_else(|failure| arrived(&client, id, &body, failure))
+            client
+                .post_retrying_conflicts(&path, None, &body)
+                .or_else(|failure| accept_if_already_reported(&client, id, &body, failure))
         });
         let progress = &mut self.progress;
-        let came = loop {
-            let came = self.interrupts.wait(&job, None, || {
-                progress.draw(&watch.trouble().unwrap_or_else(|| t!(run.reporting).to_owned()));
+        let event = loop {
+            let event = self.interrupts.wait(&task, None, || {
+                progress.draw_status(&retrier.status_message().unwrap_or_else(|| t!(run.reporting).to_owned()));
             });
-            match came {
-                Came::Signal(_) => watch.give_up(),
-                Came::Done(answer) => break answer,
-                Came::Late => {}
+            match event {
+                WaitResult::Signal(_) => retrier.cancel(),
+                WaitResult::Done(response) => break response,
+                WaitResult::TimedOut => {}
             }
         };
-        match came {
+        match event {
             Ok(request) => {
-                let (colour, word) = if ended.succeeded { (GREEN, t!(run.succeeded)) } else { (RED, t!(run.failed)) };
-                self.progress.say(&t!(run.reported, colour, result = word, detail = ended.detail));
+                let (colour, word) = if result.succeeded { (GREEN, t!(run.succeeded)) } else { (RED, t!(run.failed)) };
+                self.progress.log(&t!(run.reported, colour, result = word, detail = result.detail));
                 self.request = Some(request);
             }
-            Err(failure) => self.lost(&failure, ended),
+            Err(failure) => self.warn_not_reported(&failure, result),
         }
     }
 
-    fn lost(&mut self, failure: &Failure, ended: &Ended) {
-        self.failed(failure);
+    fn warn_not_reported(&mut self, failure: &CliFailure, result: &CommandResult) {
+        self.print_failure(failure);
         let url = self.request.as_ref().map_or_else(String::new, |request| request.url.clone());
-        self.progress.say(&t!(run.not_reported, RED, detail = ended.detail, url));
+        self.progress.log(&t!(run.not_reported, RED, detail = result.detail, url));
     }
 }
 
 /// Returns the request if the server refused the result because it already has it. Otherwise returns `failure`.
-fn arrived(client: &Client, id: RequestId, sent: &ResultBody, failure: Failure) -> Result<RequestView, Failure> {
-    if !matches!(failure, Failure::Refused(_)) {
+fn accept_if_already_reported(
+    client: &Client,
+    id: RequestId,
+    sent: &ResultBody,
+    failure: CliFailure,
+) -> Result<RequestView, CliFailure> {
+    if !matches!(failure, CliFailure::Refused(_)) {
         return Err(failure);
     }
-    let ended = match sent.status {
+    let expected_state = match sent.status {
         ResultStatus::Succeeded => StateName::Succeeded,
         ResultStatus::Failed => StateName::Failed,
     };
-    let same = |claim: &ClaimState| claim.claim_id == sent.claim_id && claim.state == ended;
+    let is_same_result = |claim: &ClaimState| claim.claim_id == sent.claim_id && claim.state == expected_state;
     match client.get::<RequestView>(&format!("/requests/{id}"), &[]) {
-        Ok(seen) if seen.claim.as_ref().is_some_and(same) => Ok(seen),
+        Ok(latest) if latest.claim.as_ref().is_some_and(is_same_result) => Ok(latest),
         _ => Err(failure),
     }
 }

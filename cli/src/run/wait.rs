@@ -1,97 +1,105 @@
 //! Step 2 of `run`: waits until the request is decided.
 
-use super::Run;
-use super::interrupts::Came;
-use crate::client::Patience;
+use super::RunContext;
+use super::interrupts::WaitResult;
+use crate::client::Retrier;
 use crate::exit;
-use crate::output::{GREEN, RED, YELLOW, span};
-use crate::progress::{Change, blocked, changes, ending, overdue, standing};
-use crate::request::{can_pass, poll, status_of};
+use crate::output::{GREEN, RED, YELLOW, format_duration};
+use crate::progress::{
+    ProgressChange, blocked_reason, changes_between, describe_state, describe_timeout, status_summary,
+};
+use crate::request::{exit_status_for, is_temporarily_blocked, poll};
 use governance::StateName;
 use governance::wire::requests::RequestView;
 use std::time::{Duration, Instant};
 
 /// Short, because a refresh only adds detail and signals aren't handled while it runs.
-const GLANCE: Duration = Duration::from_secs(5);
+const REFRESH_RETRY_TIMEOUT: Duration = Duration::from_secs(5);
 
-impl Run<'_> {
+impl RunContext<'_> {
     /// Waits until the request is approved, and with `--wait-only` until it can run. Any other outcome is printed.
     pub(super) fn wait(&mut self) -> Result<(), u8> {
-        let began = Instant::now();
-        let until = self.args.timeout.map(|timeout| began + timeout);
-        let mut told = None;
+        let started_at = Instant::now();
+        let deadline = self.args.timeout.map(|timeout| started_at + timeout);
+        let mut last_blocked_reason = None;
         while let Some(request) = self.request.clone() {
-            let held_up = self.args.wait_only && can_pass(&request);
-            if request.state != StateName::Pending && !held_up {
-                return self.decided(&request);
+            let is_blocked = self.args.wait_only && is_temporarily_blocked(&request);
+            if request.state != StateName::Pending && !is_blocked {
+                return self.handle_decision(&request);
             }
-            let over = self.args.timeout.filter(|timeout| began.elapsed() >= *timeout);
-            if self.args.no_wait || over.is_some() {
-                let says = over.map_or_else(|| ending(&request), |timeout| overdue(&request, timeout));
-                self.progress.say(&format!("{YELLOW}{says}{YELLOW:#}"));
-                return Err(exit::WAITS);
+            let timed_out_after = self.args.timeout.filter(|timeout| started_at.elapsed() >= *timeout);
+            if self.args.no_wait || timed_out_after.is_some() {
+                let message = timed_out_after
+                    .map_or_else(|| describe_state(&request), |timeout| describe_timeout(&request, timeout));
+                self.progress.log(&format!("{YELLOW}{message}{YELLOW:#}"));
+                return Err(exit::PENDING);
             }
-            let stands = Some(blocked(&request));
-            if told != stands && !self.progress.live() {
-                self.say_standing(&request);
+            let summary = Some(blocked_reason(&request));
+            if last_blocked_reason != summary && !self.progress.is_live() {
+                self.log_status(&request);
             }
-            told = stands;
-            let ((client, watch), known) = (self.insistent(), request.clone());
-            let job = self.interrupts.start(move || poll(&client, &known, None));
+            last_blocked_reason = summary;
+            let ((client, retrier), known) = (self.retrying_client(), request.clone());
+            let task = self.interrupts.spawn(move || poll(&client, &known, None));
             let (progress, client) = (&mut self.progress, &self.client);
-            let came = self.interrupts.wait(&job, until, || {
-                let stands = watch.trouble().unwrap_or_else(|| standing(&request, client.now()));
-                progress.draw(&t!(run.waiting_live, duration = span(began.elapsed()), status = stands));
+            let event = self.interrupts.wait(&task, deadline, || {
+                let summary = retrier.status_message().unwrap_or_else(|| status_summary(&request, client.now()));
+                progress.draw_status(&t!(
+                    run.waiting_live,
+                    duration = format_duration(started_at.elapsed()),
+                    status = summary
+                ));
             });
-            match came {
-                Came::Done(Ok(seen)) => self.see(seen),
-                Came::Done(Err(failure)) => return Err(self.failed(&failure)),
-                Came::Signal(signal) => self.interrupted(signal)?,
-                Came::Late => {}
+            match event {
+                WaitResult::Done(Ok(latest)) => self.update_request(latest),
+                WaitResult::Done(Err(failure)) => return Err(self.print_failure(&failure)),
+                WaitResult::Signal(signal) => self.handle_interrupt(signal)?,
+                WaitResult::TimedOut => {}
             }
         }
         Err(exit::UNREACHABLE)
     }
 
     /// Stores the latest state of the request and prints the changes.
-    pub(super) fn see(&mut self, seen: RequestView) {
-        let before = self.request.replace(seen.clone());
-        for change in before.map(|before| changes(&before, &seen)).unwrap_or_default() {
+    pub(super) fn update_request(&mut self, latest: RequestView) {
+        let before = self.request.replace(latest.clone());
+        for change in before.map(|before| changes_between(&before, &latest)).unwrap_or_default() {
             match change {
-                Change::Said(says) => self.progress.say(&says),
-                Change::Standing if self.progress.live() => {}
-                Change::Standing => self.say_standing(&seen),
+                ProgressChange::Message(message) => self.progress.log(&message),
+                ProgressChange::MissingApprovals if self.progress.is_live() => {}
+                ProgressChange::MissingApprovals => self.log_status(&latest),
             }
         }
     }
 
     /// Fetches the request again. Ignores failures.
-    pub(super) fn look(&mut self) {
+    pub(super) fn refresh_request(&mut self) {
         if let Some(id) = self.request.as_ref().map(|request| request.id)
-            && let Ok(seen) = self.client.patient(&Patience::new(GLANCE)).get(&format!("/requests/{id}"), &[])
+            && let Ok(latest) =
+                self.client.with_retrier(&Retrier::new(REFRESH_RETRY_TIMEOUT)).get(&format!("/requests/{id}"), &[])
         {
-            self.see(seen);
+            self.update_request(latest);
         }
     }
 
-    fn say_standing(&mut self, request: &RequestView) {
-        let stands = standing(request, self.client.now());
-        self.progress.say(&t!(run.waiting, status = stands));
+    fn log_status(&mut self, request: &RequestView) {
+        let summary = status_summary(request, self.client.now());
+        self.progress.log(&t!(run.waiting, status = summary));
     }
 
     /// Prints the decision. Returns `Ok` if the request is approved, and the exit status otherwise.
-    fn decided(&mut self, request: &RequestView) -> Result<(), u8> {
-        let says = ending(request);
+    fn handle_decision(&mut self, request: &RequestView) -> Result<(), u8> {
+        let message = describe_state(request);
         if request.state == StateName::Approved {
             let colour = if request.blocked_by.is_empty() { GREEN } else { YELLOW };
-            self.progress.say(&format!("{colour}{says}{colour:#}"));
+            self.progress.log(&format!("{colour}{message}{colour:#}"));
             return Ok(());
         }
-        self.progress.say(&format!("{RED}{says}{RED:#}"));
-        match status_of(request.state) {
+        self.progress.log(&format!("{RED}{message}{RED:#}"));
+        match exit_status_for(request.state) {
             // Someone else has already claimed the request, so COMMAND must not run again.
-            exit::DONE => {
-                self.progress.say(t!(run.runs_only_once));
+            exit::SUCCESS => {
+                self.progress.log(t!(run.runs_only_once));
                 Err(exit::REFUSED)
             }
             status => Err(status),

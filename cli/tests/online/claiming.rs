@@ -1,167 +1,167 @@
 //! Tests of how `run` claims a request and reports the result. The command runs at most once.
 
-use crate::gate::{Gate, problem, violations};
-use crate::process::{Finish, Place};
+use crate::fake_server::{FakeServer, problem, violations};
+use crate::process::{RunToCompletion, Sandbox};
 use crate::stub::Reply;
 use serde_json::json;
 
 /// Returns a server with an approved request that drops the connection of the first call whose path ends with `suffix`.
 /// If `takes_effect` is set, the server handles that call before it drops the connection.
-fn faulty(end: &'static str, takes_effect: bool) -> Gate {
+fn dropping_first_call(suffix: &'static str, takes_effect: bool) -> FakeServer {
     let mut first = true;
-    let gate = Gate::new(move |asked, request| {
-        if !asked.line.ends_with(end) || !std::mem::take(&mut first) {
+    let server = FakeServer::new(move |call, request| {
+        if !call.line.ends_with(suffix) || !std::mem::take(&mut first) {
             return None;
         }
         if takes_effect {
-            request.answer(asked);
+            request.handle(call);
         }
-        Some(Reply::Cut)
+        Some(Reply::Disconnect)
     });
-    gate.request().view["state"] = json!("approved");
-    gate
+    server.request().view["state"] = json!("approved");
+    server
 }
 
 #[test]
-fn a_claim_that_did_not_arrive_is_made_again_and_the_command_runs_once() {
-    let gate = faulty("/claim", false);
-    let place = Place::new();
-    place.run(&gate, &[], "echo ran >> runs").done().expect(0, &[]);
-    assert_eq!((place.read("runs").unwrap().as_str(), gate.request().claims), ("ran\n", 1));
-    let keys = gate.stub.asked_for("POST", "/claim");
+fn lost_claim_is_retried_and_the_command_runs_once() {
+    let server = dropping_first_call("/claim", false);
+    let sandbox = Sandbox::new();
+    sandbox.run(&server, &[], "echo ran >> runs").finish().expect(0, &[]);
+    assert_eq!((sandbox.read("runs").unwrap().as_str(), server.request().claims), ("ran\n", 1));
+    let keys = server.stub.calls_to("POST", "/claim");
     assert_eq!(keys[0].header("idempotency-key"), keys[1].header("idempotency-key"));
-    let opened = gate.stub.asked_for("POST", "/requests");
+    let opened = server.stub.calls_to("POST", "/requests");
     assert_ne!(keys[0].header("idempotency-key"), opened[0].header("idempotency-key"));
 }
 
 #[test]
-fn a_claim_whose_answer_was_lost_is_given_again_and_the_command_runs_once() {
-    let gate = faulty("/claim", true);
-    let place = Place::new();
-    place.run(&gate, &[], "echo ran >> runs").done().expect(0, &["reported"]);
-    let request = gate.request();
-    assert_eq!((place.read("runs").unwrap().as_str(), request.claims, request.results.len()), ("ran\n", 1, 1));
+fn claim_with_a_lost_response_is_replayed_and_the_command_runs_once() {
+    let server = dropping_first_call("/claim", true);
+    let sandbox = Sandbox::new();
+    sandbox.run(&server, &[], "echo ran >> runs").finish().expect(0, &["reported"]);
+    let request = server.request();
+    assert_eq!((sandbox.read("runs").unwrap().as_str(), request.claims, request.results.len()), ("ran\n", 1, 1));
 }
 
 #[test]
-fn a_claim_that_the_server_undid_is_made_again() {
+fn claim_is_retried_after_a_conflict() {
     let mut first = true;
-    let gate = Gate::new(move |asked, _| {
-        let undone = asked.line.ends_with("/claim") && std::mem::take(&mut first);
+    let server = FakeServer::new(move |call, _| {
+        let undone = call.line.ends_with("/claim") && std::mem::take(&mut first);
         undone.then(|| problem("409 Conflict", "conflict", "somebody else was at it in the same moment"))
     });
-    gate.request().view["state"] = json!("approved");
-    Place::new().run(&gate, &[], "true").done().expect(0, &["reported"]);
-    assert_eq!(gate.request().claims, 1);
+    server.request().view["state"] = json!("approved");
+    Sandbox::new().run(&server, &[], "true").finish().expect(0, &["reported"]);
+    assert_eq!(server.request().claims, 1);
 }
 
 #[test]
-fn what_somebody_else_claimed_is_not_run() {
-    let gate = Gate::new(|asked, request| {
-        if asked.line.ends_with("/claim") {
+fn request_claimed_by_someone_else_is_not_run() {
+    let server = FakeServer::new(|call, request| {
+        if call.line.ends_with("/claim") {
             request.view["state"] = json!("executing");
         }
         None
     });
-    gate.request().view["state"] = json!("approved");
-    let place = Place::new();
-    let done = place.run(&gate, &[], "touch ran").done();
+    server.request().view["state"] = json!("approved");
+    let sandbox = Sandbox::new();
+    let done = sandbox.run(&server, &[], "touch ran").finish();
     done.expect(13, &["refused: this request has already been claimed", "COMMAND was not run"]);
-    assert_eq!(place.read("ran"), None);
+    assert_eq!(sandbox.read("ran"), None);
 }
 
 #[test]
-fn a_payload_that_changed_while_people_approved_is_refused() {
-    let place = Place::new();
-    let (payload, path) = (place.file("release.yaml", "image: api:1.4.2"), place.path("release.yaml"));
-    let gate = Gate::new(move |asked, request| {
-        if asked.is_look() {
+fn payload_changed_during_the_wait_is_refused() {
+    let sandbox = Sandbox::new();
+    let (payload, path) = (sandbox.write_file("release.yaml", "image: api:1.4.2"), sandbox.path("release.yaml"));
+    let server = FakeServer::new(move |call, request| {
+        if call.is_poll() {
             std::fs::write(&path, "image: api:6.6.6").unwrap();
             request.view["state"] = json!("approved");
         }
         None
     });
-    gate.request().digest = governance::Digest::of("image: api:1.4.2").to_string();
-    let done = place.run(&gate, &["--payload", &payload], "touch ran").done();
-    let says = [
+    server.request().digest = governance::Digest::compute("image: api:1.4.2").to_string();
+    let done = sandbox.run(&server, &["--payload", &payload], "touch ran").finish();
+    let expected = [
         "the payload isn't the one that was approved (payload-mismatch)",
         "release.yaml: was it written again after the approval?",
         "COMMAND was not run",
     ];
-    done.expect(13, &says);
-    assert_eq!((place.read("ran"), gate.request().claims), (None, 0));
+    done.expect(13, &expected);
+    assert_eq!((sandbox.read("ran"), server.request().claims), (None, 0));
 }
 
 #[test]
-fn an_approval_that_holds_no_longer_is_waited_for_again() {
+fn lost_quorum_resumes_the_wait() {
     let mut refused = false;
-    let gate = Gate::new(move |asked, request| {
-        if asked.line.ends_with("/claim") && !std::mem::replace(&mut refused, true) {
+    let server = FakeServer::new(move |call, request| {
+        if call.line.ends_with("/claim") && !std::mem::replace(&mut refused, true) {
             request.view["state"] = json!("pending");
             return Some(violations("quorum-lost", "Gate is no longer satisfied: needs 1 approval"));
         }
-        if asked.is_look() && request.looks >= 2 {
+        if call.is_poll() && request.polls >= 2 {
             request.view["state"] = json!("approved");
         }
         None
     });
-    gate.request().view["state"] = json!("approved");
-    let done = Place::new().run(&gate, &[], "true").done();
+    server.request().view["state"] = json!("approved");
+    let done = Sandbox::new().run(&server, &[], "true").finish();
     done.expect(0, &["Gate is no longer satisfied: needs 1 approval (quorum-lost)", "waiting again"]);
-    assert_eq!(gate.request().claims, 1);
+    assert_eq!(server.request().claims, 1);
 }
 
 #[test]
-fn an_approval_older_than_a_newer_run_is_claimed_where_that_is_meant() {
-    let gate = Gate::new(|asked, _| {
-        let meant = || serde_json::from_str::<serde_json::Value>(&asked.body).unwrap()["allowOlder"] == true;
-        let refuses = asked.line.ends_with("/claim") && !meant();
+fn request_older_than_the_last_run_needs_allow_older() {
+    let server = FakeServer::new(|call, _| {
+        let allows_older = || serde_json::from_str::<serde_json::Value>(&call.body).unwrap()["allowOlder"] == true;
+        let refuses = call.line.ends_with("/claim") && !allows_older();
         refuses.then(|| violations("newer-released", "#45 is newer and has already run"))
     });
-    gate.request().view["state"] = json!("approved");
-    let place = Place::new();
-    let says = ["(newer-released)", "to run it anyway, add --allow-older", "COMMAND was not run"];
-    place.run(&gate, &[], "touch ran").done().expect(13, &says);
-    assert_eq!(place.read("ran"), None);
-    place.run(&gate, &["--allow-older"], "touch ran").done().expect(0, &["reported"]);
+    server.request().view["state"] = json!("approved");
+    let sandbox = Sandbox::new();
+    let expected = ["(newer-released)", "to run it anyway, add --allow-older", "COMMAND was not run"];
+    sandbox.run(&server, &[], "touch ran").finish().expect(13, &expected);
+    assert_eq!(sandbox.read("ran"), None);
+    sandbox.run(&server, &["--allow-older"], "touch ran").finish().expect(0, &["reported"]);
 }
 
 #[test]
-fn what_expires_before_the_claim_ends_as_expired() {
-    let gate = Gate::new(|asked, request| {
-        if asked.line.ends_with("/claim") {
+fn request_that_expires_before_the_claim_exits_as_expired() {
+    let server = FakeServer::new(|call, request| {
+        if call.line.ends_with("/claim") {
             request.view["state"] = json!("expired");
         }
         None
     });
-    gate.request().view["state"] = json!("approved");
-    Place::new().run(&gate, &[], "true").done().expect(11, &["#42 expired"]);
+    server.request().view["state"] = json!("approved");
+    Sandbox::new().run(&server, &[], "true").finish().expect(11, &["#42 expired"]);
 }
 
 #[test]
-fn a_result_that_did_not_arrive_is_reported_again() {
+fn lost_result_is_reported_again() {
     for takes_effect in [false, true] {
-        let gate = faulty("/result", takes_effect);
-        let place = Place::new();
-        place
-            .run(&gate, &[], "echo ran >> runs; exit 5")
-            .done()
+        let server = dropping_first_call("/result", takes_effect);
+        let sandbox = Sandbox::new();
+        sandbox
+            .run(&server, &[], "echo ran >> runs; exit 5")
+            .finish()
             .expect(5, &["failed: sh ended with status 5; reported"]);
-        assert_eq!((place.read("runs").unwrap().as_str(), gate.request().results.len()), ("ran\n", 1));
+        assert_eq!((sandbox.read("runs").unwrap().as_str(), server.request().results.len()), ("ran\n", 1));
     }
 }
 
 #[test]
-fn a_result_that_cannot_be_reported_is_told_loudly_and_the_status_stays_the_commands() {
-    let gate = Gate::new(|asked, _| asked.line.ends_with("/result").then_some(Reply::Cut));
-    gate.request().view["state"] = json!("approved");
-    let done = Place::new().run(&gate, &["--patience", "1s"], "exit 5").done();
+fn unreported_result_prints_a_warning_and_keeps_the_exit_status() {
+    let server = FakeServer::new(|call, _| call.line.ends_with("/result").then_some(Reply::Disconnect));
+    server.request().view["state"] = json!("approved");
+    let done = Sandbox::new().run(&server, &["--patience", "1s"], "exit 5").finish();
     done.expect(5, &["THE RESULT WAS NOT REPORTED: sh ended with status 5", "not reachable"]);
-    let gate = Gate::new(|asked, _| {
-        asked.line.ends_with("/result").then(|| problem("404 Not Found", "claim-not-found", "claim not found"))
+    let server = FakeServer::new(|call, _| {
+        call.line.ends_with("/result").then(|| problem("404 Not Found", "claim-not-found", "claim not found"))
     });
-    gate.request().view["state"] = json!("approved");
-    Place::new().run(&gate, &[], "true").done().expect(0, &["THE RESULT WAS NOT REPORTED", "claim not found"]);
+    server.request().view["state"] = json!("approved");
+    Sandbox::new().run(&server, &[], "true").finish().expect(0, &["THE RESULT WAS NOT REPORTED", "claim not found"]);
 }
 
 fn executor() -> serde_json::Value {
@@ -169,31 +169,31 @@ fn executor() -> serde_json::Value {
 }
 
 #[test]
-fn what_a_webhook_executor_carries_out_is_not_run_and_that_is_said_at_once() {
-    let gate = Gate::new(|_, _| None);
-    gate.request().view["executor"] = executor();
-    let place = Place::new();
-    let says =
+fn request_with_a_webhook_executor_fails_immediately_without_running() {
+    let server = FakeServer::new(|_, _| None);
+    server.request().view["executor"] = executor();
+    let sandbox = Sandbox::new();
+    let expected =
         ["the webhook executor of project api at deploy.example.com runs this request", "request wait 42 --executed"];
-    let ways: [&[&str]; 2] = [&[], &["--wait-only", "--idempotency-key", "pipeline-7"]];
-    for options in ways {
-        place.run(&gate, options, "touch ran").done().expect(15, &says);
+    let option_sets: [&[&str]; 2] = [&[], &["--wait-only", "--idempotency-key", "pipeline-7"]];
+    for options in option_sets {
+        sandbox.run(&server, options, "touch ran").finish().expect(15, &expected);
     }
-    let request = gate.request();
-    assert_eq!((place.read("ran"), request.claims, request.looks), (None, 0, 0));
+    let request = server.request();
+    assert_eq!((sandbox.read("ran"), request.claims, request.polls), (None, 0, 0));
 }
 
 #[test]
-fn an_executor_that_came_to_be_in_charge_meanwhile_is_told_at_the_claim() {
-    let gate = Gate::new(|asked, request| {
-        asked.line.ends_with("/claim").then(|| {
+fn executor_added_during_the_wait_is_reported_at_the_claim() {
+    let server = FakeServer::new(|call, request| {
+        call.line.ends_with("/claim").then(|| {
             request.view["executor"] = executor();
             problem("409 Conflict", "executor-in-charge", "the webhook executor of project api runs this request")
         })
     });
-    gate.request().view["state"] = json!("approved");
-    let place = Place::new();
-    let done = place.run(&gate, &[], "touch ran").done().expect(15, &["COMMAND was not run."]);
-    assert_eq!(done.err.matches("the webhook executor").count(), 1, "{done:#?}");
-    assert_eq!(place.read("ran"), None);
+    server.request().view["state"] = json!("approved");
+    let sandbox = Sandbox::new();
+    let done = sandbox.run(&server, &[], "touch ran").finish().expect(15, &["COMMAND was not run."]);
+    assert_eq!(done.stderr.matches("the webhook executor").count(), 1, "{done:#?}");
+    assert_eq!(sandbox.read("ran"), None);
 }

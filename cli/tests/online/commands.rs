@@ -1,64 +1,67 @@
 //! Tests of `request`, `inbox`, `break-glass`, `audit export` and the help commands.
 
-use crate::gate::{CLAIM, Gate, ID, problem};
-use crate::process::{Finish, Place};
-use crate::stub::{Asked, Reply, Stub};
+use crate::fake_server::{CLAIM_ID, FakeServer, REQUEST_ID, problem};
+use crate::process::{RunToCompletion, Sandbox};
+use crate::stub::{RecordedCall, Reply, Stub};
 use serde_json::{Value, json};
 
-fn request() -> Value {
+fn request_json() -> Value {
     serde_json::from_str(include_str!("request.json")).unwrap()
 }
 
-fn query(asked: &Asked) -> &str {
-    asked.line.split_once('?').map_or("", |(_, query)| query)
+fn query_string(call: &RecordedCall) -> &str {
+    call.line.split_once('?').map_or("", |(_, query)| query)
 }
 
 #[test]
-fn a_request_is_opened_and_not_waited_for() {
-    let gate = Gate::new(|_, _| None);
-    let place = Place::new();
+fn request_open_does_not_wait() {
+    let server = FakeServer::new(|_, _| None);
+    let sandbox = Sandbox::new();
     let args = ["request", "open", "--action", "release.deploy", "--project", "api", "--environment", "production"];
     let done =
-        place.countersign(&gate.stub, &args).done().expect(0, &["#42 release.deploy to api / production pending"]);
-    assert!(done.out.contains("○ Gate (version 3) needs 2 approvals"), "{}", done.out);
+        sandbox.with_token(&server.stub, &args).finish().expect(0, &["#42 release.deploy to api / production pending"]);
+    assert!(done.stdout.contains("○ Gate (version 3) needs 2 approvals"), "{}", done.stdout);
     let args: Vec<&str> = args.into_iter().chain(["--output", "json"]).collect();
-    let done = place.countersign(&gate.stub, &args).done().expect(0, &[]);
-    let shown: Value = serde_json::from_str(&done.out).unwrap();
-    assert_eq!((&shown["id"], &shown["policies"][0]["missing"]), (&json!(ID), &json!(["2 approvals"])));
+    let done = sandbox.with_token(&server.stub, &args).finish().expect(0, &[]);
+    let shown: Value = serde_json::from_str(&done.stdout).unwrap();
+    assert_eq!((&shown["id"], &shown["policies"][0]["missing"]), (&json!(REQUEST_ID), &json!(["2 approvals"])));
 }
 
 #[test]
-fn who_is_unknown_to_the_server_is_told_every_likely_cause() {
+fn unauthenticated_error_lists_the_likely_causes() {
     let stub = Stub::new(|_| problem("401 Unauthorized", "unauthenticated", "authentication is required"));
-    let done = Place::new().countersign(&stub, &["request", "show", ID]).done();
+    let done = Sandbox::new().with_token(&stub, &["request", "show", REQUEST_ID]).finish();
     done.expect(13, &["the token is wrong or revoked, its owner is deactivated, or your session has ended"]);
 }
 
 #[test]
-fn a_request_is_found_by_its_number_its_id_and_its_address() {
-    let stub = Stub::new(|asked| {
-        if asked.is_look() {
-            return Reply::json("200 OK", request());
+fn request_is_found_by_number_id_or_url() {
+    let stub = Stub::new(|call| {
+        if call.is_poll() {
+            return Reply::json("200 OK", request_json());
         }
-        let items = if asked.line.contains("number=42") { vec![request()] } else { Vec::new() };
+        let items = if call.line.contains("number=42") { vec![request_json()] } else { Vec::new() };
         Reply::json("200 OK", json!({ "items": items }))
     });
-    let address = format!("https://countersign.example.com/approvals/{ID}");
-    let place = Place::new();
-    for name in ["42", "#42", ID, &address] {
-        place.countersign(&stub, &["request", "show", name]).done().expect(0, &["#42 release.deploy", "Fix checkout"]);
+    let url = format!("https://countersign.example.com/approvals/{REQUEST_ID}");
+    let sandbox = Sandbox::new();
+    for name in ["42", "#42", REQUEST_ID, &url] {
+        sandbox
+            .with_token(&stub, &["request", "show", name])
+            .finish()
+            .expect(0, &["#42 release.deploy", "Fix checkout"]);
     }
-    place.countersign(&stub, &["request", "show", "7"]).done().expect(2, &["request #7 not found"]);
-    place.countersign(&stub, &["request", "show", "api"]).done().expect(2, &["isn't the number"]);
+    sandbox.with_token(&stub, &["request", "show", "7"]).finish().expect(2, &["request #7 not found"]);
+    sandbox.with_token(&stub, &["request", "show", "api"]).finish().expect(2, &["isn't the number"]);
 }
 
 #[test]
-fn a_request_that_lacks_no_approval_names_no_approvers() {
+fn request_show_lists_no_approvers_if_no_approval_is_missing() {
     let show = |view: Value| {
         let stub = Stub::new(move |_| Reply::json("200 OK", view.clone()));
-        Place::new().countersign(&stub, &["request", "show", ID]).done().expect(0, &[]).out
+        Sandbox::new().with_token(&stub, &["request", "show", REQUEST_ID]).finish().expect(0, &[]).stdout
     };
-    let mut view = request();
+    let mut view = request_json();
     assert!(show(view.clone()).contains("can be approved by Ana and Bo"));
     view["finish"] = json!({ "says": "", "members": [], "proven": true });
     let out = show(view);
@@ -66,58 +69,59 @@ fn a_request_that_lacks_no_approval_names_no_approvers() {
 }
 
 #[test]
-fn who_waits_for_a_request_hears_what_it_comes_to() {
+fn request_wait_exit_status_reflects_the_decision() {
     for (state, status) in [("approved", 0), ("rejected", 10), ("expired", 11), ("cancelled", 12)] {
-        let gate = Gate::comes_to(state);
-        let done = Place::new().countersign(&gate.stub, &["request", "wait", ID, "--output", "json"]).done();
+        let server = FakeServer::reaching_state(state);
+        let done =
+            Sandbox::new().with_token(&server.stub, &["request", "wait", REQUEST_ID, "--output", "json"]).finish();
         let done = done.expect(status, &["needs 2 approvals (Gate)"]);
-        assert_eq!(serde_json::from_str::<Value>(&done.out).unwrap()["state"], state);
-        assert_eq!(gate.request().claims, 0);
+        assert_eq!(serde_json::from_str::<Value>(&done.stdout).unwrap()["state"], state);
+        assert_eq!(server.request().claims, 0);
     }
-    let gate = Gate::comes_to("approved");
-    gate.request().view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
-    let says = "#42 is approved, and the executor of project api runs it";
-    Place::new().countersign(&gate.stub, &["request", "wait", ID]).done().expect(0, &[says]);
-    let gate = Gate::new(|_, _| None);
-    let args = ["request", "wait", ID, "--timeout", "1s"];
-    Place::new().countersign(&gate.stub, &args).done().expect(20, &["#42 is still waiting for approval after 1s"]);
+    let server = FakeServer::reaching_state("approved");
+    server.request().view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
+    let expected = "#42 is approved, and the executor of project api runs it";
+    Sandbox::new().with_token(&server.stub, &["request", "wait", REQUEST_ID]).finish().expect(0, &[expected]);
+    let server = FakeServer::new(|_, _| None);
+    let args = ["request", "wait", REQUEST_ID, "--timeout", "1s"];
+    Sandbox::new().with_token(&server.stub, &args).finish().expect(20, &["#42 is still waiting for approval after 1s"]);
 }
 
 /// Returns a server whose request gets approved but is blocked by the given violation.
-fn blocked(code: &'static str, message: &'static str) -> Gate {
-    let gate = Gate::comes_to("approved");
-    gate.request().view["blockedBy"] = json!([{ "code": code, "message": message }]);
-    gate
+fn server_with_blocked_request(code: &'static str, message: &'static str) -> FakeServer {
+    let server = FakeServer::reaching_state("approved");
+    server.request().view["blockedBy"] = json!([{ "code": code, "message": message }]);
+    server
 }
 
 #[test]
-fn who_waits_is_not_told_to_go_on_where_a_claim_would_be_refused() {
-    let wait = ["request", "wait", ID, "--timeout", "2s"];
-    let policy = blocked("policy-added", "Night applies now");
-    let says = ["#42 is approved, but can't run now: Night applies now"];
-    Place::new().countersign(&policy.stub, &wait).done().expect(13, &says);
+fn request_wait_does_not_succeed_while_a_claim_would_be_refused() {
+    let wait = ["request", "wait", REQUEST_ID, "--timeout", "2s"];
+    let policy = server_with_blocked_request("policy-added", "Night applies now");
+    let expected = ["#42 is approved, but can't run now: Night applies now"];
+    Sandbox::new().with_token(&policy.stub, &wait).finish().expect(13, &expected);
 
-    let frozen = blocked("environment-frozen", "production is frozen");
-    let says = ["#42 still can't run after 2s: production is frozen"];
-    Place::new().countersign(&frozen.stub, &wait).done().expect(20, &says);
+    let frozen = server_with_blocked_request("environment-frozen", "production is frozen");
+    let expected = ["#42 still can't run after 2s: production is frozen"];
+    Sandbox::new().with_token(&frozen.stub, &wait).finish().expect(20, &expected);
 
-    let thawed = Gate::new(|asked, request| {
-        if asked.is_look() && request.looks == 2 {
+    let thawed = FakeServer::new(|call, request| {
+        if call.is_poll() && request.polls == 2 {
             request.view["blockedBy"] = json!([]);
         }
         None
     });
     thawed.request().view["state"] = json!("approved");
     thawed.request().view["blockedBy"] = json!([{ "code": "environment-frozen", "message": "production is frozen" }]);
-    let done = Place::new().countersign(&thawed.stub, &["request", "wait", ID]).done();
+    let done = Sandbox::new().with_token(&thawed.stub, &["request", "wait", REQUEST_ID]).finish();
     done.expect(0, &["can't run now: production is frozen", "#42 is approved\n"]);
 }
 
 #[test]
-fn who_waits_for_the_execution_hears_how_that_went() {
+fn request_wait_executed_reports_the_execution_result() {
     for (state, status) in [("succeeded", 0), ("failed", 16), ("rejected", 10)] {
-        let gate = Gate::new(move |asked, request| {
-            match (asked.is_look(), request.looks) {
+        let server = FakeServer::new(move |call, request| {
+            match (call.is_poll(), request.polls) {
                 (true, 1) => {
                     request.view["state"] = json!("executing");
                     request.view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
@@ -127,62 +131,64 @@ fn who_waits_for_the_execution_hears_how_that_went() {
             }
             None
         });
-        let done = Place::new().countersign(&gate.stub, &["request", "wait", ID, "--executed"]).done();
+        let done = Sandbox::new().with_token(&server.stub, &["request", "wait", REQUEST_ID, "--executed"]).finish();
         done.expect(status, &["#42 was sent to the executor of project api", state]);
     }
-    let gate = Gate::comes_to("approved");
-    let args = ["request", "wait", ID, "--executed", "--timeout", "2s"];
-    Place::new().countersign(&gate.stub, &args).done().expect(20, &["#42 still has no result after 2s"]);
+    let server = FakeServer::reaching_state("approved");
+    let args = ["request", "wait", REQUEST_ID, "--executed", "--timeout", "2s"];
+    Sandbox::new().with_token(&server.stub, &args).finish().expect(20, &["#42 still has no result after 2s"]);
 }
 
 #[test]
-fn who_has_a_request_in_hand_is_told_once_however_long_it_takes() {
-    let gate = Gate::new(|_, _| None);
-    gate.request().view["state"] = json!("executing");
-    gate.request().view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
-    let args = ["request", "wait", ID, "--executed", "--timeout", "3s"];
-    let done = Place::new().countersign(&gate.stub, &args).done().expect(20, &["#42 still has no result after 3s"]);
-    assert_eq!(done.err.matches("was sent to the executor").count(), 1, "{done:#?}");
+fn handover_to_the_executor_is_printed_only_once() {
+    let server = FakeServer::new(|_, _| None);
+    server.request().view["state"] = json!("executing");
+    server.request().view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
+    let args = ["request", "wait", REQUEST_ID, "--executed", "--timeout", "3s"];
+    let done =
+        Sandbox::new().with_token(&server.stub, &args).finish().expect(20, &["#42 still has no result after 3s"]);
+    assert_eq!(done.stderr.matches("was sent to the executor").count(), 1, "{done:#?}");
 }
 
 #[test]
-fn a_request_that_is_shown_says_how_far_its_executor_is_with_it() {
+fn request_show_prints_the_execution_progress() {
     let show = |state: &str, execution: Value, claim: Value| {
-        let gate = Gate::new(|_, _| None);
-        let mut request = gate.request();
+        let server = FakeServer::new(|_, _| None);
+        let mut request = server.request();
         request.view["state"] = json!(state);
         request.view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
         (request.view["execution"], request.view["claim"]) = (execution, claim);
         drop(request);
-        Place::new().countersign(&gate.stub, &["request", "show", ID]).done().expect(0, &[]).out
+        Sandbox::new().with_token(&server.stub, &["request", "show", REQUEST_ID]).finish().expect(0, &[]).stdout
     };
     let id = "01900000-0000-7000-8000-0000000000e7";
     let tried_again = json!({ "id": id, "state": "sent", "attempts": 2, "lastStatus": 503,
         "lastError": "the receiver answered 503", "nextAttemptAt": "2026-01-05T12:50:30Z" });
     let out = show("executing", tried_again, Value::Null);
-    let says = "  the executor of project api hasn't accepted it after 2 attempts: the receiver answered 503. \
+    let expected = "  the executor of project api hasn't accepted it after 2 attempts: the receiver answered 503. \
         Next attempt in 20 min ";
-    assert!(out.contains(says), "{out}");
+    assert!(out.contains(expected), "{out}");
     let frozen = json!({ "id": id, "state": "failed", "attempts": 0,
         "lastError": "it could not be claimed: production is frozen: holidays" });
     let out = show("approved", frozen, Value::Null);
-    let says = "not sent to the executor of project api: production is frozen: holidays. Retry";
-    assert!(out.contains(says) && !out.contains(": failed"), "{out}");
-    let report = json!({ "claimId": CLAIM, "state": "failed", "since": "2026-01-05T13:00:00Z",
+    let expected = "not sent to the executor of project api: production is frozen: holidays. Retry";
+    assert!(out.contains(expected) && !out.contains(": failed"), "{out}");
+    let report = json!({ "claimId": CLAIM_ID, "state": "failed", "since": "2026-01-05T13:00:00Z",
         "detail": "## Rollout failed\n\n- **pod**\n  - crashes\u{1b}[2J" });
     let out = show("failed", json!({ "id": id, "state": "failed", "attempts": 1 }), report);
-    let says = "deploy.example.com: failed\n  | ## Rollout failed\n  |\n  | - **pod**\n  |   - crashes\u{fffd}[2J\n";
-    assert!(out.contains(says), "{out}");
+    let expected =
+        "deploy.example.com: failed\n  | ## Rollout failed\n  |\n  | - **pod**\n  |   - crashes\u{fffd}[2J\n";
+    assert!(out.contains(expected), "{out}");
 }
 
 #[test]
-fn what_is_said_of_an_execution_is_told_as_it_comes_and_at_its_end() {
-    let gate = Gate::new(move |asked, request| {
+fn execution_progress_and_result_are_printed_as_they_arrive() {
+    let server = FakeServer::new(move |call, request| {
         let execution = |state: &str, detail: &str| json!({ "id": "01900000-0000-7000-8000-0000000000e7", "state": state, "attempts": 1, "detail": detail });
-        if !asked.is_look() {
+        if !call.is_poll() {
             return None;
         }
-        match request.looks {
+        match request.polls {
             0 => {
                 request.view["state"] = json!("executing");
                 request.view["executor"] = json!({ "of": "project api", "host": "deploy.example.com" });
@@ -194,15 +200,15 @@ fn what_is_said_of_an_execution_is_told_as_it_comes_and_at_its_end() {
             _ => {
                 request.view["state"] = json!("failed");
                 request.view["execution"] = execution("failed", "4 of 5 pods");
-                request.view["claim"] = json!({ "claimId": CLAIM, "state": "failed",
+                request.view["claim"] = json!({ "claimId": CLAIM_ID, "state": "failed",
                     "since": "2026-01-05T13:00:00Z", "detail": "the fifth pod crashes" });
             }
         }
         None
     });
-    let args = ["request", "wait", ID, "--executed", "--output", "json"];
-    let done = Place::new().countersign(&gate.stub, &args).done().expect(16, &[]);
-    let told: Vec<&str> = done.err.lines().map(|line| line.trim_start_matches("countersign: ")).collect();
+    let args = ["request", "wait", REQUEST_ID, "--executed", "--output", "json"];
+    let done = Sandbox::new().with_token(&server.stub, &args).finish().expect(16, &[]);
+    let lines: Vec<&str> = done.stderr.lines().map(|line| line.trim_start_matches("countersign: ")).collect();
     let expected = [
         "#42 was sent to the executor of project api",
         "the executor of project api accepted it",
@@ -210,122 +216,131 @@ fn what_is_said_of_an_execution_is_told_as_it_comes_and_at_its_end() {
         "the executor of project api is running it: 4 of 5 pods",
         "#42 failed: the fifth pod crashes",
     ];
-    assert_eq!(told, expected);
-    let shown: Value = serde_json::from_str(&done.out).unwrap();
+    assert_eq!(lines, expected);
+    let shown: Value = serde_json::from_str(&done.stdout).unwrap();
     assert_eq!(shown["claim"]["detail"], "the fifth pod crashes");
     assert_eq!(shown["execution"]["detail"], "4 of 5 pods");
     // Progress reports don't end a long poll, so the polls are short during an execution.
-    let looks = gate.stub.asked_for("GET", ID);
-    assert!(looks[1].line.contains("wait=5&while=executing"), "{looks:?}");
+    let polls = server.stub.calls_to("GET", REQUEST_ID);
+    assert!(polls[1].line.contains("wait=5&while=executing"), "{polls:?}");
 }
 
 #[test]
-fn a_request_is_cancelled_with_a_comment() {
-    let gate = Gate::new(|_, _| None);
+fn request_is_cancelled_with_a_comment() {
+    let server = FakeServer::new(|_, _| None);
     for flag in ["--comment", "--reason"] {
-        let args = ["request", "cancel", ID, flag, "-O2 is on its way"];
-        let done = Place::new().countersign(&gate.stub, &args).done();
+        let args = ["request", "cancel", REQUEST_ID, flag, "-O2 is on its way"];
+        let done = Sandbox::new().with_token(&server.stub, &args).finish();
         done.expect(0, &["#42 was cancelled: El cancelled it: “-O2 is on its way”"]);
-        let body: Value = serde_json::from_str(&gate.stub.asked().last().unwrap().body).unwrap();
+        let body: Value = serde_json::from_str(&server.stub.calls().last().unwrap().body).unwrap();
         assert_eq!(body, json!({ "comment": "-O2 is on its way" }));
     }
-    Place::new().countersign(&gate.stub, &["request", "show", ID]).done().expect(0, &["El cancelled it: “-O2"]);
+    Sandbox::new()
+        .with_token(&server.stub, &["request", "show", REQUEST_ID])
+        .finish()
+        .expect(0, &["El cancelled it: “-O2"]);
 }
 
 #[test]
-fn the_inbox_of_a_token_is_all_that_is_pending_and_of_a_person_what_waits_for_them() {
-    let stub = Stub::new(|asked| match asked.line.as_str() {
+fn inbox_lists_all_pending_for_a_token_and_approvable_for_a_person() {
+    let stub = Stub::new(|call| match call.line.as_str() {
         "POST /api/v1/session" => {
             let me = json!({ "member": { "id": "01900000-0000-7000-8000-0000000000b1", "name": "Ana" },
                 "organization": { "id": "01900000-0000-7000-8000-0000000000f1", "slug": "acme", "name": "Acme" },
                 "permissions": [] });
-            Reply::with("201 Created", "set-cookie: countersign=s3cret; HttpOnly", me)
+            Reply::with_header("201 Created", "set-cookie: countersign=s3cret; HttpOnly", me)
         }
-        _ if query(asked).contains("after=") => Reply::json("200 OK", json!({ "items": [request()] })),
-        _ => Reply::json("200 OK", json!({ "items": [request()], "next": "there" })),
+        _ if query_string(call).contains("after=") => Reply::json("200 OK", json!({ "items": [request_json()] })),
+        _ => Reply::json("200 OK", json!({ "items": [request_json()], "next": "there" })),
     });
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let filters = ["inbox", "--project", "api", "--type", "release", "--stale", "-q", "fix it"];
-    let done = place.countersign(&stub, &filters).done().expect(0, &["2 requests", "#42 release.deploy"]);
-    assert!(done.out.contains("\n  El: Fix checkout\n  ○ Gate (version 3) needs 2 approvals\n#42"), "{}", done.out);
-    let asked = query(&stub.asked()[0]).to_owned();
+    let done = sandbox.with_token(&stub, &filters).finish().expect(0, &["2 requests", "#42 release.deploy"]);
+    assert!(
+        done.stdout.contains("\n  El: Fix checkout\n  ○ Gate (version 3) needs 2 approvals\n#42"),
+        "{}",
+        done.stdout
+    );
+    let call = query_string(&stub.calls()[0]).to_owned();
     assert_eq!(
-        asked,
+        call,
         "status=pending&stale=true&type=release&project=api&q=fix+it&limit=50&eligible=false".replace('+', "%20")
     );
-    place.nobody(&stub, &["login", "--email", "ana@example.com"]).done_with("pw\n").expect(0, &[]);
-    place.countersign(&stub, &["inbox", "--limit", "1"]).done().expect(0, &["1 request. Use --limit to see more"]);
-    let asked = stub.asked().pop().unwrap();
-    assert!(query(&asked).contains("canApprove=true") && asked.header("cookie").is_some(), "{asked:?}");
-    let done = place.countersign(&stub, &["inbox", "--mine", "--output", "json"]).done().expect(0, &[]);
-    assert_eq!(serde_json::from_str::<Vec<Value>>(&done.out).unwrap().len(), 2);
-    assert!(query(stub.asked().last().unwrap()).contains("requester=me"));
-    assert!(!query(stub.asked().last().unwrap()).contains("eligible"), "JSON names the approvers");
+    sandbox.without_token(&stub, &["login", "--email", "ana@example.com"]).finish_with_input("pw\n").expect(0, &[]);
+    sandbox.with_token(&stub, &["inbox", "--limit", "1"]).finish().expect(0, &["1 request. Use --limit to see more"]);
+    let call = stub.calls().pop().unwrap();
+    assert!(query_string(&call).contains("canApprove=true") && call.header("cookie").is_some(), "{call:?}");
+    let done = sandbox.with_token(&stub, &["inbox", "--mine", "--output", "json"]).finish().expect(0, &[]);
+    assert_eq!(serde_json::from_str::<Vec<Value>>(&done.stdout).unwrap().len(), 2);
+    assert!(query_string(stub.calls().last().unwrap()).contains("requester=me"));
+    assert!(!query_string(stub.calls().last().unwrap()).contains("eligible"), "JSON names the approvers");
 }
 
 #[test]
-fn the_inbox_marks_a_request_that_a_newer_one_replaces() {
+fn inbox_marks_a_superseded_request() {
     let stub = Stub::new(|_| {
-        let mut older = request();
-        older["supersededBy"] = json!({ "id": ID, "number": 48 });
-        Reply::json("200 OK", json!({ "items": [older, request()] }))
+        let mut older = request_json();
+        older["supersededBy"] = json!({ "id": REQUEST_ID, "number": 48 });
+        Reply::json("200 OK", json!({ "items": [older, request_json()] }))
     });
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let marked = "  El: Fix checkout\n  a newer request replaces this one: #48\n";
-    let done = place.countersign(&stub, &["inbox"]).done().expect(0, &["2 requests", marked]);
-    assert_eq!(done.out.matches("a newer request").count(), 1, "{}", done.out);
+    let done = sandbox.with_token(&stub, &["inbox"]).finish().expect(0, &["2 requests", marked]);
+    assert_eq!(done.stdout.matches("a newer request").count(), 1, "{}", done.stdout);
 }
 
 #[test]
-fn the_inbox_works_with_a_server_that_always_names_approvers() {
-    let stub = Stub::new(|asked| {
-        if query(asked).contains("eligible=") {
+fn inbox_falls_back_if_the_server_lacks_the_eligible_parameter() {
+    let stub = Stub::new(|call| {
+        if query_string(call).contains("eligible=") {
             let errors = json!([{ "field": "eligible", "message": "is unknown" }]);
             return Reply::json(
                 "422 Unprocessable Entity",
                 json!({ "type": "/api/docs#problem-invalid-input", "title": "Invalid input", "errors": errors }),
             );
         }
-        Reply::json("200 OK", json!({ "items": [request()] }))
+        Reply::json("200 OK", json!({ "items": [request_json()] }))
     });
-    let place = Place::new();
-    place.countersign(&stub, &["inbox"]).done().expect(0, &["1 request", "#42 release.deploy"]);
-    assert_eq!(stub.asked().len(), 2);
+    let sandbox = Sandbox::new();
+    sandbox.with_token(&stub, &["inbox"]).finish().expect(0, &["1 request", "#42 release.deploy"]);
+    assert_eq!(stub.calls().len(), 2);
 }
 
-fn session() -> Value {
+fn break_glass_session_json() -> Value {
     json!({ "id": "01900000-0000-7000-8000-000000000007",
         "holder": { "id": "01900000-0000-7000-8000-0000000000b1", "name": "Ana" }, "state": "active",
         "reason": "Checkout is down", "actions": ["release.deploy"], "scope": [], "scopeSays": "api / production",
-        "tokens": [], "request": ID, "startedAt": "2026-01-05T12:30:00Z", "endsAt": "2026-01-05T13:15:00Z",
+        "tokens": [], "request": REQUEST_ID, "startedAt": "2026-01-05T12:30:00Z", "endsAt": "2026-01-05T13:15:00Z",
         "seconds": 2700, "bypassed": 1, "debt": "none", "canRevoke": true, "canReview": false, "url": "https://x/7" })
 }
 
 #[test]
-fn the_glass_is_broken_in_person_and_mended() {
-    let stub = Stub::new(|asked| {
+fn logged_in_person_can_start_and_revoke_break_glass() {
+    let stub = Stub::new(|call| {
         let me = json!({ "member": { "id": "01900000-0000-7000-8000-0000000000b1", "name": "Ana" },
             "organization": { "id": "01900000-0000-7000-8000-0000000000f1", "slug": "acme", "name": "Acme" },
             "permissions": [] });
         match () {
-            () if asked.is("POST", "/session") => Reply::with("201 Created", "set-cookie: countersign=s3cret", me),
-            () if asked.is("GET", "/session") => Reply::json("200 OK", me),
-            () if asked.is("POST", "/break-glass-sessions") && asked.body.contains("cluster.scale") => {
-                Reply::json("202 Accepted", json!({ "outcome": "pending", "request": ID, "number": 42 }))
+            () if call.matches_route("POST", "/session") => {
+                Reply::with_header("201 Created", "set-cookie: countersign=s3cret", me)
             }
-            () if asked.is("POST", "/break-glass-sessions") => {
-                Reply::json("201 Created", json!({ "outcome": "active", "session": session() }))
+            () if call.matches_route("GET", "/session") => Reply::json("200 OK", me),
+            () if call.matches_route("POST", "/break-glass-sessions") && call.body.contains("cluster.scale") => {
+                Reply::json("202 Accepted", json!({ "outcome": "pending", "request": REQUEST_ID, "number": 42 }))
             }
-            () if asked.line.ends_with("/revocation") => {
-                let mut over = session();
-                (over["state"], over["debt"]) = (json!("revoked"), json!("owed"));
-                Reply::json("200 OK", over)
+            () if call.matches_route("POST", "/break-glass-sessions") => {
+                Reply::json("201 Created", json!({ "outcome": "active", "session": break_glass_session_json() }))
             }
-            () => Reply::json("200 OK", json!({ "items": [session()] })),
+            () if call.line.ends_with("/revocation") => {
+                let mut revoked = break_glass_session_json();
+                (revoked["state"], revoked["debt"]) = (json!("revoked"), json!("owed"));
+                Reply::json("200 OK", revoked)
+            }
+            () => Reply::json("200 OK", json!({ "items": [break_glass_session_json()] })),
         }
     });
-    let place = Place::new();
-    place.nobody(&stub, &["login", "--email", "ana@example.com"]).done_with("pw\n").expect(0, &[]);
+    let sandbox = Sandbox::new();
+    sandbox.without_token(&stub, &["login", "--email", "ana@example.com"]).finish_with_input("pw\n").expect(0, &[]);
     let start = |action: &'static str| {
         [
             "break-glass",
@@ -341,44 +356,49 @@ fn the_glass_is_broken_in_person_and_mended() {
             "--understood",
         ]
     };
-    let done = place.nobody(&stub, &start("release.deploy")).done();
+    let done = sandbox.without_token(&stub, &start("release.deploy")).finish();
     done.expect(0, &["Ana active, 44 min", "release.deploy in api / production"]);
-    let body: Value = serde_json::from_str(&stub.asked().last().unwrap().body).unwrap();
+    let body: Value = serde_json::from_str(&stub.calls().last().unwrap().body).unwrap();
     assert_eq!(
         body,
         json!({ "reason": "Checkout is down", "actions": ["release.deploy"],
         "scope": { "environments": ["api/production"] }, "minutes": 45, "understood": true })
     );
-    place.nobody(&stub, &start("cluster.scale")).done().expect(20, &["Request #42 is waiting for approval"]);
+    sandbox.without_token(&stub, &start("cluster.scale")).finish().expect(20, &["Request #42 is waiting for approval"]);
     let without = start("release.deploy");
-    let done = place.nobody(&stub, &without[..without.len() - 1]).done().expect(2, &["--understood"]);
-    let usage = done.err.lines().find(|line| line.starts_with("Usage:")).unwrap();
+    let done = sandbox.without_token(&stub, &without[..without.len() - 1]).finish().expect(2, &["--understood"]);
+    let usage = done.stderr.lines().find(|line| line.starts_with("Usage:")).unwrap();
     assert!(usage.contains("--understood") && !usage.contains("--url"), "{usage}");
-    place.nobody(&stub, &["break-glass", "status"]).done().expect(0, &["Ana active", "skipped approval for 1 request"]);
-    let done = place.nobody(&stub, &["break-glass", "revoke", "--reason", "up again"]).done();
+    sandbox
+        .without_token(&stub, &["break-glass", "status"])
+        .finish()
+        .expect(0, &["Ana active", "skipped approval for 1 request"]);
+    let done = sandbox.without_token(&stub, &["break-glass", "revoke", "--reason", "up again"]).finish();
     done.expect(0, &["Ana revoked", "needs review"]);
-    let asked = stub.asked().pop().unwrap();
-    assert_eq!(serde_json::from_str::<Value>(&asked.body).unwrap(), json!({ "reason": "up again" }));
-    assert!(asked.line.ends_with("/01900000-0000-7000-8000-000000000007/revocation"));
+    let call = stub.calls().pop().unwrap();
+    assert_eq!(serde_json::from_str::<Value>(&call.body).unwrap(), json!({ "reason": "up again" }));
+    assert!(call.line.ends_with("/01900000-0000-7000-8000-000000000007/revocation"));
 }
 
 #[test]
-fn a_token_to_cover_is_named_as_people_know_it() {
+fn for_token_accepts_a_token_name_or_prefix() {
     let (ana, bo) = ("01900000-0000-7000-8000-0000000000b1", "01900000-0000-7000-8000-0000000000b2");
     let id = |number: u8| format!("01900000-0000-7000-8000-0000000000c{number}");
     let token = move |number: u8, name: &str, prefix: &str, owner: &str| {
         json!({ "id": id(number), "name": name, "prefix": prefix, "owner": { "id": owner, "name": "Somebody" },
             "scopes": [], "createdAt": "2026-01-05T12:30:00Z" })
     };
-    let stub = Stub::new(move |asked| {
+    let stub = Stub::new(move |call| {
         let me = json!({ "member": { "id": ana, "name": "Ana" },
             "organization": { "id": "01900000-0000-7000-8000-0000000000f1", "slug": "acme", "name": "Acme" },
             "permissions": [] });
         match () {
-            () if asked.is("POST", "/session") => Reply::with("201 Created", "set-cookie: countersign=s3cret", me),
-            () if asked.is("GET", "/session") => Reply::json("200 OK", me),
-            () if asked.is("POST", "/break-glass-sessions") => {
-                Reply::json("201 Created", json!({ "outcome": "active", "session": session() }))
+            () if call.matches_route("POST", "/session") => {
+                Reply::with_header("201 Created", "set-cookie: countersign=s3cret", me)
+            }
+            () if call.matches_route("GET", "/session") => Reply::json("200 OK", me),
+            () if call.matches_route("POST", "/break-glass-sessions") => {
+                Reply::json("201 Created", json!({ "outcome": "active", "session": break_glass_session_json() }))
             }
             () => {
                 let mut revoked = token(5, "pipeline", "csn_eeee", ana);
@@ -394,16 +414,16 @@ fn a_token_to_cover_is_named_as_people_know_it() {
             }
         }
     });
-    let place = Place::new();
-    place.nobody(&stub, &["login", "--email", "ana@example.com"]).done_with("pw\n").expect(0, &[]);
+    let sandbox = Sandbox::new();
+    sandbox.without_token(&stub, &["login", "--email", "ana@example.com"]).finish_with_input("pw\n").expect(0, &[]);
     let start = |token: &str| {
         let args = ["break-glass", "start", "--reason", "x", "--action", "release.deploy", "--organization"];
         let args: Vec<&str> = args.into_iter().chain(["--for", "45m", "--understood", "--for-token", token]).collect();
-        place.nobody(&stub, &args).done()
+        sandbox.without_token(&stub, &args).finish()
     };
     for (named, number) in [("pipeline", 1), ("csn_bbbb", 2), ("csn_cccc…", 3)] {
         start(named).expect(0, &["Ana active"]);
-        let body: Value = serde_json::from_str(&stub.asked().last().unwrap().body).unwrap();
+        let body: Value = serde_json::from_str(&stub.calls().last().unwrap().body).unwrap();
         assert_eq!(body["tokens"], json!([format!("01900000-0000-7000-8000-0000000000c{number}")]), "{named}");
     }
     start("nightly").expect(2, &["matches several of your API tokens: nightly (csn_bbbb) and nightly (csn_cccc)"]);
@@ -412,55 +432,55 @@ fn a_token_to_cover_is_named_as_people_know_it() {
 }
 
 #[test]
-fn an_export_is_written_whole_or_not_at_all() {
-    let place = Place::new();
+fn audit_export_writes_a_complete_file_or_none() {
+    let sandbox = Sandbox::new();
     let whole = Stub::new(|_| Reply::json("200 OK", "{\"one\":1}\n{\"two\":2}\n"));
     let args = ["audit", "export", "--to", "log.jsonl", "--request", "42", "--prominent"];
-    place.countersign(&whole, &args).done().expect(0, &["log.jsonl: 20 bytes"]);
-    assert_eq!(place.read("log.jsonl").unwrap(), "{\"one\":1}\n{\"two\":2}\n");
-    assert_eq!(query(&whole.asked()[0]), "format=jsonl&request=42&prominent=true");
-    let done = place.countersign(&whole, &["audit", "export", "--format", "csv"]).done().expect(0, &[]);
-    assert_eq!(done.out, "{\"one\":1}\n{\"two\":2}\n");
-    let cut = Stub::new(|_| Reply::Half("{\"one\":1}\n".to_owned()));
-    place.countersign(&cut, &args).done().expect(14, &["the export was cut off after 10 bytes"]);
-    assert_eq!(place.read("log.jsonl").unwrap(), "{\"one\":1}\n{\"two\":2}\n");
-    assert_eq!(place.read("log.jsonl.part"), None);
-    place.countersign(&cut, &["audit", "export"]).done().expect(14, &["cut off"]);
+    sandbox.with_token(&whole, &args).finish().expect(0, &["log.jsonl: 20 bytes"]);
+    assert_eq!(sandbox.read("log.jsonl").unwrap(), "{\"one\":1}\n{\"two\":2}\n");
+    assert_eq!(query_string(&whole.calls()[0]), "format=jsonl&request=42&prominent=true");
+    let done = sandbox.with_token(&whole, &["audit", "export", "--format", "csv"]).finish().expect(0, &[]);
+    assert_eq!(done.stdout, "{\"one\":1}\n{\"two\":2}\n");
+    let cut = Stub::new(|_| Reply::Truncated("{\"one\":1}\n".to_owned()));
+    sandbox.with_token(&cut, &args).finish().expect(14, &["the export was cut off after 10 bytes"]);
+    assert_eq!(sandbox.read("log.jsonl").unwrap(), "{\"one\":1}\n{\"two\":2}\n");
+    assert_eq!(sandbox.read("log.jsonl.part"), None);
+    sandbox.with_token(&cut, &["audit", "export"]).finish().expect(14, &["cut off"]);
     let refused = Stub::new(|_| problem("403 Forbidden", "token-forbidden", "the token lacks the scope audit.read"));
-    place.countersign(&refused, &args).done().expect(13, &["refused: the token lacks the scope audit.read"]);
+    sandbox.with_token(&refused, &args).finish().expect(13, &["refused: the token lacks the scope audit.read"]);
 }
 
 #[test]
-fn completions_and_manual_pages_know_every_command() {
-    let stub = Stub::new(|_| Reply::Cut);
-    let place = Place::new();
+fn completions_and_man_pages_cover_every_command() {
+    let stub = Stub::new(|_| Reply::Disconnect);
+    let sandbox = Sandbox::new();
     for shell in ["bash", "zsh", "fish"] {
-        place
-            .nobody(&stub, &["completions", shell])
-            .done()
+        sandbox
+            .without_token(&stub, &["completions", shell])
+            .finish()
             .expect(0, &["break-glass", "on-interrupt", "cluster.restart"]);
     }
-    place.nobody(&stub, &["man"]).done().expect(0, &[".TH countersign 1", "the request was rejected"]);
-    let folder = place.path("man");
+    sandbox.without_token(&stub, &["man"]).finish().expect(0, &[".TH countersign 1", "the request was rejected"]);
+    let folder = sandbox.path("man");
     std::fs::create_dir(&folder).unwrap();
-    place.nobody(&stub, &["man", "--folder", "man"]).done().expect(0, &[]);
+    sandbox.without_token(&stub, &["man", "--folder", "man"]).finish().expect(0, &[]);
     for page in ["countersign.1", "countersign-run.1", "countersign-break-glass-start.1"] {
         assert!(folder.join(page).is_file(), "{page}");
     }
-    assert!(place.read("man/countersign-run.1").unwrap().contains("kubectl apply"));
+    assert!(sandbox.read("man/countersign-run.1").unwrap().contains("kubectl apply"));
 }
 
 #[test]
-fn every_help_shows_an_example_and_never_a_secret() {
-    let stub = Stub::new(|_| Reply::Cut);
+fn every_help_text_has_an_example_and_no_secret() {
+    let stub = Stub::new(|_| Reply::Disconnect);
     let commands = "run,request open,request show,request wait,request cancel,review approve,review reject,inbox,\
         break-glass start,break-glass revoke,break-glass status,policy test,policy list,policy actions,policy export,\
         policy plan,policy apply,audit export,audit verify,login,logout,completions,man";
     for command in commands.split(',') {
         let args: Vec<&str> = command.split_whitespace().chain(["--help"]).collect();
-        let done = Place::new().countersign(&stub, &args).done().expect(0, &["xample", "countersign"]);
-        assert!(!done.out.contains("csn_secret"), "{command}");
+        let done = Sandbox::new().with_token(&stub, &args).finish().expect(0, &["xample", "countersign"]);
+        assert!(!done.stdout.contains("csn_secret"), "{command}");
     }
-    let done = Place::new().countersign(&stub, &["--help"]).done().expect(0, &["Exit status:", "128+n"]);
-    assert!(done.out.contains("countersign run --action"), "{}", done.out);
+    let done = Sandbox::new().with_token(&stub, &["--help"]).finish().expect(0, &["Exit status:", "128+n"]);
+    assert!(done.stdout.contains("countersign run --action"), "{}", done.stdout);
 }

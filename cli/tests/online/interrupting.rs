@@ -1,7 +1,7 @@
 //! Tests of `run` when a signal arrives before COMMAND starts.
 
-use crate::gate::Gate;
-use crate::process::{Done, Place, signal, until};
+use crate::fake_server::FakeServer;
+use crate::process::{FinishedProcess, Sandbox, send_signal, wait_until};
 use crate::stub::Reply;
 use serde_json::json;
 use std::io::{Read, Write};
@@ -10,159 +10,163 @@ use std::thread;
 use std::time::Duration;
 
 #[test]
-fn who_is_stopped_while_waiting_cancels_the_request() {
+fn signal_during_the_wait_cancels_the_request() {
     for name in ["INT", "TERM", "HUP"] {
-        let gate = Gate::new(|_, _| None);
-        let place = Place::new();
-        let child = place.run(&gate, &[], "touch ran").spawn().unwrap();
-        until(|| gate.request().looks > 0);
-        signal(&child, name);
-        let done: Done = child.wait_with_output().unwrap().into();
+        let server = FakeServer::new(|_, _| None);
+        let sandbox = Sandbox::new();
+        let child = sandbox.run(&server, &[], "touch ran").spawn().unwrap();
+        wait_until(|| server.request().polls > 0);
+        send_signal(&child, name);
+        let done: FinishedProcess = child.wait_with_output().unwrap().into();
         done.expect(12, &["#42 was cancelled: El cancelled it: “`countersign run` was interrupted.”"]);
-        assert_eq!((&gate.request().view["state"], place.read("ran")), (&json!("cancelled"), None), "{name}");
+        assert_eq!((&server.request().view["state"], sandbox.read("ran")), (&json!("cancelled"), None), "{name}");
     }
 }
 
 #[test]
-fn a_signal_that_comes_twice_at_once_still_cancels_the_request() {
-    let gate = Gate::new(|asked, _| {
-        if asked.line.ends_with("/cancellation") {
+fn two_signals_in_quick_succession_still_cancel_the_request() {
+    let server = FakeServer::new(|call, _| {
+        if call.line.ends_with("/cancellation") {
             thread::sleep(Duration::from_millis(300));
         }
         None
     });
-    let child = Place::new().run(&gate, &[], "true").spawn().unwrap();
-    until(|| gate.request().looks > 0);
-    signal(&child, "TERM");
+    let child = Sandbox::new().run(&server, &[], "true").spawn().unwrap();
+    wait_until(|| server.request().polls > 0);
+    send_signal(&child, "TERM");
     thread::sleep(Duration::from_millis(50));
-    signal(&child, "TERM");
-    let done: Done = child.wait_with_output().unwrap().into();
+    send_signal(&child, "TERM");
+    let done: FinishedProcess = child.wait_with_output().unwrap().into();
     done.expect(12, &["#42 was cancelled"]);
 }
 
 #[test]
-fn who_is_told_to_ignore_that_the_terminal_is_gone_goes_on_waiting() {
-    let gate = Gate::new(|_, _| None);
-    let run = Place::new().run(&gate, &[], "true");
+fn ignored_sighup_does_not_end_the_wait() {
+    let server = FakeServer::new(|_, _| None);
+    let run = Sandbox::new().run(&server, &[], "true");
     let mut nohup = Command::new("env");
     nohup.args(["--ignore-signal=HUP"]).args(run.get_args().skip(1)).stdout(Stdio::piped()).stderr(Stdio::piped());
     nohup.envs(run.get_envs().filter_map(|(name, value)| Some((name, value?))));
     let child = nohup.spawn().unwrap();
-    until(|| gate.request().looks > 0);
-    signal(&child, "HUP");
-    gate.request().view["state"] = json!("approved");
-    let done: Done = child.wait_with_output().unwrap().into();
+    wait_until(|| server.request().polls > 0);
+    send_signal(&child, "HUP");
+    server.request().view["state"] = json!("approved");
+    let done: FinishedProcess = child.wait_with_output().unwrap().into();
     done.expect(0, &["succeeded"]);
 }
 
 #[test]
-fn who_is_stopped_leaves_the_request_where_that_is_asked_for() {
-    let gate = Gate::new(|_, _| None);
-    let child = Place::new().run(&gate, &["--on-interrupt", "leave"], "true").spawn().unwrap();
-    until(|| gate.request().looks > 0);
-    signal(&child, "TERM");
-    let done: Done = child.wait_with_output().unwrap().into();
+fn on_interrupt_leave_keeps_the_request_pending() {
+    let server = FakeServer::new(|_, _| None);
+    let child = Sandbox::new().run(&server, &["--on-interrupt", "leave"], "true").spawn().unwrap();
+    wait_until(|| server.request().polls > 0);
+    send_signal(&child, "TERM");
+    let done: FinishedProcess = child.wait_with_output().unwrap().into();
     done.expect(143, &["#42 is still waiting for approval, and COMMAND was not run"]);
-    assert!(gate.stub.asked_for("POST", "/cancellation").is_empty());
+    assert!(server.stub.calls_to("POST", "/cancellation").is_empty());
 }
 
 #[test]
-fn who_is_stopped_while_the_claim_is_under_way_runs_nothing_and_reports_that() {
-    let gate = Gate::new(|asked, _| {
-        if asked.line.ends_with("/claim") {
+fn signal_during_the_claim_skips_the_command_and_reports_failure() {
+    let server = FakeServer::new(|call, _| {
+        if call.line.ends_with("/claim") {
             thread::sleep(Duration::from_millis(700));
         }
         None
     });
-    gate.request().view["state"] = json!("approved");
-    let place = Place::new();
-    let child = place.run(&gate, &[], "touch ran").spawn().unwrap();
-    until(|| !gate.stub.asked_for("POST", "/claim").is_empty());
-    signal(&child, "TERM");
-    let done: Done = child.wait_with_output().unwrap().into();
+    server.request().view["state"] = json!("approved");
+    let sandbox = Sandbox::new();
+    let child = sandbox.run(&server, &[], "touch ran").spawn().unwrap();
+    wait_until(|| !server.stub.calls_to("POST", "/claim").is_empty());
+    send_signal(&child, "TERM");
+    let done: FinishedProcess = child.wait_with_output().unwrap().into();
     done.expect(143, &["interrupted before the command was started"]);
-    assert_eq!((&gate.request().results[0]["status"], place.read("ran")), (&json!("failed"), None));
+    assert_eq!((&server.request().results[0]["status"], sandbox.read("ran")), (&json!("failed"), None));
 }
 
 #[test]
-fn who_is_stopped_while_the_server_is_away_says_what_is_not_known() {
-    let gate = Gate::new(|_, _| Some(Reply::Cut));
-    let child = Place::new().run(&gate, &[], "true").spawn().unwrap();
-    until(|| !gate.stub.asked().is_empty());
-    signal(&child, "INT");
-    let done: Done = child.wait_with_output().unwrap().into();
+fn signal_while_the_server_is_down_reports_the_interrupted_step() {
+    let server = FakeServer::new(|_, _| Some(Reply::Disconnect));
+    let child = Sandbox::new().run(&server, &[], "true").spawn().unwrap();
+    wait_until(|| !server.stub.calls().is_empty());
+    send_signal(&child, "INT");
+    let done: FinishedProcess = child.wait_with_output().unwrap().into();
     done.expect(130, &["interrupted while opening a request"]);
 }
 
 #[test]
-fn what_was_decided_before_it_could_be_cancelled_is_told() {
-    let gate = Gate::new(|asked, request| {
-        asked.line.ends_with("/cancellation").then(|| {
+fn decision_made_before_the_cancellation_is_reported() {
+    let server = FakeServer::new(|call, request| {
+        call.line.ends_with("/cancellation").then(|| {
             request.view["state"] = json!("rejected");
-            crate::gate::problem("409 Conflict", "closed", "this request was rejected, so you can't do this anymore")
+            crate::fake_server::problem(
+                "409 Conflict",
+                "closed",
+                "this request was rejected, so you can't do this anymore",
+            )
         })
     });
-    let child = Place::new().run(&gate, &[], "true").spawn().unwrap();
-    until(|| gate.request().looks > 0);
-    signal(&child, "TERM");
-    let done: Done = child.wait_with_output().unwrap().into();
+    let child = Sandbox::new().run(&server, &[], "true").spawn().unwrap();
+    wait_until(|| server.request().polls > 0);
+    send_signal(&child, "TERM");
+    let done: FinishedProcess = child.wait_with_output().unwrap().into();
     done.expect(10, &["#42 is rejected"]);
 }
 
 /// Runs the CLI in a pseudo-terminal. For each pair in `typed`, waits for the text to appear and then types the keys.
 /// Returns the output and the exit code.
-fn at_a_terminal(gate: &Gate, typed: &[(&str, &str)]) -> (String, Option<i32>) {
+fn run_in_terminal(server: &FakeServer, typed: &[(&str, &str)]) -> (String, Option<i32>) {
     let args = "run --action release.deploy --project api --environment production -- echo ran";
     let line = format!("exec {} {args}", env!("CARGO_BIN_EXE_countersign"));
     let mut command = Command::new("script");
-    command.args(["-qec", &line, "/dev/null"]).env("COUNTERSIGN_URL", gate.stub.url()).env("TERM", "xterm");
+    command.args(["-qec", &line, "/dev/null"]).env("COUNTERSIGN_URL", server.stub.url()).env("TERM", "xterm");
     command.env("COUNTERSIGN_TOKEN", "csn_secret").env("SHELL", "/bin/sh").env_remove("NO_COLOR").env_remove("CI");
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     let (mut stdin, mut stdout) = (child.stdin.take().unwrap(), child.stdout.take().unwrap());
-    let (mut seen, mut typed) = (String::new(), typed.iter().peekable());
+    let (mut screen, mut typed) = (String::new(), typed.iter().peekable());
     let mut buffer = [0; 4096];
     loop {
         let read = stdout.read(&mut buffer).unwrap();
         if read == 0 {
             break;
         }
-        seen.push_str(&String::from_utf8_lossy(&buffer[..read]));
-        if typed.peek().is_some_and(|(after, _)| seen.contains(after)) {
+        screen.push_str(&String::from_utf8_lossy(&buffer[..read]));
+        if typed.peek().is_some_and(|(after, _)| screen.contains(after)) {
             let (_, keys) = typed.next().unwrap();
             // Separate the output so far from the next redraw of the progress line.
-            seen.push('\n');
+            screen.push('\n');
             stdin.write_all(keys.as_bytes()).unwrap();
         }
     }
-    (seen, child.wait().unwrap().code())
+    (screen, child.wait().unwrap().code())
 }
 
 const CTRL_C: &str = "\u{3}";
-const QUESTION: &str = "Cancel the request? [y/N]";
+const CANCEL_PROMPT: &str = "Cancel the request? [y/N]";
 
 #[test]
-fn a_person_at_a_terminal_sees_a_line_that_moves_and_is_asked() {
-    let gate = Gate::new(|_, _| None);
-    let (seen, status) = at_a_terminal(&gate, &[("waiting 0 s", CTRL_C), (QUESTION, "y\n")]);
-    assert_eq!((status, &gate.request().view["state"]), (Some(12), &json!("cancelled")), "{seen}");
-    assert!(seen.contains("\r\u{1b}[2K"), "{seen}");
+fn terminal_shows_a_progress_line_and_prompts_on_ctrl_c() {
+    let server = FakeServer::new(|_, _| None);
+    let (screen, status) = run_in_terminal(&server, &[("waiting 0 s", CTRL_C), (CANCEL_PROMPT, "y\n")]);
+    assert_eq!((status, &server.request().view["state"]), (Some(12), &json!("cancelled")), "{screen}");
+    assert!(screen.contains("\r\u{1b}[2K"), "{screen}");
 }
 
 #[test]
-fn a_person_who_says_no_goes_on_waiting() {
-    let gate = Gate::new(|asked, request| {
-        if asked.is_look() && request.looks >= 3 {
+fn declining_the_cancel_prompt_resumes_the_wait() {
+    let server = FakeServer::new(|call, request| {
+        if call.is_poll() && request.polls >= 3 {
             request.view["state"] = json!("approved");
         }
         None
     });
-    let (seen, status) = at_a_terminal(&gate, &[("waiting 0 s", CTRL_C), (QUESTION, "\n")]);
-    assert_eq!((status, gate.request().claims), (Some(0), 1), "{seen}");
+    let (screen, status) = run_in_terminal(&server, &[("waiting 0 s", CTRL_C), (CANCEL_PROMPT, "\n")]);
+    assert_eq!((status, server.request().claims), (Some(0), 1), "{screen}");
 }
 
 #[test]
-fn a_second_ctrl_c_leaves_the_request() {
-    let gate = Gate::new(|_, _| None);
-    let (seen, status) = at_a_terminal(&gate, &[("waiting 0 s", CTRL_C), (QUESTION, CTRL_C)]);
-    assert_eq!((status, &gate.request().view["state"]), (Some(130), &json!("pending")), "{seen}");
+fn second_ctrl_c_exits_and_keeps_the_request_pending() {
+    let server = FakeServer::new(|_, _| None);
+    let (screen, status) = run_in_terminal(&server, &[("waiting 0 s", CTRL_C), (CANCEL_PROMPT, CTRL_C)]);
+    assert_eq!((status, &server.request().view["state"]), (Some(130), &json!("pending")), "{screen}");
 }

@@ -2,14 +2,14 @@
 //! real server are in `server/tests`.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
-mod away;
 mod claiming;
 mod commands;
 mod credentials;
 mod docs;
 mod executing;
-mod gate;
+mod fake_server;
 mod interrupting;
+mod outages;
 mod pipelines;
 mod process;
 mod stub;

@@ -1,21 +1,21 @@
 //! Tests of CI jobs: identifying who triggered them, and authenticating with an ID token.
 
-use crate::gate::{Gate, problem};
-use crate::process::{Finish, Place};
-use crate::stub::{Asked, Reply};
+use crate::fake_server::{FakeServer, problem};
+use crate::process::{RunToCompletion, Sandbox};
+use crate::stub::{RecordedCall, Reply};
 use serde_json::{Value, json};
 
-const OPEN: [&str; 8] =
+const OPEN_ARGS: [&str; 8] =
     ["request", "open", "--action", "release.deploy", "--project", "api", "--environment", "production"];
 
 /// Returns a server that exchanges an ID token for an API token. It also issues ID tokens, as GitHub does.
-fn gate() -> Gate {
-    Gate::new(|asked, _| match () {
-        () if asked.line.starts_with("GET /github?") => Some(match asked.header("authorization") {
+fn id_token_server() -> FakeServer {
+    FakeServer::new(|call, _| match () {
+        () if call.line.starts_with("GET /github?") => Some(match call.header("authorization") {
             Some("bearer ask") => Reply::json("200 OK", json!({ "count": 1, "value": "id.of.job" })),
             _ => Reply::json("401 Unauthorized", ""),
         }),
-        () if asked.is("POST", "/session/pipeline") => Some(match body(asked)["idToken"].as_str() {
+        () if call.matches_route("POST", "/session/pipeline") => Some(match json_body(call)["idToken"].as_str() {
             Some("id.of.job") => Reply::json(
                 "201 Created",
                 json!({ "token": "csn_job", "expiresAt": "2026-01-05T13:30:00Z",
@@ -27,69 +27,69 @@ fn gate() -> Gate {
     })
 }
 
-fn body(asked: &Asked) -> Value {
-    serde_json::from_str(&asked.body).unwrap()
+fn json_body(call: &RecordedCall) -> Value {
+    serde_json::from_str(&call.body).unwrap()
 }
 
 /// Returns the last call that opened a request.
-fn opened(gate: &Gate) -> Asked {
-    gate.stub.asked_for("POST", "/requests").pop().unwrap()
+fn last_open_call(server: &FakeServer) -> RecordedCall {
+    server.stub.calls_to("POST", "/requests").pop().unwrap()
 }
 
 #[test]
-fn whoever_started_the_job_counts_as_the_requester() {
-    let (gate, place) = (gate(), Place::new());
-    place.countersign(&gate.stub, &OPEN).done().expect(0, &[]);
-    assert_eq!(body(&opened(&gate)).get("triggeredBy"), None);
+fn user_who_triggered_the_job_is_sent_with_the_request() {
+    let (gate, sandbox) = (id_token_server(), Sandbox::new());
+    sandbox.with_token(&gate.stub, &OPEN_ARGS).finish().expect(0, &[]);
+    assert_eq!(json_body(&last_open_call(&gate)).get("triggeredBy"), None);
     let job = |args: &[&str]| {
-        let mut command = place.countersign(&gate.stub, args);
+        let mut command = sandbox.with_token(&gate.stub, args);
         command.env("GITHUB_ACTIONS", "true").env("GITHUB_ACTOR", "octocat").env("GITHUB_TRIGGERING_ACTOR", "hubot");
         command
     };
-    job(&OPEN).done().expect(0, &[]);
-    assert_eq!(body(&opened(&gate))["triggeredBy"], "github:hubot");
-    let named: Vec<&str> = OPEN.into_iter().chain(["--triggered-by", "ana@example.com"]).collect();
-    job(&named).done().expect(0, &[]);
-    assert_eq!(body(&opened(&gate))["triggeredBy"], "ana@example.com");
+    job(&OPEN_ARGS).finish().expect(0, &[]);
+    assert_eq!(json_body(&last_open_call(&gate))["triggeredBy"], "github:hubot");
+    let named: Vec<&str> = OPEN_ARGS.into_iter().chain(["--triggered-by", "ana@example.com"]).collect();
+    job(&named).finish().expect(0, &[]);
+    assert_eq!(json_body(&last_open_call(&gate))["triggeredBy"], "ana@example.com");
 }
 
 #[test]
-fn a_job_at_github_needs_no_stored_token() {
-    let (gate, place) = (gate(), Place::new());
+fn github_job_needs_no_stored_token() {
+    let (gate, sandbox) = (id_token_server(), Sandbox::new());
     let url = format!("{}/github?api=2", gate.stub.url());
     let job = |secret: &str| {
-        let mut command = place.nobody(&gate.stub, &OPEN);
+        let mut command = sandbox.without_token(&gate.stub, &OPEN_ARGS);
         command.env("GITHUB_ACTIONS", "true").env("GITHUB_ACTOR", "octocat");
         command.env("ACTIONS_ID_TOKEN_REQUEST_URL", &url).env("ACTIONS_ID_TOKEN_REQUEST_TOKEN", secret);
         command
     };
-    job("ask").done().expect(0, &["#42"]);
-    let asked = gate.stub.asked();
-    assert!(asked[0].line.contains("/github?api=2&audience=http"), "{}", asked[0].line);
-    assert_eq!(body(&asked[1]), json!({ "idToken": "id.of.job" }));
-    let opened = opened(&gate);
+    job("ask").finish().expect(0, &["#42"]);
+    let calls = gate.stub.calls();
+    assert!(calls[0].line.contains("/github?api=2&audience=http"), "{}", calls[0].line);
+    assert_eq!(json_body(&calls[1]), json!({ "idToken": "id.of.job" }));
+    let opened = last_open_call(&gate);
     assert_eq!(opened.header("authorization"), Some("bearer csn_job"));
     // The ID token already identifies who triggered the job.
-    assert_eq!(body(&opened).get("triggeredBy"), None);
-    job("wrong").args(["--patience", "1s"]).done().expect(14, &["GitHub Actions didn't give an ID token: 401"]);
+    assert_eq!(json_body(&opened).get("triggeredBy"), None);
+    job("wrong").args(["--patience", "1s"]).finish().expect(14, &["GitHub Actions didn't give an ID token: 401"]);
 }
 
 #[test]
-fn a_job_at_gitlab_gives_its_id_token() {
-    let (gate, place) = (gate(), Place::new());
+fn gitlab_job_authenticates_with_its_id_token() {
+    let (gate, sandbox) = (id_token_server(), Sandbox::new());
     let job = |id_token: &str| {
-        let mut command = place.nobody(&gate.stub, &OPEN);
+        let mut command = sandbox.without_token(&gate.stub, &OPEN_ARGS);
         command.env("COUNTERSIGN_ID_TOKEN", id_token).env("COUNTERSIGN_SERVICE_ACCOUNT", "Deployments");
         command.env("COUNTERSIGN_ORGANIZATION", "acme");
         command
     };
-    job("id.of.job").done().expect(0, &["#42"]);
+    job("id.of.job").finish().expect(0, &["#42"]);
     assert_eq!(
-        body(&gate.stub.asked()[0]),
+        json_body(&gate.stub.calls()[0]),
         json!({ "idToken": "id.of.job", "organization": "acme", "serviceAccount": "Deployments" })
     );
-    assert_eq!(opened(&gate).header("authorization"), Some("bearer csn_job"));
-    job("id.of.other").done().expect(13, &["this ID token was already used"]);
+    assert_eq!(last_open_call(&gate).header("authorization"), Some("bearer csn_job"));
+    job("id.of.other").finish().expect(13, &["this ID token was already used"]);
     // An empty variable counts as unset.
-    job("").done().expect(2, &["you aren't logged in"]);
+    job("").finish().expect(2, &["you aren't logged in"]);
 }

@@ -8,7 +8,7 @@ use std::thread::{self, JoinHandle};
 
 /// An HTTP request that the stub received.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct RecordedCall {
     /// The method and path, such as `GET /api/v1/requests/…?wait=10`.
     pub line: String,
     /// The request line and headers, in lower case.
@@ -19,41 +19,41 @@ pub struct Asked {
 /// The stub's response to a call.
 #[derive(Clone, Debug)]
 pub enum Reply {
-    Answer {
+    Complete {
         status: &'static str,
         headers: String,
         body: String,
     },
     /// Sends the start of a chunked body, then closes the connection.
-    Half(String),
+    Truncated(String),
     /// Closes the connection without a response.
-    Cut,
+    Disconnect,
 }
 
 impl Reply {
     pub fn json(status: &'static str, body: impl ToString) -> Self {
-        Self::Answer { status, headers: String::new(), body: body.to_string() }
+        Self::Complete { status, headers: String::new(), body: body.to_string() }
     }
 
-    pub fn with(status: &'static str, header: &str, body: impl ToString) -> Self {
-        Self::Answer { status, headers: format!("{header}\r\n"), body: body.to_string() }
+    pub fn with_header(status: &'static str, header: &str, body: impl ToString) -> Self {
+        Self::Complete { status, headers: format!("{header}\r\n"), body: body.to_string() }
     }
 }
 
-type Answers = Arc<Mutex<dyn FnMut(&Asked) -> Reply + Send>>;
+type SharedHandler = Arc<Mutex<dyn FnMut(&RecordedCall) -> Reply + Send>>;
 
 pub struct Stub {
     address: SocketAddr,
-    answers: Answers,
-    asked: Arc<Mutex<Vec<Asked>>>,
+    handler: SharedHandler,
+    calls: Arc<Mutex<Vec<RecordedCall>>>,
     listening: Option<(Arc<AtomicBool>, JoinHandle<()>)>,
 }
 
 impl Stub {
-    pub fn new(answers: impl FnMut(&Asked) -> Reply + Send + 'static) -> Self {
+    pub fn new(handler: impl FnMut(&RecordedCall) -> Reply + Send + 'static) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
-        let mut stub = Self { address, answers: Arc::new(Mutex::new(answers)), asked: Arc::default(), listening: None };
+        let mut stub = Self { address, handler: Arc::new(Mutex::new(handler)), calls: Arc::default(), listening: None };
         stub.serve(listener);
         stub
     }
@@ -63,17 +63,17 @@ impl Stub {
     }
 
     /// Returns all calls received so far, in order.
-    pub fn asked(&self) -> Vec<Asked> {
-        self.asked.lock().unwrap().clone()
+    pub fn calls(&self) -> Vec<RecordedCall> {
+        self.calls.lock().unwrap().clone()
     }
 
     /// Returns the calls with the given method whose path ends with `suffix`.
-    pub fn asked_for(&self, method: &str, end: &str) -> Vec<Asked> {
-        let fits = |asked: &Asked| {
-            let (verb, path) = asked.line.split_once(' ').unwrap();
-            verb == method && path.split('?').next().unwrap().ends_with(end)
+    pub fn calls_to(&self, method: &str, suffix: &str) -> Vec<RecordedCall> {
+        let is_match = |call: &RecordedCall| {
+            let (call_method, path) = call.line.split_once(' ').unwrap();
+            call_method == method && path.split('?').next().unwrap().ends_with(suffix)
         };
-        self.asked().into_iter().filter(fits).collect()
+        self.calls().into_iter().filter(is_match).collect()
     }
 
     /// Stops listening, so that the port refuses connections.
@@ -91,14 +91,14 @@ impl Stub {
 
     fn serve(&mut self, listener: TcpListener) {
         let stop = Arc::new(AtomicBool::new(false));
-        let (stopped, answers, asked) = (stop.clone(), self.answers.clone(), self.asked.clone());
+        let (stopped, handler, calls) = (stop.clone(), self.handler.clone(), self.calls.clone());
         let thread = thread::spawn(move || {
             for stream in listener.incoming() {
                 if stopped.load(Ordering::Relaxed) {
                     return;
                 }
-                let (answers, asked) = (answers.clone(), asked.clone());
-                thread::spawn(move || serve(stream.unwrap(), &answers, &asked));
+                let (handler, calls) = (handler.clone(), calls.clone());
+                thread::spawn(move || handle_connection(stream.unwrap(), &handler, &calls));
             }
         });
         self.listening = Some((stop, thread));
@@ -111,27 +111,27 @@ impl Drop for Stub {
     }
 }
 
-fn serve(stream: TcpStream, answers: &Answers, all: &Mutex<Vec<Asked>>) {
+fn handle_connection(stream: TcpStream, handler: &SharedHandler, calls: &Mutex<Vec<RecordedCall>>) {
     let mut stream = BufReader::new(stream);
-    let Some(asked) = read(&mut stream) else { return };
-    all.lock().unwrap().push(asked.clone());
-    let reply = (answers.lock().unwrap())(&asked);
+    let Some(call) = read_call(&mut stream) else { return };
+    calls.lock().unwrap().push(call.clone());
+    let reply = (handler.lock().unwrap())(&call);
     let stream = stream.get_mut();
     // The client might have disconnected already.
     let _ = match reply {
-        Reply::Answer { status, headers, body } => write!(
+        Reply::Complete { status, headers, body } => write!(
             stream,
             "HTTP/1.1 {status}\r\nconnection: close\r\ndate: Mon, 05 Jan 2026 12:30:00 GMT\r\n{headers}content-length: {}\r\n\r\n{body}",
             body.len()
         ),
-        Reply::Half(body) => {
+        Reply::Truncated(body) => {
             write!(stream, "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n{:x}\r\n{body}\r\n", body.len())
         }
-        Reply::Cut => Ok(()),
+        Reply::Disconnect => Ok(()),
     };
 }
 
-fn read(stream: &mut BufReader<TcpStream>) -> Option<Asked> {
+fn read_call(stream: &mut BufReader<TcpStream>) -> Option<RecordedCall> {
     let mut head = String::new();
     while stream.read_line(&mut head).ok()? > 2 {}
     let line = head.lines().next()?.rsplit_once(' ')?.0.to_owned();
@@ -139,5 +139,5 @@ fn read(stream: &mut BufReader<TcpStream>) -> Option<Asked> {
     let length = head.lines().find_map(|line| line.strip_prefix("content-length: "));
     let mut body = vec![0; length.map_or(0, |length| length.parse().unwrap())];
     stream.read_exact(&mut body).ok()?;
-    Some(Asked { line, head, body: String::from_utf8(body).unwrap() })
+    Some(RecordedCall { line, head, body: String::from_utf8(body).unwrap() })
 }

@@ -1,64 +1,66 @@
 //! Tests of how `run` waits for a decision.
 
-use crate::gate::{Gate, ID, violations};
-use crate::process::{Finish, Place};
+use crate::fake_server::{FakeServer, REQUEST_ID, violations};
+use crate::process::{RunToCompletion, Sandbox};
 use serde_json::{Value, json};
 
 #[test]
-fn who_is_approved_while_waiting_claims_runs_and_reports() {
-    let gate = Gate::comes_to("approved");
-    let place = Place::new();
+fn approval_during_the_wait_leads_to_claim_run_and_report() {
+    let server = FakeServer::reaching_state("approved");
+    let sandbox = Sandbox::new();
     let script = "echo deployed; echo $COUNTERSIGN_REQUEST_NUMBER $COUNTERSIGN_REQUEST_ID > told";
-    let done = place.run(&gate, &["--reason", "--no-cache: fix checkout"], script).done();
+    let done = sandbox.run(&server, &["--reason", "--no-cache: fix checkout"], script).finish();
     let done =
         done.expect(0, &["https://countersign.example.com/approvals/", "needs 2 approvals (Gate) · 6 d 23 h left"]);
-    assert_eq!(done.out, "deployed\n");
-    assert!(done.err.contains("#42 is approved") && done.err.contains("succeeded: sh ended with status 0; reported"));
-    assert_eq!(place.read("told").unwrap(), "42 01900000-0000-7000-8000-000000000042\n");
-    let opened: Value = serde_json::from_str(&gate.stub.asked()[0].body).unwrap();
+    assert_eq!(done.stdout, "deployed\n");
+    assert!(
+        done.stderr.contains("#42 is approved") && done.stderr.contains("succeeded: sh ended with status 0; reported")
+    );
+    assert_eq!(sandbox.read("told").unwrap(), "42 01900000-0000-7000-8000-000000000042\n");
+    let opened: Value = serde_json::from_str(&server.stub.calls()[0].body).unwrap();
     let body = json!({ "action": "release.deploy", "target": { "project": "api", "environment": "production" },
         "reason": "--no-cache: fix checkout" });
     assert_eq!(opened, body);
-    let lines: Vec<String> = gate.stub.asked().iter().map(|asked| asked.line.clone()).collect();
+    let lines: Vec<String> = server.stub.calls().iter().map(|call| call.line.clone()).collect();
     assert!(lines[1].ends_with("?wait=25&while=pending&reviews=0"), "{lines:?}");
-    let request = gate.request();
+    let request = server.request();
     assert_eq!((request.opened, request.claims), (1, 1));
     assert_eq!(request.results[0]["status"], "succeeded");
 }
 
 #[test]
-fn what_is_not_approved_is_not_run_and_says_why() {
-    for (state, status, says) in
+fn unapproved_request_is_not_run_and_the_reason_is_printed() {
+    for (state, status, expected) in
         [("rejected", 10, "#42 is rejected"), ("expired", 11, "#42 expired"), ("cancelled", 12, "#42 was cancelled")]
     {
-        let gate = Gate::comes_to(state);
-        let place = Place::new();
-        place.run(&gate, &[], "touch ran").done().expect(status, &[says]);
-        assert_eq!((place.read("ran"), gate.request().claims), (None, 0), "{state}");
+        let server = FakeServer::reaching_state(state);
+        let sandbox = Sandbox::new();
+        sandbox.run(&server, &[], "touch ran").finish().expect(status, &[expected]);
+        assert_eq!((sandbox.read("ran"), server.request().claims), (None, 0), "{state}");
     }
 }
 
 #[test]
-fn who_uses_a_token_that_their_break_glass_session_does_not_cover_learns_what_to_do() {
-    let gate = Gate::new(|_, _| None);
-    let says = "Your break-glass session doesn't cover this token. To skip approval, log in with \
+fn token_not_covered_by_the_break_glass_session_prints_advice() {
+    let server = FakeServer::new(|_, _| None);
+    let expected = "Your break-glass session doesn't cover this token. To skip approval, log in with \
         `countersign login --email EMAIL` and run this again without the token.";
-    let done = Place::new().run(&gate, &["--no-wait"], "true").done().expect(20, &[]);
-    assert!(!done.err.contains("break-glass"), "{done:#?}");
-    gate.request().view["tokenNotCoveredBy"] = json!("01900000-0000-7000-8000-0000000000d1");
-    Place::new().run(&gate, &["--no-wait"], "true").done().expect(20, &[says]);
+    let done = Sandbox::new().run(&server, &["--no-wait"], "true").finish().expect(20, &[]);
+    assert!(!done.stderr.contains("break-glass"), "{done:#?}");
+    server.request().view["tokenNotCoveredBy"] = json!("01900000-0000-7000-8000-0000000000d1");
+    Sandbox::new().run(&server, &["--no-wait"], "true").finish().expect(20, &[expected]);
     let open = ["request", "open", "--action", "release.deploy", "--project", "api", "--environment", "production"];
-    let done = Place::new().countersign(&gate.stub, &open).done().expect(0, &[]);
-    assert!(done.out.contains(says), "{done:#?}");
+    let done = Sandbox::new().with_token(&server.stub, &open).finish().expect(0, &[]);
+    assert!(done.stdout.contains(expected), "{done:#?}");
 }
 
 #[test]
-fn reviews_are_told_as_they_come() {
-    let gate = Gate::new(|asked, request| {
+fn reviews_are_printed_as_they_arrive() {
+    let server = FakeServer::new(|call, request| {
         let by = json!({ "id": "01900000-0000-7000-8000-0000000000b1", "name": "Ana\u{1b}[2J" });
         let review =
             |verdict: &str| json!({ "by": by, "verdict": verdict, "comment": "hm", "at": "2026-01-05T12:30:00Z" });
-        match (asked.is_look(), request.looks) {
+        match (call.is_poll(), request.polls) {
             (true, 1) => {
                 request.view["reviews"] = json!([review("approve")]);
                 request.view["policies"][0]["missing"] = json!(["1 approval"]);
@@ -70,145 +72,146 @@ fn reviews_are_told_as_they_come() {
         }
         None
     });
-    let done = Place::new().run(&gate, &[], "true").done();
+    let done = Sandbox::new().run(&server, &[], "true").finish();
     let done = done.expect(10, &["Ana\u{fffd}[2J approved: “hm”", "needs 1 approval (Gate)", "#42 was rejected: Ana"]);
-    assert!(!done.err.contains('\u{1b}'), "{done:#?}");
+    assert!(!done.stderr.contains('\u{1b}'), "{done:#?}");
 }
 
 #[test]
 fn violations_at_the_gate_are_printed_and_nothing_is_run() {
-    let gate = Gate::new(|asked, _| {
-        asked.is("POST", "/requests").then(|| violations("environment-frozen", "production is frozen: holidays"))
+    let server = FakeServer::new(|call, _| {
+        call.matches_route("POST", "/requests")
+            .then(|| violations("environment-frozen", "production is frozen: holidays"))
     });
-    let place = Place::new();
-    let done = place.run(&gate, &[], "touch ran").done();
+    let sandbox = Sandbox::new();
+    let done = sandbox.run(&server, &[], "touch ran").finish();
     done.expect(13, &["Gate: production is frozen: holidays (environment-frozen)"]);
-    assert_eq!(place.read("ran"), None);
+    assert_eq!(sandbox.read("ran"), None);
 }
 
 #[test]
-fn who_does_not_wait_is_told_that_it_waits_and_who_needs_no_approval_goes_on() {
-    let gate = Gate::new(|_, _| None);
-    let place = Place::new();
-    place.run(&gate, &["--no-wait"], "touch ran").done().expect(20, &["#42 is waiting for approval"]);
-    assert_eq!((place.read("ran"), gate.request().looks), (None, 0));
-    gate.request().view["state"] = json!("approved");
-    place.run(&gate, &["--no-wait"], "touch ran").done().expect(0, &[]);
-    assert!(place.read("ran").is_some());
+fn no_wait_exits_if_pending_and_runs_if_approved() {
+    let server = FakeServer::new(|_, _| None);
+    let sandbox = Sandbox::new();
+    sandbox.run(&server, &["--no-wait"], "touch ran").finish().expect(20, &["#42 is waiting for approval"]);
+    assert_eq!((sandbox.read("ran"), server.request().polls), (None, 0));
+    server.request().view["state"] = json!("approved");
+    sandbox.run(&server, &["--no-wait"], "touch ran").finish().expect(0, &[]);
+    assert!(sandbox.read("ran").is_some());
 }
 
 #[test]
-fn who_only_asks_is_told_that_an_approved_request_cannot_run() {
-    let gate = Gate::new(|_, _| None);
-    gate.request().view["state"] = json!("approved");
-    let ask = ["run", "--action", "release.deploy", "--no-wait"];
-    Place::new().countersign(&gate.stub, &ask).done().expect(0, &["#42 is approved"]);
-    gate.request().view["blockedBy"] = json!([{ "code": "environment-frozen", "message": "production is frozen" }]);
-    Place::new().countersign(&gate.stub, &ask).done().expect(13, &["can't run now: production is frozen"]);
+fn no_wait_without_a_command_fails_if_the_approved_request_is_blocked() {
+    let server = FakeServer::new(|_, _| None);
+    server.request().view["state"] = json!("approved");
+    let args = ["run", "--action", "release.deploy", "--no-wait"];
+    Sandbox::new().with_token(&server.stub, &args).finish().expect(0, &["#42 is approved"]);
+    server.request().view["blockedBy"] = json!([{ "code": "environment-frozen", "message": "production is frozen" }]);
+    Sandbox::new().with_token(&server.stub, &args).finish().expect(13, &["can't run now: production is frozen"]);
 }
 
 #[test]
-fn a_wait_ends_in_time_and_leaves_the_request() {
-    let gate = Gate::new(|_, _| None);
-    let done = Place::new().run(&gate, &["--timeout", "1500ms"], "true").done();
+fn timeout_ends_the_wait_and_keeps_the_request_pending() {
+    let server = FakeServer::new(|_, _| None);
+    let done = Sandbox::new().run(&server, &["--timeout", "1500ms"], "true").finish();
     done.expect(20, &["#42 is still waiting for approval after 1s 500ms"]);
-    assert_eq!(gate.request().view["state"], "pending");
+    assert_eq!(server.request().view["state"], "pending");
 }
 
 #[test]
-fn a_newer_request_for_the_same_is_told_once() {
-    let gate = Gate::new(|asked, request| {
-        match (asked.is_look(), request.looks) {
-            (true, 1) => request.view["supersededBy"] = json!({ "id": ID, "number": 48 }),
+fn superseding_request_is_mentioned_only_once() {
+    let server = FakeServer::new(|call, request| {
+        match (call.is_poll(), request.polls) {
+            (true, 1) => request.view["supersededBy"] = json!({ "id": REQUEST_ID, "number": 48 }),
             (true, 3) => request.view["state"] = json!("expired"),
             _ => {}
         }
         None
     });
-    let done = Place::new().run(&gate, &[], "true").done().expect(11, &[]);
-    assert_eq!(done.err.matches("a newer request replaces this one: #48").count(), 1, "{done:#?}");
-    gate.request().view["state"] = json!("pending");
-    let done = Place::new().countersign(&gate.stub, &["request", "wait", ID, "--timeout", "1s"]).done();
+    let done = Sandbox::new().run(&server, &[], "true").finish().expect(11, &[]);
+    assert_eq!(done.stderr.matches("a newer request replaces this one: #48").count(), 1, "{done:#?}");
+    server.request().view["state"] = json!("pending");
+    let done = Sandbox::new().with_token(&server.stub, &["request", "wait", REQUEST_ID, "--timeout", "1s"]).finish();
     let done = done.expect(20, &["#42 is still waiting for approval after 1s"]);
-    assert_eq!(done.err.matches("a newer request replaces this one: #48").count(), 1, "{done:#?}");
+    assert_eq!(done.stderr.matches("a newer request replaces this one: #48").count(), 1, "{done:#?}");
 }
 
 #[test]
-fn with_json_standard_output_is_the_request_alone() {
-    let gate = Gate::comes_to("approved");
-    let done = Place::new().run(&gate, &["--output", "json"], "echo deployed").done().expect(0, &["deployed"]);
-    let request: Value = serde_json::from_str(&done.out).unwrap();
+fn json_output_prints_only_the_request_to_stdout() {
+    let server = FakeServer::reaching_state("approved");
+    let done = Sandbox::new().run(&server, &["--output", "json"], "echo deployed").finish().expect(0, &["deployed"]);
+    let request: Value = serde_json::from_str(&done.stdout).unwrap();
     assert_eq!((&request["state"], &request["number"]), (&json!("succeeded"), &json!(42)));
 }
 
 #[test]
-fn a_later_run_with_the_same_key_takes_the_request_up_and_runs_nothing_twice() {
-    let gate = Gate::new(|_, _| None);
-    let place = Place::new();
+fn rerun_with_the_same_key_resumes_the_request_and_runs_only_once() {
+    let server = FakeServer::new(|_, _| None);
+    let sandbox = Sandbox::new();
     let key = ["--idempotency-key", "pipeline-7", "--no-wait"];
-    place.run(&gate, &key, "echo ran >> runs").done().expect(20, &[]);
-    gate.request().view["state"] = json!("approved");
-    place.run(&gate, &key, "echo ran >> runs").done().expect(0, &[]);
-    place.run(&gate, &key, "echo ran >> runs").done().expect(13, &["each request runs only once"]);
-    assert_eq!((place.read("runs").unwrap().as_str(), gate.request().opened), ("ran\n", 1));
+    sandbox.run(&server, &key, "echo ran >> runs").finish().expect(20, &[]);
+    server.request().view["state"] = json!("approved");
+    sandbox.run(&server, &key, "echo ran >> runs").finish().expect(0, &[]);
+    sandbox.run(&server, &key, "echo ran >> runs").finish().expect(13, &["each request runs only once"]);
+    assert_eq!((sandbox.read("runs").unwrap().as_str(), server.request().opened), ("ran\n", 1));
 }
 
 #[test]
-fn a_run_that_only_waits_leaves_the_approval_to_a_later_one() {
-    let gate = Gate::comes_to("approved");
-    let place = Place::new();
+fn wait_only_leaves_the_claim_to_a_later_run() {
+    let server = FakeServer::reaching_state("approved");
+    let sandbox = Sandbox::new();
     let key = ["--idempotency-key", "pipeline-7"];
-    place.run(&gate, &[&key[..], &["--wait-only"]].concat(), "touch ran").done().expect(0, &["#42 is approved"]);
-    assert_eq!((place.read("ran"), gate.request().claims), (None, 0));
-    place.run(&gate, &[&key[..], &["--no-wait"]].concat(), "touch ran").done().expect(0, &["succeeded"]);
-    assert_eq!((place.read("ran").is_some(), gate.request().opened), (true, 1));
+    sandbox.run(&server, &[&key[..], &["--wait-only"]].concat(), "touch ran").finish().expect(0, &["#42 is approved"]);
+    assert_eq!((sandbox.read("ran"), server.request().claims), (None, 0));
+    sandbox.run(&server, &[&key[..], &["--no-wait"]].concat(), "touch ran").finish().expect(0, &["succeeded"]);
+    assert_eq!((sandbox.read("ran").is_some(), server.request().opened), (true, 1));
     for (state, status) in [("rejected", 10), ("expired", 11)] {
-        let gate = Gate::comes_to(state);
+        let server = FakeServer::reaching_state(state);
         let args = ["run", "--action", "release.deploy", "--wait-only", "--idempotency-key", "pipeline-7"];
-        Place::new().countersign(&gate.stub, &args).done().expect(status, &[]);
+        Sandbox::new().with_token(&server.stub, &args).finish().expect(status, &[]);
     }
     // Without a key, a later run couldn't find the request.
-    place.run(&gate, &["--wait-only"], "true").done().expect(2, &["--idempotency-key"]);
+    sandbox.run(&server, &["--wait-only"], "true").finish().expect(2, &["--idempotency-key"]);
 }
 
 #[test]
-fn a_run_that_only_waits_goes_on_while_what_blocks_the_request_can_pass() {
+fn wait_only_keeps_waiting_only_if_the_block_is_temporary() {
     let blocked = |code: &str, message: &str| json!([{ "code": code, "message": message }]);
-    let gate = Gate::new(|asked, request| {
-        if asked.is_look() {
+    let server = FakeServer::new(|call, request| {
+        if call.is_poll() {
             request.view["blockedBy"] = json!([]);
         }
         None
     });
-    gate.request().view["state"] = json!("approved");
-    gate.request().view["blockedBy"] = blocked("quorum-lost", "Gate is no longer satisfied");
+    server.request().view["state"] = json!("approved");
+    server.request().view["blockedBy"] = blocked("quorum-lost", "Gate is no longer satisfied");
     let only_wait = ["run", "--action", "release.deploy", "--wait-only", "--idempotency-key", "pipeline-7"];
-    let done = Place::new().countersign(&gate.stub, &only_wait).done();
+    let done = Sandbox::new().with_token(&server.stub, &only_wait).finish();
     done.expect(0, &["waiting: needs 2 approvals (Gate) · Gate is no longer satisfied", "#42 is approved"]);
 
-    gate.request().view["blockedBy"] = blocked("policy-added", "Night applies now");
-    let done = Place::new().countersign(&gate.stub, &only_wait).done();
+    server.request().view["blockedBy"] = blocked("policy-added", "Night applies now");
+    let done = Sandbox::new().with_token(&server.stub, &only_wait).finish();
     done.expect(13, &["#42 is approved, but can't run now: Night applies now"]);
 
-    gate.request().view["blockedBy"] = blocked("newer-released", "#45 is newer");
-    Place::new().countersign(&gate.stub, &only_wait).done().expect(13, &["#45 is newer"]);
+    server.request().view["blockedBy"] = blocked("newer-released", "#45 is newer");
+    Sandbox::new().with_token(&server.stub, &only_wait).finish().expect(13, &["#45 is newer"]);
     let allowed = [&only_wait[..], &["--allow-older"]].concat();
-    Place::new().countersign(&gate.stub, &allowed).done().expect(0, &[]);
+    Sandbox::new().with_token(&server.stub, &allowed).finish().expect(0, &[]);
 }
 
 #[test]
-fn what_countersign_executes_itself_is_not_run() {
-    let gate = Gate::new(|_, _| None);
+fn action_that_countersign_runs_itself_is_a_usage_error() {
+    let server = FakeServer::new(|_, _| None);
     let args = ["run", "--action", "environment.freeze", "--environment", "x", "--", "true"];
-    let done = Place::new().countersign(&gate.stub, &args).done();
+    let done = Sandbox::new().with_token(&server.stub, &args).finish();
     done.expect(2, &["runs by itself once approved"]);
-    assert!(gate.stub.asked().is_empty());
+    assert!(server.stub.calls().is_empty());
 }
 
 #[test]
-fn wrong_arguments_give_2_and_ask_nothing() {
-    let gate = Gate::new(|_, _| None);
-    let place = Place::new();
+fn invalid_arguments_exit_with_2_without_calling_the_server() {
+    let server = FakeServer::new(|_, _| None);
+    let sandbox = Sandbox::new();
     let wrong: [&[&str]; 4] = [
         &["run", "--action", "Release Deploy", "--", "true"],
         &["run", "--action", "release.deploy"],
@@ -216,8 +219,11 @@ fn wrong_arguments_give_2_and_ask_nothing() {
         &["run", "--action", "release.deploy", "--payload", "absent.yaml", "--", "true"],
     ];
     for args in wrong {
-        place.countersign(&gate.stub, args).done().expect(2, &[]);
+        sandbox.with_token(&server.stub, args).finish().expect(2, &[]);
     }
-    place.nobody(&gate.stub, &["run", "--action", "release.deploy", "--", "true"]).done().expect(2, &["--token"]);
-    assert!(gate.stub.asked().is_empty());
+    sandbox
+        .without_token(&server.stub, &["run", "--action", "release.deploy", "--", "true"])
+        .finish()
+        .expect(2, &["--token"]);
+    assert!(server.stub.calls().is_empty());
 }

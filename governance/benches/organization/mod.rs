@@ -26,7 +26,7 @@ pub fn role(number: u64) -> OrgRoleId {
 }
 
 /// Returns a deterministic pseudo-random number for `seed` (SplitMix64).
-pub fn scatter(seed: u64) -> u64 {
+pub fn pseudo_random(seed: u64) -> u64 {
     let mut x = seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
     x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     x = (x ^ (x >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -37,14 +37,14 @@ pub fn scatter(seed: u64) -> u64 {
 /// members.
 pub fn roster() -> Roster {
     let members = (0..MEMBERS).map(|number| {
-        let many = 1 + scatter(number) % 3;
+        let team_count = 1 + pseudo_random(number) % 3;
         Member {
             id: MemberId(id(1, number)),
             name: format!("Member {number}"),
             email: format!("{number}@example.com"),
             active: true,
-            teams: (0..many).map(|each| team(scatter(number * 7 + each + 1) % TEAMS)).collect(),
-            roles: BTreeSet::from([role(0), role(1 + scatter(number * 13) % (ROLES - 1))]),
+            teams: (0..team_count).map(|each| team(pseudo_random(number * 7 + each + 1) % TEAMS)).collect(),
+            roles: BTreeSet::from([role(0), role(1 + pseudo_random(number * 13) % (ROLES - 1))]),
         }
     });
     let teams = (0..TEAMS).map(|number| Team { id: team(number), name: format!("team {number}") });
@@ -62,7 +62,7 @@ pub fn roster() -> Roster {
 }
 
 /// Calls `run` `runs` times and returns the shortest duration.
-pub fn fastest<T>(runs: u32, mut run: impl FnMut() -> T) -> Duration {
+pub fn fastest_run<T>(runs: u32, mut run: impl FnMut() -> T) -> Duration {
     let timed = |_| {
         let start = Instant::now();
         black_box(run());

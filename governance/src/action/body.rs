@@ -53,11 +53,11 @@ fn keep_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<serde_
 }
 
 /// Environments only, because an action that can also target a whole project could bypass its environments' policies.
-const USUAL_TARGETS: [Scope; 1] = [Scope::Environment];
+const DEFAULT_TARGETS: [Scope; 1] = [Scope::Environment];
 
 impl ActionBody {
     /// The maximum length of a schema's JSON. Schemas stay in memory and are read for every request.
-    pub const LONGEST_SCHEMA: usize = 50_000;
+    pub const MAX_SCHEMA_CHARS: usize = 50_000;
 
     /// Validates the input and builds the action, or reports all invalid fields. The caller must check that the schema
     /// is a valid JSON Schema.
@@ -70,16 +70,16 @@ impl ActionBody {
             Ok(built_in) => Err(t!(actions.key_built_in, key = built_in)),
             Err(_) => Err(t!(actions.key_invalid, rule = CustomKey::RULE)),
         };
-        let action = action.map_err(|says| errors.add("key", says));
-        let mut line = |field: &str, text: &str, usual: String| {
-            if text.trim().is_empty() { usual } else { required_line(&mut errors, field, text, 60) }
+        let action = action.map_err(|message| errors.add("key", message));
+        let mut line = |field: &str, text: &str, fallback: String| {
+            if text.trim().is_empty() { fallback } else { required_line(&mut errors, field, text, 60) }
         };
-        let name = line("name", &self.name, named_after(&key));
+        let name = line("name", &self.name, name_from_key(&key));
         let verb = line("verb", &self.verb, t!(actions.default_verb, name));
         let description = optional_text(&mut errors, "description", &self.description, 300);
-        let risk = word(&mut errors, "risk", &self.risk, Risk::High, t!(actions.allowed_risks));
+        let risk = parse_choice(&mut errors, "risk", &self.risk, Risk::High, t!(actions.allowed_risks));
         let kinds = t!(actions.allowed_types);
-        let kind = word(&mut errors, "type", &self.kind, ActionType::Project, kinds);
+        let kind = parse_choice(&mut errors, "type", &self.kind, ActionType::Project, kinds);
         let mut targets: Vec<Scope> = Vec::new();
         for text in &self.targets {
             match text.trim().to_ascii_lowercase().parse() {
@@ -90,14 +90,14 @@ impl ActionBody {
         targets.sort_unstable();
         targets.dedup();
         if targets.is_empty() {
-            targets.extend(USUAL_TARGETS);
+            targets.extend(DEFAULT_TARGETS);
         }
         let schema = self.payload_schema.as_ref().filter(|schema| !schema.is_null());
         let payload_schema = schema.map(ToString::to_string);
         if schema.is_some_and(|schema| !schema.is_object()) {
             errors.add("payloadSchema", t!(actions.schema_invalid));
-        } else if payload_schema.as_ref().is_some_and(|schema| schema.chars().count() > Self::LONGEST_SCHEMA) {
-            errors.add("payloadSchema", t!(actions.schema_too_long, max = Self::LONGEST_SCHEMA));
+        } else if payload_schema.as_ref().is_some_and(|schema| schema.chars().count() > Self::MAX_SCHEMA_CHARS) {
+            errors.add("payloadSchema", t!(actions.schema_too_long, max = Self::MAX_SCHEMA_CHARS));
         }
         let Ok(action) = action else { return Err(errors) };
         errors.or(CustomAction {
@@ -119,7 +119,7 @@ impl ActionBody {
     }
 
     /// Builds the body for an action, with every field set. The schema is omitted if there is none.
-    pub fn of(action: &CustomAction) -> Self {
+    pub fn from_action(action: &CustomAction) -> Self {
         let CustomAction { definition, payload_schema, .. } = action;
         Self {
             payload_schema: payload_schema.as_deref().and_then(|schema| serde_json::from_str(schema).ok()),
@@ -128,27 +128,27 @@ impl ActionBody {
     }
 
     /// Like [`Self::from_action`], but omits fields that have their default value.
-    pub fn brief(action: &CustomAction) -> Self {
-        let body = Self::of(action);
+    pub fn without_defaults(action: &CustomAction) -> Self {
+        let body = Self::from_action(action);
         let named = Self { key: body.key.clone(), name: body.name.clone(), ..Self::default() };
-        let Ok(usual) = named.check() else { return body };
-        let usual = Self::of(&usual);
+        let Ok(defaults) = named.check() else { return body };
+        let defaults = Self::from_action(&defaults);
         Self {
-            name: unless(named_after(&body.key), body.name),
-            verb: unless(usual.verb, body.verb),
-            risk: unless(usual.risk, body.risk),
-            targets: unless(usual.targets, body.targets),
-            kind: unless(usual.kind, body.kind),
-            blocked_by_freeze: unless(usual.blocked_by_freeze, body.blocked_by_freeze),
-            replaces_older: unless(usual.replaces_older, body.replaces_older),
+            name: omit_if_default(name_from_key(&body.key), body.name),
+            verb: omit_if_default(defaults.verb, body.verb),
+            risk: omit_if_default(defaults.risk, body.risk),
+            targets: omit_if_default(defaults.targets, body.targets),
+            kind: omit_if_default(defaults.kind, body.kind),
+            blocked_by_freeze: omit_if_default(defaults.blocked_by_freeze, body.blocked_by_freeze),
+            replaces_older: omit_if_default(defaults.replaces_older, body.replaces_older),
             ..body
         }
     }
 }
 
 /// Returns `value`, or an empty value if it equals `field_default`.
-fn unless<T: Default + PartialEq>(usual: T, value: T) -> T {
-    if value == usual { T::default() } else { value }
+fn omit_if_default<T: Default + PartialEq>(field_default: T, value: T) -> T {
+    if value == field_default { T::default() } else { value }
 }
 
 impl From<&Definition> for ActionBody {
@@ -169,21 +169,21 @@ impl From<&Definition> for ActionBody {
 }
 
 /// Derives a display name from a key: "Terraform Apply" from `terraform.apply`.
-fn named_after(key: &str) -> String {
+fn name_from_key(key: &str) -> String {
     let words = key.split(['.', '_', '-']).filter(|word| !word.is_empty());
     words.map(capital).collect::<Vec<_>>().join(" ")
 }
 
 /// Parses an enum value, ignoring case. Returns `fallback` if the text is empty, or if it's invalid, which also adds an
 /// error.
-fn word<T: FromStr>(errors: &mut FieldErrors, field: &str, text: &str, usual: T, allowed: &str) -> T {
+fn parse_choice<T: FromStr>(errors: &mut FieldErrors, field: &str, text: &str, fallback: T, allowed: &str) -> T {
     let text = text.trim().to_ascii_lowercase();
     if text.is_empty() {
-        return usual;
+        return fallback;
     }
     text.parse().unwrap_or_else(|_| {
         errors.add(field, t!(actions.not_allowed, allowed));
-        usual
+        fallback
     })
 }
 
@@ -192,17 +192,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_enough() {
+    fn only_the_key_is_required() {
         let body = ActionBody { key: " Terraform.Apply ".into(), ..ActionBody::default() };
         let action = body.check().unwrap();
         let Definition { name, verb, risk, .. } = &action.definition;
         assert_eq!((&**name, &**verb, *risk), ("Terraform Apply", "Terraform Apply on", Risk::High));
-        assert_eq!(*action.definition.targets, USUAL_TARGETS);
-        assert_eq!(ActionBody::of(&action).check(), Ok(action), "it reads back as it was");
+        assert_eq!(*action.definition.targets, DEFAULT_TARGETS);
+        assert_eq!(ActionBody::from_action(&action).check(), Ok(action), "it reads back as it was");
     }
 
     #[test]
-    fn each_wrong_field_is_named() {
+    fn every_invalid_field_is_reported() {
         let body = ActionBody {
             key: "release.deploy".into(),
             risk: "huge".into(),
@@ -211,46 +211,46 @@ mod tests {
             payload_schema: Some(serde_json::json!([])),
             ..ActionBody::default()
         };
-        assert_eq!(wrong(&body), ["key", "risk", "type", "targets", "payloadSchema"]);
+        assert_eq!(invalid_fields(&body), ["key", "risk", "type", "targets", "payloadSchema"]);
     }
 
-    fn wrong(body: &ActionBody) -> Vec<String> {
+    fn invalid_fields(body: &ActionBody) -> Vec<String> {
         body.check().unwrap_err().0.into_iter().map(|error| error.field).collect()
     }
 
     #[test]
-    fn what_is_made_from_another_field_is_never_at_fault() {
-        assert_eq!(wrong(&ActionBody::default()), ["key"]);
+    fn derived_fields_are_never_reported_as_invalid() {
+        assert_eq!(invalid_fields(&ActionBody::default()), ["key"]);
         let named = ActionBody { key: "a".into(), name: "a".repeat(60), ..ActionBody::default() };
         assert!(named.check().is_ok());
-        assert_eq!(wrong(&ActionBody { name: "a".repeat(61), ..named }), ["name"]);
+        assert_eq!(invalid_fields(&ActionBody { name: "a".repeat(61), ..named }), ["name"]);
     }
 
     #[test]
-    fn a_schema_is_an_object_of_a_reasonable_size() {
+    fn schema_must_be_an_object_within_the_size_limit() {
         let with = |schema| ActionBody { key: "a".into(), payload_schema: Some(schema), ..ActionBody::default() };
         assert!(with(serde_json::json!({ "type": "object" })).check().is_ok());
-        assert_eq!(wrong(&with(serde_json::json!(true))), ["payloadSchema"]);
+        assert_eq!(invalid_fields(&with(serde_json::json!(true))), ["payloadSchema"]);
         assert_eq!(
-            wrong(&with(serde_json::json!({ "title": "a".repeat(ActionBody::LONGEST_SCHEMA) }))),
+            invalid_fields(&with(serde_json::json!({ "title": "a".repeat(ActionBody::MAX_SCHEMA_CHARS) }))),
             ["payloadSchema"]
         );
     }
 
     #[test]
-    fn what_an_action_would_be_anyway_can_be_left_out() {
-        let usual = ActionBody { key: "terraform.apply".into(), ..ActionBody::default() };
-        assert_eq!(ActionBody::brief(&usual.check().unwrap()), usual);
+    fn default_values_can_be_omitted() {
+        let minimal = ActionBody { key: "terraform.apply".into(), ..ActionBody::default() };
+        assert_eq!(ActionBody::without_defaults(&minimal.check().unwrap()), minimal);
         let other = ActionBody {
             name: "Terraform".into(),
             description: "Applies a plan".into(),
             targets: vec!["cluster".into(), "environment".into()],
             replaces_older: Some(true),
             payload_schema: Some(serde_json::json!({ "type": "object" })),
-            ..usual
+            ..minimal
         };
         let action = other.check().unwrap();
-        assert_eq!(ActionBody::brief(&action), other);
-        assert_eq!(ActionBody::brief(&action).check(), Ok(action));
+        assert_eq!(ActionBody::without_defaults(&action), other);
+        assert_eq!(ActionBody::without_defaults(&action).check(), Ok(action));
     }
 }

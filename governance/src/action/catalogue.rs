@@ -32,14 +32,14 @@ impl CustomAction {
 impl TryFrom<ActionBody> for CustomAction {
     type Error = String;
     fn try_from(body: ActionBody) -> Result<Self, String> {
-        let told = |FieldError { field, message }: &FieldError| format!("{field}: {message}");
-        body.check().map_err(|errors| errors.0.iter().map(told).collect::<Vec<_>>().join(". "))
+        let describe = |FieldError { field, message }: &FieldError| format!("{field}: {message}");
+        body.check().map_err(|errors| errors.0.iter().map(describe).collect::<Vec<_>>().join(". "))
     }
 }
 
 impl From<CustomAction> for ActionBody {
     fn from(action: CustomAction) -> Self {
-        Self::of(&action)
+        Self::from_action(&action)
     }
 }
 
@@ -70,13 +70,13 @@ impl Actions {
     pub fn definition(&self, action: Action) -> Option<&Definition> {
         match action {
             Action::Custom(key) => self.0.get(&key).map(|custom| &custom.definition),
-            built_in => Definition::of_built_in(built_in),
+            built_in => Definition::for_built_in(built_in),
         }
     }
 
     /// Returns an action's definition, or a placeholder built from its key if the action is unknown.
-    pub fn meaning(&self, action: Action) -> Definition {
-        self.definition(action).cloned().unwrap_or_else(|| Definition::plain(action))
+    pub fn definition_or_placeholder(&self, action: Action) -> Definition {
+        self.definition(action).cloned().unwrap_or_else(|| Definition::placeholder(action))
     }
 
     /// Returns an action's display name, or its key if the action is unknown.
@@ -105,7 +105,7 @@ impl Actions {
     }
 
     /// Like [`Self::custom_action`], but takes an [`Action`]. Returns `None` for a built-in action.
-    pub fn own(&self, action: Action) -> Option<&CustomAction> {
+    pub fn custom_for(&self, action: Action) -> Option<&CustomAction> {
         match action {
             Action::Custom(key) => self.custom_action(key),
             _ => None,
@@ -117,8 +117,8 @@ impl Actions {
         let key = text.trim().to_ascii_lowercase();
         let unknown = |archived: bool| {
             let keys: Vec<String> = self.all().map(|known| known.action.to_string()).collect();
-            let meant = nearest(&key, keys.iter().map(String::as_str)).map(str::to_owned);
-            UnknownAction { text: text.trim().to_owned(), archived, meant, known: keys }
+            let suggestion = nearest(&key, keys.iter().map(String::as_str)).map(str::to_owned);
+            UnknownAction { text: text.trim().to_owned(), archived, suggestion, known_keys: keys }
         };
         let action: Action = key.parse().map_err(|_| unknown(false))?;
         match action {
@@ -136,16 +136,16 @@ impl Actions {
 pub struct UnknownAction {
     text: String,
     archived: bool,
-    meant: Option<String>,
-    known: Vec<String>,
+    suggestion: Option<String>,
+    known_keys: Vec<String>,
 }
 
 /// The maximum number of actions that the error message lists.
-const LISTED: usize = 30;
+const MAX_LISTED_ACTIONS: usize = 30;
 
 impl std::fmt::Display for UnknownAction {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self { text, archived, meant, known } = self;
+        let Self { text, archived, suggestion: meant, known_keys: known } = self;
         if *archived {
             return write!(f, "{}", t!(actions.archived, text));
         }
@@ -156,13 +156,13 @@ impl std::fmt::Display for UnknownAction {
         if let Some(meant) = meant {
             return write!(f, "{}", t!(actions.unknown_did_you_mean, meant));
         }
-        let more = if known.len() > LISTED { ", …" } else { "" };
+        let more = if known.len() > MAX_LISTED_ACTIONS { ", …" } else { "" };
         write!(
             f,
             "{}",
             t!(
                 actions.unknown_use_one_of,
-                actions = known.iter().take(LISTED).map(String::as_str).collect::<Vec<_>>().join(", "),
+                actions = known.iter().take(MAX_LISTED_ACTIONS).map(String::as_str).collect::<Vec<_>>().join(", "),
                 more
             )
         )

@@ -28,31 +28,31 @@ pub struct Definition {
     pub replaces_older: bool,
     /// Extra display text. Only built-in actions have it.
     #[serde(skip)]
-    pub(super) words: Option<Words>,
+    pub(super) words: Option<BuiltInDisplay>,
 }
 
 /// Extra display text and the icon of a built-in action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Words {
+pub(super) struct BuiltInDisplay {
     /// The plural noun, such as "deployments".
     pub noun: &'static str,
     /// The phrase that follows "except", such as "changing policies". If empty, `noun` is used.
-    pub doing: &'static str,
+    pub except_phrase: &'static str,
     /// Whether sentences say "*to* an environment" instead of "*in* an environment".
-    pub leads_to: bool,
+    pub uses_to_preposition: bool,
     /// The label of the button that starts the action, such as "Start deployment".
-    pub start: &'static str,
+    pub start_label: &'static str,
     pub icon: &'static str,
 }
 
 impl Definition {
     /// Returns a built-in action's definition, or `None` for a custom action.
-    pub fn of_built_in(action: Action) -> Option<&'static Self> {
+    pub fn for_built_in(action: Action) -> Option<&'static Self> {
         BUILT_IN.iter().find(|definition| definition.action == action)
     }
 
     /// Builds a stand-in for an action without a definition, using its key as the name.
-    pub fn plain(action: Action) -> Self {
+    pub fn placeholder(action: Action) -> Self {
         Self {
             action,
             name: action.to_string().into(),
@@ -78,19 +78,19 @@ impl Definition {
     }
 
     /// Returns the phrase that follows "except": "changing policies", "deployments".
-    pub fn doing(&self) -> Cow<'static, str> {
-        let doing = self.words.map(|words| words.doing).filter(|doing| !doing.is_empty());
-        doing.map_or_else(|| self.noun(), Cow::Borrowed)
+    pub fn except_phrase(&self) -> Cow<'static, str> {
+        let phrase = self.words.map(|words| words.except_phrase).filter(|phrase| !phrase.is_empty());
+        phrase.map_or_else(|| self.noun(), Cow::Borrowed)
     }
 
     /// Whether sentences say "*to* an environment" instead of "*in* an environment".
-    pub fn leads_to(&self) -> bool {
-        self.words.is_some_and(|words| words.leads_to)
+    pub fn uses_to_preposition(&self) -> bool {
+        self.words.is_some_and(|words| words.uses_to_preposition)
     }
 
     /// Returns the label of the button that starts the action.
-    pub fn start(&self) -> &'static str {
-        self.words.map_or(t!(actions.usual_start), |words| words.start)
+    pub fn start_label(&self) -> &'static str {
+        self.words.map_or(t!(actions.usual_start), |words| words.start_label)
     }
 
     /// Returns the name of the action's icon.

@@ -5,14 +5,14 @@ mod built_in;
 mod catalogue;
 mod custom_key;
 mod definition;
-mod ready;
+mod presets;
 pub mod schema;
 
 pub use body::ActionBody;
 pub use catalogue::{Actions, CustomAction, UnknownAction};
 pub use custom_key::CustomKey;
 pub use definition::Definition;
-pub use ready::ready_made;
+pub use presets::ready_made;
 
 use crate::permission::Permission;
 use built_in::BUILT_IN;
@@ -131,7 +131,7 @@ pub enum Action {
     Custom(CustomKey),
 }
 
-const KEYS: [(Action, &str); 16] = [
+const BUILT_IN_KEYS: [(Action, &str); 16] = [
     (Action::ReleaseDeploy, "release.deploy"),
     (Action::PromotionExecute, "promotion.execute"),
     (Action::RollbackExecute, "rollback.execute"),
@@ -156,7 +156,7 @@ impl Action {
         let mut all = [Self::ReleaseDeploy; 16];
         let mut at = 0;
         while at < all.len() {
-            all[at] = KEYS[at].0;
+            all[at] = BUILT_IN_KEYS[at].0;
             at += 1;
         }
         all
@@ -166,13 +166,13 @@ impl Action {
     pub fn key(&self) -> &str {
         match self {
             Self::Custom(key) => key.as_str(),
-            built_in => KEYS.iter().find(|(action, _)| action == built_in).map_or("", |(_, key)| key),
+            built_in => BUILT_IN_KEYS.iter().find(|(action, _)| action == built_in).map_or("", |(_, key)| key),
         }
     }
 
     /// Describes the action with its target: "release.deploy to api / production". Starting break-glass omits the
     /// target, because it's always the organization, whatever the session covers.
-    pub fn on(self, target: &str) -> String {
+    pub fn describe_with_target(self, target: &str) -> String {
         match self {
             Self::BreakGlassInitiate => t!(actions.break_glass_start).to_owned(),
             other => t!(actions.on_target, action = other, target),
@@ -195,7 +195,7 @@ impl Action {
     ///
     /// An action that Countersign runs itself also needs the permission for the change it makes. Otherwise anyone could
     /// make that change if no policy covers it. Starting break-glass needs only its own permission.
-    pub const fn needs(self) -> &'static [Permission] {
+    pub const fn required_permissions(self) -> &'static [Permission] {
         match self {
             Self::EnvironmentFreeze | Self::EnvironmentUnfreeze | Self::ProjectDelete => {
                 &[Permission::RequestsOpen, Permission::ResourcesManage]
@@ -216,20 +216,20 @@ impl fmt::Display for Action {
 /// The error for text that isn't a valid action key.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(actions.not_a_key, text = .0, rule = CustomKey::RULE))]
-pub struct NoAction(pub String);
+pub struct ParseActionError(pub String);
 
 /// Parses an action key. Use [`Actions::find`] to also check that the organization has the action.
 impl FromStr for Action {
-    type Err = NoAction;
-    fn from_str(text: &str) -> Result<Self, NoAction> {
-        let built_in = KEYS.iter().find(|(_, key)| *key == text).map(|(action, _)| *action);
-        built_in.or_else(|| text.parse().ok().map(Self::Custom)).ok_or_else(|| NoAction(text.to_owned()))
+    type Err = ParseActionError;
+    fn from_str(text: &str) -> Result<Self, ParseActionError> {
+        let built_in = BUILT_IN_KEYS.iter().find(|(_, key)| *key == text).map(|(action, _)| *action);
+        built_in.or_else(|| text.parse().ok().map(Self::Custom)).ok_or_else(|| ParseActionError(text.to_owned()))
     }
 }
 
 impl TryFrom<String> for Action {
-    type Error = NoAction;
-    fn try_from(text: String) -> Result<Self, NoAction> {
+    type Error = ParseActionError;
+    fn try_from(text: String) -> Result<Self, ParseActionError> {
         text.parse()
     }
 }
@@ -240,17 +240,20 @@ impl From<Action> for String {
     }
 }
 
+#[allow(deprecated)]
+pub use crate::deprecated::action::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn every_key_reads_back_as_its_action() {
+    fn action_keys_round_trip() {
         for action in Action::BUILT_IN {
             assert_eq!(action.key().parse(), Ok(action));
         }
-        let own: Action = "terraform.apply".parse().unwrap();
-        assert_eq!((own.key(), own > Action::BreakGlassInitiate), ("terraform.apply", true));
+        let custom: Action = "terraform.apply".parse().unwrap();
+        assert_eq!((custom.key(), custom > Action::BreakGlassInitiate), ("terraform.apply", true));
         assert!("Terraform Apply".parse::<Action>().is_err());
     }
 
@@ -263,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_action_is_told_what_is_allowed() {
+    fn unknown_action_error_suggests_the_closest_key() {
         let error = Actions::default().find("release.deplyo").unwrap_err().to_string();
         assert!(error.ends_with("Did you mean `release.deploy`?"), "{error}");
     }

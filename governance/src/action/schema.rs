@@ -6,14 +6,14 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 /// Keywords whose subschemas apply to the same value as the schema itself.
-const SAME_VALUE: &str = "allOf anyOf oneOf not if then else dependentSchemas dependencies";
+const IN_PLACE_APPLICATORS: &str = "allOf anyOf oneOf not if then else dependentSchemas dependencies";
 /// The other keywords with subschemas.
-const OTHER_VALUES: &str = "properties patternProperties additionalProperties unevaluatedProperties propertyNames items \
+const CHILD_APPLICATORS: &str = "properties patternProperties additionalProperties unevaluatedProperties propertyNames items \
     prefixItems additionalItems unevaluatedItems contains contentSchema $defs definitions";
 /// Keywords whose value maps names to subschemas.
-const MAPS: &str = "properties patternProperties dependentSchemas dependencies $defs definitions";
+const MAP_KEYWORDS: &str = "properties patternProperties dependentSchemas dependencies $defs definitions";
 /// Keywords without subschemas, from draft 4 to 2020-12.
-const PLAIN: &str = "type enum const required dependentRequired format pattern minimum maximum exclusiveMinimum \
+const LEAF_KEYWORDS: &str = "type enum const required dependentRequired format pattern minimum maximum exclusiveMinimum \
     exclusiveMaximum multipleOf minLength maxLength minItems maxItems uniqueItems minContains maxContains minProperties \
     maxProperties contentEncoding contentMediaType title description default examples deprecated readOnly writeOnly id $id \
     $schema $ref $anchor $comment $vocabulary $dynamicRef $dynamicAnchor $recursiveRef $recursiveAnchor";
@@ -21,7 +21,7 @@ const FORMATS: &str = "date date-time time duration email idn-email hostname ipv
     iri-reference uuid regex json-pointer relative-json-pointer";
 
 /// Older drafts, each with the keywords and formats that the next draft added.
-const ADDED_AFTER: [(&str, &str); 4] = [
+const ADDED_AFTER_DRAFT: [(&str, &str); 4] = [
     ("2019-09", "prefixItems $dynamicRef"),
     (
         "draft-07",
@@ -36,20 +36,20 @@ const ANNOTATIONS: &str = "title description default examples deprecated readOnl
 /// The maximum number of subschemas that can apply to one value. A subschema counts once for each path to it.
 pub const MAX_APPLICATIONS: u64 = 20_000;
 /// The maximum nesting of references and combinators on one value.
-const MAX_CHAIN: usize = 200;
+const MAX_CHAIN_DEPTH: usize = 200;
 const MAX_WARNINGS: usize = 10;
 const MAX_NAME_CHARS: usize = 60;
 
-fn has(list: &str, word: &str) -> bool {
+fn contains_word(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|known| known == word)
 }
 
 /// Returns the subschemas directly under these keywords, each with its path from `schema`.
 fn children<'a>(schema: &'a Map<String, Value>, keywords: &str) -> Vec<(String, &'a Map<String, Value>)> {
     let mut found = Vec::new();
-    for (keyword, value) in schema.iter().filter(|(keyword, _)| has(keywords, keyword)) {
+    for (keyword, value) in schema.iter().filter(|(keyword, _)| contains_word(keywords, keyword)) {
         match value {
-            Value::Object(map) if has(MAPS, keyword) => {
+            Value::Object(map) if contains_word(MAP_KEYWORDS, keyword) => {
                 found.extend(map.iter().map(|(name, child)| (format!("{keyword}.{name}"), child)));
             }
             Value::Array(list) => {
@@ -66,7 +66,8 @@ fn subschemas(root: &Value) -> Vec<(String, &Map<String, Value>)> {
     let mut all: Vec<_> = root.as_object().map(|root| (String::new(), root)).into_iter().collect();
     let mut next = 0;
     while let Some((prefix, schema)) = all.get(next).cloned() {
-        let below = [SAME_VALUE, OTHER_VALUES].into_iter().flat_map(|keywords| children(schema, keywords));
+        let below =
+            [IN_PLACE_APPLICATORS, CHILD_APPLICATORS].into_iter().flat_map(|keywords| children(schema, keywords));
         all.extend(below.map(|(path, child)| (format!("{prefix}{}.", one_line(&path, MAX_NAME_CHARS)), child)));
         next += 1;
     }
@@ -75,7 +76,8 @@ fn subschemas(root: &Value) -> Vec<(String, &Map<String, Value>)> {
 
 /// Returns warnings about unknown keywords and formats. JSON Schema ignores them, so they validate nothing.
 pub fn warnings(schema: &Value) -> Vec<String> {
-    let keywords = || [SAME_VALUE, OTHER_VALUES, PLAIN].into_iter().flat_map(str::split_whitespace);
+    let keywords =
+        || [IN_PLACE_APPLICATORS, CHILD_APPLICATORS, LEAF_KEYWORDS].into_iter().flat_map(str::split_whitespace);
     let suggestion =
         |meant: Option<&str>| meant.map(|meant| t!(actions.schema_did_you_mean, meant)).unwrap_or_default();
     let warning = |prefix: &str, keyword: &str, value: &Value| {
@@ -84,19 +86,24 @@ pub fn warnings(schema: &Value) -> Vec<String> {
         if !keyword.starts_with("x-") && !keywords().any(|known| known == keyword) {
             return Some(t!(actions.schema_unknown_keyword, path, suggestion = suggestion(nearest(&name, keywords()))));
         }
-        let format = value.as_str().filter(|format| keyword == "format" && !has(FORMATS, format))?;
+        let format = value.as_str().filter(|format| keyword == "format" && !contains_word(FORMATS, format))?;
         let format = one_line(format, MAX_NAME_CHARS);
         let suggestion = suggestion(nearest(&format, FORMATS.split_whitespace()));
         Some(t!(actions.schema_unknown_format, format, path, suggestion))
     };
     let all = subschemas(schema);
-    let draft =
-        ADDED_AFTER.iter().position(|(draft, _)| schema["$schema"].as_str().is_some_and(|url| url.contains(draft)));
+    let draft = ADDED_AFTER_DRAFT
+        .iter()
+        .position(|(draft, _)| schema["$schema"].as_str().is_some_and(|url| url.contains(draft)));
     let entries = all.iter().flat_map(|(prefix, schema)| schema.iter().map(move |entry| (prefix, schema, entry)));
     let warnings = entries.filter_map(|(prefix, schema, (keyword, value))| {
         warning(prefix, keyword, value).or_else(|| {
             let draft = draft.filter(|draft| is_ignored_by_draft(*draft, schema, keyword))?;
-            Some(t!(actions.schema_ignored_by_draft, path = format!("{prefix}{keyword}"), draft = ADDED_AFTER[draft].0))
+            Some(t!(
+                actions.schema_ignored_by_draft,
+                path = format!("{prefix}{keyword}"),
+                draft = ADDED_AFTER_DRAFT[draft].0
+            ))
         })
     });
     warnings.take(MAX_WARNINGS).collect()
@@ -105,8 +112,8 @@ pub fn warnings(schema: &Value) -> Vec<String> {
 /// `draft` is an index into [`ADDED_AFTER_DRAFT`]. Up to draft 7, all siblings of a `$ref` are ignored.
 fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str) -> bool {
     let name = schema[keyword].as_str().filter(|_| keyword == "format").unwrap_or(keyword);
-    let checks = !(keyword.starts_with('$') || keyword.starts_with("x-") || has(ANNOTATIONS, keyword));
-    ADDED_AFTER[..=draft].iter().any(|(_, added)| has(added, name))
+    let checks = !(keyword.starts_with('$') || keyword.starts_with("x-") || contains_word(ANNOTATIONS, keyword));
+    ADDED_AFTER_DRAFT[..=draft].iter().any(|(_, added)| contains_word(added, name))
         || draft > 0 && checks && schema.contains_key("$ref")
 }
 
@@ -114,12 +121,12 @@ fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str)
 /// into parts of the value doesn't count, because the payload's depth limits it.
 pub fn multiplies_work(root: &Value) -> bool {
     let mut counts = BTreeMap::new();
-    subschemas(root).iter().any(|(_, schema)| applications(root, schema, 0, &mut counts) > MAX_APPLICATIONS)
+    subschemas(root).iter().any(|(_, schema)| count_applications(root, schema, 0, &mut counts) > MAX_APPLICATIONS)
 }
 
 /// Counts the subschemas that apply to one value. Follows only JSON Pointer references. The limits on validation itself
 /// cover other references.
-fn applications(
+fn count_applications(
     root: &Value,
     schema: &Map<String, Value>,
     depth: usize,
@@ -128,15 +135,15 @@ fn applications(
     if let Some(count) = counts.get(&std::ptr::from_ref(schema)) {
         return *count;
     }
-    if depth > MAX_CHAIN {
+    if depth > MAX_CHAIN_DEPTH {
         return u64::MAX;
     }
     // Validators stop at a cycle, so it counts once.
     counts.insert(schema, 1);
     let pointer = schema.get("$ref").and_then(Value::as_str).and_then(|reference| reference.strip_prefix('#'));
     let referred = pointer.and_then(|pointer| root.pointer(pointer)?.as_object());
-    let applied = children(schema, SAME_VALUE).into_iter().map(|(_, child)| child).chain(referred);
-    let count = applied.map(|child| applications(root, child, depth + 1, counts)).fold(1, u64::saturating_add);
+    let applied = children(schema, IN_PLACE_APPLICATORS).into_iter().map(|(_, child)| child).chain(referred);
+    let count = applied.map(|child| count_applications(root, child, depth + 1, counts)).fold(1, u64::saturating_add);
     counts.insert(schema, count);
     count
 }
@@ -147,7 +154,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn unknown_keywords_and_formats_are_named_with_their_path() {
+    fn unknown_keywords_and_formats_are_reported_with_their_path() {
         let schema = json!({ "require": ["a"], "properties": { "until": { "format": "datetime", "x-note": 1 } } });
         assert_eq!(
             warnings(&schema),
@@ -160,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_older_draft_ignores_is_named() {
+    fn keywords_ignored_by_an_older_draft_are_reported() {
         let properties =
             json!({ "id": { "format": "uuid" }, "name": { "$ref": "#", "title": "Name", "maxLength": 9 } });
         let mut schema = json!({ "properties": properties, "const": 1 });

@@ -5,12 +5,12 @@
 //! with the current members. See [`super::implies`].
 
 use super::coverage::Coverage;
-use super::example::{Case, Example, Teller};
-use super::implies::{Counterexample, Implied, Side, implies};
+use super::example::{Example, ExampleBuilder, ExampleScenario};
+use super::implies::{Counterexample, Implication, PreparedPolicy, implies};
 use super::space::{Cell, Space};
-use super::targets::extended;
+use super::targets::with_hypothetical_resources;
 use crate::Timestamp;
-use crate::evaluation::Looks;
+use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::policy::{Conditions, Place, Policy, Scope, Template, UnknownTrigger};
@@ -46,7 +46,7 @@ impl Change {
     }
 
     /// Returns a short label, such as "Weaker".
-    pub const fn strength(self) -> &'static str {
+    pub const fn label(self) -> &'static str {
         match self {
             Self::Same => t!(analysis.same_title),
             Self::Weaker => t!(analysis.weaker_title),
@@ -57,7 +57,7 @@ impl Change {
     }
 
     /// Returns a one-sentence explanation.
-    pub const fn says(self) -> &'static str {
+    pub const fn sentence(self) -> &'static str {
         match self {
             Self::Same => t!(analysis.same_text),
             Self::Weaker => t!(analysis.weaker_text),
@@ -98,9 +98,9 @@ impl Comparison {
 /// If `places` is empty, each version is treated as bound everywhere its scope allows, including to hypothetical
 /// resources. The same applies if the versions require different labels but behave the same on existing resources.
 ///
-/// Uses one default search budget ([`Looks`]). See [`Change::Undecided`].
+/// Uses one default search budget ([`SearchBudget`]). See [`Change::Undecided`].
 pub fn compare(old: &Template, new: &Template, places: &[Place], facts: &Facts, now: Timestamp) -> Comparison {
-    compare_within(old, new, places, facts, now, &Looks::default())
+    compare_within(old, new, places, facts, now, &SearchBudget::default())
 }
 
 /// Like [`compare`], but with a search budget that other comparisons can share.
@@ -110,53 +110,58 @@ pub fn compare_within(
     places: &[Place],
     facts: &Facts,
     now: Timestamp,
-    looks: &Looks,
+    budget: &SearchBudget,
 ) -> Comparison {
-    let found = compare_at(old, new, places, facts, now, looks);
-    let relabelled = found.change() == Change::Same && old.conditions.labels != new.conditions.labels;
+    let comparison = compare_at_places(old, new, places, facts, now, budget);
+    let relabelled = comparison.change() == Change::Same && old.conditions.labels != new.conditions.labels;
     // A binding to a single environment can't gain new targets.
     if relabelled && places.iter().any(|place| place.scope() != Scope::Environment) {
-        return compare_at(old, new, &[], facts, now, looks);
+        return compare_at_places(old, new, &[], facts, now, budget);
     }
-    found
+    comparison
 }
 
-fn compare_at(
+fn compare_at_places(
     old: &Template,
     new: &Template,
     places: &[Place],
     facts: &Facts,
     now: Timestamp,
-    looks: &Looks,
+    budget: &SearchBudget,
 ) -> Comparison {
-    if alike(old, new) {
+    if has_same_rules(old, new) {
         return Comparison { weaker: None, stronger: None, proven: true };
     }
-    let imagined = places.is_empty().then(|| extended(&facts.directory, &old.conditions, &new.conditions));
-    let directory = imagined.as_ref().unwrap_or(&facts.directory);
-    let bound = |template: &Template| match imagined {
+    let hypothetical =
+        places.is_empty().then(|| with_hypothetical_resources(&facts.directory, &old.conditions, &new.conditions));
+    let directory = hypothetical.as_ref().unwrap_or(&facts.directory);
+    let bound = |template: &Template| match hypothetical {
         Some(_) => Place::all(template.scope, directory),
         None => places.iter().copied().collect(),
     };
     let (old_places, new_places) = (bound(old), bound(new));
     let all: BTreeSet<Place> = old_places.union(&new_places).copied().collect();
     let space = Space::new([old, new].into_iter(), &all, directory, facts.settings.timezone, now);
-    let (old_policy, new_policy) = (in_force(old), in_force(new));
-    let half = |policy, places: &BTreeSet<Place>| Half::new(policy, places, &space, facts, looks);
-    let (old, new) = (half(&old_policy, &old_places), half(&new_policy, &new_places));
+    let (old_policy, new_policy) = (as_policy(old), as_policy(new));
+    let version = |policy, places: &BTreeSet<Place>| ComparedVersion::new(policy, places, &space, facts, budget);
+    let (old, new) = (version(&old_policy, &old_places), version(&new_policy, &new_places));
 
-    let teller = Teller::new(facts, directory, &old_policy.template, &new_policy.template);
-    let weaker = let_through(&new, &old, &space, facts, looks);
-    let stronger = let_through(&old, &new, &space, facts, looks);
+    let builder = ExampleBuilder::new(facts, directory, &old_policy.template, &new_policy.template);
+    let weaker = find_gap(&new, &old, &space, facts, budget);
+    let stronger = find_gap(&old, &new, &space, facts, budget);
     Comparison {
-        proven: weaker != Found::Undecided && stronger != Found::Undecided,
-        weaker: weaker.gap().map(|gap| teller.tell(gap.cell, gap.case, &gap.stops, &gap.passes)),
-        stronger: stronger.gap().map(|gap| teller.tell(gap.cell, gap.case, &gap.passes, &gap.stops)),
+        proven: weaker != GapSearchResult::Undecided && stronger != GapSearchResult::Undecided,
+        weaker: weaker
+            .into_gap()
+            .map(|gap| builder.build(gap.cell, gap.scenario, &gap.strict_outcome, &gap.lenient_outcome)),
+        stronger: stronger
+            .into_gap()
+            .map(|gap| builder.build(gap.cell, gap.scenario, &gap.lenient_outcome, &gap.strict_outcome)),
     }
 }
 
 /// Whether two templates are equal, ignoring their names, descriptions and reminders.
-pub(super) fn alike(one: &Template, other: &Template) -> bool {
+pub(super) fn has_same_rules(template: &Template, other: &Template) -> bool {
     let Template {
         name: _,
         description: _,
@@ -170,7 +175,7 @@ pub(super) fn alike(one: &Template, other: &Template) -> bool {
         require_step_up,
         allow_delegates,
         reminders: _,
-    } = one;
+    } = template;
     *scope == other.scope
         && *actions == other.actions
         && *except_actions == other.except_actions
@@ -182,42 +187,46 @@ pub(super) fn alike(one: &Template, other: &Template) -> bool {
         && *allow_delegates == other.allow_delegates
 }
 
-fn in_force(template: &Template) -> Policy {
+fn as_policy(template: &Template) -> Policy {
     Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() }
 }
 
 /// The old or the new version in a comparison.
-struct Half<'a> {
+struct ComparedVersion<'a> {
     template: &'a Template,
-    side: Side<'a>,
+    prepared: PreparedPolicy<'a>,
     coverage: Coverage,
 }
 
-impl<'a> Half<'a> {
-    fn new(policy: &'a Policy, places: &BTreeSet<Place>, space: &Space, facts: &Facts, looks: &Looks) -> Self {
+impl<'a> ComparedVersion<'a> {
+    fn new(policy: &'a Policy, places: &BTreeSet<Place>, space: &Space, facts: &Facts, budget: &SearchBudget) -> Self {
         let template = &policy.template;
-        Self { template, side: Side::new(policy, &facts.roster, looks), coverage: space.coverage(template, places) }
+        Self {
+            template,
+            prepared: PreparedPolicy::new(policy, &facts.roster, budget),
+            coverage: space.coverage(template, places),
+        }
     }
 }
 
 /// A request that one version allows and the other doesn't, with a description of each outcome.
 #[derive(Debug, PartialEq, Eq)]
-struct Gap {
+struct PolicyGap {
     cell: Cell,
-    case: Case,
-    passes: String,
-    stops: String,
+    scenario: ExampleScenario,
+    lenient_outcome: String,
+    strict_outcome: String,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum Found {
-    Gap(Box<Gap>),
+enum GapSearchResult {
+    Gap(Box<PolicyGap>),
     None,
     Undecided,
 }
 
-impl Found {
-    fn gap(self) -> Option<Gap> {
+impl GapSearchResult {
+    fn into_gap(self) -> Option<PolicyGap> {
         match self {
             Self::Gap(gap) => Some(*gap),
             Self::None | Self::Undecided => None,
@@ -226,42 +235,53 @@ impl Found {
 }
 
 /// Searches for a request that `lenient` allows and `strict` doesn't.
-fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, looks: &Looks) -> Found {
+fn find_gap(
+    lenient: &ComparedVersion,
+    strict: &ComparedVersion,
+    space: &Space,
+    facts: &Facts,
+    budget: &SearchBudget,
+) -> GapSearchResult {
     let roster = &facts.roster;
-    let gap = |cell, case, passes: &str, stops: String| {
-        Found::Gap(Box::new(Gap { cell, case, passes: passes.to_owned(), stops }))
+    let gap = |cell, scenario, lenient_outcome: &str, strict_outcome: String| {
+        GapSearchResult::Gap(Box::new(PolicyGap {
+            cell,
+            scenario,
+            lenient_outcome: lenient_outcome.to_owned(),
+            strict_outcome,
+        }))
     };
     let quorum = &strict.template.quorum;
     if let Some(cell) = space.first_outside(&strict.coverage, &lenient.coverage) {
         if !quorum.asks_for_nothing() {
             return gap(
                 cell,
-                Case::default(),
+                ExampleScenario::default(),
                 t!(analysis.does_not_apply),
                 t!(analysis.needs, approvals = quorum.sentence(roster)),
             );
         }
         if strict.template.conditions.require_reason {
-            let case = Case { without_reason: true, ..Case::default() };
-            return gap(cell, case, t!(analysis.does_not_apply), t!(analysis.blocks).to_owned());
+            let scenario = ExampleScenario { without_reason: true, ..ExampleScenario::default() };
+            return gap(cell, scenario, t!(analysis.does_not_apply), t!(analysis.blocks).to_owned());
         }
     }
-    let both = lenient.coverage.and(&strict.coverage);
+    let both = lenient.coverage.intersection(&strict.coverage);
     let mut undecided = false;
-    for cell in space.first_for_each_asker(&both) {
-        match implies(&lenient.side, &strict.side, cell.action, roster, looks) {
-            Implied::Unless(Counterexample { approvals, requester }) => {
+    for cell in space.first_per_permission_set(&both) {
+        match implies(&lenient.prepared, &strict.prepared, cell.action, roster, budget) {
+            Implication::Refuted(Counterexample { approvals, requester }) => {
                 // Shrink the example. A subset of the approvals can't satisfy the strict version either.
-                let approvals = lenient.side.fewest_of(approvals, roster, looks);
-                let missing = strict.side.missing(&approvals, requester, roster);
-                let case = Case { approvals, requester, ..Case::default() };
-                return gap(cell, case, t!(analysis.allows), t!(analysis.still_needs, approvals = missing));
+                let approvals = lenient.prepared.minimize_approvals(approvals, roster, budget);
+                let missing = strict.prepared.describe_missing(&approvals, requester, roster);
+                let scenario = ExampleScenario { approvals, requester, ..ExampleScenario::default() };
+                return gap(cell, scenario, t!(analysis.allows), t!(analysis.still_needs, approvals = missing));
             }
-            Implied::Undecided => undecided = true,
-            Implied::Always => {}
+            Implication::Undecided => undecided = true,
+            Implication::Proven => {}
         }
     }
-    let Some(cell) = space.first(&both) else { return Found::None };
+    let Some(cell) = space.first(&both) else { return GapSearchResult::None };
     // The cells of the space cover the ignored conditions.
     let Conditions {
         environments: _,
@@ -273,31 +293,35 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
         require_reason,
         unknown_trigger,
     } = strict.template.conditions;
-    let delegates = |half: &Half| half.template.allow_delegates;
+    let delegates = |version: &ComparedVersion| version.template.allow_delegates;
     // Step-up discards unconfirmed approvals, which doesn't matter if the quorum is empty.
     let stops_unconfirmed = strict.template.require_step_up && !quorum.asks_for_nothing();
-    match &lenient.side.easiest {
+    match &lenient.prepared.smallest_approvers {
         Some(approvals) if require_reason && !lenient.template.conditions.require_reason => {
-            let case = Case { approvals: approvals.clone(), without_reason: true, ..Case::default() };
-            gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
+            let scenario =
+                ExampleScenario { approvals: approvals.clone(), without_reason: true, ..ExampleScenario::default() };
+            gap(cell, scenario, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if stops_unconfirmed && !lenient.template.require_step_up => {
-            let case = Case { approvals: approvals.clone(), unconfirmed: true, ..Case::default() };
-            gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
+            let scenario =
+                ExampleScenario { approvals: approvals.clone(), unconfirmed: true, ..ExampleScenario::default() };
+            gap(cell, scenario, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if !UnknownTrigger::covers(lenient.template.conditions.unknown_trigger, unknown_trigger) => {
             let job = match unknown_trigger {
                 Some(UnknownTrigger::BlockUnproved) => t!(analysis.job_without_token),
                 _ => t!(analysis.job_of_unknown_starter),
             };
-            let case = Case { approvals: approvals.clone(), job: Some(job), ..Case::default() };
-            gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
+            let scenario =
+                ExampleScenario { approvals: approvals.clone(), job: Some(job), ..ExampleScenario::default() };
+            gap(cell, scenario, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if delegates(lenient) && !delegates(strict) && !quorum.asks_for_nothing() => {
-            let case = Case { approvals: approvals.clone(), by_delegates: true, ..Case::default() };
-            gap(cell, case, t!(analysis.allows), t!(analysis.still_needs, approvals = quorum.sentence(roster)))
+            let scenario =
+                ExampleScenario { approvals: approvals.clone(), by_delegates: true, ..ExampleScenario::default() };
+            gap(cell, scenario, t!(analysis.allows), t!(analysis.still_needs, approvals = quorum.sentence(roster)))
         }
-        _ if undecided => Found::Undecided,
-        _ => Found::None,
+        _ if undecided => GapSearchResult::Undecided,
+        _ => GapSearchResult::None,
     }
 }

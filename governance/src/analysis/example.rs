@@ -28,7 +28,7 @@ pub struct Example {
 
 /// The context needed to build an [`Example`].
 #[derive(Clone, Copy)]
-pub(super) struct Teller<'a> {
+pub(super) struct ExampleBuilder<'a> {
     pub(super) facts: &'a Facts,
     /// The resources, including hypothetical ones.
     pub(super) directory: &'a Directory,
@@ -38,34 +38,38 @@ pub(super) struct Teller<'a> {
     pub(super) conditions: [&'a Conditions; 2],
 }
 
-impl<'a> Teller<'a> {
+impl<'a> ExampleBuilder<'a> {
     /// Uses the time zone of the first version that has a time condition.
     pub(super) fn new(facts: &'a Facts, directory: &'a Directory, old: &'a Template, new: &'a Template) -> Self {
         let timed = |conditions: &&Conditions| conditions.limits_time();
         let conditions = [&old.conditions, &new.conditions];
-        let looks = conditions.into_iter().find(timed);
-        let zone = looks.map(|conditions| conditions.zone(facts.settings.timezone));
+        let timed_conditions = conditions.into_iter().find(timed);
+        let zone = timed_conditions.map(|conditions| conditions.zone(facts.settings.timezone));
         Self { facts, directory, zone, conditions }
     }
 
     /// Returns `required` if it's set. Otherwise returns the first member by name who can request the action and hasn't
     /// approved.
-    pub(super) fn asker(
+    pub(super) fn choose_requester(
         &self,
         cell: &Cell,
         approvals: &BTreeSet<MemberId>,
-        must: Option<MemberId>,
+        required: Option<MemberId>,
     ) -> Option<MemberId> {
         let roster = &self.facts.roster;
-        let may = |member: &&Member| roster.may_ask_for(member.id, cell.action) && !approvals.contains(&member.id);
-        must.or_else(|| roster.members().filter(may).min_by_key(|member| (&member.name, member.id)).map(|m| m.id))
+        let can_request =
+            |member: &&Member| roster.can_request(member.id, cell.action) && !approvals.contains(&member.id);
+        required.or_else(|| {
+            roster.members().filter(can_request).min_by_key(|member| (&member.name, member.id)).map(|m| m.id)
+        })
     }
 
     /// Builds the example. `old` and `new` describe the outcome under each version.
-    pub(super) fn tell(&self, cell: Cell, case: Case, old: &str, new: &str) -> Example {
+    pub(super) fn build(&self, cell: Cell, scenario: ExampleScenario, old: &str, new: &str) -> Example {
         let roster = &self.facts.roster;
-        let requester = self.asker(&cell, &case.approvals, case.requester).filter(|_| case.job.is_none());
-        let who = match (case.job, requester) {
+        let requester =
+            self.choose_requester(&cell, &scenario.approvals, scenario.requester).filter(|_| scenario.job.is_none());
+        let requester_name = match (scenario.job, requester) {
             (Some(job), _) => job,
             (None, Some(id)) => roster.member_name(id),
             (None, None) => t!(analysis.new_member),
@@ -75,36 +79,37 @@ impl<'a> Teller<'a> {
             let local = cell.at.with_timezone(&zone);
             t!(analysis.when, day = local.format("%A"), time = local.format("%H:%M"), zone)
         });
-        let approvals = self.approvals(&case);
+        let approvals = self.describe_approvals(&scenario);
         let says = t!(
             analysis.example,
-            requester = who,
+            requester = requester_name,
             action = self.directory.actions().name(cell.action),
             target = target_name,
-            labels = self.labels(&cell.target),
+            labels = self.describe_labels(&cell.target),
             when = when.unwrap_or_default(),
-            reason = if case.without_reason { t!(analysis.without_reason) } else { "" },
+            reason = if scenario.without_reason { t!(analysis.without_reason) } else { "" },
             approvals,
             old,
             new
         );
         let Cell { at, target, action } = cell;
-        Example { action, target, target_name, at, requester, approvals: case.approvals, says }
+        Example { action, target, target_name, at, requester, approvals: scenario.approvals, says }
     }
 
     /// Describes the target's values for the labels that either version requires: " (tier: standard, no team)".
-    fn labels(&self, target: &Target) -> String {
+    fn describe_labels(&self, target: &Target) -> String {
         let keys = self.conditions.into_iter().flat_map(|conditions| conditions.labels.iter()).map(|(key, _)| key);
         let keys: BTreeSet<&str> = keys.collect();
-        let here = self.directory.labels_at(target);
-        let label =
-            |key: &str| here.value(key).map_or_else(|| t!(analysis.no_label, key), |value| format!("{key}: {value}"));
+        let target_labels = self.directory.labels_at(target);
+        let label = |key: &str| {
+            target_labels.value(key).map_or_else(|| t!(analysis.no_label, key), |value| format!("{key}: {value}"))
+        };
         let labels = keys.into_iter().map(label).collect::<Vec<_>>().join(", ");
         if labels.is_empty() { labels } else { format!(" ({labels})") }
     }
 
-    fn approvals(&self, case: &Case) -> String {
-        let names: Vec<&str> = case.approvals.iter().map(|id| self.facts.roster.member_name(*id)).collect();
+    fn describe_approvals(&self, scenario: &ExampleScenario) -> String {
+        let names: Vec<&str> = scenario.approvals.iter().map(|id| self.facts.roster.member_name(*id)).collect();
         let approve = match names.as_slice() {
             [] => return String::new(),
             [one] => t!(analysis.one_approves, name = one),
@@ -113,8 +118,8 @@ impl<'a> Teller<'a> {
             [first, second, rest @ ..] => t!(analysis.many_approve, first, second, count = rest.len()),
         };
         let how = match names.len() {
-            _ if case.unconfirmed => t!(analysis.unconfirmed),
-            _ if !case.by_delegates => "",
+            _ if scenario.unconfirmed => t!(analysis.unconfirmed),
+            _ if !scenario.by_delegates => "",
             1 => t!(analysis.through_delegate),
             _ => t!(analysis.through_delegates),
         };
@@ -124,7 +129,7 @@ impl<'a> Teller<'a> {
 
 /// The requester, approvers and other circumstances of an example request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Case {
+pub(super) struct ExampleScenario {
     pub(super) approvals: BTreeSet<MemberId>,
     /// The required requester. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,

@@ -57,16 +57,16 @@ pub struct PolicyFinding {
 
 impl PolicyFinding {
     pub(super) fn new(code: PolicyFlaw, policy: &Policy, says: String, advice: String) -> Self {
-        Self { code, policy: name(policy), other: None, says, advice }
+        Self { code, policy: policy_ref(policy), other: None, says, advice }
     }
 
     /// Adds the other policy that the finding is about.
-    pub(super) fn with(mut self, other: &Policy) -> Self {
-        self.other = Some(name(other));
+    pub(super) fn with_other(mut self, other: &Policy) -> Self {
+        self.other = Some(policy_ref(other));
         self
     }
 }
 
-fn name(policy: &Policy) -> Ref {
+fn policy_ref(policy: &Policy) -> Ref {
     Ref::new(policy.id.0, policy.template.name.clone())
 }

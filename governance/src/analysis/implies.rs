@@ -19,64 +19,74 @@
 //!
 //! # Complexity
 //!
-//! The check calls [`few_enough`] once per constraint that comparing the policies' fields doesn't settle. For distinct
+//! The check calls [`find_at_most`] once per constraint that comparing the policies' fields doesn't settle. For distinct
 //! teams, it's called once per choice of up to d-1 teams that counting can't rule out. All work is charged to the
-//! caller's [`Looks`]. If that budget runs out, the result is [`Implication::Undecided`], so an implication is never
+//! caller's [`SearchBudget`]. If that budget runs out, the result is [`Implication::Undecided`], so an implication is never
 //! reported without proof.
 
-use super::teams::Teams;
+use super::teams::MembersByTeam;
 use crate::action::Action;
-use crate::evaluation::{Few, Looks, evaluate, few_enough, smallest_within};
+use crate::evaluation::{BoundedSearchResult, SearchBudget, evaluate, find_at_most, smallest_within};
 use crate::ids::{MemberId, TeamId};
 use crate::people::Roster;
 use crate::policy::approvers::eligible;
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 
-type Members = BTreeSet<MemberId>;
+type MemberIdSet = BTreeSet<MemberId>;
 
 /// A policy with the precomputed data that comparisons need.
 #[derive(Clone, Debug)]
-pub(super) struct Side<'a> {
+pub(super) struct PreparedPolicy<'a> {
     policy: &'a Policy,
-    eligible: Members,
+    eligible: MemberIdSet,
     /// A small set of approvers that satisfies the policy. `None` if the policy is unsatisfiable.
-    pub(super) easiest: Option<Members>,
+    pub(super) smallest_approvers: Option<MemberIdSet>,
 }
 
-impl<'a> Side<'a> {
-    pub(super) fn new(policy: &'a Policy, roster: &Roster, looks: &Looks) -> Self {
-        let eligible: Members = eligible(policy, None, roster).map(|(member, _)| member.id).collect();
-        let easiest = smallest_within(&[policy], &BTreeSet::new(), &eligible, None, roster, looks);
-        Self { policy, eligible, easiest: easiest.map(|found| found.members) }
+impl<'a> PreparedPolicy<'a> {
+    pub(super) fn new(policy: &'a Policy, roster: &Roster, budget: &SearchBudget) -> Self {
+        let eligible: MemberIdSet = eligible(policy, None, roster).map(|(member, _)| member.id).collect();
+        let easiest = smallest_within(&[policy], &BTreeSet::new(), &eligible, None, roster, budget);
+        Self { policy, eligible, smallest_approvers: easiest.map(|found| found.members) }
     }
 
-    fn bars_the_requester(&self) -> bool {
+    fn forbids_self_approval(&self) -> bool {
         !self.policy.template.requester_can_approve
     }
 
     /// Returns the smallest subset of `approvals` that still satisfies the policy.
-    pub(super) fn fewest_of(&self, approvals: Members, roster: &Roster, looks: &Looks) -> Members {
-        let fewest = smallest_within(&[self.policy], &BTreeSet::new(), &approvals, None, roster, looks);
+    pub(super) fn minimize_approvals(
+        &self,
+        approvals: MemberIdSet,
+        roster: &Roster,
+        budget: &SearchBudget,
+    ) -> MemberIdSet {
+        let fewest = smallest_within(&[self.policy], &BTreeSet::new(), &approvals, None, roster, budget);
         fewest.map_or(approvals, |fewest| fewest.members)
     }
 
     /// Describes the approvals that are still missing.
-    pub(super) fn missing(&self, approvals: &Members, requester: Option<MemberId>, roster: &Roster) -> String {
+    pub(super) fn describe_missing(
+        &self,
+        approvals: &MemberIdSet,
+        requester: Option<MemberId>,
+        roster: &Roster,
+    ) -> String {
         let verdict = evaluate(self.policy, approvals.iter().copied(), requester, roster);
-        verdict.needs(self.policy, roster).unwrap_or_default()
+        verdict.describe_missing(self.policy, roster).unwrap_or_default()
     }
 
-    fn satisfied(&self, approvals: &Members, requester: Option<MemberId>, roster: &Roster) -> bool {
+    fn is_satisfied(&self, approvals: &MemberIdSet, requester: Option<MemberId>, roster: &Roster) -> bool {
         evaluate(self.policy, approvals.iter().copied(), requester, roster).satisfied
     }
 }
 
 /// The result of checking whether one policy implies another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Implied {
-    Always,
-    Unless(Counterexample),
+pub(super) enum Implication {
+    Proven,
+    Refuted(Counterexample),
     /// The search budget ran out before a proof or a counterexample was found.
     Undecided,
 }
@@ -84,78 +94,85 @@ pub(super) enum Implied {
 /// Approvals that satisfy the strong policy and not the weak one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Counterexample {
-    pub(super) approvals: Members,
+    pub(super) approvals: MemberIdSet,
     /// The required requester. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
 }
 
 /// Whether satisfying `strong` always satisfies `weak` on a request for this action.
-pub(super) fn implies(strong: &Side, weak: &Side, action: Action, roster: &Roster, looks: &Looks) -> Implied {
-    let Some(easiest) = &strong.easiest else { return Implied::Always };
-    let mut search = Search { strong, weak, action, roster, looks, lenient: 0, undecided: false };
-    if !strong.bars_the_requester() && weak.bars_the_requester() {
-        search.lenient = usize::from(strong.eligible.iter().any(|id| search.may_ask(*id)));
+pub(super) fn implies(
+    strong: &PreparedPolicy,
+    weak: &PreparedPolicy,
+    action: Action,
+    roster: &Roster,
+    budget: &SearchBudget,
+) -> Implication {
+    let Some(smallest) = &strong.smallest_approvers else { return Implication::Proven };
+    let mut search = CounterexampleSearch { strong, weak, action, roster, budget, self_approvals: 0, undecided: false };
+    if !strong.forbids_self_approval() && weak.forbids_self_approval() {
+        search.self_approvals = usize::from(strong.eligible.iter().any(|id| search.can_request(*id)));
     }
-    let found = search.refuted_by(easiest).or_else(|| search.refutation());
+    let found = search.try_counterexample(smallest).or_else(|| search.find_counterexample());
     match found {
-        Some(counterexample) => Implied::Unless(counterexample),
-        None if search.undecided => Implied::Undecided,
-        None => Implied::Always,
+        Some(counterexample) => Implication::Refuted(counterexample),
+        None if search.undecided => Implication::Undecided,
+        None => Implication::Proven,
     }
 }
 
-struct Search<'s, 'a> {
-    strong: &'s Side<'a>,
-    weak: &'s Side<'a>,
+struct CounterexampleSearch<'s, 'a> {
+    strong: &'s PreparedPolicy<'a>,
+    weak: &'s PreparedPolicy<'a>,
     action: Action,
     roster: &'s Roster,
-    looks: &'s Looks,
+    budget: &'s SearchBudget,
     /// The number of extra approvals that the requester can add. 1 if only the strong policy allows self-approval and
     /// one of its eligible approvers can open the request, otherwise 0.
-    lenient: usize,
+    self_approvals: usize,
     undecided: bool,
 }
 
-impl Search<'_, '_> {
-    fn may_ask(&self, id: MemberId) -> bool {
-        self.roster.may_ask_for(id, self.action)
+impl CounterexampleSearch<'_, '_> {
+    fn can_request(&self, id: MemberId) -> bool {
+        self.roster.can_request(id, self.action)
     }
 
     /// Tests whether one set that satisfies the strong policy is a counterexample. This fast path settles most pairs.
-    fn refuted_by(&self, approvals: &Members) -> Option<Counterexample> {
+    fn try_counterexample(&self, approvals: &MemberIdSet) -> Option<Counterexample> {
         let anyone = std::iter::once(None);
-        let one_of_them = approvals.iter().copied().filter(|id| self.lenient > 0 && self.may_ask(*id)).map(Some);
-        self.looks.take(approvals.len());
-        let mut requesters = anyone.chain(one_of_them);
-        let requester = requesters.find(|requester| !self.weak.satisfied(approvals, *requester, self.roster))?;
+        let self_approvers =
+            approvals.iter().copied().filter(|id| self.self_approvals > 0 && self.can_request(*id)).map(Some);
+        self.budget.consume(approvals.len());
+        let mut requesters = anyone.chain(self_approvers);
+        let requester = requesters.find(|requester| !self.weak.is_satisfied(approvals, *requester, self.roster))?;
         Some(Counterexample { approvals: approvals.clone(), requester })
     }
 
     /// Tries to violate each constraint of the weak policy that the strong policy's fields don't already guarantee.
-    fn refutation(&mut self) -> Option<Counterexample> {
+    fn find_counterexample(&mut self) -> Option<Counterexample> {
         let (strong, weak) = (&self.strong.policy.template.quorum, &self.weak.policy.template.quorum);
-        let inside = self.strong.eligible.is_subset(&self.weak.eligible);
-        let lenient = self.lenient;
-        let strict = lenient == 0;
+        let is_eligible_subset = self.strong.eligible.is_subset(&self.weak.eligible);
+        let self_approvals = self.self_approvals;
+        let no_self_approval = self_approvals == 0;
 
         let count = weak.min_approvals as usize;
-        if count > 0 && !(inside && strong.min_approvals as usize >= count + lenient) {
-            let outside = self.strong.eligible.difference(&self.weak.eligible).copied().collect();
-            if let found @ Some(_) = self.broken(outside, count - 1) {
+        if count > 0 && !(is_eligible_subset && strong.min_approvals as usize >= count + self_approvals) {
+            let ineligible_for_weak = self.strong.eligible.difference(&self.weak.eligible).copied().collect();
+            if let found @ Some(_) = self.counterexample_with_extra_approvers(ineligible_for_weak, count - 1) {
                 return found;
             }
         }
         let users = weak.required_user_ids.iter();
-        let users = users.filter(|id| !(strict && strong.required_user_ids.contains(id))).copied();
+        let users = users.filter(|id| !(no_self_approval && strong.required_user_ids.contains(id))).copied();
         let teams = weak.required_team_ids.iter();
-        let teams = teams.filter(|id| !(strict && strong.required_team_ids.contains(id))).copied();
+        let teams = teams.filter(|id| !(no_self_approval && strong.required_team_ids.contains(id))).copied();
         let roles = weak.required_org_roles.iter();
-        let roles = roles.filter(|id| !(strict && strong.required_org_roles.contains(id))).copied();
-        let without = |holds: &dyn Fn(MemberId) -> bool| -> Members {
+        let roles = roles.filter(|id| !(no_self_approval && strong.required_org_roles.contains(id))).copied();
+        let without = |holds: &dyn Fn(MemberId) -> bool| -> MemberIdSet {
             self.strong.eligible.iter().copied().filter(|id| !holds(*id)).collect()
         };
         let in_team = |id: MemberId, team: TeamId| self.roster.member(id).is_some_and(|m| m.teams.contains(&team));
-        let largest: Vec<Members> = users
+        let largest: Vec<MemberIdSet> = users
             .map(|user| without(&|id| id == user))
             .chain(teams.map(|team| without(&|id| in_team(id, team))))
             .chain(roles.map(|role| without(&|id| self.roster.member(id).is_some_and(|m| m.roles.contains(&role)))))
@@ -164,61 +181,69 @@ impl Search<'_, '_> {
             if self.undecided {
                 return None;
             }
-            if let found @ Some(_) = self.broken(free, 0) {
+            if let found @ Some(_) = self.counterexample_with_extra_approvers(free, 0) {
                 return found;
             }
         }
-        let different = weak.min_distinct_teams as usize;
-        if different > 0 && !self.undecided && !(inside && strong.min_distinct_teams as usize >= different + lenient) {
-            return self.too_few_teams(different);
+        let min_teams = weak.min_distinct_teams as usize;
+        if min_teams > 0
+            && !self.undecided
+            && !(is_eligible_subset && strong.min_distinct_teams as usize >= min_teams + self_approvals)
+        {
+            return self.counterexample_with_too_few_teams(min_teams);
         }
         None
     }
 
     /// Returns a counterexample if `free` plus at most `max_extra` other members satisfy the strong policy. A requester
     /// who can self-approve doesn't count toward `max_extra`.
-    fn broken(&mut self, free: Members, most: usize) -> Option<Counterexample> {
-        let budget = most + self.lenient;
-        if self.needs_at_least(&free) > budget {
+    fn counterexample_with_extra_approvers(&mut self, free: MemberIdSet, max_extra: usize) -> Option<Counterexample> {
+        let limit = max_extra + self.self_approvals;
+        if self.min_extra_approvals(&free) > limit {
             return None;
         }
-        let others: Members = self.strong.eligible.difference(&free).copied().collect();
-        let found = |free: &Members, paid: Members, requester| {
-            Some(Counterexample { approvals: free.union(&paid).copied().collect(), requester })
+        let others: MemberIdSet = self.strong.eligible.difference(&free).copied().collect();
+        let counterexample = |free: &MemberIdSet, extra: MemberIdSet, requester| {
+            Some(Counterexample { approvals: free.union(&extra).copied().collect(), requester })
         };
-        let paid = self.enough(&free, &others, budget)?;
-        if paid.len() <= most {
-            return found(&free, paid, None);
+        let extra = self.find_extra_approvers(&free, &others, limit)?;
+        if extra.len() <= max_extra {
+            return counterexample(&free, extra, None);
         }
-        if let requester @ Some(_) = paid.iter().copied().find(|id| self.may_ask(*id)) {
-            return found(&free, paid, requester);
+        if let requester @ Some(_) = extra.iter().copied().find(|id| self.can_request(*id)) {
+            return counterexample(&free, extra, requester);
         }
-        if let Some(paid) = self.enough(&free, &others, most) {
-            return found(&free, paid, None);
+        if let Some(extra) = self.find_extra_approvers(&free, &others, max_extra) {
+            return counterexample(&free, extra, None);
         }
         let roster = self.roster;
-        let mut kinds = BTreeSet::new();
-        for requester in others.iter().copied().filter(|id| roster.may_ask_for(*id, self.action)).collect::<Vec<_>>() {
+        let mut tried_classes = BTreeSet::new();
+        for requester in others.iter().copied().filter(|id| roster.can_request(*id, self.action)).collect::<Vec<_>>() {
             let named = self.strong.policy.template.quorum.required_user_ids.contains(&requester);
-            let kind = roster.member(requester).map(|member| (&member.teams, &member.roles));
-            if self.undecided || !kinds.insert((kind, named.then_some(requester))) {
+            let class = roster.member(requester).map(|member| (&member.teams, &member.roles));
+            if self.undecided || !tried_classes.insert((class, named.then_some(requester))) {
                 continue;
             }
-            let with: Members = free.iter().copied().chain([requester]).collect();
-            if let Some(paid) = self.enough(&with, &others, most) {
-                return found(&with, paid, Some(requester));
+            let with_requester: MemberIdSet = free.iter().copied().chain([requester]).collect();
+            if let Some(extra) = self.find_extra_approvers(&with_requester, &others, max_extra) {
+                return counterexample(&with_requester, extra, Some(requester));
             }
         }
         None
     }
 
     /// Finds at most `max_extra` members of `others` who satisfy the strong policy together with `free`.
-    fn enough(&mut self, free: &Members, others: &Members, most: usize) -> Option<Members> {
+    fn find_extra_approvers(
+        &mut self,
+        free: &MemberIdSet,
+        others: &MemberIdSet,
+        max_extra: usize,
+    ) -> Option<MemberIdSet> {
         let free: BTreeSet<Approval> = free.iter().copied().map(Approval::from).collect();
-        match few_enough(&[self.strong.policy], &free, others, most, None, self.roster, self.looks) {
-            Few::Enough(paid) => Some(paid),
-            Few::TooFew => None,
-            Few::Unknown => {
+        match find_at_most(&[self.strong.policy], &free, others, max_extra, None, self.roster, self.budget) {
+            BoundedSearchResult::Enough(extra) => Some(extra),
+            BoundedSearchResult::TooFew => None,
+            BoundedSearchResult::Unknown => {
                 self.undecided = true;
                 None
             }
@@ -226,7 +251,7 @@ impl Search<'_, '_> {
     }
 
     /// Returns a cheap lower bound on the approvals that the strong policy needs in addition to `free`.
-    fn needs_at_least(&self, free: &Members) -> usize {
+    fn min_extra_approvals(&self, free: &MemberIdSet) -> usize {
         let quorum = &self.strong.policy.template.quorum;
         let users = quorum.required_user_ids.difference(free).count();
         let lacks = |holds: &dyn Fn(&MemberId) -> bool| usize::from(!free.iter().any(holds));
@@ -240,23 +265,23 @@ impl Search<'_, '_> {
     }
 
     /// Searches for approvers who satisfy the strong policy but represent fewer than `min_teams` distinct teams.
-    fn too_few_teams(&mut self, different: usize) -> Option<Counterexample> {
+    fn counterexample_with_too_few_teams(&mut self, min_teams: usize) -> Option<Counterexample> {
         let shared = self.strong.eligible.intersection(&self.weak.eligible);
-        let teams = Teams::of(shared.filter_map(|id| self.roster.member(*id)));
+        let teams = MembersByTeam::from_members(shared.filter_map(|id| self.roster.member(*id)));
         let uncounted = self.strong.eligible.difference(&self.weak.eligible).copied();
-        let always: Members = uncounted.chain(teams.teamless.iter().copied()).collect();
-        let wanted = self.strong.policy.template.quorum.min_approvals as usize;
-        for size in 0..different.min(teams.count() + 1) {
-            let most = different - 1 - size;
-            let mut chooser = teams.choose(size);
+        let always_free: MemberIdSet = uncounted.chain(teams.teamless.iter().copied()).collect();
+        let min_approvals = self.strong.policy.template.quorum.min_approvals as usize;
+        for size in 0..min_teams.min(teams.count() + 1) {
+            let max_extra = min_teams - 1 - size;
+            let mut combinations = teams.combinations(size);
             // With fewer free members, the strong policy can't reach its number of approvals.
-            let least = wanted.saturating_sub(most + self.lenient + always.len());
-            while let Some(chosen) = chooser.next(least, self.looks) {
-                self.looks.take(teams.memberships(&chosen));
-                let freed = teams.within(&chosen);
-                if let Some(freed) = freed.filter(|freed| freed.len() >= least) {
-                    let free: Members = freed.union(&always).copied().collect();
-                    if let found @ Some(_) = self.broken(free, most) {
+            let min_freed = min_approvals.saturating_sub(max_extra + self.self_approvals + always_free.len());
+            while let Some(chosen) = combinations.next(min_freed, self.budget) {
+                self.budget.consume(teams.memberships(&chosen));
+                let freed = teams.members_only_in(&chosen);
+                if let Some(freed) = freed.filter(|freed| freed.len() >= min_freed) {
+                    let free: MemberIdSet = freed.union(&always_free).copied().collect();
+                    if let found @ Some(_) = self.counterexample_with_extra_approvers(free, max_extra) {
                         return found;
                     }
                 }
@@ -265,7 +290,7 @@ impl Search<'_, '_> {
                     return None;
                 }
             }
-            if self.looks.spent() {
+            if self.budget.is_exhausted() {
                 self.undecided = true;
                 return None;
             }

@@ -11,14 +11,14 @@
 //!
 //! Shadowing is checked pairwise. A policy that only several others shadow together isn't reported.
 
-mod bits;
+mod bit_set;
 pub mod compare;
+mod condition_terms;
 pub mod coverage;
 mod example;
 mod finding;
 pub mod findings;
 mod implies;
-mod mentioned;
 mod moments;
 mod reach;
 pub mod space;

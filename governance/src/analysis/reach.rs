@@ -1,7 +1,7 @@
 //! The actions that a policy effectively protects, given its bindings and conditions.
 
-use super::mentioned::Mentioned;
-use super::targets::targets;
+use super::condition_terms::ConditionTerms;
+use super::targets::distinct_targets;
 use crate::action::Action;
 use crate::policy::{Place, Template};
 use crate::resources::Directory;
@@ -15,10 +15,10 @@ pub fn protected_actions(template: &Template, places: &BTreeSet<Place>, director
     if places.contains(&Place::Organization) {
         return possible.collect();
     }
-    let mut covered = targets(directory, places, &Mentioned::by([&template.conditions]));
+    let mut covered = distinct_targets(directory, places, &ConditionTerms::from_conditions([&template.conditions]));
     covered.retain(|target| {
-        Place::of(target, directory).any(|place| places.contains(&place))
-            && template.conditions.hold_for(target, directory)
+        Place::for_target(target, directory).any(|place| places.contains(&place))
+            && template.conditions.matches_target(target, directory)
     });
     possible.filter(|action| covered.iter().any(|target| directory.check(*action, target).is_ok())).collect()
 }

@@ -7,11 +7,11 @@
 //! An organization can have hundreds of custom actions. An action's valid targets depend only on its target kinds, so
 //! actions with the same kinds are processed as a group where possible.
 
-use super::bits::Bits;
+use super::bit_set::BitSet;
+use super::condition_terms::ConditionTerms;
 use super::coverage::Coverage;
-use super::mentioned::Mentioned;
-use super::moments::moments;
-use super::targets::targets;
+use super::moments::distinct_moments;
+use super::targets::distinct_targets;
 use crate::Timestamp;
 use crate::action::{Action, Definition};
 use crate::people::Permission;
@@ -37,17 +37,17 @@ pub struct Space<'a> {
     pub(super) targets: Vec<Target>,
     /// In the order of the organization's catalogue.
     pub(super) actions: Vec<Action>,
-    pub(super) kinds: Vec<Kind>,
+    pub(super) action_groups: Vec<ActionGroup>,
     /// The actions, grouped by the permissions needed to request them.
-    pub(super) askers: BTreeMap<&'static [Permission], Bits>,
-    pub(super) stands: BTreeMap<Place, Bits>,
+    pub(super) actions_by_permissions: BTreeMap<&'static [Permission], BitSet>,
+    pub(super) targets_by_place: BTreeMap<Place, BitSet>,
 }
 
 /// Actions that have the same target kinds, and the targets that are valid for them.
 #[derive(Clone, Debug)]
-pub(super) struct Kind {
-    pub actions: Bits,
-    pub targets: Bits,
+pub(super) struct ActionGroup {
+    pub actions: BitSet,
+    pub targets: BitSet,
 }
 
 impl<'a> Space<'a> {
@@ -65,28 +65,33 @@ impl<'a> Space<'a> {
         let zones = conditions.clone().filter(timed).map(|conditions| conditions.zone(organization_zone));
         let zones: BTreeMap<&str, Tz> = zones.map(|zone| (zone.name(), zone)).collect();
         let zones: Vec<Tz> = zones.into_values().collect();
-        let targets = targets(directory, places, &Mentioned::by(conditions));
-        let each = |holds: &dyn Fn(&Target) -> bool| Bits::of(targets.len(), |target| holds(&targets[target]));
+        let targets = distinct_targets(directory, places, &ConditionTerms::from_conditions(conditions));
+        let targets_where =
+            |predicate: &dyn Fn(&Target) -> bool| BitSet::from_fn(targets.len(), |target| predicate(&targets[target]));
         let known: Vec<&Definition> = directory.actions().all().collect();
-        let actions = |holds: &dyn Fn(&Definition) -> bool| Bits::of(known.len(), |action| holds(known[action]));
+        let actions =
+            |predicate: &dyn Fn(&Definition) -> bool| BitSet::from_fn(known.len(), |action| predicate(known[action]));
         // One action represents each group.
         let kinds: BTreeMap<&[Scope], Action> =
             known.iter().map(|definition| (&*definition.targets, definition.action)).collect();
-        let kind = |(kinds, action): (&[Scope], Action)| Kind {
+        let group = |(kinds, action): (&[Scope], Action)| ActionGroup {
             actions: actions(&|definition| *definition.targets == *kinds),
-            targets: each(&|target| directory.check(action, target).is_ok()),
+            targets: targets_where(&|target| directory.check(action, target).is_ok()),
         };
-        let needs: BTreeSet<&'static [Permission]> = known.iter().map(|definition| definition.action.needs()).collect();
-        let asker = |needs: &'static [Permission]| (needs, actions(&|definition| definition.action.needs() == needs));
-        let stands = |place: &Place| (*place, each(&|target| place.holds(target, directory)));
+        let needs: BTreeSet<&'static [Permission]> =
+            known.iter().map(|definition| definition.action.required_permissions()).collect();
+        let actions_needing = |needs: &'static [Permission]| {
+            (needs, actions(&|definition| definition.action.required_permissions() == needs))
+        };
+        let targets_in = |place: &Place| (*place, targets_where(&|target| place.contains_target(target, directory)));
         Self {
             directory,
             organization_zone,
-            moments: moments(&zones, now),
+            moments: distinct_moments(&zones, now),
             actions: known.iter().map(|definition| definition.action).collect(),
-            kinds: kinds.into_iter().map(kind).collect(),
-            askers: needs.into_iter().map(asker).collect(),
-            stands: places.iter().map(stands).collect(),
+            action_groups: kinds.into_iter().map(group).collect(),
+            actions_by_permissions: needs.into_iter().map(actions_needing).collect(),
+            targets_by_place: places.iter().map(targets_in).collect(),
             targets,
         }
     }
@@ -94,8 +99,9 @@ impl<'a> Space<'a> {
     /// Returns the points in a coverage, ordered by action, then target, then moment.
     pub fn cells(&self, coverage: &Coverage) -> impl Iterator<Item = Cell> {
         coverage.actions.iter().flat_map(move |action| {
-            let kind = self.kinds.iter().find(|kind| kind.actions.holds(action));
-            let targets = kind.map_or_else(Vec::new, |kind| coverage.targets.and(&kind.targets).iter().collect());
+            let kind = self.action_groups.iter().find(|kind| kind.actions.contains(action));
+            let targets =
+                kind.map_or_else(Vec::new, |kind| coverage.targets.intersection(&kind.targets).iter().collect());
             let moments = coverage.moments.iter().collect::<Vec<_>>();
             let pairs =
                 targets.into_iter().flat_map(move |target| moments.clone().into_iter().map(move |at| (target, at)));

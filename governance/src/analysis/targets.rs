@@ -1,6 +1,6 @@
 //! The targets that policies can distinguish.
 
-use super::mentioned::Mentioned;
+use super::condition_terms::ConditionTerms;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
 use crate::labels::Labels;
 use crate::policy::{Conditions, Place};
@@ -12,20 +12,30 @@ use uuid::Uuid;
 /// `places`, have the same mentioned names and labels, and are valid for the same actions.
 ///
 /// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
-pub(super) fn targets(directory: &Directory, places: &BTreeSet<Place>, mentioned: &Mentioned) -> Vec<Target> {
-    let at = |place: Place| places.contains(&place).then_some(place);
-    let labels = |target: &Target| mentioned.labels(&directory.labels_at(target));
+pub(super) fn distinct_targets(
+    directory: &Directory,
+    places: &BTreeSet<Place>,
+    mentioned: &ConditionTerms,
+) -> Vec<Target> {
+    let bound_place = |place: Place| places.contains(&place).then_some(place);
+    let labels = |target: &Target| mentioned.label_values(&directory.labels_at(target));
     let on_cluster = |cluster: &Cluster| Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
 
-    let projects = firsts(directory.projects(), |project| at(Place::Project(project.id)));
-    let clusters = firsts(directory.clusters(), |cluster| {
-        let name = mentioned.name(cluster.environment.as_deref());
-        (at(Place::Cluster(cluster.id)), name, labels(&on_cluster(cluster)))
+    let projects = first_per_key(directory.projects(), |project| bound_place(Place::Project(project.id)));
+    let clusters = first_per_key(directory.clusters(), |cluster| {
+        let name = mentioned.mentioned_name(cluster.environment.as_deref());
+        (bound_place(Place::Cluster(cluster.id)), name, labels(&on_cluster(cluster)))
     });
-    let environments = firsts(directory.environments(), |environment| {
-        let hosted = environment.cluster.map(|cluster| at(Place::Cluster(cluster)));
-        let own = (at(Place::Project(environment.project)), at(Place::Environment(environment.id)));
-        (own, hosted, mentioned.name(Some(&environment.name)), labels(&Target::of(environment)))
+    let environments = first_per_key(directory.environments(), |environment| {
+        let hosted = environment.cluster.map(|cluster| bound_place(Place::Cluster(cluster)));
+        let bound_places =
+            (bound_place(Place::Project(environment.project)), bound_place(Place::Environment(environment.id)));
+        (
+            bound_places,
+            hosted,
+            mentioned.mentioned_name(Some(&environment.name)),
+            labels(&Target::for_environment(environment)),
+        )
     });
 
     let in_environment = |environment: &Environment| Target {
@@ -47,16 +57,20 @@ pub(super) fn targets(directory: &Directory, places: &BTreeSet<Place>, mentioned
     targets
 }
 
-fn firsts<'a, T, K: Ord>(things: impl Iterator<Item = &'a T>, key: impl Fn(&T) -> K) -> Vec<&'a T> {
+fn first_per_key<'a, T, K: Ord>(items: impl Iterator<Item = &'a T>, key: impl Fn(&T) -> K) -> Vec<&'a T> {
     let mut seen = BTreeSet::new();
-    things.filter(|thing| seen.insert(key(thing))).collect()
+    items.filter(|item| seen.insert(key(item))).collect()
 }
 
 /// Adds hypothetical resources that two sets of conditions could apply to later. They sort after the real ones.
 ///
 /// Adds one project and one cluster that hosts its environments, plus an environment and a cluster for each mentioned
 /// name. If the conditions mention labels, also adds an environment for each class that can distinguish them.
-pub(super) fn extended(directory: &Directory, one: &Conditions, other: &Conditions) -> Directory {
+pub(super) fn with_hypothetical_resources(
+    directory: &Directory,
+    conditions: &Conditions,
+    other: &Conditions,
+) -> Directory {
     // Use the highest ids, so that these resources sort after the real ones.
     let id = |number: usize| Uuid::from_u128(u128::MAX - number as u128);
     let (project, host) = (ProjectId(id(0)), ClusterId(id(0)));
@@ -72,10 +86,12 @@ pub(super) fn extended(directory: &Directory, one: &Conditions, other: &Conditio
     let any = Project { id: project, slug: t!(analysis.any_project).to_owned(), name: String::new() };
     let mut extended = directory.clone().with_project(any).with_cluster(cluster(0, None));
 
-    let names = Mentioned::by([one, other]).names;
+    let names = ConditionTerms::from_conditions([conditions, other]).names;
     let unlabelled = names.iter().cloned().map(Some).chain([None]).map(|name| (name, Labels::new()));
     // Unlabelled environments sort first, because a larger number gives a smaller id.
-    for (number, (name, labels)) in Mentioned::labelled(one, other).into_iter().chain(unlabelled).enumerate() {
+    for (number, (name, labels)) in
+        ConditionTerms::distinguishing_classes(conditions, other).into_iter().chain(unlabelled).enumerate()
+    {
         let environment = Environment {
             id: EnvironmentId(id(number)),
             project,

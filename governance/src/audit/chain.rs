@@ -1,11 +1,11 @@
 //! Verifies one organization's hash chain, starting from a known position.
 
 use super::checkpoint::Checkpoint;
+use super::diagnosis;
 use super::entry::SealedEntry;
-use super::fault::{Fault, FaultKind, range};
+use super::fault::{Fault, FaultKind, format_range};
 use super::hash::{Hash, link};
 use super::key::PublicKey;
-use super::naming;
 use crate::ids::OrganizationId;
 use std::collections::VecDeque;
 
@@ -23,11 +23,11 @@ pub struct Chain {
     sequence: u64,
     hash: Hash,
     /// The sequence number of the last verified checkpoint, or of the starting position.
-    vouched: u64,
+    last_trusted_sequence: u64,
     /// The number of events just before this position for which only the digest was available.
-    unseen: u64,
+    trailing_omitted: u64,
     /// The preceding chain hashes, newest last. Used to detect inserted events.
-    before: VecDeque<Hash>,
+    recent_hashes: VecDeque<Hash>,
 }
 
 impl Chain {
@@ -38,7 +38,14 @@ impl Chain {
 
     /// Resumes at a previously verified position: just after event `sequence`, whose chain hash is `hash`.
     pub const fn resume(organization: OrganizationId, sequence: u64, hash: Hash) -> Self {
-        Self { organization, sequence, hash, vouched: sequence, unseen: 0, before: VecDeque::new() }
+        Self {
+            organization,
+            sequence,
+            hash,
+            last_trusted_sequence: sequence,
+            trailing_omitted: 0,
+            recent_hashes: VecDeque::new(),
+        }
     }
 
     pub const fn organization(&self) -> OrganizationId {
@@ -60,9 +67,9 @@ impl Chain {
     /// that row and the [`LOOK_AHEAD`] rows after it.
     pub fn check(&mut self, rows: &[Row]) -> Result<(), Fault> {
         for (at, (entry, hash)) in rows.iter().enumerate() {
-            if !self.follow(entry, *hash) {
+            if !self.try_advance(entry, *hash) {
                 let end = rows.len().min(at + LOOK_AHEAD);
-                return Err(self.name(rows.get(at..end).unwrap_or_default()));
+                return Err(self.diagnose(rows.get(at..end).unwrap_or_default()));
             }
         }
         Ok(())
@@ -72,8 +79,8 @@ impl Chain {
     /// the fault gives the range of events that could have been rewritten.
     pub fn check_checkpoint(&mut self, checkpoint: &Checkpoint, key: &PublicKey) -> Result<(), Fault> {
         checkpoint.verify(key)?;
-        self.compare(checkpoint)?;
-        self.vouched = self.sequence;
+        self.compare_with_checkpoint(checkpoint)?;
+        self.last_trusted_sequence = self.sequence;
         Ok(())
     }
 
@@ -81,76 +88,78 @@ impl Chain {
     pub fn check_head(&self, count: u64) -> Result<(), Fault> {
         let last = self.sequence;
         if last < count {
-            return Err(Fault::cut(last + 1, t!(audit.cut_early, last, count)));
+            return Err(Fault::truncated(last + 1, t!(audit.cut_early, last, count)));
         }
         if last > count {
-            let says = t!(audit.more_than_recorded, last, count);
-            return Err(Fault::new(count + 1, FaultKind::Inserted, says));
+            let message = t!(audit.more_than_recorded, last, count);
+            return Err(Fault::new(count + 1, FaultKind::Inserted, message));
         }
         Ok(())
     }
 
     /// Advances over an event if it's the valid next one. Returns whether the chain advanced.
-    pub(super) fn follow(&mut self, entry: &SealedEntry, hash: Hash) -> bool {
-        let next = entry.organization == self.organization && entry.sequence == self.sequence + 1;
-        let fits = next && link(self.hash, entry.digest()) == hash;
-        if fits {
+    pub(super) fn try_advance(&mut self, entry: &SealedEntry, hash: Hash) -> bool {
+        let is_next = entry.organization == self.organization && entry.sequence == self.sequence + 1;
+        let is_valid = is_next && link(self.hash, entry.digest()) == hash;
+        if is_valid {
             self.advance(hash);
-            self.unseen = 0;
+            self.trailing_omitted = 0;
         }
-        fits
+        is_valid
     }
 
     /// Advances over an event for which only the digest is available. The next stored hash verifies it.
-    pub(super) fn skip(&mut self, digest: Hash) {
+    pub(super) fn advance_omitted(&mut self, digest: Hash) {
         self.advance(link(self.hash, digest));
-        self.unseen += 1;
+        self.trailing_omitted += 1;
     }
 
     /// Diagnoses why the first of these rows doesn't match at the current position.
-    pub(super) fn name(&self, rows: &[Row]) -> Fault {
-        naming::name(self, rows)
+    pub(super) fn diagnose(&self, rows: &[Row]) -> Fault {
+        diagnosis::diagnose(self, rows)
     }
 
-    pub(super) const fn unseen(&self) -> u64 {
-        self.unseen
+    pub(super) const fn trailing_omitted(&self) -> u64 {
+        self.trailing_omitted
     }
 
     /// Returns the recent events, newest first, as (sequence number, hash before the event, hash after it).
-    pub(super) fn places_before(&self) -> impl Iterator<Item = (u64, Hash, Hash)> {
-        let after = std::iter::once(self.hash).chain(self.before.iter().rev().copied());
+    pub(super) fn recent_positions(&self) -> impl Iterator<Item = (u64, Hash, Hash)> {
+        let after = std::iter::once(self.hash).chain(self.recent_hashes.iter().rev().copied());
         let numbers = (1..=self.sequence).rev();
-        numbers.zip(self.before.iter().rev().copied().zip(after)).map(|(at, (before, after))| (at, before, after))
+        numbers
+            .zip(self.recent_hashes.iter().rev().copied().zip(after))
+            .map(|(at, (before, after))| (at, before, after))
     }
 
     fn advance(&mut self, hash: Hash) {
-        if self.before.len() == LOOK_AHEAD {
-            self.before.pop_front();
+        if self.recent_hashes.len() == LOOK_AHEAD {
+            self.recent_hashes.pop_front();
         }
-        self.before.push_back(self.hash);
+        self.recent_hashes.push_back(self.hash);
         self.hash = hash;
         self.sequence += 1;
     }
 
-    fn compare(&self, checkpoint: &Checkpoint) -> Result<(), Fault> {
+    fn compare_with_checkpoint(&self, checkpoint: &Checkpoint) -> Result<(), Fault> {
         let (here, signed) = (self.sequence, checkpoint.sequence);
         if checkpoint.organization != self.organization {
-            let says = t!(audit.checkpoint_foreign, event = signed);
-            return Err(Fault::new(signed, FaultKind::Foreign, says));
+            let message = t!(audit.checkpoint_foreign, event = signed);
+            return Err(Fault::new(signed, FaultKind::Foreign, message));
         }
         if signed > here {
-            let missing = range(here + 1, signed);
-            let says = t!(audit.checkpoint_after_gap, event = signed, events = missing);
-            return Err(Fault::new(here + 1, FaultKind::Missing, says));
+            let missing = format_range(here + 1, signed);
+            let message = t!(audit.checkpoint_after_gap, event = signed, events = missing);
+            return Err(Fault::new(here + 1, FaultKind::Missing, message));
         }
         if signed < here {
-            let says = t!(audit.checkpoint_out_of_order, event = signed, here);
-            return Err(Fault::new(signed, FaultKind::Reordered, says));
+            let message = t!(audit.checkpoint_out_of_order, event = signed, here);
+            return Err(Fault::new(signed, FaultKind::Reordered, message));
         }
         if checkpoint.hash != self.hash {
-            let first = self.vouched.saturating_add(1).min(signed);
-            let says = t!(audit.rewritten, event = signed, events = range(first, signed));
-            return Err(Fault::new(first, FaultKind::CheckpointMismatch, says));
+            let first = self.last_trusted_sequence.saturating_add(1).min(signed);
+            let message = t!(audit.rewritten, event = signed, events = format_range(first, signed));
+            return Err(Fault::new(first, FaultKind::CheckpointMismatch, message));
         }
         Ok(())
     }

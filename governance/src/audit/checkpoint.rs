@@ -2,8 +2,8 @@
 
 use super::fault::{Fault, FaultKind};
 use super::hash::Hash;
-use super::instant;
 use super::key::{KeyId, PublicKey, Signature, SigningKey};
+use super::timestamp_format;
 use crate::Timestamp;
 use crate::ids::OrganizationId;
 use serde::{Deserialize, Serialize};
@@ -20,7 +20,7 @@ pub struct Checkpoint {
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub hash: Hash,
     /// The time of signing, with microsecond precision.
-    #[serde(with = "instant")]
+    #[serde(with = "timestamp_format")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
     /// The id of the signing key.
@@ -34,34 +34,34 @@ pub struct Checkpoint {
 impl Checkpoint {
     /// Creates a signed checkpoint for this position in an organization's log.
     pub fn sign(organization: OrganizationId, sequence: u64, hash: Hash, at: Timestamp, key: &SigningKey) -> Self {
-        let signature = key.sign(message(organization, sequence, hash, &at).as_bytes());
+        let signature = key.sign(checkpoint_message(organization, sequence, hash, &at).as_bytes());
         Self { organization, sequence, hash, at, key: key.public().id(), signature }
     }
 
     /// Returns the message that the signature covers.
     pub fn message(&self) -> String {
-        message(self.organization, self.sequence, self.hash, &self.at)
+        checkpoint_message(self.organization, self.sequence, self.hash, &self.at)
     }
 
     /// Verifies the signature. Fails with [`FaultKind::UnknownKey`] if the checkpoint names a different key, and with
     /// [`FaultKind::ForgedCheckpoint`] if the signature is invalid.
     pub fn verify(&self, key: &PublicKey) -> Result<(), Fault> {
-        let Self { sequence, key: named, .. } = self;
-        let fault = |kind, says: String| Err(Fault::new(*sequence, kind, says));
+        let Self { sequence, key: key_id, .. } = self;
+        let fault = |kind, description: String| Err(Fault::new(*sequence, kind, description));
         let expected = key.id();
-        if *named != expected {
-            let says = t!(audit.checkpoint_other_key, event = sequence, key = named, expected);
-            return fault(FaultKind::UnknownKey, says);
+        if *key_id != expected {
+            let description = t!(audit.checkpoint_other_key, event = sequence, key = key_id, expected);
+            return fault(FaultKind::UnknownKey, description);
         }
-        if !key.verifies(self.message().as_bytes(), &self.signature) {
-            let says = t!(audit.checkpoint_not_signed, event = sequence, key = expected);
-            return fault(FaultKind::ForgedCheckpoint, says);
+        if !key.is_valid_signature(self.message().as_bytes(), &self.signature) {
+            let description = t!(audit.checkpoint_not_signed, event = sequence, key = expected);
+            return fault(FaultKind::ForgedCheckpoint, description);
         }
         Ok(())
     }
 }
 
-fn message(organization: OrganizationId, sequence: u64, hash: Hash, at: &Timestamp) -> String {
-    let at = instant::text(at);
+fn checkpoint_message(organization: OrganizationId, sequence: u64, hash: Hash, at: &Timestamp) -> String {
+    let at = timestamp_format::format_timestamp(at);
     format!("countersign-audit-checkpoint-v1\n{organization}\n{sequence}\n{hash}\n{at}\n")
 }

@@ -1,9 +1,9 @@
 //! The hashed fields of an event, and their canonical encoding. An event's "content" is its subject and detail.
 
-use super::hash::{Hash, salted};
-use super::instant;
+use super::hash::{Hash, salted_hash};
 use super::key::SigningKey;
-use super::seal::{Erasure, Left, Seal};
+use super::seal::{Erasure, RetainedHash, Seal};
+use super::timestamp_format;
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId};
 use crate::ids::{RequestId, TokenId};
@@ -19,7 +19,7 @@ pub struct SealedEntry {
     /// The member who acted, or `None` if Countersign itself did.
     pub actor: Option<MemberId>,
     /// Serialized with microsecond precision.
-    #[serde(serialize_with = "instant::serialize")]
+    #[serde(serialize_with = "timestamp_format::serialize")]
     pub at: Timestamp,
     /// Data specific to the event kind, or `null` if there is none.
     pub detail: Value,
@@ -35,7 +35,7 @@ pub struct SealedEntry {
     /// A human-readable description of the event's subject.
     pub subject: String,
     /// The affected resources.
-    #[serde(serialize_with = "whole")]
+    #[serde(serialize_with = "serialize_target")]
     pub target: Option<Target>,
     /// The API token that was used.
     pub token: Option<TokenId>,
@@ -47,15 +47,15 @@ pub struct SealedEntry {
 impl SealedEntry {
     /// Returns the entry in RFC 8785 canonical form. Version 1 hashes these bytes.
     pub fn canonical(&self) -> Vec<u8> {
-        written(self, self.sequence <= EXACT && plain(&self.detail))
+        to_canonical_json(self, self.sequence <= MAX_SAFE_INTEGER && is_canonical(&self.detail))
     }
 
     /// Returns the digest that is linked into the chain.
     pub fn digest(&self) -> Hash {
         match self.seal {
-            Seal::Plain => Hash::of(self.canonical()),
-            Seal::Salted(salt) => self.bound(salted(salt, &self.words())),
-            Seal::Erased(Erasure { left, .. }) => self.recorded(left),
+            Seal::Plain => Hash::sha256(self.canonical()),
+            Seal::Salted(salt) => self.digest_v2(salted_hash(salt, &self.canonical_content())),
+            Seal::Erased(Erasure { left, .. }) => self.original_digest(left),
         }
     }
 
@@ -65,63 +65,63 @@ impl SealedEntry {
     /// content against the retained digest.
     #[must_use]
     pub fn erased(mut self, subject: String, detail: Value, new_id: EventId, key: &SigningKey) -> Self {
-        let left = match self.seal {
-            Seal::Plain => Left::Digest(self.digest()),
-            Seal::Salted(salt) => Left::Words(salted(salt, &self.words())),
-            Seal::Erased(Erasure { left, .. }) => left,
+        let retained = match self.seal {
+            Seal::Plain => RetainedHash::Digest(self.digest()),
+            Seal::Salted(salt) => RetainedHash::Words(salted_hash(salt, &self.canonical_content())),
+            Seal::Erased(Erasure { left: retained, .. }) => retained,
         };
         if self.seal == Seal::Plain {
             self.id = new_id;
         }
         (self.subject, self.detail) = (subject, detail);
-        self.signed(left, key)
+        self.sign_erasure(retained, key)
     }
 
-    fn signed(mut self, left: Left, key: &SigningKey) -> Self {
-        let signature = key.sign(self.statement(left).as_bytes());
-        self.seal = Seal::Erased(Erasure { left, key: key.public().id(), signature });
+    fn sign_erasure(mut self, retained: RetainedHash, key: &SigningKey) -> Self {
+        let signature = key.sign(self.erasure_message(retained).as_bytes());
+        self.seal = Seal::Erased(Erasure { left: retained, key: key.public().id(), signature });
         self
     }
 
     /// Returns the message signed for an erasure. It covers the original digest and the event after erasure.
-    pub(super) fn statement(&self, left: Left) -> String {
+    pub(super) fn erasure_message(&self, retained: RetainedHash) -> String {
         let Self { organization, sequence, .. } = self;
-        let shown = Hash::of(match left {
-            Left::Digest(_) => self.canonical(),
-            Left::Words(_) => self.apart(),
+        let current_hash = Hash::sha256(match retained {
+            RetainedHash::Digest(_) => self.canonical(),
+            RetainedHash::Words(_) => self.export_json_v2(),
         });
-        let digest = self.recorded(left);
-        format!("countersign-audit-erasure-v1\n{organization}\n{sequence}\n{digest}\n{shown}\n")
+        let digest = self.original_digest(retained);
+        format!("countersign-audit-erasure-v1\n{organization}\n{sequence}\n{digest}\n{current_hash}\n")
     }
 
     /// Returns the event's JSON for an export, without the salt, erasure record and chain hash.
-    pub(super) fn shown(&self) -> Vec<u8> {
+    pub(super) fn export_json(&self) -> Vec<u8> {
         match self.seal {
-            Seal::Plain | Seal::Erased(Erasure { left: Left::Digest(_), .. }) => self.canonical(),
-            Seal::Salted(_) | Seal::Erased(Erasure { left: Left::Words(_), .. }) => self.apart(),
+            Seal::Plain | Seal::Erased(Erasure { left: RetainedHash::Digest(_), .. }) => self.canonical(),
+            Seal::Salted(_) | Seal::Erased(Erasure { left: RetainedHash::Words(_), .. }) => self.export_json_v2(),
         }
     }
 
     /// Returns the event's digest from before its content was erased.
-    fn recorded(&self, left: Left) -> Hash {
-        match left {
-            Left::Digest(digest) => digest,
-            Left::Words(words) => self.bound(words),
+    fn original_digest(&self, retained: RetainedHash) -> Hash {
+        match retained {
+            RetainedHash::Digest(digest) => digest,
+            RetainedHash::Words(content_hash) => self.digest_v2(content_hash),
         }
     }
 
     /// Computes the version 2 digest from the metadata and the salted hash of the content.
-    fn bound(&self, words: Hash) -> Hash {
-        let mut bytes = self.outline();
+    fn digest_v2(&self, words: Hash) -> Hash {
+        let mut bytes = self.canonical_metadata();
         bytes.pop();
         bytes.extend_from_slice(format!(",\"words\":\"{words}\"}}").as_bytes());
-        Hash::of(bytes)
+        Hash::sha256(bytes)
     }
 
     /// Returns the version 2 metadata in canonical form.
-    fn outline(&self) -> Vec<u8> {
+    fn canonical_metadata(&self) -> Vec<u8> {
         let Self { actor, at, id, kind, organization, prominent, request, sequence, session, target, token, .. } = self;
-        let outline = Outline {
+        let metadata = EntryMetadata {
             actor: *actor,
             at: *at,
             id: *id,
@@ -135,21 +135,21 @@ impl SealedEntry {
             token: *token,
             version: 2,
         };
-        written(&outline, *sequence <= EXACT)
+        to_canonical_json(&metadata, *sequence <= MAX_SAFE_INTEGER)
     }
 
     /// Returns the subject and detail in canonical form.
-    fn words(&self) -> Vec<u8> {
-        written(&Words { detail: &self.detail, subject: &self.subject }, plain(&self.detail))
+    fn canonical_content(&self) -> Vec<u8> {
+        to_canonical_json(&EntryContent { detail: &self.detail, subject: &self.subject }, is_canonical(&self.detail))
     }
 
     /// Returns version 2 JSON with the content after the metadata, so that an export line contains the exact hashed
     /// bytes of both.
-    fn apart(&self) -> Vec<u8> {
-        let (mut bytes, words) = (self.outline(), self.words());
+    fn export_json_v2(&self) -> Vec<u8> {
+        let (mut bytes, content) = (self.canonical_metadata(), self.canonical_content());
         bytes.pop();
         bytes.push(b',');
-        bytes.extend_from_slice(words.strip_prefix(b"{").unwrap_or_default());
+        bytes.extend_from_slice(content.strip_prefix(b"{").unwrap_or_default());
         bytes
     }
 }
@@ -157,9 +157,9 @@ impl SealedEntry {
 /// The fields that version 2 hashes in addition to the content.
 // INVARIANT: the fields are in alphabetical order, and all of them sort before `words`.
 #[derive(Serialize)]
-struct Outline<'a> {
+struct EntryMetadata<'a> {
     actor: Option<MemberId>,
-    #[serde(serialize_with = "instant::serialize")]
+    #[serde(serialize_with = "timestamp_format::serialize")]
     at: Timestamp,
     id: EventId,
     kind: &'a str,
@@ -168,7 +168,7 @@ struct Outline<'a> {
     request: Option<RequestId>,
     sequence: u64,
     session: Option<BreakGlassSessionId>,
-    #[serde(serialize_with = "whole")]
+    #[serde(serialize_with = "serialize_target")]
     target: Option<Target>,
     token: Option<TokenId>,
     version: u8,
@@ -176,30 +176,32 @@ struct Outline<'a> {
 
 /// The erasable part of an event.
 #[derive(Serialize)]
-struct Words<'a> {
+struct EntryContent<'a> {
     detail: &'a Value,
     subject: &'a str,
 }
 
 /// Serializes a value in canonical form. Skips the canonicalizer if `is_already_canonical` is true.
-fn written(value: &impl Serialize, plain: bool) -> Vec<u8> {
-    let bytes = if plain { serde_json::to_vec(value) } else { serde_json_canonicalizer::to_vec(value) };
+fn to_canonical_json(value: &impl Serialize, is_already_canonical: bool) -> Vec<u8> {
+    let bytes = if is_already_canonical { serde_json::to_vec(value) } else { serde_json_canonicalizer::to_vec(value) };
     // Serialization fails only for values that JSON can't represent, and an entry has none.
     bytes.unwrap_or_default()
 }
 
 /// The largest integer up to which an `f64` distinguishes all integers: 2^53 - 1.
-pub const EXACT: u64 = (1 << 53) - 1;
+pub const MAX_SAFE_INTEGER: u64 = (1 << 53) - 1;
 
 /// Whether plain serialization already yields the canonical form: keys are sorted ASCII, and numbers are safe integers.
 /// Nearly all events qualify, and plain serialization is much faster.
-fn plain(value: &Value) -> bool {
+fn is_canonical(value: &Value) -> bool {
     match value {
         Value::Null | Value::Bool(_) | Value::String(_) => true,
-        Value::Number(number) => number.as_i64().is_some_and(|number| number.unsigned_abs() <= EXACT),
-        Value::Array(items) => items.iter().all(plain),
+        Value::Number(number) => number.as_i64().is_some_and(|number| number.unsigned_abs() <= MAX_SAFE_INTEGER),
+        Value::Array(items) => items.iter().all(is_canonical),
         Value::Object(members) => {
-            members.keys().all(|name| name.is_ascii()) && members.keys().is_sorted() && members.values().all(plain)
+            members.keys().all(|name| name.is_ascii())
+                && members.keys().is_sorted()
+                && members.values().all(is_canonical)
         }
     }
 }
@@ -207,23 +209,23 @@ fn plain(value: &Value) -> bool {
 /// A target that serializes all its fields, in alphabetical order.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct WholeTarget {
+pub struct CanonicalTarget {
     cluster: Option<ClusterId>,
     environment: Option<EnvironmentId>,
     project: Option<ProjectId>,
 }
 
-impl From<WholeTarget> for Target {
-    fn from(target: WholeTarget) -> Self {
+impl From<CanonicalTarget> for Target {
+    fn from(target: CanonicalTarget) -> Self {
         Self { project: target.project, environment: target.environment, cluster: target.cluster }
     }
 }
 
-fn whole<S: Serializer>(target: &Option<Target>, serializer: S) -> Result<S::Ok, S::Error> {
-    let whole = |target: Target| WholeTarget {
+fn serialize_target<S: Serializer>(target: &Option<Target>, serializer: S) -> Result<S::Ok, S::Error> {
+    let to_canonical = |target: Target| CanonicalTarget {
         cluster: target.cluster,
         environment: target.environment,
         project: target.project,
     };
-    target.map(whole).serialize(serializer)
+    target.map(to_canonical).serialize(serializer)
 }

@@ -3,11 +3,11 @@
 use super::checkpoint::Checkpoint;
 use super::entry::SealedEntry;
 use super::hash::Hash;
-use super::instant;
 use super::key::PublicKey;
-use super::line::Omitted;
+use super::line::OmittedEvents;
 use super::seal::Seal;
-use super::unique;
+use super::timestamp_format;
+use super::unique_keys;
 use crate::Timestamp;
 use crate::ids::OrganizationId;
 use serde::{Deserialize, Serialize};
@@ -26,7 +26,7 @@ pub enum Format {
 }
 
 /// The maximum number of omitted events' digests on one line.
-pub const MOST_DIGESTS: usize = 500;
+pub const MAX_DIGESTS_PER_LINE: usize = 500;
 
 /// The first line of an export.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,7 +38,7 @@ pub struct Header {
     pub organization_name: String,
     /// The key for verifying checkpoints, unless the verifier has a trusted key.
     pub public_key: PublicKey,
-    #[serde(with = "instant")]
+    #[serde(with = "timestamp_format")]
     pub exported_at: Timestamp,
     /// The sequence number of the first exported event.
     pub first: u64,
@@ -47,7 +47,7 @@ pub struct Header {
     /// The checkpoint of the newest event at export time. The export must reach this event without gaps.
     pub head: Checkpoint,
     /// The filter that was applied to the export, if any. Not signed.
-    #[serde(deserialize_with = "unique::deserialize")]
+    #[serde(deserialize_with = "unique_keys::deserialize")]
     pub filter: Value,
 }
 
@@ -68,63 +68,63 @@ impl Header {
 #[derive(Debug)]
 pub struct Writer {
     out: Vec<u8>,
-    run: Omitted,
+    pending_omitted: OmittedEvents,
 }
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-enum Other<'a> {
-    Omitted(&'a Omitted),
+enum NonEventLine<'a> {
+    Omitted(&'a OmittedEvents),
     Checkpoint(&'a Checkpoint),
     Unreadable { sequence: u64, says: &'a str },
 }
 
 impl Writer {
     pub fn new(header: &Header) -> Self {
-        let mut writer = Self { out: Vec::new(), run: Omitted { sequence: 0, digests: Vec::new() } };
-        writer.line(bytes(header));
+        let mut writer = Self { out: Vec::new(), pending_omitted: OmittedEvents { sequence: 0, digests: Vec::new() } };
+        writer.write_line(to_json(header));
         writer
     }
 
     /// Writes an event with its salt or erasure record, and its chain hash as the last field.
     pub fn event(&mut self, entry: &SealedEntry, hash: Hash) {
-        self.end_run();
-        let mut line = entry.shown();
+        self.flush_omitted();
+        let mut line = entry.export_json();
         line.pop();
         match &entry.seal {
             Seal::Plain => {}
             Seal::Salted(salt) => line.extend_from_slice(format!(",\"salt\":\"{salt}\"").as_bytes()),
             Seal::Erased(erasure) => {
                 line.extend_from_slice(b",\"erased\":");
-                line.extend(bytes(erasure));
+                line.extend(to_json(erasure));
             }
         }
         line.extend_from_slice(format!(",\"hash\":\"{hash}\"}}").as_bytes());
-        self.line(line);
+        self.write_line(line);
     }
 
     /// Writes only the digest of an event that the filter excludes.
     pub fn omit(&mut self, sequence: u64, digest: Hash) {
-        if self.run.digests.len() == MOST_DIGESTS {
-            self.end_run();
+        if self.pending_omitted.digests.len() == MAX_DIGESTS_PER_LINE {
+            self.flush_omitted();
         }
-        if self.run.digests.is_empty() {
-            self.run.sequence = sequence;
+        if self.pending_omitted.digests.is_empty() {
+            self.pending_omitted.sequence = sequence;
         }
-        self.run.digests.push(digest);
+        self.pending_omitted.digests.push(digest);
     }
 
     /// Reports a defect in the stored log: an event that can't be read and hashed, or events after the last sequence
     /// number. A verifier treats this line as a fault, but people can still read the lines after it.
-    pub fn unreadable(&mut self, sequence: u64, says: &str) {
-        self.end_run();
-        self.line(bytes(&Other::Unreadable { sequence, says }));
+    pub fn unreadable(&mut self, sequence: u64, message: &str) {
+        self.flush_omitted();
+        self.write_line(to_json(&NonEventLine::Unreadable { sequence, says: message }));
     }
 
     /// Writes the checkpoint of the last written or omitted event.
     pub fn checkpoint(&mut self, checkpoint: &Checkpoint) {
-        self.end_run();
-        self.line(bytes(&Other::Checkpoint(checkpoint)));
+        self.flush_omitted();
+        self.write_line(to_json(&NonEventLine::Checkpoint(checkpoint)));
     }
 
     /// Returns and clears the buffered output, which consists of complete lines.
@@ -134,24 +134,24 @@ impl Writer {
 
     /// Finishes the export and returns the remaining output.
     pub fn finish(&mut self) -> Vec<u8> {
-        self.end_run();
+        self.flush_omitted();
         self.take()
     }
 
-    fn end_run(&mut self) {
-        if !self.run.digests.is_empty() {
-            self.line(bytes(&Other::Omitted(&self.run)));
-            self.run.digests.clear();
+    fn flush_omitted(&mut self) {
+        if !self.pending_omitted.digests.is_empty() {
+            self.write_line(to_json(&NonEventLine::Omitted(&self.pending_omitted)));
+            self.pending_omitted.digests.clear();
         }
     }
 
-    fn line(&mut self, line: Vec<u8>) {
+    fn write_line(&mut self, line: Vec<u8>) {
         self.out.extend(line);
         self.out.push(b'\n');
     }
 }
 
-fn bytes(value: &impl Serialize) -> Vec<u8> {
+fn to_json(value: &impl Serialize) -> Vec<u8> {
     // Serialization fails only for values that JSON can't represent, and these types have none.
     serde_json::to_vec(value).unwrap_or_default()
 }

@@ -16,14 +16,14 @@ pub struct Fault {
 }
 
 impl Fault {
-    pub(super) fn new(sequence: u64, kind: FaultKind, says: impl Into<String>) -> Self {
-        Self { sequence, kind, says: says.into() }
+    pub(super) fn new(sequence: u64, kind: FaultKind, message: impl Into<String>) -> Self {
+        Self { sequence, kind, says: message.into() }
     }
 
     /// Creates the fault for a log that lacks all events from `missing` onward. `reason` follows a colon in the
     /// message.
-    pub(super) fn cut(missing: u64, why: impl fmt::Display) -> Self {
-        Self::new(missing, FaultKind::Cut, t!(audit.first_missing, event = missing, why))
+    pub(super) fn truncated(missing: u64, reason: impl fmt::Display) -> Self {
+        Self::new(missing, FaultKind::Cut, t!(audit.first_missing, event = missing, why = reason))
     }
 }
 
@@ -106,6 +106,6 @@ impl fmt::Display for FaultKind {
 }
 
 /// Formats a range of sequence numbers: "#5", "#5 to #9".
-pub fn range(first: u64, last: u64) -> String {
+pub fn format_range(first: u64, last: u64) -> String {
     if first == last { format!("#{first}") } else { t!(audit.range, first, last) }
 }

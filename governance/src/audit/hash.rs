@@ -14,7 +14,7 @@ impl Hash {
     /// The chain hash before the first event: 32 zero bytes.
     pub const GENESIS: Self = Self([0; 32]);
 
-    pub fn of(bytes: impl AsRef<[u8]>) -> Self {
+    pub fn sha256(bytes: impl AsRef<[u8]>) -> Self {
         Self(Sha256::digest(bytes).into())
     }
 }
@@ -26,8 +26,8 @@ pub fn link(previous: Hash, digest: Hash) -> Hash {
 
 /// Returns the SHA-256 of the 32-byte salt followed by an event's content. Only this hash is retained after erasure.
 /// Without the salt, no one can test a guess against it.
-pub fn salted(salt: Hash, words: &[u8]) -> Hash {
-    Hash(Sha256::new().chain_update(salt.0).chain_update(words).finalize().into())
+pub fn salted_hash(salt: Hash, content: &[u8]) -> Hash {
+    Hash(Sha256::new().chain_update(salt.0).chain_update(content).finalize().into())
 }
 
 /// The error for text that isn't a valid hash.
@@ -70,8 +70,8 @@ impl Serialize for Hash {
 
 impl<'de> Deserialize<'de> for Hash {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Digits;
-        impl Visitor<'_> for Digits {
+        struct HashVisitor;
+        impl Visitor<'_> for HashVisitor {
             type Value = Hash;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(t!(audit.hash_expected))
@@ -80,6 +80,6 @@ impl<'de> Deserialize<'de> for Hash {
                 text.parse().map_err(E::custom)
             }
         }
-        deserializer.deserialize_str(Digits)
+        deserializer.deserialize_str(HashVisitor)
     }
 }

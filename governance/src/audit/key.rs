@@ -8,9 +8,9 @@ use std::fmt;
 use std::str::FromStr;
 
 /// The bytes before the 32-byte Ed25519 key in a SubjectPublicKeyInfo (RFC 8410 §4).
-const SPKI: [u8; 12] = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
-const BEGIN: &str = "-----BEGIN PUBLIC KEY-----";
-const END: &str = "-----END PUBLIC KEY-----";
+const SPKI_PREFIX: [u8; 12] = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
+const PEM_HEADER: &str = "-----BEGIN PUBLIC KEY-----";
+const PEM_FOOTER: &str = "-----END PUBLIC KEY-----";
 
 /// The private key that signs checkpoints and erasures. `Debug` prints only its id.
 #[derive(Clone)]
@@ -50,11 +50,11 @@ pub struct PublicKey(ed25519_dalek::VerifyingKey);
 impl PublicKey {
     /// Returns the key's short fingerprint.
     pub fn id(&self) -> KeyId {
-        let [a, b, c, d, e, f, g, h, ..] = super::Hash::of(self.0.as_bytes()).0;
+        let [a, b, c, d, e, f, g, h, ..] = super::Hash::sha256(self.0.as_bytes()).0;
         KeyId([a, b, c, d, e, f, g, h])
     }
 
-    pub(super) fn verifies(&self, message: &[u8], signature: &Signature) -> bool {
+    pub(super) fn is_valid_signature(&self, message: &[u8], signature: &Signature) -> bool {
         self.0.verify_strict(message, &ed25519_dalek::Signature::from_bytes(&signature.0)).is_ok()
     }
 }
@@ -62,8 +62,8 @@ impl PublicKey {
 /// Formats the key as PEM, with a trailing newline.
 impl fmt::Display for PublicKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let der = [SPKI.as_slice(), self.0.as_bytes()].concat();
-        writeln!(f, "{BEGIN}\n{}\n{END}", STANDARD.encode(der))
+        let der = [SPKI_PREFIX.as_slice(), self.0.as_bytes()].concat();
+        writeln!(f, "{PEM_HEADER}\n{}\n{PEM_FOOTER}", STANDARD.encode(der))
     }
 }
 
@@ -75,10 +75,10 @@ pub struct BadKey;
 impl FromStr for PublicKey {
     type Err = BadKey;
     fn from_str(pem: &str) -> Result<Self, BadKey> {
-        let body = pem.trim().strip_prefix(BEGIN).and_then(|rest| rest.strip_suffix(END)).ok_or(BadKey)?;
+        let body = pem.trim().strip_prefix(PEM_HEADER).and_then(|rest| rest.strip_suffix(PEM_FOOTER)).ok_or(BadKey)?;
         let body: String = body.split_whitespace().collect();
         let der = STANDARD.decode(body).map_err(|_| BadKey)?;
-        let key = der.strip_prefix(&SPKI).and_then(|key| key.try_into().ok()).ok_or(BadKey)?;
+        let key = der.strip_prefix(&SPKI_PREFIX).and_then(|key| key.try_into().ok()).ok_or(BadKey)?;
         ed25519_dalek::VerifyingKey::from_bytes(key).map(Self).map_err(|_| BadKey)
     }
 }

@@ -1,12 +1,12 @@
 //! Parses the lines that follow the header of an export.
 
 use super::checkpoint::Checkpoint;
-use super::entry::{SealedEntry, WholeTarget};
-use super::export::MOST_DIGESTS;
+use super::entry::{CanonicalTarget, SealedEntry};
+use super::export::MAX_DIGESTS_PER_LINE;
 use super::hash::Hash;
-use super::instant;
-use super::seal::{Erasure, Left, Seal};
-use super::unique::UniqueValue;
+use super::seal::{Erasure, RetainedHash, Seal};
+use super::timestamp_format;
+use super::unique_keys::UniqueValue;
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId, RequestId, TokenId};
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ pub enum Line {
     /// An event and its stored chain hash.
     Event(Box<SealedEntry>, Hash),
     /// Events that the export's filter excludes.
-    Omitted(Omitted),
+    Omitted(OmittedEvents),
     /// A signed checkpoint for the preceding event.
     Checkpoint(Checkpoint),
 }
@@ -25,20 +25,20 @@ pub enum Line {
 /// The digests of consecutive events that an export omits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Omitted {
+pub struct OmittedEvents {
     /// The sequence number of the first omitted event.
     pub sequence: u64,
     /// Between 1 and [`MAX_DIGESTS_PER_LINE`] digests.
     pub digests: Vec<Hash>,
 }
 
-impl Omitted {
-    fn checked(self) -> Result<Self, String> {
+impl OmittedEvents {
+    fn validate(self) -> Result<Self, String> {
         let count = self.digests.len();
-        if (1..=MOST_DIGESTS).contains(&count) {
+        if (1..=MAX_DIGESTS_PER_LINE).contains(&count) {
             return Ok(self);
         }
-        Err(t!(audit.digests_out_of_range, max = MOST_DIGESTS, count))
+        Err(t!(audit.digests_out_of_range, max = MAX_DIGESTS_PER_LINE, count))
     }
 }
 
@@ -55,9 +55,9 @@ pub struct BadLine {
 /// All fields that a line can have. Using one struct for all kinds of lines means that each line is parsed only once.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-struct Members {
+struct RawLine {
     actor: Option<MemberId>,
-    at: Option<At>,
+    at: Option<LineTimestamp>,
     detail: Option<UniqueValue>,
     id: Option<EventId>,
     kind: Option<String>,
@@ -67,21 +67,21 @@ struct Members {
     sequence: Option<u64>,
     session: Option<BreakGlassSessionId>,
     subject: Option<String>,
-    target: Option<WholeTarget>,
+    target: Option<CanonicalTarget>,
     token: Option<TokenId>,
     version: Option<u8>,
     salt: Option<Hash>,
     erased: Option<Erasure>,
     hash: Option<Hash>,
-    omitted: Option<Omitted>,
+    omitted: Option<OmittedEvents>,
     checkpoint: Option<Checkpoint>,
-    unreadable: Option<Unreadable>,
+    unreadable: Option<ReportedDefect>,
 }
 
 /// A defect in the stored log that the server reported during the export.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Unreadable {
+struct ReportedDefect {
     #[serde(rename = "sequence")]
     _sequence: u64,
     /// The server's description of the defect.
@@ -90,30 +90,34 @@ struct Unreadable {
 
 #[derive(Deserialize)]
 #[serde(transparent)]
-struct At(#[serde(deserialize_with = "instant::deserialize")] Timestamp);
+struct LineTimestamp(#[serde(deserialize_with = "timestamp_format::deserialize")] Timestamp);
 
 impl Line {
     /// Parses a line, with or without its trailing newline. Rejects duplicate keys.
     pub fn read(text: &[u8]) -> Result<Self, BadLine> {
-        let members: Members = serde_json::from_slice(text)
+        let raw: RawLine = serde_json::from_slice(text)
             .map_err(|error| BadLine { says: error.to_string(), cut: error.is_eof() && !text.is_empty() })?;
-        members.line().map_err(|says| BadLine { says, cut: false })
+        raw.into_line().map_err(|says| BadLine { says, cut: false })
     }
 }
 
-impl Members {
-    fn line(self) -> Result<Line, String> {
-        let bare = !self.has_any_of_an_event();
+impl RawLine {
+    fn into_line(self) -> Result<Line, String> {
+        let has_no_event_fields = !self.has_event_fields();
         match self {
-            Self { unreadable: Some(told), .. } => Err(told.says),
-            Self { omitted: None, checkpoint: None, .. } => self.event(),
-            Self { omitted: Some(run), checkpoint: None, .. } if bare => run.checked().map(Line::Omitted),
-            Self { checkpoint: Some(checkpoint), omitted: None, .. } if bare => Ok(Line::Checkpoint(checkpoint)),
+            Self { unreadable: Some(defect), .. } => Err(defect.says),
+            Self { omitted: None, checkpoint: None, .. } => self.into_event(),
+            Self { omitted: Some(omitted_events), checkpoint: None, .. } if has_no_event_fields => {
+                omitted_events.validate().map(Line::Omitted)
+            }
+            Self { checkpoint: Some(checkpoint), omitted: None, .. } if has_no_event_fields => {
+                Ok(Line::Checkpoint(checkpoint))
+            }
             Self { .. } => Err(t!(audit.several_lines).to_owned()),
         }
     }
 
-    fn has_any_of_an_event(&self) -> bool {
+    fn has_event_fields(&self) -> bool {
         [
             self.actor.is_some(),
             self.at.is_some(),
@@ -136,25 +140,25 @@ impl Members {
         .contains(&true)
     }
 
-    fn event(self) -> Result<Line, String> {
+    fn into_event(self) -> Result<Line, String> {
         let seal = self.seal()?;
         let entry = SealedEntry {
             actor: self.actor,
-            at: needed(self.at, "at")?.0,
+            at: require_field(self.at, "at")?.0,
             detail: self.detail.map_or(Value::Null, |detail| detail.0),
-            id: needed(self.id, "id")?,
-            kind: needed(self.kind, "kind")?,
-            organization: needed(self.organization, "organization")?,
-            prominent: needed(self.prominent, "prominent")?,
+            id: require_field(self.id, "id")?,
+            kind: require_field(self.kind, "kind")?,
+            organization: require_field(self.organization, "organization")?,
+            prominent: require_field(self.prominent, "prominent")?,
             request: self.request,
-            sequence: needed(self.sequence, "sequence")?,
+            sequence: require_field(self.sequence, "sequence")?,
             session: self.session,
-            subject: needed(self.subject, "subject")?,
+            subject: require_field(self.subject, "subject")?,
             target: self.target.map(Into::into),
             token: self.token,
             seal,
         };
-        Ok(Line::Event(Box::new(entry), needed(self.hash, "hash")?))
+        Ok(Line::Event(Box::new(entry), require_field(self.hash, "hash")?))
     }
 
     /// Derives the seal from the `version`, `salt` and `erased` fields.
@@ -162,14 +166,16 @@ impl Members {
         match (self.version, self.salt, self.erased) {
             (None, None, None) => Ok(Seal::Plain),
             (Some(2), Some(salt), None) => Ok(Seal::Salted(salt)),
-            (None, None, Some(erasure @ Erasure { left: Left::Digest(_), .. }))
-            | (Some(2), None, Some(erasure @ Erasure { left: Left::Words(_), .. })) => Ok(Seal::Erased(erasure)),
+            (None, None, Some(erasure @ Erasure { left: RetainedHash::Digest(_), .. }))
+            | (Some(2), None, Some(erasure @ Erasure { left: RetainedHash::Words(_), .. })) => {
+                Ok(Seal::Erased(erasure))
+            }
             (Some(3..), ..) => Err(t!(audit.version_too_new).to_owned()),
             _ => Err(t!(audit.seal_mismatch).to_owned()),
         }
     }
 }
 
-fn needed<T>(member: Option<T>, name: &str) -> Result<T, String> {
-    member.ok_or_else(|| t!(audit.field_missing, name))
+fn require_field<T>(value: Option<T>, name: &str) -> Result<T, String> {
+    value.ok_or_else(|| t!(audit.field_missing, name))
 }

@@ -28,32 +28,35 @@
 
 mod chain;
 mod checkpoint;
+mod diagnosis;
 mod entry;
 mod export;
 mod fault;
 mod hash;
-mod instant;
 mod key;
 mod keys;
+mod legacy_entry;
 mod line;
-mod naming;
 mod payloads;
-mod released;
 mod seal;
-mod unique;
+mod timestamp_format;
+mod unique_keys;
 mod verify;
 
 pub use chain::{Chain, LOOK_AHEAD, Row};
 pub use checkpoint::Checkpoint;
 pub use entry::SealedEntry;
-pub use export::{BadHeader, Format, Header, MOST_DIGESTS, Writer};
+pub use export::{BadHeader, Format, Header, MAX_DIGESTS_PER_LINE, Writer};
 pub use fault::{Fault, FaultKind};
 pub use hash::{BadHash, Hash, link};
 pub use key::{BadKey, KeyId, PublicKey, Signature, SigningKey};
-pub use keys::Keys;
-pub use line::{BadLine, Line, Omitted};
+pub use keys::TrustedKeys;
+pub use legacy_entry::Entry;
+pub use line::{BadLine, Line, OmittedEvents};
 pub use payloads::SignedPayloads;
-pub use released::Entry;
-pub use seal::{Erasure, Left, Seal};
-pub use unique::UniqueValue;
-pub use verify::{Intact, Verifier};
+pub use seal::{Erasure, RetainedHash, Seal};
+pub use unique_keys::UniqueValue;
+pub use verify::{VerificationSummary, Verifier};
+
+#[allow(deprecated)]
+pub use crate::deprecated::audit::*;

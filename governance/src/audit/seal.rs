@@ -18,10 +18,10 @@ pub enum Seal {
 
 /// The record of an erasure: the retained hash, signed together with the replacement content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Members", into = "Members")]
+#[serde(try_from = "ErasureJson", into = "ErasureJson")]
 pub struct Erasure {
     /// The hash that is retained from the original event.
-    pub left: Left,
+    pub left: RetainedHash,
     /// The id of the signing key.
     pub key: KeyId,
     pub signature: Signature,
@@ -29,7 +29,7 @@ pub struct Erasure {
 
 /// The hash retained from an erased event, which keeps the chain verifiable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Left {
+pub enum RetainedHash {
     /// Version 1: the digest of the whole original event.
     Digest(Hash),
     /// Version 2: the salted hash of the original content. The digest still covers all other fields.
@@ -39,7 +39,7 @@ pub enum Left {
 /// The JSON form of an [`Erasure`]. Exactly one of `digest` and `words` is set.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Members {
+struct ErasureJson {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     digest: Option<Hash>,
     /// The salted hash of the original subject and detail.
@@ -49,22 +49,22 @@ struct Members {
     signature: Signature,
 }
 
-impl From<Erasure> for Members {
+impl From<Erasure> for ErasureJson {
     fn from(Erasure { left, key, signature }: Erasure) -> Self {
         let (digest, words) = match left {
-            Left::Digest(digest) => (Some(digest), None),
-            Left::Words(words) => (None, Some(words)),
+            RetainedHash::Digest(digest) => (Some(digest), None),
+            RetainedHash::Words(words) => (None, Some(words)),
         };
         Self { digest, words, key, signature }
     }
 }
 
-impl TryFrom<Members> for Erasure {
+impl TryFrom<ErasureJson> for Erasure {
     type Error = &'static str;
-    fn try_from(Members { digest, words, key, signature }: Members) -> Result<Self, Self::Error> {
+    fn try_from(ErasureJson { digest, words, key, signature }: ErasureJson) -> Result<Self, Self::Error> {
         let left = match (digest, words) {
-            (Some(digest), None) => Left::Digest(digest),
-            (None, Some(words)) => Left::Words(words),
+            (Some(digest), None) => RetainedHash::Digest(digest),
+            (None, Some(words)) => RetainedHash::Words(words),
             _ => return Err(t!(audit.erasure_invalid)),
         };
         Ok(Self { left, key, signature })

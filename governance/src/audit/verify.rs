@@ -2,12 +2,12 @@
 
 use super::chain::{Chain, LOOK_AHEAD, Row};
 use super::checkpoint::Checkpoint;
-use super::entry::EXACT;
+use super::entry::MAX_SAFE_INTEGER;
 use super::export::Header;
-use super::fault::{Fault, FaultKind, range};
+use super::fault::{Fault, FaultKind, format_range};
 use super::hash::Hash;
-use super::keys::Keys;
-use super::line::{BadLine, Line, Omitted};
+use super::keys::TrustedKeys;
+use super::line::{BadLine, Line, OmittedEvents};
 use super::seal::Seal;
 use crate::ids::OrganizationId;
 use serde::Serialize;
@@ -18,21 +18,21 @@ use std::collections::VecDeque;
 // and the fault is diagnosed once there are enough.
 #[derive(Debug)]
 pub struct Verifier {
-    keys: Keys,
+    keys: TrustedKeys,
     head: Checkpoint,
     chain: Chain,
     /// Externally saved checkpoints that the chain hasn't reached yet, in ascending order.
     witnesses: VecDeque<Checkpoint>,
     /// The first mismatched row and its successors.
     suspects: Vec<Row>,
-    lines: u64,
-    seen: Intact,
+    lines_read: u64,
+    summary: VerificationSummary,
 }
 
 /// The summary of a successful verification.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Intact {
+pub struct VerificationSummary {
     pub organization: OrganizationId,
     /// The sequence number of the first event.
     pub first: u64,
@@ -52,7 +52,7 @@ pub struct Intact {
     pub out_of_sight: u64,
 }
 
-impl Intact {
+impl VerificationSummary {
     /// Returns the number of verified events, including omitted ones.
     pub const fn events(&self) -> u64 {
         self.shown + self.omitted
@@ -65,23 +65,23 @@ impl Verifier {
     ///
     /// Fails if the head or a witness has no trusted signature or belongs to another organization, if a witness is
     /// later than the head, or if the header is inconsistent.
-    pub fn new(header: &Header, keys: impl Into<Keys>, mut witnesses: Vec<Checkpoint>) -> Result<Self, Fault> {
+    pub fn new(header: &Header, keys: impl Into<TrustedKeys>, mut witnesses: Vec<Checkpoint>) -> Result<Self, Fault> {
         let Header { organization, first, previous, head, .. } = *header;
         let keys = keys.into();
         keys.verify(&head)?;
         for checkpoint in witnesses.iter().chain([&head]) {
-            same_organization(checkpoint, organization)?;
+            ensure_same_organization(checkpoint, organization)?;
         }
         for witness in &witnesses {
             keys.verify(witness)?;
         }
-        begins(first, previous, &head)?;
-        reaches(&witnesses, &head)?;
+        validate_range(first, previous, &head)?;
+        ensure_witnesses_within_head(&witnesses, &head)?;
         let before = first - 1;
-        let noted = witnesses.len();
+        let witness_count = witnesses.len();
         witnesses.retain(|witness| witness.sequence >= before);
         witnesses.sort_by_key(|witness| witness.sequence);
-        let seen = Intact {
+        let summary = VerificationSummary {
             organization,
             first,
             last: before,
@@ -90,12 +90,12 @@ impl Verifier {
             erased: 0,
             checkpoints: 0,
             witnesses: 0,
-            out_of_sight: (noted - witnesses.len()) as u64,
+            out_of_sight: (witness_count - witnesses.len()) as u64,
         };
         let chain = Chain::resume(organization, before, previous);
         let witnesses = witnesses.into();
-        let mut verifier = Self { keys, head, chain, witnesses, suspects: Vec::new(), lines: 1, seen };
-        verifier.reached()?;
+        let mut verifier = Self { keys, head, chain, witnesses, suspects: Vec::new(), lines_read: 1, summary };
+        verifier.check_known_checkpoints()?;
         Ok(verifier)
     }
 
@@ -103,140 +103,140 @@ impl Verifier {
     /// verifier after a fault.
     pub fn read(&mut self, text: &[u8]) -> Result<(), Fault> {
         match Line::read(text) {
-            Ok(line) => self.take(line),
-            Err(bad) => {
-                self.lines += 1;
-                Err(self.named().unwrap_or_else(|| self.unreadable(&bad)))
+            Ok(line) => self.verify_line(line),
+            Err(error) => {
+                self.lines_read += 1;
+                Err(self.diagnose_suspects().unwrap_or_else(|| self.unreadable_line_fault(&error)))
             }
         }
     }
 
     /// Like [`Verifier::read`], for a line that is already parsed.
-    pub fn take(&mut self, line: Line) -> Result<(), Fault> {
-        self.lines += 1;
+    pub fn verify_line(&mut self, line: Line) -> Result<(), Fault> {
+        self.lines_read += 1;
         match line {
-            Line::Event(entry, hash) => self.event((*entry, hash)),
-            Line::Omitted(run) => self.named().map_or_else(|| self.omitted(&run), Err),
-            Line::Checkpoint(checkpoint) if self.suspects.is_empty() => self.checkpoint(&checkpoint),
+            Line::Event(entry, hash) => self.verify_event((*entry, hash)),
+            Line::Omitted(run) => self.diagnose_suspects().map_or_else(|| self.verify_omitted(&run), Err),
+            Line::Checkpoint(checkpoint) if self.suspects.is_empty() => self.verify_checkpoint(&checkpoint),
             Line::Checkpoint(_) => Ok(()),
         }
     }
 
     /// Finishes verification. Fails on a pending fault, or if the export ends before its head.
-    pub fn finish(self) -> Result<Intact, Fault> {
-        if let Some(fault) = self.named() {
+    pub fn finish(self) -> Result<VerificationSummary, Fault> {
+        if let Some(fault) = self.diagnose_suspects() {
             return Err(fault);
         }
         self.chain.check_head(self.head.sequence)?;
-        Ok(Intact { last: self.chain.sequence(), ..self.seen })
+        Ok(VerificationSummary { last: self.chain.sequence(), ..self.summary })
     }
 
-    fn event(&mut self, row: Row) -> Result<(), Fault> {
-        self.before_head()?;
-        if self.suspects.is_empty() && self.chain.follow(&row.0, row.1) {
+    fn verify_event(&mut self, row: Row) -> Result<(), Fault> {
+        self.ensure_before_head()?;
+        if self.suspects.is_empty() && self.chain.try_advance(&row.0, row.1) {
             self.keys.verify_erasure(&row.0)?;
-            self.seen.shown += 1;
-            self.seen.erased += u64::from(matches!(row.0.seal, Seal::Erased(_)));
-            return self.reached();
+            self.summary.shown += 1;
+            self.summary.erased += u64::from(matches!(row.0.seal, Seal::Erased(_)));
+            return self.check_known_checkpoints();
         }
         self.suspects.push(row);
-        if self.suspects.len() < LOOK_AHEAD { Ok(()) } else { self.named().map_or(Ok(()), Err) }
+        if self.suspects.len() < LOOK_AHEAD { Ok(()) } else { self.diagnose_suspects().map_or(Ok(()), Err) }
     }
 
-    fn omitted(&mut self, run: &Omitted) -> Result<(), Fault> {
+    fn verify_omitted(&mut self, omitted_events: &OmittedEvents) -> Result<(), Fault> {
         let next = self.chain.sequence() + 1;
-        if run.sequence > next {
-            let missing = range(next, run.sequence - 1);
+        if omitted_events.sequence > next {
+            let missing = format_range(next, omitted_events.sequence - 1);
             return Err(Fault::new(next, FaultKind::Missing, t!(audit.export_lacks, events = missing)));
         }
-        if run.sequence < next {
-            let says = t!(audit.hashes_out_of_place, event = next, first = run.sequence);
-            return Err(Fault::new(run.sequence, FaultKind::Inserted, says));
+        if omitted_events.sequence < next {
+            let message = t!(audit.hashes_out_of_place, event = next, first = omitted_events.sequence);
+            return Err(Fault::new(omitted_events.sequence, FaultKind::Inserted, message));
         }
-        for digest in &run.digests {
-            self.before_head()?;
-            self.chain.skip(*digest);
-            self.seen.omitted += 1;
-            self.reached()?;
+        for digest in &omitted_events.digests {
+            self.ensure_before_head()?;
+            self.chain.advance_omitted(*digest);
+            self.summary.omitted += 1;
+            self.check_known_checkpoints()?;
         }
         Ok(())
     }
 
-    fn checkpoint(&mut self, checkpoint: &Checkpoint) -> Result<(), Fault> {
+    fn verify_checkpoint(&mut self, checkpoint: &Checkpoint) -> Result<(), Fault> {
         self.keys.check(&mut self.chain, checkpoint)?;
         // The head is counted separately, when the chain reaches it.
-        self.seen.checkpoints += u64::from(checkpoint.sequence < self.head.sequence);
+        self.summary.checkpoints += u64::from(checkpoint.sequence < self.head.sequence);
         Ok(())
     }
 
     /// Compares the current position with any witness or head checkpoint at that position.
-    fn reached(&mut self) -> Result<(), Fault> {
+    fn check_known_checkpoints(&mut self) -> Result<(), Fault> {
         let here = self.chain.sequence();
         while let Some(witness) = self.witnesses.pop_front_if(|witness| witness.sequence == here) {
             self.keys.check(&mut self.chain, &witness)?;
-            self.seen.witnesses += 1;
+            self.summary.witnesses += 1;
         }
         if here == self.head.sequence {
             self.keys.check(&mut self.chain, &self.head)?;
-            self.seen.checkpoints += 1;
+            self.summary.checkpoints += 1;
         }
         Ok(())
     }
 
     /// Fails if the chain has already reached the head, which must be the last event.
-    fn before_head(&self) -> Result<(), Fault> {
+    fn ensure_before_head(&self) -> Result<(), Fault> {
         let (here, last) = (self.chain.sequence(), self.head.sequence);
         if here < last {
             return Ok(());
         }
-        let says = t!(audit.export_goes_on, last);
-        Err(Fault::new(last + 1, FaultKind::Inserted, says))
+        let message = t!(audit.export_goes_on, last);
+        Err(Fault::new(last + 1, FaultKind::Inserted, message))
     }
 
-    fn named(&self) -> Option<Fault> {
-        (!self.suspects.is_empty()).then(|| self.chain.name(&self.suspects))
+    fn diagnose_suspects(&self) -> Option<Fault> {
+        (!self.suspects.is_empty()).then(|| self.chain.diagnose(&self.suspects))
     }
 
-    fn unreadable(&self, bad: &BadLine) -> Fault {
-        let (line, after) = (self.lines, self.chain.sequence());
-        if bad.cut {
-            return Fault::cut(after + 1, t!(audit.cut_line, line, after));
+    fn unreadable_line_fault(&self, error: &BadLine) -> Fault {
+        let (line, after) = (self.lines_read, self.chain.sequence());
+        if error.cut {
+            return Fault::truncated(after + 1, t!(audit.cut_line, line, after));
         }
-        let says = t!(audit.line_unreadable, line, after, reason = bad);
-        Fault::new(after + 1, FaultKind::Unreadable, says)
+        let message = t!(audit.line_unreadable, line, after, reason = error);
+        Fault::new(after + 1, FaultKind::Unreadable, message)
     }
 }
 
-fn same_organization(checkpoint: &Checkpoint, organization: OrganizationId) -> Result<(), Fault> {
+fn ensure_same_organization(checkpoint: &Checkpoint, organization: OrganizationId) -> Result<(), Fault> {
     if checkpoint.organization == organization {
         return Ok(());
     }
     let (at, other) = (checkpoint.sequence, checkpoint.organization);
-    let says = t!(audit.checkpoint_foreign_to_export, event = at, other, organization);
-    Err(Fault::new(at, FaultKind::Foreign, says))
+    let message = t!(audit.checkpoint_foreign_to_export, event = at, other, organization);
+    Err(Fault::new(at, FaultKind::Foreign, message))
 }
 
 /// Checks that `first` is between 1 and the head's sequence number plus 1, that the head's number is a safe integer,
 /// and that event 1 follows the genesis hash.
-fn begins(first: u64, previous: Hash, head: &Checkpoint) -> Result<(), Fault> {
-    let fits = |before: &u64| *before <= head.sequence && head.sequence <= EXACT;
-    let Some(before) = first.checked_sub(1).filter(fits) else {
-        let says = t!(audit.header_head_differs, first, head = head.sequence);
-        return Err(Fault::new(first, FaultKind::Unreadable, says));
+fn validate_range(first: u64, previous: Hash, head: &Checkpoint) -> Result<(), Fault> {
+    let is_in_range = |before: &u64| *before <= head.sequence && head.sequence <= MAX_SAFE_INTEGER;
+    let Some(before) = first.checked_sub(1).filter(is_in_range) else {
+        let message = t!(audit.header_head_differs, first, head = head.sequence);
+        return Err(Fault::new(first, FaultKind::Unreadable, message));
     };
     if before == 0 && previous != Hash::GENESIS {
-        let says = t!(audit.header_hash_before_first);
-        return Err(Fault::new(first, FaultKind::Edited, says));
+        let message = t!(audit.header_hash_before_first);
+        return Err(Fault::new(first, FaultKind::Edited, message));
     }
     Ok(())
 }
 
 /// Fails if a witness is later than the head, which means that the log was truncated.
-fn reaches(witnesses: &[Checkpoint], head: &Checkpoint) -> Result<(), Fault> {
+fn ensure_witnesses_within_head(witnesses: &[Checkpoint], head: &Checkpoint) -> Result<(), Fault> {
     let latest = witnesses.iter().map(|witness| witness.sequence).max().unwrap_or_default();
     if latest <= head.sequence {
         return Ok(());
     }
     let last = head.sequence;
-    Err(Fault::cut(last + 1, t!(audit.cut_before_checkpoint, last, latest)))
+    Err(Fault::truncated(last + 1, t!(audit.cut_before_checkpoint, last, latest)))
 }

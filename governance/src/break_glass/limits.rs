@@ -1,6 +1,6 @@
 //! Checks an organization's break-glass limits before a session starts.
 
-use super::{Limits, Owed, Past, Sessions};
+use super::{Limits, OwedReview, SessionHistory, Sessions};
 use crate::Timestamp;
 use crate::factor::Confirmation;
 use crate::ids::MemberId;
@@ -12,20 +12,26 @@ impl Limits {
     ///
     /// Fails with [`Refusal::SessionActive`] if they have an active session, [`Refusal::SessionPause`] if their last
     /// one ended too recently, and [`Refusal::ReviewsOwed`] if an overdue review blocks them.
-    pub fn check(&self, holder: MemberId, sessions: &Sessions, past: &Past, now: Timestamp) -> Result<(), Refusal> {
-        let at = sessions.instant(now);
-        if let Some(active) = sessions.of(holder, now) {
+    pub fn check(
+        &self,
+        holder: MemberId,
+        sessions: &Sessions,
+        past: &SessionHistory,
+        now: Timestamp,
+    ) -> Result<(), Refusal> {
+        let at = sessions.effective_now(now);
+        if let Some(active) = sessions.for_holder(holder, now) {
             return Err(Refusal::SessionActive(active.ends_at - at));
         }
-        if let Some(left) = past
+        if let Some(remaining) = past
             .last_end
             .filter(|end| *end <= at)
             .map(|end| end + self.pause - at)
-            .filter(|left| *left > TimeDelta::zero())
+            .filter(|remaining| *remaining > TimeDelta::zero())
         {
-            return Err(Refusal::SessionPause(left));
+            return Err(Refusal::SessionPause(remaining));
         }
-        let overdue: Vec<Owed> = past.owed.iter().filter(|owed| owed.overdue(at)).cloned().collect();
+        let overdue: Vec<OwedReview> = past.owed.iter().filter(|owed| owed.is_overdue(at)).cloned().collect();
         if self.review_blocks && !overdue.is_empty() {
             return Err(Refusal::ReviewsOwed(overdue));
         }
@@ -34,6 +40,6 @@ impl Limits {
 
     /// Fails with [`Refusal::StepUpRequired`] if the limits require step-up and there is no valid confirmation.
     pub fn check_step_up(&self, confirmation: Option<Confirmation>, now: Timestamp) -> Result<(), Refusal> {
-        if self.require_step_up { Confirmation::of_act(confirmation, now).map(drop) } else { Ok(()) }
+        if self.require_step_up { Confirmation::require(confirmation, now).map(drop) } else { Ok(()) }
     }
 }

@@ -3,17 +3,19 @@
 //! A session is requested like any protected action (`break_glass.initiate`), so it can require approval. Its clock
 //! starts when it becomes active. It covers only the listed actions and places, for requests that its holder opens
 //! directly or with a listed token. It ends permanently when it expires, when it's revoked, or when its holder is no
-//! longer allowed to hold it ([`may_hold`]). Someone else must review every ended session.
+//! longer allowed to hold it ([`is_holder_authorized`]). Someone else must review every ended session.
 //!
-//! INVARIANT: expiry depends only on the time ([`Sessions::instant`]), never on a worker having recorded it.
+//! INVARIANT: expiry depends only on the time ([`Sessions::effective_now`]), never on a worker having recorded it.
 
 mod end;
 mod limits;
 mod review;
 mod start;
 
-pub use crate::sessions::{End, Grant, Limits, Owed, Past, Session, Sessions, Standing, may_hold};
-pub use review::{Account, FollowUp};
+pub use crate::sessions::{
+    Grant, Limits, OwedReview, ReviewUrgency, Session, SessionEnd, SessionHistory, Sessions, is_holder_authorized,
+};
+pub use review::{FollowUp, SessionReviewReport};
 pub use start::NewSession;
 
 use crate::Timestamp;
@@ -21,7 +23,7 @@ use crate::event::{Actor, Event, Happening};
 use crate::ids::MemberId;
 
 /// Returns the member that a session event is personally about.
-const fn concerned(session: &Session, happening: &Happening) -> Option<MemberId> {
+const fn affected_member(session: &Session, happening: &Happening) -> Option<MemberId> {
     match happening {
         Happening::BreakGlassRevoked { .. }
         | Happening::BreakGlassExpired { .. }
@@ -35,17 +37,17 @@ const fn concerned(session: &Session, happening: &Happening) -> Option<MemberId>
 ///
 /// INVARIANT: there is at least one event, so every change is audited.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Step {
+pub struct SessionTransition {
     pub session: Session,
     events: Vec<Event>,
 }
 
-impl Step {
+impl SessionTransition {
     fn new(session: Session, holder: &str, actor: Actor, at: Timestamp, happening: Happening) -> Self {
-        Self { session, events: Vec::new() }.and(holder, actor, at, happening)
+        Self { session, events: Vec::new() }.with_event(holder, actor, at, happening)
     }
 
-    fn and(mut self, holder: &str, actor: Actor, at: Timestamp, happening: Happening) -> Self {
+    fn with_event(mut self, holder: &str, actor: Actor, at: Timestamp, happening: Happening) -> Self {
         self.events.push(Event {
             at,
             actor,
@@ -53,7 +55,7 @@ impl Step {
             session: Some(self.session.id),
             target: None,
             subject: Session::subject(holder),
-            concerns: concerned(&self.session, &happening),
+            concerns: affected_member(&self.session, &happening),
             happening,
         });
         self
@@ -64,3 +66,6 @@ impl Step {
         &self.events
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::break_glass::*;

@@ -1,6 +1,6 @@
 //! The review of an ended break-glass session, and its follow-ups.
 
-use super::{Session, Step};
+use super::{Session, SessionTransition};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
 use crate::ids::{FollowUpId, MemberId};
@@ -11,7 +11,7 @@ use chrono::NaiveDate;
 
 /// A reviewer's report on a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Account {
+pub struct SessionReviewReport {
     /// The reviewer's description of the incident.
     pub account: String,
     /// Whether the session was justified.
@@ -34,29 +34,29 @@ pub struct FollowUp {
 
 impl FollowUp {
     /// Whether the task is still open after its due date. `today` is the date in the organization's time zone.
-    pub fn overdue(&self, today: NaiveDate) -> bool {
+    pub fn is_overdue(&self, today: NaiveDate) -> bool {
         self.done.is_none() && self.due < today
     }
 
     /// Checks that a new follow-up's due date isn't in the past in the organization's time zone. The error is a message
     /// for the form field.
-    pub fn due_ahead(due: NaiveDate, zone: Tz, at: Timestamp) -> Result<(), String> {
+    pub fn validate_due_date(due: NaiveDate, zone: Tz, at: Timestamp) -> Result<(), String> {
         let today = at.with_timezone(&zone).date_naive();
         if due < today { Err(t!(break_glass.due_in_past, today)) } else { Ok(()) }
     }
 
     /// Checks that a member can mark the task as done: its owner can, as can anyone with `break_glass.review`. Fails
     /// with [`Refusal::FollowUpDone`] if it's already done.
-    pub fn finishable(&self, by: MemberId, roster: &Roster) -> Result<(), Refusal> {
+    pub fn check_can_complete(&self, by: MemberId, roster: &Roster) -> Result<(), Refusal> {
         let owns = by == self.owner && roster.active(by).is_some();
-        if !owns && !roster.may(by, Permission::BreakGlassReview) {
+        if !owns && !roster.has_permission(by, Permission::BreakGlassReview) {
             return Err(Refusal::MayNot(Permission::BreakGlassReview));
         }
         if self.done.is_some() { Err(Refusal::FollowUpDone) } else { Ok(()) }
     }
 
     /// Returns the owner's id and current name, for recording in an event.
-    fn owned(&self, roster: &Roster) -> MemberRef {
+    fn owner_ref(&self, roster: &Roster) -> MemberRef {
         MemberRef { id: self.owner, name: roster.member_name(self.owner).to_owned() }
     }
 }
@@ -66,45 +66,51 @@ impl Session {
     ///
     /// Fails with [`Refusal::OwnSession`] for the holder regardless of their roles, and with [`Refusal::SessionRuns`]
     /// if the session hasn't ended.
-    pub fn reviewable(&self, by: MemberId, reviewed: bool, roster: &Roster, at: Timestamp) -> Result<(), Refusal> {
+    pub fn check_can_review(
+        &self,
+        by: MemberId,
+        reviewed: bool,
+        roster: &Roster,
+        at: Timestamp,
+    ) -> Result<(), Refusal> {
         if roster.counted_as(by) == roster.counted_as(self.holder) {
             return Err(Refusal::OwnSession);
         }
-        if !roster.may(by, Permission::BreakGlassReview) {
+        if !roster.has_permission(by, Permission::BreakGlassReview) {
             return Err(Refusal::MayNot(Permission::BreakGlassReview));
         }
         if reviewed {
             return Err(Refusal::AlreadyReviewed);
         }
-        if self.over(at) { Ok(()) } else { Err(Refusal::SessionRuns) }
+        if self.has_ended(at) { Ok(()) } else { Err(Refusal::SessionRuns) }
     }
 
     /// Records a review and its follow-ups, if [`Session::check_can_review`] allows it.
     pub fn review(
         self,
         by: MemberId,
-        account: &Account,
+        account: &SessionReviewReport,
         reviewed: bool,
         roster: &Roster,
         at: Timestamp,
-    ) -> Result<Step, Refusal> {
-        self.reviewable(by, reviewed, roster, at)?;
+    ) -> Result<SessionTransition, Refusal> {
+        self.check_can_review(by, reviewed, roster, at)?;
         let happening = Happening::BreakGlassReviewed {
             account: account.account.clone(),
             justified: account.justified,
             follow_ups: account.follow_ups.iter().map(|follow_up| follow_up.what.clone()).collect(),
         };
         let holder = roster.member_name(self.holder).to_owned();
-        let step = Step::new(self, &holder, Actor::member(by), at, happening);
-        let asked = |step: Step, follow_up: &FollowUp| {
+        let step = SessionTransition::new(self, &holder, Actor::member(by), at, happening);
+        let add_follow_up = |step: SessionTransition, follow_up: &FollowUp| {
             let happening = Happening::FollowUpAsked {
                 what: follow_up.what.clone(),
-                owner: follow_up.owned(roster),
+                owner: follow_up.owner_ref(roster),
                 due: follow_up.due,
             };
-            step.and(&holder, Actor::member(by), at, happening)
+            step.with_event(&holder, Actor::member(by), at, happening)
         };
-        Ok(account.follow_ups.iter().fold(step, asked))
+        Ok(account.follow_ups.iter().fold(step, add_follow_up))
     }
 
     /// Records that a follow-up is overdue, or returns `None` if it isn't. `today` is the date in the organization's
@@ -115,17 +121,17 @@ impl Session {
         roster: &Roster,
         today: NaiveDate,
         at: Timestamp,
-    ) -> Option<Step> {
-        if !follow_up.overdue(today) {
+    ) -> Option<SessionTransition> {
+        if !follow_up.is_overdue(today) {
             return None;
         }
         let happening = Happening::FollowUpOverdue {
             what: follow_up.what.clone(),
-            owner: follow_up.owned(roster),
+            owner: follow_up.owner_ref(roster),
             due: follow_up.due,
         };
         let holder = roster.member_name(self.holder).to_owned();
-        Some(Step::new(self, &holder, Actor::System, at, happening))
+        Some(SessionTransition::new(self, &holder, Actor::System, at, happening))
     }
 
     /// Marks a follow-up as done, if [`FollowUp::check_can_complete`] allows it.
@@ -135,21 +141,21 @@ impl Session {
         by: MemberId,
         roster: &Roster,
         at: Timestamp,
-    ) -> Result<Step, Refusal> {
-        follow_up.finishable(by, roster)?;
+    ) -> Result<SessionTransition, Refusal> {
+        follow_up.check_can_complete(by, roster)?;
         follow_up.done = Some((at, by));
         let happening = Happening::FollowUpDone {
             what: follow_up.what.clone(),
-            owner: Some(follow_up.owned(roster)),
+            owner: Some(follow_up.owner_ref(roster)),
             due: Some(follow_up.due),
         };
         let holder = roster.member_name(self.holder).to_owned();
-        Ok(Step::new(self, &holder, Actor::member(by), at, happening))
+        Ok(SessionTransition::new(self, &holder, Actor::member(by), at, happening))
     }
 
     /// Records a reminder that the session's review is due soon or overdue.
-    pub fn remind(self, happening: Happening, roster: &Roster, at: Timestamp) -> Step {
+    pub fn remind(self, happening: Happening, roster: &Roster, at: Timestamp) -> SessionTransition {
         let holder = roster.member_name(self.holder).to_owned();
-        Step::new(self, &holder, Actor::System, at, happening)
+        SessionTransition::new(self, &holder, Actor::System, at, happening)
     }
 }

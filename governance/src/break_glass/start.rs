@@ -1,6 +1,6 @@
 //! Validating and starting a break-glass session.
 
-use super::{Grant, Limits, Past, Session, Step};
+use super::{Grant, Limits, Session, SessionHistory, SessionTransition};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::event::{Actor, Happening};
@@ -33,13 +33,13 @@ impl NewSession {
             errors.add("scope", t!(break_glass.choose_scope));
         }
         if self.length < limits.shortest || self.length > limits.longest {
-            let (least, most) = (limits.shortest.num_minutes(), limits.longest.num_minutes());
-            errors.add("minutes", t!(break_glass.minutes_out_of_range, min = least, count = most));
+            let (min_minutes, max_minutes) = (limits.shortest.num_minutes(), limits.longest.num_minutes());
+            errors.add("minutes", t!(break_glass.minutes_out_of_range, min = min_minutes, count = max_minutes));
         }
         errors.or(())
     }
 
-    /// Starts the session at `at`. If the holder starts sessions too often ([`Limits::frequent`]), adds an event that
+    /// Starts the session at `at`. If the holder starts sessions too often ([`Limits::is_frequent_use`]), adds an event that
     /// alerts the owners.
     pub fn start(
         self,
@@ -47,16 +47,16 @@ impl NewSession {
         holder: (MemberId, &str),
         (request, number): (RequestId, u64),
         reason: &str,
-        (past, limits): (&Past, &Limits),
+        (past, limits): (&SessionHistory, &Limits),
         directory: &Directory,
         at: Timestamp,
-    ) -> Step {
+    ) -> SessionTransition {
         let (member, name) = holder;
         let ends_at = at + self.length;
         let happening = Happening::BreakGlassStarted {
             reason: reason.to_owned(),
             actions: self.grant.actions.clone(),
-            scope: self.grant.scope_says(directory),
+            scope: self.grant.describe_scope(directory),
             tokens: self.grant.tokens.len() as u64,
             until: ends_at,
             number,
@@ -71,11 +71,11 @@ impl NewSession {
             ends_at,
             end: None,
         };
-        let step = Step::new(session, name, Actor::member(member), at, happening);
-        if !limits.frequent(past) {
+        let step = SessionTransition::new(session, name, Actor::member(member), at, happening);
+        if !limits.is_frequent_use(past) {
             return step;
         }
         let (count, limit) = (past.this_month + 1, limits.a_month);
-        step.and(name, Actor::System, at, Happening::BreakGlassFrequent { count, limit })
+        step.with_event(name, Actor::System, at, Happening::BreakGlassFrequent { count, limit })
     }
 }

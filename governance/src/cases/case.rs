@@ -1,8 +1,8 @@
 //! Resolves the names in a document's test cases, so that the cases can be run.
 
-use super::Found;
-use super::facts::{unknown, unknown_cluster, unknown_project};
-use super::file::{CaseEntry, Document, Expect, Received, ReviewEntry, TargetEntry};
+use super::DocumentIssue;
+use super::facts::{not_found_message, unknown_cluster, unknown_project};
+use super::file::{CaseEntry, CaseExpectations, ExpectedReviewResult, ReviewEntry, TargetEntry, TestDocument};
 use crate::Timestamp;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId};
@@ -15,45 +15,55 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// A test case with all its names resolved to ids.
-pub(super) struct Case {
+pub(super) struct ResolvedCase {
     pub path: Path,
     pub name: String,
     pub input: RequestInput,
     pub at: Timestamp,
-    pub reviews: Vec<Reviewed>,
-    pub expect: Expect,
+    pub reviews: Vec<ResolvedReview>,
+    pub expect: CaseExpectations,
 }
 
 /// A review to submit in a test case.
-pub(super) struct Reviewed {
+pub(super) struct ResolvedReview {
     pub by: MemberId,
     pub verdict: Verdict,
-    pub expect: Option<Received>,
+    pub expect: Option<ExpectedReviewResult>,
 }
 
 /// Resolves all cases of a document. Undefined names are added to `errors`.
-pub(super) fn all(document: &Document, facts: &Facts, errors: &mut Vec<Found>) -> Vec<Case> {
+pub(super) fn resolve_cases(
+    document: &TestDocument,
+    facts: &Facts,
+    errors: &mut Vec<DocumentIssue>,
+) -> Vec<ResolvedCase> {
     if document.cases.is_empty() {
-        errors.push(Found::new(Path::of("cases"), t!(policy_tests.no_cases)));
+        errors.push(DocumentIssue::new(Path::from_key("cases"), t!(policy_tests.no_cases)));
     }
     let numbered = document.cases.iter().enumerate();
-    numbered.filter_map(|(number, entry)| case(number, entry, document, facts, errors)).collect()
+    numbered.filter_map(|(number, entry)| resolve_case(number, entry, document, facts, errors)).collect()
 }
 
-fn case(number: usize, entry: &CaseEntry, document: &Document, facts: &Facts, errors: &mut Vec<Found>) -> Option<Case> {
-    let path = Path::of("cases").index(number);
-    let asked = path.key("request");
-    check_expected(&entry.expect, &path.key("expect"), document, errors);
-    let requester = member(&entry.request.requester, &asked.key("requester"), facts, errors);
+fn resolve_case(
+    number: usize,
+    entry: &CaseEntry,
+    document: &TestDocument,
+    facts: &Facts,
+    errors: &mut Vec<DocumentIssue>,
+) -> Option<ResolvedCase> {
+    let path = Path::from_key("cases").index(number);
+    let request_path = path.key("request");
+    validate_expected_names(&entry.expect, &path.key("expect"), document, errors);
+    let requester = resolve_member(&entry.request.requester, &request_path.key("requester"), facts, errors);
     if let Err(unknown) = facts.directory.actions().find(entry.request.action.key()) {
-        errors.push(Found::new(asked.key("action"), unknown.to_string()));
+        errors.push(DocumentIssue::new(request_path.key("action"), unknown.to_string()));
     }
-    let target = target(&entry.request.target, &facts.directory)
-        .map_err(|(key, message)| errors.push(Found::new(asked.key("target").key(key), message)));
-    let reviews: Vec<Option<Reviewed>> = (entry.reviews.iter().enumerate())
-        .map(|(number, review)| reviewed(review, &path.key("reviews").index(number), facts, errors))
+    let target = resolve_target(&entry.request.target, &facts.directory)
+        .map_err(|(key, message)| errors.push(DocumentIssue::new(request_path.key("target").key(key), message)));
+    let reviews: Vec<Option<ResolvedReview>> = (entry.reviews.iter().enumerate())
+        .map(|(number, review)| resolve_review(review, &path.key("reviews").index(number), facts, errors))
         .collect();
-    Some(Case {
+    Some(ResolvedCase {
         input: RequestInput {
             id: RequestId(Uuid::from_u128(1)),
             number: 1,
@@ -72,26 +82,31 @@ fn case(number: usize, entry: &CaseEntry, document: &Document, facts: &Facts, er
         name: entry.name.clone(),
         at: entry.request.at,
         reviews: reviews.into_iter().collect::<Option<_>>()?,
-        expect: as_defined(&entry.expect, document),
+        expect: normalize_names(&entry.expect, document),
     })
 }
 
-fn reviewed(entry: &ReviewEntry, path: &Path, facts: &Facts, errors: &mut Vec<Found>) -> Option<Reviewed> {
-    let by = member(&entry.by, &path.key("by"), facts, errors)?;
-    Some(Reviewed { by, verdict: entry.verdict, expect: entry.expect })
+fn resolve_review(
+    entry: &ReviewEntry,
+    path: &Path,
+    facts: &Facts,
+    errors: &mut Vec<DocumentIssue>,
+) -> Option<ResolvedReview> {
+    let by = resolve_member(&entry.by, &path.key("by"), facts, errors)?;
+    Some(ResolvedReview { by, verdict: entry.verdict, expect: entry.expect })
 }
 
-fn member(text: &str, path: &Path, facts: &Facts, errors: &mut Vec<Found>) -> Option<MemberId> {
+fn resolve_member(text: &str, path: &Path, facts: &Facts, errors: &mut Vec<DocumentIssue>) -> Option<MemberId> {
     let found = facts.roster.find_member(text).map(|member| member.id);
     if found.is_none() {
         let known = facts.roster.members().map(|member| member.name.clone());
-        errors.push(Found::new(path.clone(), unknown(t!(policy_files.noun_member), text, known)));
+        errors.push(DocumentIssue::new(path.clone(), not_found_message(t!(policy_files.noun_member), text, known)));
     }
     found
 }
 
 /// Resolves a target. On failure, returns the invalid key and an error message.
-fn target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'static str, String)> {
+fn resolve_target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'static str, String)> {
     let mut target = Target::ORGANIZATION;
     if let Some(text) = &entry.project {
         let project = directory.find_project(text).ok_or_else(|| ("project", unknown_project(text, directory)))?;
@@ -101,10 +116,14 @@ fn target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'stati
         let project =
             target.project.ok_or_else(|| ("environment", t!(policy_tests.environment_needs_project).to_owned()))?;
         let found = directory.find_environment(Some(project), text).ok_or_else(|| {
-            let here = directory.environments().filter(|environment| environment.project == project);
+            let in_project = directory.environments().filter(|environment| environment.project == project);
             (
                 "environment",
-                unknown(t!(policy_files.noun_environment), text, here.map(|environment| environment.name.clone())),
+                not_found_message(
+                    t!(policy_files.noun_environment),
+                    text,
+                    in_project.map(|environment| environment.name.clone()),
+                ),
             )
         })?;
         target.environment = Some(found.id);
@@ -116,40 +135,45 @@ fn target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'stati
     Ok(target)
 }
 
-fn policies(document: &Document) -> Vec<String> {
+fn policy_names(document: &TestDocument) -> Vec<String> {
     document.policies.iter().map(|policy| policy.name.trim().to_owned()).collect()
 }
 
-fn members(document: &Document) -> Vec<String> {
+fn member_names(document: &TestDocument) -> Vec<String> {
     document.members.iter().map(|(name, _)| name.to_owned()).collect()
 }
 
 /// Finds the document's own spelling of a name.
-fn defined<'a>(name: &str, known: &'a [String]) -> Option<&'a String> {
+fn find_defined_name<'a>(name: &str, known: &'a [String]) -> Option<&'a String> {
     names::only(&names::find(known.iter(), name, |known| [known.as_str()]))
 }
 
 /// Returns the expectations with each name spelled as in its definition.
-fn as_defined(expect: &Expect, document: &Document) -> Expect {
-    let (policies, members) = (policies(document), members(document));
-    let each = |names: &Option<BTreeSet<String>>, known: &[String]| {
-        let spelled = |name: &String| defined(name, known).unwrap_or(name).clone();
+fn normalize_names(expect: &CaseExpectations, document: &TestDocument) -> CaseExpectations {
+    let (policies, members) = (policy_names(document), member_names(document));
+    let normalize = |names: &Option<BTreeSet<String>>, known: &[String]| {
+        let spelled = |name: &String| find_defined_name(name, known).unwrap_or(name).clone();
         names.as_ref().map(|names| names.iter().map(spelled).collect())
     };
-    Expect {
-        policies: each(&expect.policies, &policies),
-        unsatisfied: each(&expect.unsatisfied, &policies),
-        eligible: each(&expect.eligible, &members),
+    CaseExpectations {
+        policies: normalize(&expect.policies, &policies),
+        unsatisfied: normalize(&expect.unsatisfied, &policies),
+        eligible: normalize(&expect.eligible, &members),
         ..expect.clone()
     }
 }
 
 /// Reports undefined names in the expectations, because they could never match.
-fn check_expected(expect: &Expect, path: &Path, document: &Document, errors: &mut Vec<Found>) {
-    let (policies, members) = (policies(document), members(document));
+fn validate_expected_names(
+    expect: &CaseExpectations,
+    path: &Path,
+    document: &TestDocument,
+    errors: &mut Vec<DocumentIssue>,
+) {
+    let (policies, members) = (policy_names(document), member_names(document));
     let mut check = |key: &str, noun: &str, names: &Option<BTreeSet<String>>, known: &[String]| {
-        for name in names.iter().flatten().filter(|name| defined(name, known).is_none()) {
-            errors.push(Found::new(path.key(key), unknown(noun, name, known.iter().cloned())));
+        for name in names.iter().flatten().filter(|name| find_defined_name(name, known).is_none()) {
+            errors.push(DocumentIssue::new(path.key(key), not_found_message(noun, name, known.iter().cloned())));
         }
     };
     check("policies", t!(policy_files.noun_policy), &expect.policies, &policies);

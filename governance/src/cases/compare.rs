@@ -1,68 +1,71 @@
 //! Compares a test case's expectations with its actual result.
 
-use super::case::Case;
-use super::file::{Expect, Received, Stands};
-use super::report::{Difference, Shown};
-use super::why::Why;
+use super::case::ResolvedCase;
+use super::explain::CaseExplainer;
+use super::file::{CaseExpectations, ExpectedReviewResult, ExpectedState};
+use super::report::{Difference, ReportValue};
 use crate::evaluation::{PolicyVerdict, evaluate};
 use crate::facts::Facts;
 use crate::policy::approvers::eligible;
-use crate::policy::{Approval, Matched};
+use crate::policy::{Approval, PolicyMatch};
 use crate::refusal::{Refusal, Violation};
-use crate::simulation::Played;
+use crate::simulation::DryRun;
 use std::collections::BTreeSet;
 
 /// Returns the failed expectations: first those of `expect` in field order, then those of the reviews.
-pub(super) fn differences(case: &Case, came: &Played, facts: &Facts) -> Vec<Difference> {
+pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -> Vec<Difference> {
     let expect = &case.expect;
-    let verdicts = verdicts(case, came, facts);
-    let why = Why { case, came, facts, verdicts: &verdicts };
+    let verdicts = named_verdicts(case, actual, facts);
+    let explainer = CaseExplainer { case, actual, facts, verdicts: &verdicts };
     let gate = expect.gate.and_then(|gate| {
-        let (expected, came) = (gate.word(), came.decision.gate.word());
-        word("gate", expected, came, || why.gate())
+        let (expected, actual) = (gate.word(), actual.decision.gate.word());
+        compare_values("gate", expected, actual, || explainer.explain_gate())
     });
     let state = expect.state.and_then(|state| {
-        let stands = state_of(&came.opened);
-        word("state", state.name().word(), &stands, || why.state())
+        let actual_state = format_state(&actual.opened);
+        compare_values("state", state.to_state_name().word(), &actual_state, || explainer.explain_state())
     });
     let policies = expect.policies.as_ref().and_then(|expected| {
-        let matched = came.decision.matched.iter().map(|matched| matched.policy.template.name.clone());
-        list("policies", expected, matched.collect(), |name| why.matched(name))
+        let matched = actual.decision.matched.iter().map(|matched| matched.policy.template.name.clone());
+        compare_sets("policies", expected, matched.collect(), |name| explainer.explain_match(name))
     });
     let unsatisfied = asserted_unsatisfied(expect).and_then(|expected| {
         let open = verdicts.iter().filter(|(_, verdict)| !verdict.satisfied).map(|(name, _)| name.clone());
-        list("unsatisfied", expected, open.collect(), |name| why.missing(name))
+        compare_sets("unsatisfied", expected, open.collect(), |name| explainer.explain_missing_approvals(name))
     });
     let violations = expect.violations.as_ref().and_then(|expected| {
-        list("violations", expected, codes(&came.decision.violations).collect(), |code| why.violation(code))
+        compare_sets("violations", expected, violation_codes(&actual.decision.violations).collect(), |code| {
+            explainer.explain_violation(code)
+        })
     });
     let eligible = expect.eligible.as_ref().and_then(|expected| {
-        let may = enforced(came).flat_map(|matched| {
+        let eligible_names = enforced_policies(actual).flat_map(|matched| {
             let members = eligible(&matched.policy, Some(case.input.requester), &facts.roster);
             members.map(|(member, _)| member.name.clone()).collect::<Vec<_>>()
         });
-        list("eligible", expected, may.collect(), |name| why.eligibility(name))
+        compare_sets("eligible", expected, eligible_names.collect(), |name| explainer.explain_eligibility(name))
     });
-    let reviews = case.reviews.iter().zip(&came.reviews).enumerate().filter_map(|(number, (review, received))| {
-        let expected = review.expect?.word();
-        let came = received_as(received);
+    let reviews = case.reviews.iter().zip(&actual.reviews).enumerate().filter_map(|(number, (review, received))| {
+        let expected = review.expect?.as_str();
+        let actual = format_review_result(received);
         let name = facts.roster.member_name(review.by);
-        let told = || received.as_ref().err().map(|refusal| format!("{name}: {refusal}")).into_iter().collect();
-        word(&format!("reviews[{number}].expect"), expected, &came, told)
+        let refusal_messages =
+            || received.as_ref().err().map(|refusal| format!("{name}: {refusal}")).into_iter().collect();
+        compare_values(&format!("reviews[{number}].expect"), expected, &actual, refusal_messages)
     });
     [gate, state, policies, unsatisfied, violations, eligible].into_iter().flatten().chain(reviews).collect()
 }
 
 /// Returns the matched enforced policies, even if the request was blocked.
-pub(super) fn enforced(came: &Played) -> impl Iterator<Item = &Matched> {
-    came.decision.matched.iter().filter(|matched| matched.enforced())
+pub(super) fn enforced_policies(actual: &DryRun) -> impl Iterator<Item = &PolicyMatch> {
+    actual.decision.matched.iter().filter(|matched| matched.enforced())
 }
 
 /// Returns each enforced policy's name and verdict after the reviews. A blocked request is evaluated without approvals.
-fn verdicts(case: &Case, came: &Played, facts: &Facts) -> Vec<(String, PolicyVerdict)> {
-    let verdicts = match &came.opened {
+fn named_verdicts(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -> Vec<(String, PolicyVerdict)> {
+    let verdicts = match &actual.opened {
         Ok(request) => request.verdicts(&facts.roster),
-        Err(_) => enforced(came)
+        Err(_) => enforced_policies(actual)
             .map(|matched| evaluate(&matched.policy, [] as [Approval; 0], Some(case.input.requester), &facts.roster))
             .collect(),
     };
@@ -75,63 +78,69 @@ fn verdicts(case: &Case, came: &Played, facts: &Facts) -> Vec<(String, PolicyVer
 
 /// Returns the `unsatisfied` expectation, unless it's empty and the expected state is pending (see the parent module's
 /// docs).
-fn asserted_unsatisfied(expect: &Expect) -> Option<&BTreeSet<String>> {
-    let pending = expect.state == Some(Stands::Pending);
+fn asserted_unsatisfied(expect: &CaseExpectations) -> Option<&BTreeSet<String>> {
+    let pending = expect.state == Some(ExpectedState::Pending);
     expect.unsatisfied.as_ref().filter(|names| !(pending && names.is_empty()))
 }
 
 /// Formats the request's state, or "blocked" with the violation codes if it couldn't be opened.
-fn state_of(opened: &Result<crate::Request, Refusal>) -> String {
+fn format_state(opened: &Result<crate::Request, Refusal>) -> String {
     match opened {
         Ok(request) => request.state.name().word().to_owned(),
-        Err(refusal) => not_opened(refusal),
+        Err(refusal) => format_refusal(refusal),
     }
 }
 
-fn received_as(received: &Result<(), Refusal>) -> String {
-    match received {
-        Ok(()) => Received::Recorded.word().to_owned(),
-        Err(refusal @ Refusal::Violations(_)) => not_opened(refusal),
+fn format_review_result(result: &Result<(), Refusal>) -> String {
+    match result {
+        Ok(()) => ExpectedReviewResult::Recorded.as_str().to_owned(),
+        Err(refusal @ Refusal::Violations(_)) => format_refusal(refusal),
         Err(refusal) => refusal.code().to_owned(),
     }
 }
 
-fn not_opened(refusal: &Refusal) -> String {
+fn format_refusal(refusal: &Refusal) -> String {
     match refusal {
         Refusal::Violations(violations) => {
             t!(
                 policy_tests.blocked,
-                violations = codes(violations).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>().join(", ")
+                violations =
+                    violation_codes(violations).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>().join(", ")
             )
         }
         other => other.to_string(),
     }
 }
 
-fn codes(violations: &[Violation]) -> impl Iterator<Item = String> {
+fn violation_codes(violations: &[Violation]) -> impl Iterator<Item = String> {
     violations.iter().map(|violation| violation.code.clone())
 }
 
-fn word(key: &str, expected: &str, came: &str, why: impl FnOnce() -> Vec<String>) -> Option<Difference> {
-    (expected != came).then(|| Difference {
+fn compare_values(
+    key: &str,
+    expected: &str,
+    actual: &str,
+    explain: impl FnOnce() -> Vec<String>,
+) -> Option<Difference> {
+    (expected != actual).then(|| Difference {
         key: key.to_owned(),
-        expected: Shown::Word(expected.to_owned()),
-        came: Shown::Word(came.to_owned()),
-        why: why(),
+        expected: ReportValue::Word(expected.to_owned()),
+        came: ReportValue::Word(actual.to_owned()),
+        why: explain(),
     })
 }
 
 /// Compares two sets. Calls `explain` for each name that is in only one of them.
-fn list(
+fn compare_sets(
     key: &str,
     expected: &BTreeSet<String>,
-    came: BTreeSet<String>,
-    why: impl Fn(&str) -> Vec<String>,
+    actual: BTreeSet<String>,
+    explain: impl Fn(&str) -> Vec<String>,
 ) -> Option<Difference> {
-    (*expected != came).then(|| Difference {
+    (*expected != actual).then(|| Difference {
         key: key.to_owned(),
-        expected: Shown::List(expected.iter().cloned().collect()),
-        why: expected.symmetric_difference(&came).flat_map(|name| why(name)).collect(),
-        came: Shown::List(came.into_iter().collect()),
+        expected: ReportValue::List(expected.iter().cloned().collect()),
+        why: expected.symmetric_difference(&actual).flat_map(|name| explain(name)).collect(),
+        came: ReportValue::List(actual.into_iter().collect()),
     })
 }

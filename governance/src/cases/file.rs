@@ -1,6 +1,6 @@
 //! The structure of a policy test document (docs/policy-files.md). Unknown keys are rejected.
 
-use super::entries::Entries;
+use super::entries::OrderedEntries;
 use crate::Timestamp;
 use crate::action::{Action, ActionBody};
 use crate::gate::Gate;
@@ -19,15 +19,15 @@ use std::fmt;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub(super) struct Document {
+pub(super) struct TestDocument {
     #[serde(default)]
     pub organization: OrganizationEntry,
     #[serde(default)]
-    pub members: Entries<MemberEntry>,
+    pub members: OrderedEntries<MemberEntry>,
     #[serde(default)]
-    pub projects: Entries<ProjectEntry>,
+    pub projects: OrderedEntries<ProjectEntry>,
     #[serde(default)]
-    pub clusters: Entries<ClusterEntry>,
+    pub clusters: OrderedEntries<ClusterEntry>,
     #[serde(default)]
     pub actions: Vec<ActionBody>,
     #[serde(default)]
@@ -64,14 +64,14 @@ impl Default for MemberEntry {
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ProjectEntry {
-    pub environments: Entries<EnvironmentEntry>,
+    pub environments: OrderedEntries<EnvironmentEntry>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct EnvironmentEntry {
     pub cluster: Option<String>,
-    pub frozen: Frozen,
+    pub frozen: FreezeEntry,
     pub labels: Labels,
 }
 
@@ -88,11 +88,11 @@ pub(super) struct SessionEntry {
     pub holder: String,
     pub actions: BTreeSet<Action>,
     pub scope: ScopeBody,
-    #[serde(deserialize_with = "instant")]
+    #[serde(deserialize_with = "deserialize_timestamp")]
     pub from: Timestamp,
-    #[serde(deserialize_with = "instant")]
+    #[serde(deserialize_with = "deserialize_timestamp")]
     pub until: Timestamp,
-    #[serde(default, deserialize_with = "maybe_instant")]
+    #[serde(default, deserialize_with = "deserialize_optional_timestamp")]
     pub revoked_at: Option<Timestamp>,
 }
 
@@ -104,7 +104,7 @@ pub(super) struct CaseEntry {
     #[serde(default)]
     pub reviews: Vec<ReviewEntry>,
     #[serde(default)]
-    pub expect: Expect,
+    pub expect: CaseExpectations,
 }
 
 #[derive(Deserialize)]
@@ -116,7 +116,7 @@ pub(super) struct RequestEntry {
     pub target: TargetEntry,
     #[serde(default)]
     pub reason: String,
-    #[serde(deserialize_with = "instant")]
+    #[serde(deserialize_with = "deserialize_timestamp")]
     pub at: Timestamp,
 }
 
@@ -133,22 +133,22 @@ pub(super) struct TargetEntry {
 pub(super) struct ReviewEntry {
     pub by: String,
     pub verdict: Verdict,
-    pub expect: Option<Received>,
+    pub expect: Option<ExpectedReviewResult>,
 }
 
 /// The expected result of submitting a review.
 #[derive(Clone, Copy, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum Received {
+pub(super) enum ExpectedReviewResult {
     Recorded,
     NotEligible,
     AlreadyReviewed,
     Closed,
 }
 
-impl Received {
+impl ExpectedReviewResult {
     /// Returns "recorded", or the code of the refusal.
-    pub(super) const fn word(self) -> &'static str {
+    pub(super) const fn as_str(self) -> &'static str {
         match self {
             Self::Recorded => "recorded",
             Self::NotEligible => "not-eligible",
@@ -161,9 +161,9 @@ impl Received {
 /// A test case's expectations. Missing fields aren't checked.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub(super) struct Expect {
+pub(super) struct CaseExpectations {
     pub gate: Option<Gate>,
-    pub state: Option<Stands>,
+    pub state: Option<ExpectedState>,
     pub policies: Option<BTreeSet<String>>,
     pub unsatisfied: Option<BTreeSet<String>>,
     pub violations: Option<BTreeSet<String>>,
@@ -173,14 +173,14 @@ pub(super) struct Expect {
 /// The states that a request can be in after it's opened and reviewed.
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Stands {
+pub(super) enum ExpectedState {
     Approved,
     Pending,
     Rejected,
 }
 
-impl Stands {
-    pub(super) const fn name(self) -> StateName {
+impl ExpectedState {
+    pub(super) const fn to_state_name(self) -> StateName {
         match self {
             Self::Approved => StateName::Approved,
             Self::Pending => StateName::Pending,
@@ -191,64 +191,64 @@ impl Stands {
 
 /// An environment's `frozen` setting: `Some(reason)` if it's frozen.
 #[derive(Default)]
-pub(super) struct Frozen(pub Option<String>);
+pub(super) struct FreezeEntry(pub Option<String>);
 
-impl<'de> Deserialize<'de> for Frozen {
+impl<'de> Deserialize<'de> for FreezeEntry {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(FrozenVisitor)
+        deserializer.deserialize_any(FreezeEntryVisitor)
     }
 }
 
-struct FrozenVisitor;
+struct FreezeEntryVisitor;
 
-impl<'de> Visitor<'de> for FrozenVisitor {
-    type Value = Frozen;
+impl<'de> Visitor<'de> for FreezeEntryVisitor {
+    type Value = FreezeEntry;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(t!(policy_tests.expected_freeze))
     }
 
-    fn visit_bool<E: Error>(self, frozen: bool) -> Result<Frozen, E> {
-        Ok(Frozen(frozen.then(String::new)))
+    fn visit_bool<E: Error>(self, frozen: bool) -> Result<FreezeEntry, E> {
+        Ok(FreezeEntry(frozen.then(String::new)))
     }
 
-    fn visit_str<E: Error>(self, text: &str) -> Result<Frozen, E> {
-        let frozen = crate::yaml::truth(text).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))?;
+    fn visit_str<E: Error>(self, text: &str) -> Result<FreezeEntry, E> {
+        let frozen = crate::yaml::parse_bool(text).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))?;
         self.visit_bool(frozen)
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Frozen, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FreezeEntry, A::Error> {
         #[derive(Deserialize)]
         #[serde(deny_unknown_fields)]
-        struct Because {
+        struct FreezeDetails {
             #[serde(default)]
             reason: String,
         }
-        Because::deserialize(MapAccessDeserializer::new(map)).map(|because| Frozen(Some(because.reason)))
+        FreezeDetails::deserialize(MapAccessDeserializer::new(map)).map(|details| FreezeEntry(Some(details.reason)))
     }
 }
 
-fn instant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timestamp, D::Error> {
-    parsed(deserializer, t!(policy_tests.expected_time), |text| {
+fn deserialize_timestamp<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timestamp, D::Error> {
+    deserialize_parsed(deserializer, t!(policy_tests.expected_time), |text| {
         // Unlike `parse_from_rfc3339`, this also reads the `+0000` of `date +%z`.
         text.parse().ok()
     })
 }
 
-fn maybe_instant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
+fn deserialize_optional_timestamp<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
     #[derive(Deserialize)]
-    struct Instant(#[serde(deserialize_with = "instant")] Timestamp);
-    Ok(Option::<Instant>::deserialize(deserializer)?.map(|instant| instant.0))
+    struct TimestampField(#[serde(deserialize_with = "deserialize_timestamp")] Timestamp);
+    Ok(Option::<TimestampField>::deserialize(deserializer)?.map(|instant| instant.0))
 }
 
 /// Parses a string with `parse` during deserialization, so that an error points to the string's line.
-fn parsed<'de, D: Deserializer<'de>, T>(
+fn deserialize_parsed<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     allowed: &'static str,
     parse: impl FnOnce(&str) -> Option<T>,
 ) -> Result<T, D::Error> {
-    struct Text<P>(&'static str, P);
-    impl<T, P: FnOnce(&str) -> Option<T>> Visitor<'_> for Text<P> {
+    struct ParseVisitor<P>(&'static str, P);
+    impl<T, P: FnOnce(&str) -> Option<T>> Visitor<'_> for ParseVisitor<P> {
         type Value = T;
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             f.write_str(self.0)
@@ -258,5 +258,5 @@ fn parsed<'de, D: Deserializer<'de>, T>(
                 .ok_or_else(|| E::custom(format_args!("{}", t!(policy_tests.not_as_expected, text, expected = self.0))))
         }
     }
-    deserializer.deserialize_str(Text(allowed, parse))
+    deserializer.deserialize_str(ParseVisitor(allowed, parse))
 }

@@ -44,31 +44,31 @@
 mod case;
 mod compare;
 mod entries;
+mod explain;
 mod facts;
 mod file;
 mod report;
-mod why;
 
 pub use crate::yaml::Problem;
-pub use report::{CaseReport, Difference, Report, Shown};
+pub use report::{CaseReport, Difference, Report, ReportValue};
 
-use crate::policy_file::open_to_everyone;
-use crate::simulation::play;
-use crate::yaml::{Path, documents, locate};
-use file::Document;
+use crate::policy_file::empty_approvers_warnings;
+use crate::simulation::dry_run;
+use crate::yaml::{Path, locate, parse_documents};
+use file::TestDocument;
 
 /// An error or warning at a path in a document, before its line number is resolved.
-struct Found {
+struct DocumentIssue {
     path: Path,
     message: String,
 }
 
-impl Found {
+impl DocumentIssue {
     fn new(path: Path, message: impl Into<String>) -> Self {
         Self { path, message: message.into() }
     }
 
-    fn problem(self, text: &str, document: usize) -> Problem {
+    fn into_problem(self, text: &str, document: usize) -> Problem {
         Problem::at(text, document, &self.path, self.message)
     }
 }
@@ -79,21 +79,21 @@ pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
     let mut report = Report::default();
     let mut problems = Vec::new();
     let empty = t!(policy_tests.empty);
-    for read in documents::<Document>(text, empty).map_err(|problem| vec![problem])? {
+    for read in parse_documents::<TestDocument>(text, empty).map_err(|problem| vec![problem])? {
         let (number, document) = (read.number, read.value);
         let mut errors = Vec::new();
-        let (facts, warnings) = facts::of(&document, &mut errors);
-        let cases = case::all(&document, &facts, &mut errors);
-        problems.extend(errors.into_iter().map(|found| found.problem(text, number)));
+        let (facts, warnings) = facts::from_document(&document, &mut errors);
+        let cases = case::resolve_cases(&document, &facts, &mut errors);
+        problems.extend(errors.into_iter().map(|issue| issue.into_problem(text, number)));
         if !problems.is_empty() {
             continue;
         }
-        report.warnings.extend(warnings.into_iter().map(|found| found.problem(text, number)));
-        report.warnings.extend(open_to_everyone(text, number, &read.tree));
+        report.warnings.extend(warnings.into_iter().map(|issue| issue.into_problem(text, number)));
+        report.warnings.extend(empty_approvers_warnings(text, number, &read.tree));
         for case in cases {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();
-            let came = play(&case.input, &reviews, &facts, case.at);
-            let differences = compare::differences(&case, &came, &facts);
+            let actual = dry_run(&case.input, &reviews, &facts, case.at);
+            let differences = compare::differences(&case, &actual, &facts);
             // Finding the line parses the file again, so do it only for failed cases.
             let line = (!differences.is_empty()).then(|| locate(text, number, &case.path).0);
             report.cases.push(CaseReport { document: number, line, name: case.name, differences });
@@ -104,3 +104,6 @@ pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
 
 #[cfg(test)]
 mod tests;
+
+#[allow(deprecated)]
+pub use crate::deprecated::cases::*;

@@ -39,9 +39,9 @@ impl CaseReport {
 pub struct Difference {
     /// A key of `expect`, or `reviews[0].expect`.
     pub key: String,
-    pub expected: Shown,
+    pub expected: ReportValue,
     /// The actual value.
-    pub came: Shown,
+    pub came: ReportValue,
     /// Sentences that explain the actual value.
     pub why: Vec<String>,
 }
@@ -49,12 +49,12 @@ pub struct Difference {
 /// An expected or actual value in a report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
-pub enum Shown {
+pub enum ReportValue {
     Word(String),
     List(Vec<String>),
 }
 
-impl fmt::Display for Shown {
+impl fmt::Display for ReportValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Word(word) => f.write_str(word),

@@ -1,52 +1,56 @@
 //! Validates, applies and describes changes to custom actions.
 
-use super::apply::{ChangeEvent, Edit, Obstacle};
+use super::apply::{ChangeError, ChangeEvent, PolicyWorkingCopy};
 use crate::action::{Action, CustomAction, Definition};
 use crate::event::Happening;
 use crate::letters::capital;
 use crate::payload::Digest;
 use crate::policy::Template;
-use crate::policy::words::FieldChange;
+use crate::policy::describe::FieldChange;
 use crate::resources::Target;
 
-impl Edit<'_> {
-    pub(super) fn create_action(&mut self, action: &CustomAction) -> Result<ChangeEvent, Obstacle> {
-        if let Some(known) = self.actions.own(action.definition.action) {
-            let says = if known.archived { t!(actions.key_archived) } else { t!(actions.key_taken) };
-            return Err(Obstacle::Field("key", says.to_owned()));
+impl PolicyWorkingCopy<'_> {
+    pub(super) fn create_action(&mut self, action: &CustomAction) -> Result<ChangeEvent, ChangeError> {
+        if let Some(existing) = self.actions.custom_for(action.definition.action) {
+            let message = if existing.archived { t!(actions.key_archived) } else { t!(actions.key_taken) };
+            return Err(ChangeError::Field("key", message.to_owned()));
         }
         Ok(self.put_action(action.clone(), Happening::ActionCreated))
     }
 
     /// Returns `None` if nothing changes. An archived action stays archived.
-    pub(super) fn change_action(&mut self, to: &CustomAction, base: Digest) -> Result<Option<ChangeEvent>, Obstacle> {
-        let before = self.own_action(to.definition.action)?.clone();
+    pub(super) fn change_action(
+        &mut self,
+        to: &CustomAction,
+        base: Digest,
+    ) -> Result<Option<ChangeEvent>, ChangeError> {
+        let before = self.find_custom_action(to.definition.action)?.clone();
         let after = CustomAction { archived: before.archived, ..to.clone() };
         if before.digest() != base {
-            return Err(Obstacle::Conflict(t!(actions.changed_meanwhile, action = after.definition.action)));
+            return Err(ChangeError::Conflict(t!(actions.changed_meanwhile, action = after.definition.action)));
         }
         let differences = differences(&before, &after);
         if differences.is_empty() {
             return Ok(None);
         }
-        self.keeps_its_gates(&before.definition, &after.definition)?;
-        let says: Vec<String> = differences.into_iter().map(|(_, says)| says).collect();
-        Ok(Some(self.put_action(after, Happening::ActionChanged { change: says.join("; ") })))
+        self.check_no_bypass(&before.definition, &after.definition)?;
+        let descriptions: Vec<String> = differences.into_iter().map(|(_, descriptions)| descriptions).collect();
+        Ok(Some(self.put_action(after, Happening::ActionChanged { change: descriptions.join("; ") })))
     }
 
-    pub(super) fn archive_action(&mut self, action: Action) -> Result<Option<ChangeEvent>, Obstacle> {
-        let before = self.own_action(action)?.clone();
+    pub(super) fn archive_action(&mut self, action: Action) -> Result<Option<ChangeEvent>, ChangeError> {
+        let before = self.find_custom_action(action)?.clone();
         if before.archived {
             return Ok(None);
         }
-        if let Some(policy) = self.set.by_name().into_iter().find(|policy| names_action(&policy.template, action)) {
-            return Err(Obstacle::Conflict(t!(actions.named_by_policy, policy = policy.template.name, action)));
+        if let Some(policy) = self.set.by_name().into_iter().find(|policy| mentions_action(&policy.template, action)) {
+            return Err(ChangeError::Conflict(t!(actions.named_by_policy, policy = policy.template.name, action)));
         }
         Ok(Some(self.put_action(CustomAction { archived: true, ..before }, Happening::ActionArchived)))
     }
 
-    pub(super) fn restore_action(&mut self, action: Action) -> Result<Option<ChangeEvent>, Obstacle> {
-        let before = self.own_action(action)?.clone();
+    pub(super) fn restore_action(&mut self, action: Action) -> Result<Option<ChangeEvent>, ChangeError> {
+        let before = self.find_custom_action(action)?.clone();
         if !before.archived {
             return Ok(None);
         }
@@ -55,11 +59,15 @@ impl Edit<'_> {
 
     /// Checks that the template's custom actions exist and aren't archived. Actions that the previous version already
     /// names are exempt.
-    pub(super) fn knows_actions_of(&self, template: &Template, before: Option<&Template>) -> Result<(), Obstacle> {
+    pub(super) fn check_actions_available(
+        &self,
+        template: &Template,
+        before: Option<&Template>,
+    ) -> Result<(), ChangeError> {
         let named = template.actions.iter().chain(&template.except_actions);
-        let new = named.filter(|action| !before.is_some_and(|before| names_action(before, **action)));
+        let new = named.filter(|action| !before.is_some_and(|before| mentions_action(before, **action)));
         for action in new.filter(|action| matches!(action, Action::Custom(_))) {
-            self.actions.find(action.key()).map_err(|unknown| Obstacle::Conflict(unknown.to_string()))?;
+            self.actions.find(action.key()).map_err(|unknown| ChangeError::Conflict(unknown.to_string()))?;
         }
         Ok(())
     }
@@ -70,18 +78,18 @@ impl Edit<'_> {
         ChangeEvent { subject, place: None, happening }
     }
 
-    fn own_action(&self, action: Action) -> Result<&CustomAction, Obstacle> {
-        match (action, self.actions.own(action)) {
-            (_, Some(own)) => Ok(own),
-            (Action::Custom(_), None) => Err(Obstacle::Gone(t!(policy_changes.gone_action))),
-            (built_in, None) => Err(Obstacle::Conflict(t!(actions.built_in_is_fixed, action = built_in))),
+    fn find_custom_action(&self, action: Action) -> Result<&CustomAction, ChangeError> {
+        match (action, self.actions.custom_for(action)) {
+            (_, Some(custom)) => Ok(custom),
+            (Action::Custom(_), None) => Err(ChangeError::Gone(t!(policy_changes.gone_action))),
+            (built_in, None) => Err(ChangeError::Conflict(t!(actions.built_in_is_fixed, action = built_in))),
         }
     }
 
     /// Checks that the new definition doesn't let requests bypass a policy or an active freeze.
-    fn keeps_its_gates(&self, before: &Definition, after: &Definition) -> Result<(), Obstacle> {
-        if let Some(loss) = self.set.lost_by(after, self.directory) {
-            return Err(Obstacle::Conflict(t!(
+    fn check_no_bypass(&self, before: &Definition, after: &Definition) -> Result<(), ChangeError> {
+        if let Some(loss) = self.set.loss_from_redefinition(after, self.directory) {
+            return Err(ChangeError::Conflict(t!(
                 actions.gets_around_policy,
                 action = after.action,
                 policy = loss.policy,
@@ -91,9 +99,9 @@ impl Edit<'_> {
         let lifted = before.blocked_by_freeze && !after.blocked_by_freeze;
         let frozen = self.directory.environments().find(|environment| lifted && environment.freeze.is_some());
         match frozen {
-            Some(environment) => Err(Obstacle::Conflict(t!(
+            Some(environment) => Err(ChangeError::Conflict(t!(
                 actions.blocked_by_freeze,
-                environment = self.directory.name(&Target::of(environment)),
+                environment = self.directory.name(&Target::for_environment(environment)),
                 action = after.action
             ))),
             None => Ok(()),
@@ -102,19 +110,19 @@ impl Edit<'_> {
 }
 
 /// Whether a template explicitly lists or excludes this action.
-fn names_action(template: &Template, action: Action) -> bool {
+fn mentions_action(template: &Template, action: Action) -> bool {
     template.actions.contains(&action) || template.except_actions.contains(&action)
 }
 
 /// Returns each field that differs between two versions of an action, with a description of the change.
 pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(FieldChange, String)> {
     let (old, new) = (&before.definition, &after.definition);
-    let field = |name: &str, was: String, is: String, says: String| {
-        (was != is).then(|| (FieldChange { field: name.to_owned(), was, is }, says))
+    let field = |name: &str, was: String, is: String, summary: String| {
+        (was != is).then(|| (FieldChange { field: name.to_owned(), was, is }, summary))
     };
-    let word = |name: &str, was: &str, is: &str| {
-        let says = t!(actions.changed_field, field = name.to_lowercase(), old = was, new = is);
-        field(name, capital(was), capital(is), says)
+    let choice_field = |name: &str, was: &str, is: &str| {
+        let summary = t!(actions.changed_field, field = name.to_lowercase(), old = was, new = is);
+        field(name, capital(was), capital(is), summary)
     };
     let description = |definition: &Definition| match &*definition.description {
         "" => t!(actions.no_description).to_owned(),
@@ -126,7 +134,7 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
     let newer = |definition: &Definition| {
         if definition.replaces_older { t!(actions.newer_replace) } else { t!(actions.newer_leave_open) }
     };
-    let (schema_was, schema_is, schema_says) = match (&before.payload_schema, &after.payload_schema) {
+    let (schema_was, schema_is, schema_summary) = match (&before.payload_schema, &after.payload_schema) {
         (None, Some(_)) => (t!(actions.schema_none), t!(actions.schema_required), t!(actions.added_schema)),
         (Some(_), None) => (t!(actions.schema_required), t!(actions.schema_none), t!(actions.removed_schema)),
         (was, is) if was == is => ("", "", ""),
@@ -139,16 +147,16 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
             new.name.to_string(),
             t!(actions.renamed, old = old.name, new = new.name),
         ),
-        word(t!(actions.field_verb), &old.verb, &new.verb),
+        choice_field(t!(actions.field_verb), &old.verb, &new.verb),
         field(
             t!(actions.field_description),
             description(old),
             description(new),
             t!(actions.changed_description).to_owned(),
         ),
-        word(t!(actions.field_risk), old.risk.word(), new.risk.word()),
-        word(t!(actions.field_targets), &targets(old), &targets(new)),
-        word(t!(actions.field_type), old.kind.word(), new.kind.word()),
+        choice_field(t!(actions.field_risk), old.risk.word(), new.risk.word()),
+        choice_field(t!(actions.field_targets), &format_targets(old), &format_targets(new)),
+        choice_field(t!(actions.field_type), old.kind.word(), new.kind.word()),
         field(
             t!(actions.field_freeze),
             frozen(old),
@@ -163,24 +171,24 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
             if new.replaces_older { t!(actions.let_newer_replace) } else { t!(actions.let_newer_leave_open) }
                 .to_owned(),
         ),
-        field(t!(actions.field_schema), schema_was.to_owned(), schema_is.to_owned(), schema_says.to_owned()),
+        field(t!(actions.field_schema), schema_was.to_owned(), schema_is.to_owned(), schema_summary.to_owned()),
     ];
     parts.into_iter().flatten().collect()
 }
 
 /// Summarizes a new action: "High risk. Target: environment. Blocked during a freeze."
-pub(crate) fn sentence(action: &CustomAction) -> String {
+pub(crate) fn summarize(action: &CustomAction) -> String {
     let CustomAction { definition, payload_schema, .. } = action;
-    let mut says = t!(actions.summary, risk = capital(definition.risk.word()), targets = targets(definition));
-    let more = [
+    let mut summary = t!(actions.summary, risk = capital(definition.risk.word()), targets = format_targets(definition));
+    let optional_parts = [
         (definition.blocked_by_freeze, t!(actions.summary_freeze)),
         (definition.replaces_older, t!(actions.summary_newer)),
         (payload_schema.is_some(), t!(actions.summary_schema)),
     ];
-    more.into_iter().filter(|(holds, _)| *holds).for_each(|(_, sentence)| says.push_str(sentence));
-    says
+    optional_parts.into_iter().filter(|(applies, _)| *applies).for_each(|(_, sentence)| summary.push_str(sentence));
+    summary
 }
 
-fn targets(definition: &Definition) -> String {
+fn format_targets(definition: &Definition) -> String {
     definition.targets.iter().map(|kind| kind.word()).collect::<Vec<_>>().join(" or ")
 }

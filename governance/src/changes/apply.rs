@@ -10,18 +10,18 @@ use crate::resources::{Directory, Target};
 
 /// The result of applying a change set.
 #[derive(Clone, Debug)]
-pub struct Applied {
+pub struct AppliedChanges {
     /// The policies and bindings after the changes.
     pub policies: PolicySet,
     /// The organization's actions after the changes.
     pub actions: Actions,
     /// The changes to record, in order. Changes without an effect, such as saving an identical version, are left out.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ChangeStep>,
 }
 
 /// An applied change, with the data for its audit event.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Step {
+pub struct ChangeStep {
     pub change: Change,
     /// The event's subject: "policy Production Deploy Gate", "action terraform.apply".
     pub subject: String,
@@ -33,7 +33,7 @@ pub struct Step {
 
 /// The reason why a change set can't be applied to the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Obstacle {
+pub enum ChangeError {
     /// The item doesn't exist. Holds a noun for the item, such as "policy".
     Gone(&'static str),
     /// The change conflicts with the current state. Holds the message.
@@ -42,30 +42,30 @@ pub enum Obstacle {
     Field(&'static str, String),
 }
 
-impl Obstacle {
+impl ChangeError {
     /// Returns the error message, without a final period.
-    pub fn says(&self) -> String {
+    pub fn message(&self) -> String {
         match self {
-            Self::Gone(what) => t!(policy_changes.gone, what),
-            Self::Conflict(says) => says.clone(),
-            Self::Field(field, says) => format!("{field}: {says}"),
+            Self::Gone(noun) => t!(policy_changes.gone, what = noun),
+            Self::Conflict(text) => text.clone(),
+            Self::Field(field, text) => format!("{field}: {text}"),
         }
     }
 }
 
 impl ChangeSet {
     /// Applies all changes to a copy of the state, or fails on the first error.
-    pub fn applied(&self, facts: &Facts) -> Result<Applied, Obstacle> {
+    pub fn apply(&self, facts: &Facts) -> Result<AppliedChanges, ChangeError> {
         let (set, actions) = (PolicySet::clone(&facts.policies), facts.directory.actions().clone());
-        let mut edit = Edit { set, actions, directory: &facts.directory };
+        let mut edit = PolicyWorkingCopy { set, actions, directory: &facts.directory };
         let mut steps = Vec::new();
         for change in &self.changes {
-            if let Some(ChangeEvent { subject, place, happening }) = edit.make(change)? {
-                let target = place.map(|place| facts.directory.placed(place.target(&facts.directory)));
-                steps.push(Step { change: change.clone(), subject, target, happening });
+            if let Some(ChangeEvent { subject, place, happening }) = edit.apply_change(change)? {
+                let target = place.map(|place| facts.directory.resolve_cluster(place.target(&facts.directory)));
+                steps.push(ChangeStep { change: change.clone(), subject, target, happening });
             }
         }
-        Ok(Applied { policies: edit.set, actions: edit.actions, steps })
+        Ok(AppliedChanges { policies: edit.set, actions: edit.actions, steps })
     }
 }
 
@@ -79,25 +79,25 @@ pub(super) struct ChangeEvent {
 }
 
 impl ChangeEvent {
-    fn policy(name: &str, happening: Happening) -> Self {
+    fn for_policy(name: &str, happening: Happening) -> Self {
         Self { subject: format!("policy {name}"), place: None, happening }
     }
 
-    fn binding(policy: &str, place: Place, happening: Happening) -> Self {
-        Self { place: Some(place), ..Self::policy(policy, happening) }
+    fn for_binding(policy: &str, place: Place, happening: Happening) -> Self {
+        Self { place: Some(place), ..Self::for_policy(policy, happening) }
     }
 }
 
 /// A working copy of the policies and actions that changes are applied to.
-pub(super) struct Edit<'a> {
+pub(super) struct PolicyWorkingCopy<'a> {
     pub set: PolicySet,
     pub actions: Actions,
     pub directory: &'a Directory,
 }
 
-impl Edit<'_> {
+impl PolicyWorkingCopy<'_> {
     /// Applies one change and returns its event, or `None` if the change has no effect.
-    fn make(&mut self, change: &Change) -> Result<Option<ChangeEvent>, Obstacle> {
+    fn apply_change(&mut self, change: &Change) -> Result<Option<ChangeEvent>, ChangeError> {
         let event = match change {
             Change::Create { policy, template } => self.create(*policy, template)?,
             Change::Save { policy, base, template } => return self.save(*policy, *base, template),
@@ -105,7 +105,7 @@ impl Edit<'_> {
                 let name = self.policy(*policy)?.template.name.clone();
                 self.set.policies.retain(|other| other.id != *policy);
                 self.set.bindings.retain(|binding| binding.policy != *policy);
-                ChangeEvent::policy(&name, Happening::PolicyArchived)
+                ChangeEvent::for_policy(&name, Happening::PolicyArchived)
             }
             Change::Bind { binding, policy, version, place, mode } => {
                 let binding = Binding { id: *binding, policy: *policy, place: *place, mode: *mode };
@@ -113,21 +113,21 @@ impl Edit<'_> {
             }
             Change::SetMode { binding, mode } => {
                 let found = self.set.bindings.iter_mut().find(|known| known.id == *binding);
-                let found = found.ok_or(Obstacle::Gone(t!(policy_changes.gone_binding)))?;
+                let found = found.ok_or(ChangeError::Gone(t!(policy_changes.gone_binding)))?;
                 if found.mode == *mode {
-                    return Err(Obstacle::Conflict(t!(policy_changes.mode_unchanged, mode = mode.word())));
+                    return Err(ChangeError::Conflict(t!(policy_changes.mode_unchanged, mode = mode.word())));
                 }
                 found.mode = *mode;
                 let found = found.clone();
                 let happening = Happening::BindingChanged { place: found.place.name(self.directory), mode: *mode };
-                ChangeEvent::binding(&self.policy(found.policy)?.template.name, found.place, happening)
+                ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, happening)
             }
             Change::Unbind { binding } => {
                 let found = self.binding(*binding)?;
                 let place = found.place.name(self.directory);
                 let happening = Happening::BindingRemoved { place, by_administrator: false };
                 self.set.bindings.retain(|known| known.id != *binding);
-                ChangeEvent::binding(&self.policy(found.policy)?.template.name, found.place, happening)
+                ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, happening)
             }
             Change::CreateAction { action } => self.create_action(action)?,
             Change::ChangeAction { action, base } => return self.change_action(action, *base),
@@ -137,88 +137,88 @@ impl Edit<'_> {
         Ok(Some(event))
     }
 
-    fn create(&mut self, id: TemplateId, template: &Template) -> Result<ChangeEvent, Obstacle> {
-        self.name_is_free(id, &template.name)?;
-        self.knows_actions_of(template, None)?;
+    fn create(&mut self, id: TemplateId, template: &Template) -> Result<ChangeEvent, ChangeError> {
+        self.check_name_available(id, &template.name)?;
+        self.check_actions_available(template, None)?;
         self.set.policies.push(Policy { id, version: 1, template: template.clone() });
-        Ok(ChangeEvent::policy(&template.name, Happening::PolicyCreated { version: 1 }))
+        Ok(ChangeEvent::for_policy(&template.name, Happening::PolicyCreated { version: 1 }))
     }
 
-    fn save(&mut self, id: TemplateId, base: u32, template: &Template) -> Result<Option<ChangeEvent>, Obstacle> {
+    fn save(&mut self, id: TemplateId, base: u32, template: &Template) -> Result<Option<ChangeEvent>, ChangeError> {
         let current = self.policy(id)?.version;
         if base != current {
-            let says = t!(policy_changes.saved_meanwhile, version = current);
-            return Err(Obstacle::Conflict(says));
+            let message = t!(policy_changes.saved_meanwhile, version = current);
+            return Err(ChangeError::Conflict(message));
         }
         let bound = self.set.bindings_of(id).map(|binding| binding.place.scope()).next();
         if let Some(bound) = bound.filter(|bound| *bound != template.scope) {
-            let says = t!(policy_changes.scope_is_bound, scope = bound);
-            return Err(Obstacle::Field("scope", says));
+            let message = t!(policy_changes.scope_is_bound, scope = bound);
+            return Err(ChangeError::Field("scope", message));
         }
-        self.name_is_free(id, &template.name)?;
-        self.knows_actions_of(template, self.set.policy(id).map(|policy| &policy.template))?;
+        self.check_name_available(id, &template.name)?;
+        self.check_actions_available(template, self.set.policy(id).map(|policy| &policy.template))?;
         let Some(policy) = self.set.policies.iter_mut().find(|policy| policy.id == id) else {
-            return Err(Obstacle::Gone(t!(policy_changes.gone_policy)));
+            return Err(ChangeError::Gone(t!(policy_changes.gone_policy)));
         };
         if policy.template == *template {
             return Ok(None);
         }
         policy.version = current + 1;
         policy.template = template.clone();
-        Ok(Some(ChangeEvent::policy(&template.name, Happening::PolicyChanged { version: current + 1 })))
+        Ok(Some(ChangeEvent::for_policy(&template.name, Happening::PolicyChanged { version: current + 1 })))
     }
 
-    fn bind(&mut self, binding: Binding, version: u32) -> Result<ChangeEvent, Obstacle> {
+    fn bind(&mut self, binding: Binding, version: u32) -> Result<ChangeEvent, ChangeError> {
         let Ok(policy) = self.policy(binding.policy) else {
-            return Err(Obstacle::Field("policy", t!(policy_changes.archived).to_owned()));
+            return Err(ChangeError::Field("policy", t!(policy_changes.archived).to_owned()));
         };
         let (scope, name) = (policy.template.scope, policy.template.name.clone());
         if policy.version != version {
-            let says = t!(policy_changes.version_differs, policy = name, current = policy.version, version);
-            return Err(Obstacle::Conflict(says));
+            let message = t!(policy_changes.version_differs, policy = name, current = policy.version, version);
+            return Err(ChangeError::Conflict(message));
         }
         if binding.place.scope() != scope {
-            let says = t!(policy_changes.wrong_level, policy = name, scope);
-            return Err(Obstacle::Field(binding.place.scope().word(), says));
+            let message = t!(policy_changes.wrong_level, policy = name, scope);
+            return Err(ChangeError::Field(binding.place.scope().word(), message));
         }
-        if !exists(&binding.place, self.directory) {
-            return Err(Obstacle::Gone(binding.place.scope().word()));
+        if !place_exists(&binding.place, self.directory) {
+            return Err(ChangeError::Gone(binding.place.scope().word()));
         }
         if self.set.bindings_of(binding.policy).any(|known| known.place == binding.place) {
-            return Err(Obstacle::Conflict(t!(policy_changes.already_bound).to_owned()));
+            return Err(ChangeError::Conflict(t!(policy_changes.already_bound).to_owned()));
         }
         let happening = Happening::BindingCreated { place: binding.place.name(self.directory), mode: binding.mode };
         let place = binding.place;
         self.set.bindings.push(binding);
-        Ok(ChangeEvent::binding(&name, place, happening))
+        Ok(ChangeEvent::for_binding(&name, place, happening))
     }
 
-    fn policy(&self, id: TemplateId) -> Result<&Policy, Obstacle> {
-        self.set.policy(id).ok_or(Obstacle::Gone(t!(policy_changes.gone_policy)))
+    fn policy(&self, id: TemplateId) -> Result<&Policy, ChangeError> {
+        self.set.policy(id).ok_or(ChangeError::Gone(t!(policy_changes.gone_policy)))
     }
 
-    fn binding(&self, id: BindingId) -> Result<Binding, Obstacle> {
+    fn binding(&self, id: BindingId) -> Result<Binding, ChangeError> {
         self.set
             .bindings
             .iter()
             .find(|known| known.id == id)
             .cloned()
-            .ok_or(Obstacle::Gone(t!(policy_changes.gone_binding)))
+            .ok_or(ChangeError::Gone(t!(policy_changes.gone_binding)))
     }
 
-    fn name_is_free(&self, id: TemplateId, name: &str) -> Result<(), Obstacle> {
+    fn check_name_available(&self, id: TemplateId, name: &str) -> Result<(), ChangeError> {
         // Policies that already share a name can still be saved under that name.
-        let kept = self.set.policy(id).is_some_and(|policy| policy.template.name == name);
+        let is_unchanged = self.set.policy(id).is_some_and(|policy| policy.template.name == name);
         let key = names::key(name);
-        let same = |other: &Policy| other.id != id && names::has_key(&other.template.name, &key);
-        if !kept && self.set.policies.iter().any(same) {
-            return Err(Obstacle::Field("name", t!(policy_changes.name_taken).to_owned()));
+        let has_same_name = |other: &Policy| other.id != id && names::has_key(&other.template.name, &key);
+        if !is_unchanged && self.set.policies.iter().any(has_same_name) {
+            return Err(ChangeError::Field("name", t!(policy_changes.name_taken).to_owned()));
         }
         Ok(())
     }
 }
 
-fn exists(place: &Place, directory: &Directory) -> bool {
+fn place_exists(place: &Place, directory: &Directory) -> bool {
     match *place {
         Place::Organization => true,
         Place::Project(id) => directory.project(id).is_some(),

@@ -3,7 +3,7 @@
 use crate::Timestamp;
 use crate::action::{Definition, Risk, ready_made, schema};
 use crate::analysis::{PolicyFinding, findings};
-use crate::evaluation::{Outlook, outlook};
+use crate::evaluation::{FeasibilityOutlook, outlook};
 use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::people::Roster;
@@ -33,14 +33,14 @@ impl ChangeSet {
     /// Returns no warnings if the changes can't be applied.
     fn policy_warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let touched: BTreeSet<TemplateId> =
-            self.changes.iter().filter_map(|change| touched(change, &facts.policies)).collect();
-        let Some(applied) = self.applied(facts).ok().filter(|_| !touched.is_empty()) else { return Vec::new() };
+            self.changes.iter().filter_map(|change| affected_policy(change, &facts.policies)).collect();
+        let Some(applied) = self.apply(facts).ok().filter(|_| !touched.is_empty()) else { return Vec::new() };
         let directory = facts.directory.clone().with_actions(applied.actions);
         let after = Facts { policies: applied.policies.into(), directory, ..facts.clone() };
         let found = findings(&after, now);
         let mut warnings = Vec::new();
         for policy in after.policies.by_name().into_iter().filter(|policy| touched.contains(&policy.id)) {
-            warnings.extend(impossible(policy, &after.roster));
+            warnings.extend(feasibility_warnings(policy, &after.roster));
             let about = found.iter().filter(|finding| finding.policy.id == policy.id.0);
             warnings.extend(about.map(PolicyWarning::from));
         }
@@ -51,9 +51,10 @@ impl ChangeSet {
 fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
     let (Change::CreateAction { action } | Change::ChangeAction { action, .. }) = change else { return Vec::new() };
     let Definition { action: key, name, risk, .. } = &action.definition;
-    let warning = |code: &str, says| PolicyWarning { code: code.to_owned(), policy: name.to_string(), says };
+    let warning =
+        |code: &str, message| PolicyWarning { code: code.to_owned(), policy: name.to_string(), says: message };
     let payload_schema = action.payload_schema.as_deref().and_then(|text| serde_json::from_str(text).ok());
-    let ignored = payload_schema.iter().flat_map(schema::warnings).map(|says| warning("ignored-in-schema", says));
+    let ignored = payload_schema.iter().flat_map(schema::warnings).map(|message| warning("ignored-in-schema", message));
     // A file that names only the key gets the default risk, not that of the ready-made action.
     let is_riskier = |ready: &Definition| ready.action == *key && ready.risk == Risk::Critical && *risk == Risk::High;
     let lower_risk = ready_made().into_iter().find(is_riskier).map(|ready| {
@@ -66,7 +67,7 @@ fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
 }
 
 /// Returns the policy that a change affects, unless the change archives it.
-fn touched(change: &Change, policies: &PolicySet) -> Option<TemplateId> {
+fn affected_policy(change: &Change, policies: &PolicySet) -> Option<TemplateId> {
     match change {
         Change::Create { policy, .. } | Change::Save { policy, .. } | Change::Bind { policy, .. } => Some(*policy),
         Change::SetMode { binding, .. } | Change::Unbind { binding } => {
@@ -81,14 +82,17 @@ fn touched(change: &Change, policies: &PolicySet) -> Option<TemplateId> {
 }
 
 /// Warns if the current members can't satisfy a policy, either at all or for some requesters.
-fn impossible(policy: &Policy, roster: &Roster) -> Vec<PolicyWarning> {
-    let warning =
-        |code: &str, says| PolicyWarning { code: code.to_owned(), policy: policy.template.name.clone(), says };
-    let Outlook { infeasible, in_vain } = outlook(policy, roster);
+fn feasibility_warnings(policy: &Policy, roster: &Roster) -> Vec<PolicyWarning> {
+    let warning = |code: &str, message| PolicyWarning {
+        code: code.to_owned(),
+        policy: policy.template.name.clone(),
+        says: message,
+    };
+    let FeasibilityOutlook { infeasible, in_vain } = outlook(policy, roster);
     let never = (!infeasible.is_empty()).then(|| {
         warning("cannot-be-satisfied", t!(policy_changes.cannot_be_satisfied, reasons = infeasible.join("; ")))
     });
-    let not_for_all = in_vain.into_iter().map(|says| warning("not-for-everyone", format!("{says}.")));
+    let not_for_all = in_vain.into_iter().map(|message| warning("not-for-everyone", format!("{message}.")));
     never.into_iter().chain(not_for_all).collect()
 }
 

@@ -12,7 +12,7 @@ pub enum Language {
 }
 
 impl Language {
-    pub fn of(media_type: &str) -> Self {
+    pub fn from_media_type(media_type: &str) -> Self {
         let kind = media_type.split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
         match kind.rsplit(['/', '+', '-']).next().unwrap_or_default() {
             "json" => Self::Json,
@@ -22,7 +22,7 @@ impl Language {
         }
     }
 
-    pub fn of_path(path: &str) -> Self {
+    pub fn from_path(path: &str) -> Self {
         match path.rsplit('.').next().unwrap_or_default().to_ascii_lowercase().as_str() {
             "json" => Self::Json,
             "yaml" | "yml" => Self::Yaml,
@@ -31,14 +31,14 @@ impl Language {
     }
 
     /// Whether the language has nested blocks that a viewer can fold.
-    pub fn folds(self) -> bool {
+    pub fn is_foldable(self) -> bool {
         matches!(self, Self::Json | Self::Yaml)
     }
 }
 
 /// Returns the offset just past the double-quoted string that starts at `start`, or the line's length if the string is
 /// unterminated.
-pub fn quoted(line: &str, start: usize) -> usize {
+pub fn quoted_string_end(line: &str, start: usize) -> usize {
     let bytes = line.as_bytes();
     let mut at = start + 1;
     while at < bytes.len() {
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_media_type_tells_the_language() {
+    fn language_is_detected_from_media_type_or_path() {
         for (media_type, language) in [
             ("application/json", Language::Json),
             ("application/vnd.api+json; charset=utf-8", Language::Json),
@@ -67,8 +67,8 @@ mod tests {
             ("text/plain", Language::Text),
             ("text/x-shellscript", Language::Text),
         ] {
-            assert_eq!(Language::of(media_type), language, "{media_type}");
+            assert_eq!(Language::from_media_type(media_type), language, "{media_type}");
         }
-        assert_eq!(Language::of_path("deploy/api.yml"), Language::Yaml);
+        assert_eq!(Language::from_path("deploy/api.yml"), Language::Yaml);
     }
 }

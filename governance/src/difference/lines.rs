@@ -2,7 +2,7 @@
 
 /// A line's ending, relative to the dominant ending in its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum End {
+pub enum LineEnding {
     /// The ending that most lines in the text have.
     Usual,
     /// The less common of `\n` and `\r\n`.
@@ -13,27 +13,27 @@ pub enum End {
 
 /// A text with the byte offsets of its lines.
 #[derive(Clone, Debug)]
-pub struct Lines<'a> {
+pub struct LineIndex<'a> {
     text: &'a str,
     /// The start offset of each line, followed by the length of the text.
     starts: Vec<u32>,
     /// Whether most lines end with `\r\n`.
-    windows: bool,
-    ends: bool,
+    is_mostly_crlf: bool,
+    has_line_breaks: bool,
 }
 
-impl<'a> Lines<'a> {
-    pub fn of(text: &'a str) -> Self {
+impl<'a> LineIndex<'a> {
+    pub fn new(text: &'a str) -> Self {
         // Payloads are far smaller than 4 GB, so offsets fit in a `u32`.
-        let place = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
+        let to_offset = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
         let breaks = text.bytes().filter(|byte| *byte == b'\n').count();
         let mut starts = Vec::with_capacity(breaks + 2);
         starts.push(0);
-        starts.extend(text.match_indices('\n').map(|(at, _)| place(at + 1)));
+        starts.extend(text.match_indices('\n').map(|(at, _)| to_offset(at + 1)));
         if !text.is_empty() && !text.ends_with('\n') {
-            starts.push(place(text.len()));
+            starts.push(to_offset(text.len()));
         }
-        Self { text, starts, windows: text.matches("\r\n").count() * 2 > breaks, ends: breaks > 0 }
+        Self { text, starts, is_mostly_crlf: text.matches("\r\n").count() * 2 > breaks, has_line_breaks: breaks > 0 }
     }
 
     pub fn len(&self) -> usize {
@@ -46,14 +46,14 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns a line's text and its ending.
-    pub fn line(&self, line: usize) -> (&'a str, End) {
+    pub fn line(&self, line: usize) -> (&'a str, LineEnding) {
         let whole = &self.text[self.start(line)..self.start(line + 1)];
-        let Some(line) = whole.strip_suffix('\n') else { return (whole, End::None) };
-        match (line.strip_suffix('\r'), self.windows) {
-            (Some(line), true) => (line, End::Usual),
-            (Some(line), false) => (line, End::Other),
-            (None, true) => (line, End::Other),
-            (None, false) => (line, End::Usual),
+        let Some(line) = whole.strip_suffix('\n') else { return (whole, LineEnding::None) };
+        match (line.strip_suffix('\r'), self.is_mostly_crlf) {
+            (Some(line), true) => (line, LineEnding::Usual),
+            (Some(line), false) => (line, LineEnding::Other),
+            (None, true) => (line, LineEnding::Other),
+            (None, false) => (line, LineEnding::Usual),
         }
     }
 
@@ -63,12 +63,12 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns "CRLF" or "LF", or `None` if the text has no line breaks.
-    pub fn usual(&self) -> Option<&'static str> {
-        self.ends.then_some(if self.windows { "CRLF" } else { "LF" })
+    pub fn dominant_ending_name(&self) -> Option<&'static str> {
+        self.has_line_breaks.then_some(if self.is_mostly_crlf { "CRLF" } else { "LF" })
     }
 
-    pub fn other(&self) -> &'static str {
-        if self.windows { "LF" } else { "CRLF" }
+    pub fn minority_ending_name(&self) -> &'static str {
+        if self.is_mostly_crlf { "LF" } else { "CRLF" }
     }
 }
 
@@ -77,14 +77,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_its_lines_and_what_ends_them() {
-        let told = |text| {
-            let lines = Lines::of(text);
+    fn text_is_split_into_lines_and_endings() {
+        let split = |text| {
+            let lines = LineIndex::new(text);
             (0..lines.len()).map(|line| lines.line(line)).collect::<Vec<_>>()
         };
-        assert_eq!(told("a\r\n\r\nb\nc"), [("a", End::Usual), ("", End::Usual), ("b", End::Other), ("c", End::None)]);
-        assert_eq!(told("a\n"), [("a", End::Usual)]);
-        assert_eq!(told(""), []);
-        assert_eq!(["a\r\n", "a\n", "a"].map(|text| Lines::of(text).usual()), [Some("CRLF"), Some("LF"), None]);
+        assert_eq!(
+            split("a\r\n\r\nb\nc"),
+            [("a", LineEnding::Usual), ("", LineEnding::Usual), ("b", LineEnding::Other), ("c", LineEnding::None)]
+        );
+        assert_eq!(split("a\n"), [("a", LineEnding::Usual)]);
+        assert_eq!(split(""), []);
+        assert_eq!(
+            ["a\r\n", "a\n", "a"].map(|text| LineIndex::new(text).dominant_ending_name()),
+            [Some("CRLF"), Some("LF"), None]
+        );
     }
 }

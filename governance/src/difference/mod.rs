@@ -11,18 +11,21 @@
 
 mod compare;
 mod language;
-mod layout;
 mod lines;
-mod marks;
 mod pairs;
 pub mod patch;
+mod pretty_json;
 mod secrets;
 mod summary;
 mod terraform;
+mod word_diff;
 
-pub use compare::{Row, Rows, Side, Texts, compare};
-pub use language::{Language, quoted};
-pub use layout::{laid_out, laid_out_alike};
-pub use marks::marks;
-pub use secrets::{DOTS, on_line, secrets};
-pub use summary::telling_changes;
+pub use compare::{DiffLine, Row, Rows, TextComparison, compare};
+pub use language::{Language, quoted_string_end};
+pub use pretty_json::{normalize_json_pair, pretty_print_json};
+pub use secrets::{SECRET_MASK, find_secrets, secrets_in_line};
+pub use summary::summarize_changes;
+pub use word_diff::changed_ranges;
+
+#[allow(deprecated)]
+pub use crate::deprecated::difference::*;

@@ -1,22 +1,22 @@
 //! Pairs removed lines with similar added lines for a side-by-side diff.
 
-use super::marks::{alike, looks};
+use super::word_diff::{fingerprint, similarity};
 
-pub const COMPARISONS_MOST: usize = 500_000;
+pub const MAX_COMPARISONS_PER_DIFF: usize = 500_000;
 /// The maximum number of line comparisons for one run of changed lines.
-const RUN_MOST: usize = 2_500;
+const MAX_COMPARISONS_PER_RUN: usize = 2_500;
 
 /// Pairs the removed and added lines of one run, preserving their order and maximizing similarity. The remaining lines
 /// are paired by position. Subtracts the number of comparisons from `budget`. A run that is too expensive is paired
 /// entirely by position.
-pub fn pairs(removed: &[&str], added: &[&str], budget: &mut usize) -> Vec<(Option<usize>, Option<usize>)> {
+pub fn pair_lines(removed: &[&str], added: &[&str], budget: &mut usize) -> Vec<(Option<usize>, Option<usize>)> {
     let cost = removed.len().saturating_mul(added.len());
     let fixed = if removed.len().min(added.len()) > 1 || (cost > 0 && removed.len() != added.len()) {
-        if cost > RUN_MOST || cost > *budget {
+        if cost > MAX_COMPARISONS_PER_RUN || cost > *budget {
             Vec::new()
         } else {
             *budget -= cost;
-            most_alike(removed, added)
+            best_matches(removed, added)
         }
     } else {
         Vec::new()
@@ -37,26 +37,26 @@ pub fn pairs(removed: &[&str], added: &[&str], budget: &mut usize) -> Vec<(Optio
 }
 
 /// Returns the order-preserving pairs with the highest total similarity.
-fn most_alike(removed: &[&str], added: &[&str]) -> Vec<(usize, usize)> {
+fn best_matches(removed: &[&str], added: &[&str]) -> Vec<(usize, usize)> {
     let (old, new): (Vec<_>, Vec<_>) =
-        (removed.iter().map(|line| looks(line)).collect(), added.iter().map(|line| looks(line)).collect());
+        (removed.iter().map(|line| fingerprint(line)).collect(), added.iter().map(|line| fingerprint(line)).collect());
     let width = new.len() + 1;
     // best[i * width + j] is the highest total similarity of `old[i..]` and `new[j..]`.
     let mut best = vec![0; (old.len() + 1) * width];
-    let mut likeness = vec![0; old.len() * new.len()];
+    let mut scores = vec![0; old.len() * new.len()];
     for i in (0..old.len()).rev() {
         for j in (0..new.len()).rev() {
-            let like = alike(&old[i], &new[j]);
-            likeness[i * new.len() + j] = like;
-            let paired = if like > 0 { like + best[(i + 1) * width + j + 1] } else { 0 };
+            let score = similarity(&old[i], &new[j]);
+            scores[i * new.len() + j] = score;
+            let paired = if score > 0 { score + best[(i + 1) * width + j + 1] } else { 0 };
             best[i * width + j] = paired.max(best[(i + 1) * width + j]).max(best[i * width + j + 1]);
         }
     }
     let (mut i, mut j) = (0, 0);
     let mut pairs = Vec::new();
     while i < old.len() && j < new.len() {
-        let (like, here) = (likeness[i * new.len() + j], best[i * width + j]);
-        if like > 0 && here == like + best[(i + 1) * width + j + 1] {
+        let (score, here) = (scores[i * new.len() + j], best[i * width + j]);
+        if score > 0 && here == score + best[(i + 1) * width + j + 1] {
             pairs.push((i, j));
             (i, j) = (i + 1, j + 1);
         } else if here == best[(i + 1) * width + j] {
@@ -74,27 +74,27 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_line_stands_beside_its_new_version() {
+    fn line_is_paired_with_its_new_version() {
         let mut budget = 100;
         let removed = ["image: api:1.4.1", "replicas: 2"];
         let added = ["annotations: {}", "image: api:1.4.2", "replicas: 3"];
-        let rows = pairs(&removed, &added, &mut budget);
+        let rows = pair_lines(&removed, &added, &mut budget);
         assert_eq!(rows, [(None, Some(0)), (Some(0), Some(1)), (Some(1), Some(2))]);
         assert_eq!(budget, 94);
     }
 
     #[test]
-    fn what_costs_too_much_is_taken_in_order() {
-        let rows = pairs(&["a b", "c d"], &["c d e"], &mut 0);
+    fn run_over_budget_is_paired_by_position() {
+        let rows = pair_lines(&["a b", "c d"], &["c d e"], &mut 0);
         assert_eq!(rows, [(Some(0), Some(0)), (Some(1), None)]);
     }
 
     proptest! {
         #[test]
-        fn every_line_stands_once_and_in_order(removed in prop::collection::vec("[ab] [cd]", 0..8), added in prop::collection::vec("[ab] [cd]", 0..8)) {
+        fn every_line_appears_once_and_in_order(removed in prop::collection::vec("[ab] [cd]", 0..8), added in prop::collection::vec("[ab] [cd]", 0..8)) {
             let removed: Vec<&str> = removed.iter().map(String::as_str).collect();
             let added: Vec<&str> = added.iter().map(String::as_str).collect();
-            let rows = pairs(&removed, &added, &mut 1_000);
+            let rows = pair_lines(&removed, &added, &mut 1_000);
             let old: Vec<usize> = rows.iter().filter_map(|row| row.0).collect();
             let new: Vec<usize> = rows.iter().filter_map(|row| row.1).collect();
             prop_assert_eq!(old, (0..removed.len()).collect::<Vec<_>>());

@@ -1,85 +1,91 @@
 //! Parses payloads that are already diffs: unified diffs, and output of `diff` or helm without hunk headers.
 
-use super::compare::{Row, Side};
+use super::compare::{DiffLine, Row};
 use super::language::Language;
-use super::pairs::{COMPARISONS_MOST, pairs};
+use super::pairs::{MAX_COMPARISONS_PER_DIFF, pair_lines};
 
 #[derive(Clone, Copy)]
-struct Line<'a> {
+struct PatchLine<'a> {
     /// The 1-based line number.
-    at: usize,
+    number: usize,
     /// The byte offset in the text.
     start: usize,
     text: &'a str,
 }
 
-fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
+fn split_lines(text: &str) -> impl Iterator<Item = PatchLine<'_>> {
     let mut next = 0;
     text.strip_suffix('\n').unwrap_or(text).split('\n').enumerate().map(move |(index, text)| {
         let start = next;
         next += text.len() + 1;
-        Line { at: index + 1, start, text }
+        PatchLine { number: index + 1, start, text }
     })
 }
 
 /// Parses a diff into rows, or returns `None` if the text isn't a diff. Set `strict` if the text isn't declared to be a
 /// diff: it must then contain file names or a diff tool's headings.
 pub fn parse(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
-    if text.starts_with("@@ -") || text.contains("\n@@ -") { unified(text, strict) } else { signed(text, strict) }
+    if text.starts_with("@@ -") || text.contains("\n@@ -") {
+        parse_unified(text, strict)
+    } else {
+        parse_without_hunks(text, strict)
+    }
 }
 
 /// Parses a unified diff. Returns `None` if a hunk's length doesn't match its header.
-fn unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
-    let mut reader = Reader::default();
-    let mut lines = lines(text);
-    let (mut parts, mut files) = (0, 0);
+fn parse_unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
+    let mut reader = PatchParser::default();
+    let mut lines = split_lines(text);
+    let (mut hunks, mut files) = (0, 0);
     while let Some(line) = lines.next() {
         if let Some(path) = line.text.strip_prefix("+++ ") {
-            reader.language = Language::of_path(path.split('\t').next().unwrap_or_default().trim_end());
+            reader.language = Language::from_path(path.split('\t').next().unwrap_or_default().trim_end());
             files += 1;
         }
-        reader.note(line);
+        reader.push_note(line);
         if line.text.starts_with("@@ -") {
-            let place = place(line.text)?;
-            reader.part(place, &mut lines)?;
-            parts += 1;
+            let place = parse_hunk_header(line.text)?;
+            reader.read_hunk(place, &mut lines)?;
+            hunks += 1;
         }
     }
-    (parts > 0 && (files > 0 || !strict)).then_some(reader.rows)
+    (hunks > 0 && (files > 0 || !strict)).then_some(reader.rows)
 }
 
 /// Parses helm output (headings, then whole objects with a sign on each line) or the default format of `diff` (`12c12`,
 /// then old lines after `<` and new lines after `>`).
-fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
+fn parse_without_hunks(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     // Don't parse Terraform plans: their signs are indented, and `-/+` isn't a removed line.
-    if super::terraform::totals(&crate::terminal::uncoloured(text)).next().is_some() {
+    if super::terraform::totals(&crate::terminal::strip_colours(text)).next().is_some() {
         return None;
     }
-    let headed = |line: &str| {
-        let says = ["has changed", "has been added", "has been removed", "changed ownership"];
-        line.ends_with(':') && says.iter().any(|says| line.contains(says))
+    let is_helm_heading = |line: &str| {
+        let phrases = ["has changed", "has been added", "has been removed", "changed ownership"];
+        line.ends_with(':') && phrases.iter().any(|phrases| line.contains(phrases))
     };
-    let named = lines(text).zip(lines(text).skip(1)).any(|(old, new)| names_files(old.text, new.text));
-    let (mut helm, mut plain, mut arrow, mut any) = (false, false, false, false);
-    for Line { text, .. } in lines(text) {
-        helm |= headed(text.trim_end());
-        plain |= is_command(text.trim_end());
+    let has_file_headers =
+        split_lines(text).zip(split_lines(text).skip(1)).any(|(old, new)| is_file_header(old.text, new.text));
+    let (mut helm, mut plain, mut arrow, mut has_signs) = (false, false, false, false);
+    for PatchLine { text, .. } in split_lines(text) {
+        helm |= is_helm_heading(text.trim_end());
+        plain |= is_change_command(text.trim_end());
         arrow |= text.starts_with("< ") || text.starts_with("> ");
-        any |= text.starts_with(['+', '-']);
+        has_signs |= text.starts_with(['+', '-']);
     }
     // In helm output, `<` and `>` are part of the objects' text.
     let arrows = plain && arrow && !helm;
-    if !(helm || arrows || named || (any && !strict)) {
+    if !(helm || arrows || has_file_headers || (has_signs && !strict)) {
         return None;
     }
-    let mut reader = Reader { language: if helm { Language::Yaml } else { Language::Text }, ..Reader::default() };
+    let mut reader =
+        PatchParser { language: if helm { Language::Yaml } else { Language::Text }, ..PatchParser::default() };
     let (mut removed, mut added) = (Vec::new(), Vec::new());
-    let mut rest = lines(text).peekable();
+    let mut rest = split_lines(text).peekable();
     while let Some(line) = rest.next() {
-        if let Some(new) = rest.next_if(|next| !arrows && names_files(line.text, next.text)) {
-            reader.run(&mut removed, &mut added);
-            reader.note(line);
-            reader.note(new);
+        if let Some(new) = rest.next_if(|next| !arrows && is_file_header(line.text, next.text)) {
+            reader.flush_run(&mut removed, &mut added);
+            reader.push_note(line);
+            reader.push_note(new);
             continue;
         }
         let (sign, length) = match line.text.chars().next() {
@@ -89,11 +95,11 @@ fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
             None if !arrows => (' ', 0),
             _ => ('@', 0),
         };
-        let side = reader.side(line, line.at, length);
+        let side = reader.diff_line(line, line.number, length);
         match sign {
             '-' => {
                 if !added.is_empty() {
-                    reader.run(&mut removed, &mut added);
+                    reader.flush_run(&mut removed, &mut added);
                 }
                 removed.push(side);
             }
@@ -101,22 +107,22 @@ fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
             // Skip the separator between old and new lines.
             _ if arrows && line.text.trim_end() == "---" => {}
             sign => {
-                reader.run(&mut removed, &mut added);
-                if sign == ' ' { reader.rows.push(Row::Same(side, side)) } else { reader.note(line) }
+                reader.flush_run(&mut removed, &mut added);
+                if sign == ' ' { reader.rows.push(Row::Same(side, side)) } else { reader.push_note(line) }
             }
         }
     }
-    reader.run(&mut removed, &mut added);
+    reader.flush_run(&mut removed, &mut added);
     Some(reader.rows)
 }
 
 /// Whether two lines are a file header, such as `--- a/app.conf` followed by `+++ b/app.conf`.
-fn names_files(old: &str, new: &str) -> bool {
+fn is_file_header(old: &str, new: &str) -> bool {
     old.starts_with("--- ") && new.starts_with("+++ ")
 }
 
 /// Whether a line is a `diff` change command, such as `12c12`, `3,4d2` or `7a8,9`.
-fn is_command(line: &str) -> bool {
+fn is_change_command(line: &str) -> bool {
     let range = |text: &str| {
         let mut numbers = text.split(',');
         let number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
@@ -127,52 +133,52 @@ fn is_command(line: &str) -> bool {
 
 /// The first line number and the line count of a hunk, in the old and the new text.
 #[derive(Clone, Copy)]
-struct Place {
+struct HunkHeader {
     old: (usize, usize),
     new: (usize, usize),
 }
 
 /// Parses a line such as `@@ -1,4 +1,5 @@ context`.
-fn place(line: &str) -> Option<Place> {
+fn parse_hunk_header(line: &str) -> Option<HunkHeader> {
     let (old, rest) = line.strip_prefix("@@ -")?.split_once(" +")?;
     let (new, _) = rest.split_once(" @@")?;
     let range = |text: &str| -> Option<(usize, usize)> {
         let (from, count) = text.split_once(',').unwrap_or((text, "1"));
         Some((from.parse().ok()?, count.parse().ok()?))
     };
-    Some(Place { old: range(old)?, new: range(new)? })
+    Some(HunkHeader { old: range(old)?, new: range(new)? })
 }
 
-struct Reader<'a> {
+struct PatchParser<'a> {
     rows: Vec<Row<'a>>,
     language: Language,
     /// The number of line comparisons left for pairing lines.
     budget: usize,
 }
 
-impl Default for Reader<'_> {
+impl Default for PatchParser<'_> {
     fn default() -> Self {
-        Self { rows: Vec::new(), language: Language::Text, budget: COMPARISONS_MOST }
+        Self { rows: Vec::new(), language: Language::Text, budget: MAX_COMPARISONS_PER_DIFF }
     }
 }
 
-impl<'a> Reader<'a> {
+impl<'a> PatchParser<'a> {
     /// Builds a diff line, stripping a sign of `sign_len` bytes.
-    fn side(&self, line: Line<'a>, number: usize, sign: usize) -> Side<'a> {
-        let (start, text) = (line.start + sign, line.text.get(sign..).unwrap_or_default());
-        Side { number, anchor: ('L', line.at), start, text, language: self.language, end: None }
+    fn diff_line(&self, line: PatchLine<'a>, number: usize, sign_len: usize) -> DiffLine<'a> {
+        let (start, text) = (line.start + sign_len, line.text.get(sign_len..).unwrap_or_default());
+        DiffLine { number, anchor: ('L', line.number), start, text, language: self.language, end: None }
     }
 
-    fn note(&mut self, line: Line<'a>) {
-        let side = Side { language: Language::Text, ..self.side(line, 0, 0) };
+    fn push_note(&mut self, line: PatchLine<'a>) {
+        let side = DiffLine { language: Language::Text, ..self.diff_line(line, 0, 0) };
         self.rows.push(Row::Note(side));
     }
 
     /// Reads the lines of one hunk. Returns `None` if they don't match the header.
-    fn part(&mut self, place: Place, lines: &mut impl Iterator<Item = Line<'a>>) -> Option<()> {
-        let (mut old, mut new) = (place.old.0, place.new.0);
-        let old_end = old.checked_add(place.old.1)?;
-        let new_end = new.checked_add(place.new.1)?;
+    fn read_hunk(&mut self, header: HunkHeader, lines: &mut impl Iterator<Item = PatchLine<'a>>) -> Option<()> {
+        let (mut old, mut new) = (header.old.0, header.new.0);
+        let old_end = old.checked_add(header.old.1)?;
+        let new_end = new.checked_add(header.new.1)?;
         let (mut removed, mut added) = (Vec::new(), Vec::new());
         while old < old_end || new < new_end {
             let line = lines.next()?;
@@ -181,37 +187,37 @@ impl<'a> Reader<'a> {
                 "-" => {
                     // A removed line after an added one starts a new run, to preserve their order.
                     if !added.is_empty() {
-                        self.run(&mut removed, &mut added);
+                        self.flush_run(&mut removed, &mut added);
                     }
-                    removed.push(self.side(line, old, 1));
+                    removed.push(self.diff_line(line, old, 1));
                     old += 1;
                 }
                 "+" => {
-                    added.push(self.side(line, new, 1));
+                    added.push(self.diff_line(line, new, 1));
                     new += 1;
                 }
                 "\\" => {
-                    self.run(&mut removed, &mut added);
-                    self.note(line);
+                    self.flush_run(&mut removed, &mut added);
+                    self.push_note(line);
                 }
                 " " => {
-                    self.run(&mut removed, &mut added);
-                    self.rows.push(Row::Same(self.side(line, old, 1), self.side(line, new, 1)));
+                    self.flush_run(&mut removed, &mut added);
+                    self.rows.push(Row::Same(self.diff_line(line, old, 1), self.diff_line(line, new, 1)));
                     (old, new) = (old + 1, new + 1);
                 }
                 _ => return None,
             }
         }
-        self.run(&mut removed, &mut added);
+        self.flush_run(&mut removed, &mut added);
         (old == old_end && new == new_end).then_some(())
     }
 
     /// Pairs the pending removed and added lines, appends them as rows, and clears both lists.
-    fn run(&mut self, removed: &mut Vec<Side<'a>>, added: &mut Vec<Side<'a>>) {
-        let texts = |sides: &[Side<'a>]| sides.iter().map(|side| side.text).collect::<Vec<_>>();
-        let beside = pairs(&texts(removed), &texts(added), &mut self.budget);
+    fn flush_run(&mut self, removed: &mut Vec<DiffLine<'a>>, added: &mut Vec<DiffLine<'a>>) {
+        let texts = |sides: &[DiffLine<'a>]| sides.iter().map(|side| side.text).collect::<Vec<_>>();
+        let paired = pair_lines(&texts(removed), &texts(added), &mut self.budget);
         self.rows.extend(
-            beside.into_iter().map(|(old, new)| Row::Changed(old.map(|at| removed[at]), new.map(|at| added[at]))),
+            paired.into_iter().map(|(old, new)| Row::Changed(old.map(|at| removed[at]), new.map(|at| added[at]))),
         );
         removed.clear();
         added.clear();
@@ -225,7 +231,7 @@ mod tests {
     const PATCH: &str = "diff --git a/x.yaml b/x.yaml\n--- a/x.yaml\n+++ b/x.yaml\n@@ -1,3 +1,3 @@ spec\n a: 1\n-b: 2\n+b: 3\n c: 4\n\\ No newline at end of file\n";
 
     #[test]
-    fn a_diff_has_the_numbers_of_both_texts_and_ids_of_its_own_lines() {
+    fn rows_have_file_line_numbers_and_patch_line_anchors() {
         let rows = parse(PATCH, true).unwrap();
         assert_eq!(rows.len(), 8);
         let Row::Changed(Some(old), Some(new)) = rows[5] else { panic!("{rows:?}") };
@@ -238,8 +244,8 @@ mod tests {
     }
 
     #[test]
-    fn differences_without_places_are_told_by_their_headings() {
-        let told = |text: &str| {
+    fn diffs_without_hunks_are_recognized_by_their_headings() {
+        let render = |text: &str| {
             let rows: Vec<String> = parse(text, true)?
                 .into_iter()
                 .map(|row| match row {
@@ -254,20 +260,20 @@ mod tests {
         };
         let helm = "default, nginx, Deployment (apps) has changed:\n\n  kind: Deployment\n-   name: a\n+   name: b\n";
         let rows = "@default, nginx, Deployment (apps) has changed:| |  kind: Deployment|-   name: a+   name: b";
-        assert_eq!(told(helm).as_deref(), Some(rows));
+        assert_eq!(render(helm).as_deref(), Some(rows));
         let plain = "2c2\n< image: a\n---\n> image: b\n5a6\n> x: 1\n";
-        assert_eq!(told(plain).as_deref(), Some("@2c2|-image: a+image: b|@5a6|-+x: 1"));
+        assert_eq!(render(plain).as_deref(), Some("@2c2|-image: a+image: b|@5a6|-+x: 1"));
         let named = "--- a/app.conf\n+++ b/app.conf\n-timeout = 10\n+timeout = 30\n retries = 3\n";
         assert_eq!(
-            told(named).as_deref(),
+            render(named).as_deref(),
             Some("@--- a/app.conf|@+++ b/app.conf|-timeout = 10+timeout = 30| retries = 3")
         );
-        assert_eq!(told("Shopping:\n- milk\n- bread\n"), None);
+        assert_eq!(render("Shopping:\n- milk\n- bread\n"), None);
         assert!(parse("- a\n+ b\n", false).is_some(), "a text that says that it is a difference");
     }
 
     #[test]
-    fn what_does_not_fit_its_own_numbers_is_no_diff() {
+    fn diff_that_contradicts_its_hunk_header_is_rejected() {
         assert!(parse("", false).is_none());
         assert!(parse("@@ -1,2 +1,2 @@\n a\n", false).is_none());
         assert!(parse("@@ -1 +1 @@\n-a\nb\n", false).is_none());

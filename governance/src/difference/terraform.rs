@@ -22,17 +22,17 @@ struct JsonPlan {
 
 #[derive(Deserialize)]
 struct ResourceChange {
-    change: Change,
+    change: PlannedChange,
 }
 
 #[derive(Deserialize)]
-struct Change {
+struct PlannedChange {
     actions: Vec<String>,
     importing: Option<serde::de::IgnoredAny>,
 }
 
 /// Builds the totals line from the output of `terraform show -json`.
-pub(super) fn totals_of_json(text: &str) -> Option<String> {
+pub(super) fn totals_from_json(text: &str) -> Option<String> {
     let plan: JsonPlan = serde_json::from_str(text).ok()?;
     let changes = || plan.resource_changes.iter().map(|resource| &resource.change);
     let count = |action: &str| changes().filter(|change| change.actions.iter().any(|one| one == action)).count();

@@ -5,12 +5,12 @@ use super::{Finding, Rule};
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{Member, Requesters, Roster};
 use crate::policy::approvals::NeededApprovals;
-use crate::policy::quorum::a;
+use crate::policy::quorum::with_article;
 use crate::policy::{Approval, Policy};
 
 /// A requirement of a policy's quorum that isn't met yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Missing {
+pub enum MissingRequirement {
     /// The number of approvals still needed.
     Approvals(usize),
     /// The number of distinct teams still needed, and the number already represented.
@@ -23,17 +23,17 @@ pub enum Missing {
     Role(OrgRoleId),
 }
 
-impl Missing {
+impl MissingRequirement {
     /// Describes this requirement: "2 approvals", "1 approval from SRE". [`PolicyVerdict::describe_missing`] describes
     /// all of them together.
-    pub fn says(&self, roster: &Roster) -> String {
+    pub fn describe(&self, roster: &Roster) -> String {
         match *self {
             Self::Approvals(count) => t!(policy.approvals, count),
             Self::DistinctTeams(count, 0) => t!(evaluation.from_teams, count),
             Self::DistinctTeams(count, _) => t!(evaluation.from_more_teams, count),
             Self::User(id) => t!(evaluation.one_approval_from, approver = roster.member_name(id)),
             Self::Team(id) => t!(evaluation.one_approval_from, approver = roster.team_name(id)),
-            Self::Role(id) => t!(evaluation.one_approval_from, approver = a(roster.role_name(id))),
+            Self::Role(id) => t!(evaluation.one_approval_from, approver = with_article(roster.role_name(id))),
         }
     }
 }
@@ -46,7 +46,7 @@ pub struct PolicyVerdict {
     /// The members whose approval currently counts for this policy, including approvals given by their delegates.
     pub counted: Vec<MemberId>,
     /// The unmet requirements. Empty if and only if the policy is satisfied.
-    pub missing: Vec<Missing>,
+    pub missing: Vec<MissingRequirement>,
     /// The explanation of the verdict, as a tree of reasons.
     pub finding: Finding,
 }
@@ -54,21 +54,23 @@ pub struct PolicyVerdict {
 impl PolicyVerdict {
     /// Describes the unmet requirements: "2 approvals, including 1 from SRE". Returns `None` if the policy is
     /// satisfied.
-    pub fn needs(&self, policy: &Policy, roster: &Roster) -> Option<String> {
-        self.needed(policy, roster).phrase()
+    pub fn describe_missing(&self, policy: &Policy, roster: &Roster) -> Option<String> {
+        self.needed_approvals(policy, roster).phrase()
     }
 
     /// Returns the unmet requirements, with the current names of members, teams and roles.
-    pub fn needed(&self, policy: &Policy, roster: &Roster) -> NeededApprovals {
-        let approvers = policy.template.approvers_in_words(roster);
+    pub fn needed_approvals(&self, policy: &Policy, roster: &Roster) -> NeededApprovals {
+        let approvers = policy.template.describe_approvers(roster);
         let mut needed = NeededApprovals { approvers, ..NeededApprovals::default() };
         for missing in &self.missing {
             match *missing {
-                Missing::Approvals(count) => needed.count = count,
-                Missing::DistinctTeams(teams, given) => (needed.teams, needed.more_teams) = (teams, given > 0),
-                Missing::User(id) => needed.required_people.push(roster.member_name(id).to_owned()),
-                Missing::Team(id) => needed.required_teams.push(roster.team_name(id).to_owned()),
-                Missing::Role(id) => needed.required_roles.push(a(roster.role_name(id))),
+                MissingRequirement::Approvals(count) => needed.count = count,
+                MissingRequirement::DistinctTeams(teams, given) => {
+                    (needed.teams, needed.more_teams) = (teams, given > 0)
+                }
+                MissingRequirement::User(id) => needed.required_people.push(roster.member_name(id).to_owned()),
+                MissingRequirement::Team(id) => needed.required_teams.push(roster.team_name(id).to_owned()),
+                MissingRequirement::Role(id) => needed.required_roles.push(with_article(roster.role_name(id))),
             }
         }
         needed
@@ -86,14 +88,14 @@ pub fn evaluate(
 ) -> PolicyVerdict {
     let requester = requester.into();
     let approved = approved.into_iter().map(Into::<Approval>::into);
-    let mut given: Vec<Approval> =
-        approved.filter(|approval| approval.eligibility(policy, requester, roster).holds()).collect();
-    given.sort_by_key(|approval| (approval.of, approval.is_delegated(), approval.by));
-    given.dedup_by_key(|approval| approval.of);
-    let counted: Vec<&Member> = given.iter().filter_map(|approval| roster.active(approval.of)).collect();
+    let mut eligible_approvals: Vec<Approval> =
+        approved.filter(|approval| approval.eligibility(policy, requester, roster).is_eligible()).collect();
+    eligible_approvals.sort_by_key(|approval| (approval.of, approval.is_delegated(), approval.by));
+    eligible_approvals.dedup_by_key(|approval| approval.of);
+    let counted: Vec<&Member> = eligible_approvals.iter().filter_map(|approval| roster.active(approval.of)).collect();
 
     let quorum = &policy.template.quorum;
-    let mut tally = Tally { roster, given: &given, missing: Vec::new(), findings: Vec::new() };
+    let mut tally = QuorumTally { roster, approvals: &eligible_approvals, missing: Vec::new(), findings: Vec::new() };
 
     let (have, need) = (counted.len(), quorum.min_approvals as usize);
     let says = if have > need {
@@ -101,7 +103,11 @@ pub fn evaluate(
     } else {
         t!(evaluation.approvals_progress, given = have, count = need)
     };
-    tally.ask(Rule::MinApprovals, says, (have < need).then(|| Missing::Approvals(need - have)));
+    tally.record_count_requirement(
+        Rule::MinApprovals,
+        says,
+        (have < need).then(|| MissingRequirement::Approvals(need - have)),
+    );
 
     if quorum.min_distinct_teams > 0 {
         let (have, need) =
@@ -111,26 +117,26 @@ pub fn evaluate(
         } else {
             t!(evaluation.teams_progress, given = have, count = need)
         };
-        let missing = (have < need).then(|| Missing::DistinctTeams(need - have, have));
-        tally.ask(Rule::MinDistinctTeams, says, missing);
+        let missing = (have < need).then(|| MissingRequirement::DistinctTeams(need - have, have));
+        tally.record_count_requirement(Rule::MinDistinctTeams, says, missing);
     }
     for id in &quorum.required_user_ids {
         let by = counted.iter().find(|member| member.id == *id);
         let name = roster.member_name(*id).to_owned();
-        tally.ask_one(Rule::RequiredUser, &name, by.copied(), Missing::User(*id));
+        tally.record_required_approver(Rule::RequiredUser, &name, by.copied(), MissingRequirement::User(*id));
     }
     for id in &quorum.required_team_ids {
         let by = counted.iter().find(|member| member.teams.contains(id));
         let name = roster.team_name(*id).to_owned();
-        tally.ask_one(Rule::RequiredTeam, &name, by.copied(), Missing::Team(*id));
+        tally.record_required_approver(Rule::RequiredTeam, &name, by.copied(), MissingRequirement::Team(*id));
     }
     for id in &quorum.required_org_roles {
         let by = counted.iter().find(|member| member.roles.contains(id));
-        let name = a(roster.role_name(*id));
-        tally.ask_one(Rule::RequiredOrgRole, &name, by.copied(), Missing::Role(*id));
+        let name = with_article(roster.role_name(*id));
+        tally.record_required_approver(Rule::RequiredOrgRole, &name, by.copied(), MissingRequirement::Role(*id));
     }
 
-    let Tally { missing, findings, .. } = tally;
+    let QuorumTally { missing, findings, .. } = tally;
     let satisfied = missing.is_empty();
     let name = &policy.template.name;
     let says =
@@ -145,31 +151,42 @@ pub fn evaluate(
 }
 
 /// Collects the findings and the unmet requirements while a quorum is evaluated.
-struct Tally<'a> {
+struct QuorumTally<'a> {
     roster: &'a Roster,
     /// The approvals that count for the policy.
-    given: &'a [Approval],
-    missing: Vec<Missing>,
+    approvals: &'a [Approval],
+    missing: Vec<MissingRequirement>,
     findings: Vec<Finding>,
 }
 
-impl Tally<'_> {
-    fn ask(&mut self, rule: Rule, says: String, missing: Option<Missing>) {
+impl QuorumTally<'_> {
+    fn record_count_requirement(&mut self, rule: Rule, says: String, missing: Option<MissingRequirement>) {
         let says = match missing {
-            Some(missing) => t!(evaluation.requirement_needs, progress = says, missing = missing.says(self.roster)),
+            Some(missing) => t!(evaluation.requirement_needs, progress = says, missing = missing.describe(self.roster)),
             None => says,
         };
         self.findings.push(Finding::new(rule, missing.is_none(), says));
         self.missing.extend(missing);
     }
 
-    fn ask_one(&mut self, rule: Rule, whose: &str, by: Option<&Member>, missing: Missing) {
-        let given = by.and_then(|member| self.given.iter().find(|approval| approval.of == member.id));
-        let says = match given {
-            Some(approval) => t!(evaluation.required_given, approver = whose, name = approval.in_words(self.roster)),
-            None => t!(evaluation.required_missing, approver = whose),
+    fn record_required_approver(
+        &mut self,
+        rule: Rule,
+        approver_name: &str,
+        by: Option<&Member>,
+        missing: MissingRequirement,
+    ) {
+        let matching_approval = by.and_then(|member| self.approvals.iter().find(|approval| approval.of == member.id));
+        let message = match matching_approval {
+            Some(approval) => {
+                t!(evaluation.required_given, approver = approver_name, name = approval.describe(self.roster))
+            }
+            None => t!(evaluation.required_missing, approver = approver_name),
         };
-        self.findings.push(Finding::new(rule, by.is_some(), says));
+        self.findings.push(Finding::new(rule, by.is_some(), message));
         self.missing.extend(by.is_none().then_some(missing));
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::evaluation_evaluate::*;

@@ -4,9 +4,9 @@
 //! eligible member approves, and see what's still missing. For the same reason, several policies can be satisfied
 //! together if and only if each one can be.
 
-use super::supply::Supply;
+use super::supply::ApproverPool;
 use crate::ids::MemberId;
-use crate::memo::Asked;
+use crate::memo::OutlookQuery;
 use crate::names::sort_key;
 use crate::people::{Permission, Requesters, Roster};
 use crate::policy::Policy;
@@ -25,10 +25,11 @@ pub struct Feasibility {
 /// memberships steps. The result is cached per roster.
 pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &Roster) -> Feasibility {
     // The requester only affects the result if they're an eligible approver.
-    let requester = roster.counted_requesters(requester).filter(|id| eligibility(policy, id, None, roster).holds());
-    let work = || Supply::new(policy, roster).reasons(requester);
-    let question = (policy.id, policy.version, Asked::Reasons(requester));
-    let reasons = roster.memos().outlooks.recall(question, policy, work).to_vec();
+    let requester =
+        roster.counted_requesters(requester).filter(|id| eligibility(policy, id, None, roster).is_eligible());
+    let compute = || ApproverPool::new(policy, roster).reasons(requester);
+    let cache_key = (policy.id, policy.version, OutlookQuery::Reasons(requester));
+    let reasons = roster.caches().outlooks.get_or_compute(cache_key, policy, compute).to_vec();
     Feasibility { feasible: reasons.is_empty(), reasons }
 }
 
@@ -37,28 +38,29 @@ pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &R
 /// The result is exact. Excluding a requester only matters if they're eligible. For distinct teams, it only matters if
 /// they represent a team in a maximum matching, which has at most one member per team. Takes at most teams × members ×
 /// memberships steps.
-pub fn for_every_requester(policy: &Policy, roster: &Roster) -> Vec<(MemberId, Vec<String>)> {
-    newly_impossible(&Supply::new(policy, roster), roster, |_| true)
+pub fn blocked_requesters(policy: &Policy, roster: &Roster) -> Vec<(MemberId, Vec<String>)> {
+    blocked_requesters_among(&ApproverPool::new(policy, roster), roster, |_| true)
 }
 
 /// Like [`blocked_requesters`], but only checks the requesters for which `include` returns true.
-pub(crate) fn newly_impossible(
-    supply: &Supply<'_>,
+pub(crate) fn blocked_requesters_among(
+    supply: &ApproverPool<'_>,
     roster: &Roster,
-    among: impl Fn(MemberId) -> bool,
+    include: impl Fn(MemberId) -> bool,
 ) -> Vec<(MemberId, Vec<String>)> {
     let in_general = supply.reasons(None);
-    let openers = roster.members().map(|member| member.id).filter(|id| roster.may(*id, Permission::RequestsOpen));
+    let openers =
+        roster.members().map(|member| member.id).filter(|id| roster.has_permission(*id, Permission::RequestsOpen));
     let reasons = |id: MemberId| {
-        let reasons = if supply.leaves_nobody_out(id) { in_general.clone() } else { supply.reasons(Some(id)) };
+        let reasons = if supply.excludes_no_one(id) { in_general.clone() } else { supply.reasons(Some(id)) };
         (id, reasons)
     };
-    openers.filter(|id| among(*id)).map(reasons).filter(|(_, reasons)| !reasons.is_empty()).collect()
+    openers.filter(|id| include(*id)).map(reasons).filter(|(_, reasons)| !reasons.is_empty()).collect()
 }
 
 /// The feasibility of a policy across all possible requesters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Outlook {
+pub struct FeasibilityOutlook {
     /// The reasons why the policy can't be satisfied for any requester. Empty if it can be for some.
     pub infeasible: Vec<String>,
     /// Sentences that name the requesters whose requests could never be approved, although others' could. Empty if the
@@ -68,19 +70,22 @@ pub struct Outlook {
 
 /// Checks a policy's feasibility in general, and then for each possible requester. Costs as much as
 /// [`blocked_requesters`].
-pub fn outlook(policy: &Policy, roster: &Roster) -> Outlook {
+pub fn outlook(policy: &Policy, roster: &Roster) -> FeasibilityOutlook {
     let infeasible = feasibility(policy, None, roster).reasons;
     if !infeasible.is_empty() {
-        return Outlook { infeasible, in_vain: Vec::new() };
+        return FeasibilityOutlook { infeasible, in_vain: Vec::new() };
     }
-    let work = || in_vain(&for_every_requester(policy, roster), roster);
-    let question = (policy.id, policy.version, Asked::InVain);
-    Outlook { infeasible, in_vain: roster.memos().outlooks.recall(question, policy, work).to_vec() }
+    let compute = || describe_blocked_requesters(&blocked_requesters(policy, roster), roster);
+    let cache_key = (policy.id, policy.version, OutlookQuery::BlockedRequesters);
+    FeasibilityOutlook {
+        infeasible,
+        in_vain: roster.caches().outlooks.get_or_compute(cache_key, policy, compute).to_vec(),
+    }
 }
 
 /// Returns one sentence per group of requesters with the same reasons: "Requests from Ana or Bo can't be approved:
 /// needs 1 more member of SRE".
-pub(crate) fn in_vain(requesters: &[(MemberId, Vec<String>)], roster: &Roster) -> Vec<String> {
+pub(crate) fn describe_blocked_requesters(requesters: &[(MemberId, Vec<String>)], roster: &Roster) -> Vec<String> {
     let mut by_reasons: BTreeMap<&[String], Vec<&str>> = BTreeMap::new();
     for (id, reasons) in requesters {
         by_reasons.entry(reasons).or_default().push(roster.member_name(*id));
@@ -98,3 +103,6 @@ pub(crate) fn in_vain(requesters: &[(MemberId, Vec<String>)], roster: &Roster) -
     };
     by_reasons.into_iter().map(sentence).collect()
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::evaluation_feasibility::*;

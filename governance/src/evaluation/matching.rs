@@ -30,27 +30,27 @@ pub struct Matching {
     /// The teams of each matched member.
     teams_of: Vec<Rc<[usize]>>,
     /// The team that each matched member represents.
-    stands_for: Vec<usize>,
+    matched_team: Vec<usize>,
     /// The member who represents each team. Trailing unmatched teams are left out.
-    holders: Vec<Option<usize>>,
+    representatives: Vec<Option<usize>>,
     /// Teams that are known to lead to no augmenting path. Each team is searched in vain at most once.
-    closed: Vec<bool>,
+    dead_ends: Vec<bool>,
 }
 
 impl Matching {
     /// Returns the number of represented teams.
     pub fn size(&self) -> usize {
-        self.stands_for.len()
+        self.matched_team.len()
     }
 
     /// Adds a member of these teams. Returns whether the matching grew.
     pub fn add(&mut self, teams: &Rc<[usize]>) -> bool {
         let member = self.size();
-        let (found, via) = self.path(teams);
+        let (found, via) = self.find_augmenting_path(teams);
         let Some(mut team) = found else {
             for team in via.into_keys() {
-                grow(&mut self.closed, team, false);
-                self.closed[team] = true;
+                ensure_index(&mut self.dead_ends, team, false);
+                self.dead_ends[team] = true;
             }
             return false;
         };
@@ -58,30 +58,30 @@ impl Matching {
         // Augment along the path: each member moves to the next team, and the previous member takes their old one.
         loop {
             let mover = via.get(&team).copied().flatten().unwrap_or(member);
-            grow(&mut self.holders, team, None);
-            self.holders[team] = Some(mover);
+            ensure_index(&mut self.representatives, team, None);
+            self.representatives[team] = Some(mover);
             if mover == member {
-                self.stands_for.push(team);
+                self.matched_team.push(team);
                 return true;
             }
-            team = std::mem::replace(&mut self.stands_for[mover], team);
+            team = std::mem::replace(&mut self.matched_team[mover], team);
         }
     }
 
     /// Whether adding a member of these teams would grow the matching.
     pub fn would_add(&self, teams: &[usize]) -> bool {
-        self.path(teams).0.is_some()
+        self.find_augmenting_path(teams).0.is_some()
     }
 
     /// Returns for each of `team_count` teams whether a new member of it would grow the matching. That's true if the
     /// team is unmatched, or if its representative can move to such a team. A member of none of these teams can never
     /// grow the matching.
-    pub fn open(&self, teams: usize) -> Vec<bool> {
-        let mut open: Vec<bool> = (0..teams).map(|team| self.holder(team).is_none()).collect();
+    pub fn augmentable_teams(&self, team_count: usize) -> Vec<bool> {
+        let mut open: Vec<bool> = (0..team_count).map(|team| self.representative(team).is_none()).collect();
         let mut changed = true;
         while changed {
             changed = false;
-            for (member, team) in self.stands_for.iter().enumerate() {
+            for (member, team) in self.matched_team.iter().enumerate() {
                 if !open[*team] && self.teams_of[member].iter().any(|team| open[*team]) {
                     open[*team] = true;
                     changed = true;
@@ -91,22 +91,22 @@ impl Matching {
         open
     }
 
-    fn holder(&self, team: usize) -> Option<usize> {
-        self.holders.get(team).copied().flatten()
+    fn representative(&self, team: usize) -> Option<usize> {
+        self.representatives.get(team).copied().flatten()
     }
 
     /// Searches for an augmenting path for a new member of `teams`. Returns the unmatched team at its end, if any, and
     /// the member who would take each visited team (`None` for the new member).
-    fn path(&self, teams: &[usize]) -> (Option<usize>, BTreeMap<usize, Option<usize>>) {
-        let is_open = |team: &&usize| !self.closed.get(**team).copied().unwrap_or(false);
-        let mut waiting: Vec<usize> = teams.iter().filter(is_open).copied().collect();
-        let mut via: BTreeMap<usize, Option<usize>> = waiting.iter().map(|team| (*team, None)).collect();
-        while let Some(team) = waiting.pop() {
-            let Some(holder) = self.holder(team) else { return (Some(team), via) };
+    fn find_augmenting_path(&self, teams: &[usize]) -> (Option<usize>, BTreeMap<usize, Option<usize>>) {
+        let is_open = |team: &&usize| !self.dead_ends.get(**team).copied().unwrap_or(false);
+        let mut stack: Vec<usize> = teams.iter().filter(is_open).copied().collect();
+        let mut via: BTreeMap<usize, Option<usize>> = stack.iter().map(|team| (*team, None)).collect();
+        while let Some(team) = stack.pop() {
+            let Some(holder) = self.representative(team) else { return (Some(team), via) };
             for next in self.teams_of[holder].iter().filter(is_open) {
                 if !via.contains_key(next) {
                     via.insert(*next, Some(holder));
-                    waiting.push(*next);
+                    stack.push(*next);
                 }
             }
         }
@@ -115,9 +115,9 @@ impl Matching {
 }
 
 /// Extends `items` with `filler` so that `index` is valid.
-fn grow<T: Clone>(items: &mut Vec<T>, at: usize, with: T) {
-    if items.len() <= at {
-        items.resize(at + 1, with);
+fn ensure_index<T: Clone>(items: &mut Vec<T>, index: usize, filler: T) {
+    if items.len() <= index {
+        items.resize(index + 1, filler);
     }
 }
 
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_of_two_teams_stands_for_the_one_that_is_needed() {
+    fn member_of_two_teams_represents_the_team_that_is_needed() {
         // A greedy assignment would give team 1 to the first member and leave no team for the second.
         assert_eq!(distinct_teams([&teams(&[1, 2]), &teams(&[1])]), 2);
         assert_eq!(distinct_teams([&teams(&[1, 2]), &teams(&[1]), &teams(&[2])]), 2);
@@ -139,29 +139,29 @@ mod tests {
     }
 
     #[test]
-    fn one_member_of_many_teams_stands_for_one() {
+    fn member_of_many_teams_represents_only_one() {
         assert_eq!(distinct_teams([&teams(&[1, 2, 3])]), 1);
     }
 
     #[test]
-    fn members_without_a_team_stand_for_none() {
+    fn members_without_a_team_represent_no_team() {
         assert_eq!(distinct_teams([&teams(&[]), &teams(&[])]), 0);
         assert_eq!(distinct_teams([]), 0);
     }
 
     #[test]
-    fn a_long_chain_of_members_who_move_on_needs_no_deep_stack() {
+    fn long_augmenting_path_does_not_overflow_the_stack() {
         let chain: Vec<BTreeSet<TeamId>> = (0..2000u128).rev().map(|i| teams(&[i, i + 1])).collect();
         assert_eq!(distinct_teams(chain.iter().chain([&teams(&[0])])), 2001);
     }
 
     #[test]
-    fn a_team_is_open_while_its_holder_could_move_on() {
+    fn team_is_augmentable_if_its_representative_can_move() {
         let mut matching = Matching::default();
         assert!(matching.add(&Rc::from([0, 1])));
-        assert_eq!(matching.open(3), [true, true, true]);
+        assert_eq!(matching.augmentable_teams(3), [true, true, true]);
         assert!(matching.add(&Rc::from([0])));
-        assert_eq!(matching.open(3), [false, false, true]);
+        assert_eq!(matching.augmentable_teams(3), [false, false, true]);
         assert!(!matching.would_add(&[0, 1]));
         assert!(matching.would_add(&[1, 2]));
     }

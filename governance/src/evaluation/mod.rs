@@ -1,21 +1,24 @@
 //! Quorum evaluation: whether a quorum is met and why, whether it can be met at all, and whose approvals would meet it.
 
+mod approval_need;
+pub mod contributors;
 pub mod evaluate;
 pub mod feasibility;
-pub mod finish;
+mod grouped_needs;
 pub mod matching;
-mod needed;
-mod needs;
-pub mod part;
 pub mod smallest;
+pub mod suggestion;
 mod supply;
 
 pub use crate::finding::{Finding, Rule};
-pub use evaluate::{Missing, PolicyVerdict, evaluate};
-pub use feasibility::{Feasibility, Outlook, feasibility, for_every_requester, outlook};
-pub use finish::{Finish, Slot, finish};
-pub use needed::Needed;
-pub use needs::Need;
-pub use part::{takes_part, taking_part};
-pub use smallest::{Few, Looks, Smallest, few_enough, smallest, smallest_within};
-pub(crate) use supply::Supply;
+pub use approval_need::ApprovalNeedCheck;
+pub use contributors::{can_contribute, possible_contributors};
+pub use evaluate::{MissingRequirement, PolicyVerdict, evaluate};
+pub use feasibility::{Feasibility, FeasibilityOutlook, blocked_requesters, feasibility, outlook};
+pub use grouped_needs::GroupedNeed;
+pub use smallest::{BoundedSearchResult, SearchBudget, SmallestApproverSet, find_at_most, smallest, smallest_within};
+pub use suggestion::{ApproverSlot, ApproverSuggestion, suggest_approvers};
+pub(crate) use supply::ApproverPool;
+
+#[allow(deprecated)]
+pub use crate::deprecated::evaluation::*;

@@ -1,6 +1,6 @@
 //! Checks whether a policy could be satisfied if all eligible members approved.
 
-use super::Missing;
+use super::MissingRequirement;
 use super::matching::Matching;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::people::{Member, Requesters, Roster};
@@ -11,20 +11,20 @@ use std::rc::Rc;
 
 /// The eligible approvers of a policy. They're counted once, so it's cheap to exclude a requester and the owner of
 /// their API token.
-pub(crate) struct Supply<'a> {
+pub(crate) struct ApproverPool<'a> {
     policy: &'a Policy,
     roster: &'a Roster,
     eligible: BTreeMap<MemberId, &'a Member>,
     /// The number of eligible members in each relevant team, and below in each required role.
-    in_teams: BTreeMap<TeamId, usize>,
-    in_roles: BTreeMap<OrgRoleId, usize>,
+    team_sizes: BTreeMap<TeamId, usize>,
+    role_sizes: BTreeMap<OrgRoleId, usize>,
     /// The number of distinct teams that the members can represent, capped at one more than the quorum needs.
-    stand_for: usize,
+    distinct_teams: usize,
     /// The members who represent those teams in one maximum matching.
-    standing: Vec<MemberId>,
+    representatives: Vec<MemberId>,
 }
 
-impl<'a> Supply<'a> {
+impl<'a> ApproverPool<'a> {
     pub fn new(policy: &'a Policy, roster: &'a Roster) -> Self {
         let eligible: BTreeMap<MemberId, &Member> =
             eligible(policy, None, roster).map(|(member, _)| (member.id, member)).collect();
@@ -32,111 +32,115 @@ impl<'a> Supply<'a> {
             policy,
             roster,
             eligible,
-            in_teams: BTreeMap::new(),
-            in_roles: BTreeMap::new(),
-            stand_for: 0,
-            standing: Vec::new(),
+            team_sizes: BTreeMap::new(),
+            role_sizes: BTreeMap::new(),
+            distinct_teams: 0,
+            representatives: Vec::new(),
         };
         let quorum = &policy.template.quorum;
         let every_team = quorum.min_distinct_teams > 0;
         for member in supply.eligible.values() {
             for team in member.teams.iter().filter(|team| every_team || quorum.required_team_ids.contains(team)) {
-                *supply.in_teams.entry(*team).or_default() += 1;
+                *supply.team_sizes.entry(*team).or_default() += 1;
             }
             for role in member.roles.intersection(&quorum.required_org_roles) {
-                *supply.in_roles.entry(*role).or_default() += 1;
+                *supply.role_sizes.entry(*role).or_default() += 1;
             }
         }
         if every_team {
-            supply.standing = supply.stand(&[]);
-            supply.stand_for = supply.standing.len();
+            supply.representatives = supply.find_representatives(&[]);
+            supply.distinct_teams = supply.representatives.len();
         }
         supply
     }
 
     /// Returns the eligible members who can't approve because they count as the requester.
-    fn left_out(&self, requester: Requesters) -> Vec<&'a Member> {
-        let bars = !self.policy.template.requester_can_approve;
+    fn excluded_members(&self, requester: Requesters) -> Vec<&'a Member> {
+        let excludes_requester = !self.policy.template.requester_can_approve;
         let requester = self.roster.counted_requesters(requester);
-        requester.iter().filter(|_| bars).filter_map(|id| self.eligible.get(&id)).copied().collect()
+        requester.iter().filter(|_| excludes_requester).filter_map(|id| self.eligible.get(&id)).copied().collect()
     }
 
     /// Whether a request by this member leaves the pool unchanged.
-    pub fn leaves_nobody_out(&self, requester: MemberId) -> bool {
-        self.left_out(requester.into()).is_empty()
+    pub fn excludes_no_one(&self, requester: MemberId) -> bool {
+        self.excluded_members(requester.into()).is_empty()
     }
 
     /// Explains why the whole pool can't satisfy the policy for a request by `requester`. Empty if it can.
     pub fn reasons(&self, requester: impl Into<Requesters>) -> Vec<String> {
-        let out = self.left_out(requester.into());
-        self.missing(&out).into_iter().map(|missing| self.reason(missing, &out)).collect()
+        let excluded = self.excluded_members(requester.into());
+        self.missing(&excluded).into_iter().map(|missing| self.describe_missing(missing, &excluded)).collect()
     }
 
     /// Returns the requirements that stay unmet if everyone except `excluded` approves.
-    fn missing(&self, out: &[&Member]) -> Vec<Missing> {
+    fn missing(&self, excluded: &[&Member]) -> Vec<MissingRequirement> {
         let quorum = &self.policy.template.quorum;
         let mut missing = Vec::new();
-        let (have, need) = (self.count(out), quorum.min_approvals as usize);
+        let (have, need) = (self.count_without(excluded), quorum.min_approvals as usize);
         if have < need {
-            missing.push(Missing::Approvals(need - have));
+            missing.push(MissingRequirement::Approvals(need - have));
         }
         let need = quorum.min_distinct_teams as usize;
-        let have = self.stand_for_without(out, need);
+        let have = self.distinct_teams_without(excluded, need);
         if have < need {
-            missing.push(Missing::DistinctTeams(need - have, have));
+            missing.push(MissingRequirement::DistinctTeams(need - have, have));
         }
-        let users = quorum.required_user_ids.iter().filter(|id| is_among(**id, out) || !self.eligible.contains_key(id));
-        missing.extend(users.map(|id| Missing::User(*id)));
-        let teams = quorum.required_team_ids.iter().filter(|id| self.in_team(**id, out) == 0);
-        missing.extend(teams.map(|id| Missing::Team(*id)));
+        let users =
+            quorum.required_user_ids.iter().filter(|id| is_among(**id, excluded) || !self.eligible.contains_key(id));
+        missing.extend(users.map(|id| MissingRequirement::User(*id)));
+        let teams = quorum.required_team_ids.iter().filter(|id| self.team_size_without(**id, excluded) == 0);
+        missing.extend(teams.map(|id| MissingRequirement::Team(*id)));
         let holders = |id: &OrgRoleId| {
-            let out = out.iter().filter(|out| out.roles.contains(id)).count();
-            self.in_roles.get(id).copied().unwrap_or(0) - out
+            let excluded = excluded.iter().filter(|excluded| excluded.roles.contains(id)).count();
+            self.role_sizes.get(id).copied().unwrap_or(0) - excluded
         };
-        missing.extend(quorum.required_org_roles.iter().filter(|id| holders(id) == 0).map(|id| Missing::Role(*id)));
+        missing.extend(
+            quorum.required_org_roles.iter().filter(|id| holders(id) == 0).map(|id| MissingRequirement::Role(*id)),
+        );
         missing
     }
 
-    fn count(&self, out: &[&Member]) -> usize {
-        self.eligible.len() - out.len()
+    fn count_without(&self, excluded: &[&Member]) -> usize {
+        self.eligible.len() - excluded.len()
     }
 
-    fn in_team(&self, id: TeamId, out: &[&Member]) -> usize {
-        let out = out.iter().filter(|out| out.teams.contains(&id)).count();
-        self.in_teams.get(&id).copied().unwrap_or(0) - out
+    fn team_size_without(&self, id: TeamId, excluded: &[&Member]) -> usize {
+        let excluded = excluded.iter().filter(|excluded| excluded.teams.contains(&id)).count();
+        self.team_sizes.get(&id).copied().unwrap_or(0) - excluded
     }
 
     /// Returns how many distinct teams can be represented without `excluded`, as far as it matters for `need`.
     /// Recomputes the matching only if a representative is excluded and there aren't enough spare teams.
-    fn stand_for_without(&self, out: &[&Member], need: usize) -> usize {
-        let missed = self.stand_for < need + out.len() && out.iter().any(|out| self.standing.contains(&out.id));
-        if missed { self.stand(out).len() } else { self.stand_for }
+    fn distinct_teams_without(&self, excluded: &[&Member], need: usize) -> usize {
+        let must_recompute = self.distinct_teams < need + excluded.len()
+            && excluded.iter().any(|excluded| self.representatives.contains(&excluded.id));
+        if must_recompute { self.find_representatives(excluded).len() } else { self.distinct_teams }
     }
 
     /// Returns the members who represent a team in a maximum matching.
-    fn stand(&self, out: &[&Member]) -> Vec<MemberId> {
+    fn find_representatives(&self, excluded: &[&Member]) -> Vec<MemberId> {
         let numbers: BTreeMap<TeamId, usize> =
-            self.in_teams.keys().enumerate().map(|(number, team)| (*team, number)).collect();
+            self.team_sizes.keys().enumerate().map(|(number, team)| (*team, number)).collect();
         let mut matching = Matching::default();
-        let others = self.eligible.values().filter(|member| !is_among(member.id, out));
-        let stands = |member: &&&Member| {
+        let others = self.eligible.values().filter(|member| !is_among(member.id, excluded));
+        let adds_team = |member: &&&Member| {
             let teams: Rc<[usize]> = member.teams.iter().filter_map(|team| numbers.get(team)).copied().collect();
             matching.add(&teams)
         };
         // With one spare team, any single member can be excluded.
         let enough = self.policy.template.quorum.min_distinct_teams as usize + 1;
-        others.filter(stands).take(enough).map(|member| member.id).collect()
+        others.filter(adds_team).take(enough).map(|member| member.id).collect()
     }
 
-    fn reason(&self, missing: Missing, out: &[&Member]) -> String {
+    fn describe_missing(&self, missing: MissingRequirement, excluded: &[&Member]) -> String {
         let roster = self.roster;
         match missing {
-            Missing::Approvals(count) => match self.count(out) {
+            MissingRequirement::Approvals(count) => match self.count_without(excluded) {
                 0 => t!(evaluation.no_approvers, count),
                 only => t!(evaluation.few_approvers, count = count + only, available = only),
             },
-            Missing::DistinctTeams(count, have) => {
-                let teams = self.in_teams.keys().filter(|team| self.in_team(**team, out) > 0).count();
+            MissingRequirement::DistinctTeams(count, have) => {
+                let teams = self.team_sizes.keys().filter(|team| self.team_size_without(**team, excluded) > 0).count();
                 let why = match (teams, have) {
                     (0, _) => t!(evaluation.no_team_has_approvers).to_owned(),
                     (1, 1) => t!(evaluation.one_team_has_approvers).to_owned(),
@@ -146,15 +150,15 @@ impl<'a> Supply<'a> {
                 };
                 t!(evaluation.few_teams, count = count + have, why)
             }
-            Missing::User(id) if is_among(id, out) => {
+            MissingRequirement::User(id) if is_among(id, excluded) => {
                 t!(evaluation.needs_requester, name = roster.member_name(id))
             }
-            Missing::User(id) if roster.duplicate_of(id).is_some() => {
+            MissingRequirement::User(id) if roster.duplicate_of(id).is_some() => {
                 t!(evaluation.needs_duplicate, name = roster.member_name(id))
             }
-            Missing::User(id) => t!(evaluation.needs_deactivated, name = roster.member_name(id)),
-            Missing::Team(id) => t!(evaluation.needs_team_member, team = roster.team_name(id)),
-            Missing::Role(id) => t!(evaluation.needs_role_holder, role = roster.role_name(id)),
+            MissingRequirement::User(id) => t!(evaluation.needs_deactivated, name = roster.member_name(id)),
+            MissingRequirement::Team(id) => t!(evaluation.needs_team_member, team = roster.team_name(id)),
+            MissingRequirement::Role(id) => t!(evaluation.needs_role_holder, role = roster.role_name(id)),
         }
     }
 }

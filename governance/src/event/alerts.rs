@@ -23,7 +23,7 @@ pub enum Alert {
 
 impl Alert {
     /// Returns the audience for `kind`, or `None` if the kind raises no alert.
-    pub const fn of(kind: EventKind) -> Option<Self> {
+    pub const fn for_kind(kind: EventKind) -> Option<Self> {
         match kind {
             EventKind::BreakGlassStarted | EventKind::BreakGlassBypassed => Some(Self::Security),
             // A session that has ended needs a review.
@@ -49,18 +49,18 @@ impl Alert {
 /// Returns the active members whom the event affects personally, such as the holder of a session that someone else
 /// ended or reviewed, the owner of a follow-up, the member for whom a login link was created, or both parties of a
 /// delegation. The actor is included only as a party of a delegation.
-pub fn concerned(event: &Event, roster: &Roster) -> BTreeSet<MemberId> {
+pub fn affected_members(event: &Event, roster: &Roster) -> BTreeSet<MemberId> {
     let other = event.concerns.filter(|member| event.actor.member_id() != Some(*member));
     other.into_iter().chain(event.happening.parties()).filter(|id| roster.active(*id).is_some()).collect()
 }
 
 /// Returns the active members who are alerted about every event of this kind.
-pub fn alerted(kind: EventKind, roster: &Roster) -> BTreeSet<MemberId> {
-    let Some(alert) = Alert::of(kind) else { return BTreeSet::new() };
+pub fn alert_recipients(kind: EventKind, roster: &Roster) -> BTreeSet<MemberId> {
+    let Some(alert) = Alert::for_kind(kind) else { return BTreeSet::new() };
     let owners = roster.roles().find(|role| role.name == OWNER && alert == Alert::SecurityAndOwners);
-    let hears = |id: MemberId| {
-        alert.permissions().iter().any(|permission| roster.may(id, *permission))
+    let is_recipient = |id: MemberId| {
+        alert.permissions().iter().any(|permission| roster.has_permission(id, *permission))
             || owners.is_some_and(|owner| roster.active(id).is_some_and(|member| member.roles.contains(&owner.id)))
     };
-    roster.members().map(|member| member.id).filter(|id| hears(*id)).collect()
+    roster.members().map(|member| member.id).filter(|id| is_recipient(*id)).collect()
 }

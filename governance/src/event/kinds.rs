@@ -3,7 +3,7 @@
 use crate::Timestamp;
 use crate::action::Action;
 use crate::audit::FaultKind;
-use crate::execution::GivenUp;
+use crate::execution::GiveUpReason;
 use crate::factor::Factor;
 use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClaimId, MemberId, TeamId, TemplateId};
@@ -203,7 +203,7 @@ happenings! {
         executor: Option<String>,
         /// The reason for a failure that the executor didn't report.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        given_up: Option<GivenUp>,
+        given_up: Option<GiveUpReason>,
     };
     BreakGlassStarted = "break_glass.started", t!(event_titles.break_glass_started), {
         reason: String,
@@ -427,12 +427,12 @@ impl Happening {
 }
 
 impl EventKind {
-    pub const fn is_of_delegation(self) -> bool {
+    pub const fn is_delegation_event(self) -> bool {
         matches!(self, Self::DelegationCreated | Self::DelegationStarted | Self::DelegationEnded)
     }
 
     /// Returns the state, other than pending, that this kind of event moves a request into, if any.
-    pub const fn brings(self) -> Option<StateName> {
+    pub const fn resulting_state(self) -> Option<StateName> {
         match self {
             Self::RequestApproved => Some(StateName::Approved),
             Self::RequestRejected => Some(StateName::Rejected),
@@ -451,7 +451,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_reads_back_from_what_is_stored() {
+    fn event_round_trips_through_stored_json() {
         let happening = Happening::RequestReviewed {
             verdict: Verdict::Approve,
             comment: "fine".into(),

@@ -5,18 +5,18 @@ mod kinds;
 mod notice;
 mod notification;
 mod quiet;
+mod quoting;
 mod sentence;
-mod written;
 
 pub use crate::actor::Actor;
-pub use alerts::{Alert, alerted, concerned};
+pub use alerts::{Alert, affected_members, alert_recipients};
 pub use kinds::{DelegationRef, EventKind, Happening, MemberRef, PolicyRef, TeamRef, TriggerRef};
-pub use notice::{Deed, Notice};
+pub use notice::{AttributedEvent, Notice};
 pub use notification::NotificationKind;
 pub use quiet::QuietHours;
-pub(crate) use sentence::bypassed;
-pub use sentence::frozen;
-pub use written::{has_comment, written};
+pub use quoting::{has_comment, to_plain_text};
+pub(crate) use sentence::describe_bypass;
+pub use sentence::parse_freeze_message;
 
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
@@ -57,3 +57,6 @@ impl Event {
             )
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::event::*;

@@ -1,13 +1,13 @@
 //! Renders notifications as sentences: "El requested your approval", "Approved by Bo. No action needed".
 
-use super::sentence::{job, told};
-use super::written::written;
+use super::quoting::to_plain_text;
+use super::sentence::{join_violations, triggered_by_suffix};
 use super::{Happening, NotificationKind};
 use crate::state::{Basis, StateName, Verdict};
 
 /// An event's details together with the actor's display name.
 #[derive(Clone, Copy, Debug)]
-pub struct Deed<'a> {
+pub struct AttributedEvent<'a> {
     /// The actor's name, "you" for the reader, or "Countersign" for the system.
     pub actor: &'a str,
     pub happening: &'a Happening,
@@ -22,10 +22,10 @@ pub struct Notice<'a> {
     /// Whether the request is still pending.
     pub pending: bool,
     /// The event that caused the notification. `None` if the cause was only time or a membership change.
-    pub deed: Option<Deed<'a>>,
+    pub deed: Option<AttributedEvent<'a>>,
     /// `Some` if the reader no longer needs to act. The inner value is the event that resolved the notification, if
     /// any.
-    pub handled: Option<Option<Deed<'a>>>,
+    pub handled: Option<Option<AttributedEvent<'a>>>,
     /// The number of the newest request that supersedes this one, if any.
     pub superseded_by: Option<u64>,
 }
@@ -34,62 +34,64 @@ impl Notice<'_> {
     /// Returns the notification's sentence. It doesn't name the request, which is shown next to it.
     pub fn sentence(&self) -> String {
         if let Some(by) = self.handled {
-            return self.handled_by(by);
+            return self.handled_sentence(by);
         }
-        let says = match self.kind {
-            NotificationKind::Waiting => self.waits(),
+        let message = match self.kind {
+            NotificationKind::Waiting => self.waiting_sentence(),
             NotificationKind::Expiring if self.own => t!(notifications.own_expires_soon).to_owned(),
             NotificationKind::Expiring => t!(notifications.expires_soon).to_owned(),
-            NotificationKind::Escalated => self.escalated(),
-            NotificationKind::Decided | NotificationKind::Lapsed | NotificationKind::Commented => self.tells(),
+            NotificationKind::Escalated => self.escalated_sentence(),
+            NotificationKind::Decided | NotificationKind::Lapsed | NotificationKind::Commented => {
+                self.update_sentence()
+            }
         };
         match self.superseded_by {
             // The request can still be approved, although the newer one is preferred.
             Some(newer) if self.kind == NotificationKind::Waiting => {
-                t!(notifications.superseded, notification = says, newer)
+                t!(notifications.superseded, notification = message, newer)
             }
-            _ => says,
+            _ => message,
         }
     }
 
     /// Returns the event's effect on the request, as a phrase to follow its number: "was approved", "has failed". The
     /// phrase stays true whatever happens later. `None` if the notification isn't about a decision or a run.
-    pub fn fate(&self) -> Option<&'static str> {
-        let deed = match (self.handled, self.kind) {
+    pub fn outcome_phrase(&self) -> Option<&'static str> {
+        let event = match (self.handled, self.kind) {
             (Some(by), _) => by.filter(|_| !self.pending),
             (None, NotificationKind::Decided | NotificationKind::Lapsed) => self.deed,
             (None, _) => None,
         };
-        deed.and_then(|deed| fate(deed.happening))
+        event.and_then(|event| outcome_phrase(event.happening))
     }
 
     /// Returns the event's free text: a comment, a cancellation reason or the detail of a result. A rejection's reason
     /// is a review comment, so it's shown with the review instead.
     pub fn text(&self) -> Option<&str> {
-        self.quoted()?.text()
+        self.quoted_event()?.text()
     }
 
     /// Returns [`Self::text`] as plain text for quoting in an email.
-    pub fn written(&self) -> Option<String> {
-        let happening = self.quoted()?;
-        happening.text().map(|text| written(Some(happening.kind()), text))
+    pub fn plain_text(&self) -> Option<String> {
+        let happening = self.quoted_event()?;
+        happening.text().map(|text| to_plain_text(Some(happening.kind()), text))
     }
 
     /// Returns the event whose text the notification quotes.
-    fn quoted(&self) -> Option<&Happening> {
-        let deed = match (self.handled, self.kind) {
+    fn quoted_event(&self) -> Option<&Happening> {
+        let event = match (self.handled, self.kind) {
             (Some(by), _) => by,
             (None, NotificationKind::Commented | NotificationKind::Decided) => self.deed,
             (None, _) => None,
         };
-        deed.map(|deed| deed.happening)
+        event.map(|event| event.happening)
     }
 
-    fn waits(&self) -> String {
+    fn waiting_sentence(&self) -> String {
         match self.deed.map(|deed| (deed.actor, deed.happening)) {
             Some((_, Happening::RequestOpened { .. })) if self.own => t!(notifications.own_approval_needed).to_owned(),
             Some((actor, Happening::RequestOpened { triggered_by, .. })) => {
-                t!(notifications.approval_requested, actor, job = job(triggered_by.as_ref()))
+                t!(notifications.approval_requested, actor, job = triggered_by_suffix(triggered_by.as_ref()))
             }
             Some((_, Happening::RequestReopened { .. })) => t!(notifications.approval_lost).to_owned(),
             Some(("you", Happening::RequestNudged { .. })) => t!(notifications.nudged_others).to_owned(),
@@ -103,7 +105,7 @@ impl Notice<'_> {
         }
     }
 
-    fn escalated(&self) -> String {
+    fn escalated_sentence(&self) -> String {
         match self.deed.map(|deed| deed.happening) {
             Some(Happening::RequestEscalated { team, .. }) => {
                 t!(notifications.escalated_to_team, team = team.name)
@@ -112,48 +114,59 @@ impl Notice<'_> {
         }
     }
 
-    fn tells(&self) -> String {
-        let what = if self.own { t!(notifications.your_request) } else { t!(notifications.reviewed_request) };
-        let Some(Deed { actor, happening }) = self.deed else { return what.to_owned() };
+    fn update_sentence(&self) -> String {
+        let request_label = if self.own { t!(notifications.your_request) } else { t!(notifications.reviewed_request) };
+        let Some(AttributedEvent { actor, happening }) = self.deed else { return request_label.to_owned() };
         match happening {
-            Happening::RequestApproved { .. } => t!(notifications.approved, request = what),
-            Happening::RequestRejected => t!(notifications.rejected, request = what, actor),
-            Happening::RequestCancelled { .. } => t!(notifications.cancelled, request = what, actor),
-            Happening::RequestClaimed { executor: Some(of), .. } => {
-                t!(notifications.running_on_executor, request = what, place = of)
+            Happening::RequestApproved { .. } => t!(notifications.approved, request = request_label),
+            Happening::RequestRejected => t!(notifications.rejected, request = request_label, actor),
+            Happening::RequestCancelled { .. } => t!(notifications.cancelled, request = request_label, actor),
+            Happening::RequestClaimed { executor: Some(executor_name), .. } => {
+                t!(notifications.running_on_executor, request = request_label, place = executor_name)
             }
-            Happening::RequestClaimed { executor: None, .. } => t!(notifications.running, request = what, actor),
-            Happening::ClaimRefused { executor: Some(of), violations } => {
-                t!(notifications.sending_refused, request = what, place = of, violations = told(violations))
+            Happening::RequestClaimed { executor: None, .. } => {
+                t!(notifications.running, request = request_label, actor)
+            }
+            Happening::ClaimRefused { executor: Some(executor_name), violations } => {
+                t!(
+                    notifications.sending_refused,
+                    request = request_label,
+                    place = executor_name,
+                    violations = join_violations(violations)
+                )
             }
             Happening::ClaimRefused { executor: None, violations } => {
-                t!(notifications.claim_refused, request = what, violations = told(violations))
+                t!(notifications.claim_refused, request = request_label, violations = join_violations(violations))
             }
-            Happening::RequestSucceeded { executor: Some(of), .. } => {
-                t!(notifications.succeeded_on_executor, request = what, place = of)
+            Happening::RequestSucceeded { executor: Some(executor_name), .. } => {
+                t!(notifications.succeeded_on_executor, request = request_label, place = executor_name)
             }
-            Happening::RequestSucceeded { executor: None, .. } => t!(notifications.succeeded, request = what),
-            Happening::RequestFailed { executor: Some(of), given_up: Some(why), .. } => {
-                t!(notifications.given_up, request = what, actor, event = why.sentence(of))
+            Happening::RequestSucceeded { executor: None, .. } => t!(notifications.succeeded, request = request_label),
+            Happening::RequestFailed { executor: Some(executor_name), given_up: Some(why), .. } => {
+                t!(notifications.given_up, request = request_label, actor, event = why.sentence(executor_name))
             }
-            Happening::RequestFailed { executor: Some(of), .. } => {
-                t!(notifications.failed_on_executor, request = what, place = of)
+            Happening::RequestFailed { executor: Some(executor_name), .. } => {
+                t!(notifications.failed_on_executor, request = request_label, place = executor_name)
             }
-            Happening::RequestFailed { executor: None, .. } => t!(notifications.failed, request = what),
-            Happening::RequestExpired { approved: false, .. } => t!(notifications.expired_undecided, request = what),
+            Happening::RequestFailed { executor: None, .. } => t!(notifications.failed, request = request_label),
+            Happening::RequestExpired { approved: false, .. } => {
+                t!(notifications.expired_undecided, request = request_label)
+            }
             Happening::RequestExpired { session_over: true, .. } => {
-                t!(notifications.expired_with_session, request = what)
+                t!(notifications.expired_with_session, request = request_label)
             }
-            Happening::RequestExpired { approved: true, .. } => t!(notifications.expired_not_run, request = what),
-            Happening::RequestReopened { .. } => t!(notifications.reopened, request = what),
+            Happening::RequestExpired { approved: true, .. } => {
+                t!(notifications.expired_not_run, request = request_label)
+            }
+            Happening::RequestReopened { .. } => t!(notifications.reopened, request = request_label),
             Happening::RequestCommented { changes_requested: true, .. } => t!(notifications.changes_requested, actor),
             Happening::RequestCommented { .. } => t!(notifications.commented, actor),
             other => format!("{actor} {}", other.sentence()),
         }
     }
 
-    fn handled_by(&self, by: Option<Deed<'_>>) -> String {
-        let Some(Deed { actor, happening }) = by else {
+    fn handled_sentence(&self, by: Option<AttributedEvent<'_>>) -> String {
+        let Some(AttributedEvent { actor, happening }) = by else {
             return t!(notifications.not_needed_anymore).to_owned();
         };
         let did = match happening {
@@ -182,7 +195,7 @@ impl Notice<'_> {
 }
 
 /// Describes an event's effect on a request, such as "was approved".
-fn fate(happening: &Happening) -> Option<&'static str> {
+fn outcome_phrase(happening: &Happening) -> Option<&'static str> {
     let state = match happening {
         Happening::RequestApproved { basis: Basis::BreakGlass } => return Some(t!(notifications.was_let_through)),
         Happening::RequestApproved { .. } | Happening::RequestReviewed { verdict: Verdict::Approve, .. } => {
@@ -192,7 +205,7 @@ fn fate(happening: &Happening) -> Option<&'static str> {
         Happening::RequestSuperseded { .. } => return Some(t!(notifications.was_superseded)),
         Happening::ClaimRefused { .. } => return Some(t!(notifications.could_not_run)),
         Happening::RequestReviewed { verdict: Verdict::Reject, .. } => Some(StateName::Rejected),
-        other => other.kind().brings(),
+        other => other.kind().resulting_state(),
     };
     state.map(StateName::phrase)
 }

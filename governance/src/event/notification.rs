@@ -54,7 +54,7 @@ impl NotificationKind {
     }
 
     /// Returns a sentence that explains when this kind of notification is sent.
-    pub const fn says(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Waiting => t!(notifications.waiting_hint),
             Self::Escalated => t!(notifications.escalated_hint),
@@ -67,7 +67,7 @@ impl NotificationKind {
 
     /// Returns the kind of notification that an event causes, if any. `after` is the request's state after the
     /// operation.
-    pub(crate) fn of(event: &Event, after: StateName) -> Option<Self> {
+    pub(crate) fn for_event(event: &Event, after: StateName) -> Option<Self> {
         match event.happening.kind() {
             // A caller sees a refused claim directly, but no one sees Countersign's own claims. A refusal that also
             // removes the approval is reported as a lost approval instead. Countersign doesn't retry by itself, so no

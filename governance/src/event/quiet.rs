@@ -63,21 +63,21 @@ impl QuietHours {
         }
         // Step minute by minute, because a local day has no fixed length.
         let minute = at.duration_trunc(TimeDelta::minutes(1)).unwrap_or(at);
-        let mut minutes = (1..LONGEST).map(|minutes| minute + TimeDelta::minutes(minutes));
+        let mut minutes = (1..MAX_QUIET_MINUTES).map(|minutes| minute + TimeDelta::minutes(minutes));
         minutes.find(|minute| !self.contain(*minute))
     }
 }
 
 /// The search limit for the end of a quiet period. It exceeds a day because a clock change can skip the only non-quiet
 /// hour.
-const LONGEST: i64 = 3 * 24 * 60;
+const MAX_QUIET_MINUTES: i64 = 3 * 24 * 60;
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn hours(from: u8, to: u8, zone: Tz) -> QuietHours {
+    fn quiet_hours(from: u8, to: u8, zone: Tz) -> QuietHours {
         QuietHours::new("quietHours", from, to, zone).unwrap()
     }
 
@@ -86,8 +86,8 @@ mod tests {
     }
 
     #[test]
-    fn an_instant_waits_for_the_end_of_the_quiet_hours_in_which_it_lies() {
-        let night = hours(20, 8, Tz::Europe__Berlin);
+    fn until_returns_end_of_current_quiet_period() {
+        let night = quiet_hours(20, 8, Tz::Europe__Berlin);
         for (now, until) in [
             ("2026-01-07T12:00:00Z", None),
             ("2026-01-07T18:59:59Z", None),
@@ -98,28 +98,28 @@ mod tests {
         ] {
             assert_eq!(night.until(at(now)), until.map(at), "{now}");
         }
-        let siesta = hours(13, 15, Tz::Asia__Kathmandu);
+        let siesta = quiet_hours(13, 15, Tz::Asia__Kathmandu);
         assert_eq!(siesta.until(at("2026-01-07T07:15:00Z")), Some(at("2026-01-07T09:15:00Z")), "13:00, to 15:00");
         assert_eq!(siesta.until(at("2026-01-07T07:14:59Z")), None);
     }
 
     #[test]
-    fn where_the_clocks_skip_the_end_it_is_the_first_minute_after() {
+    fn skipped_end_hour_ends_at_next_non_quiet_minute() {
         // On 29 March 2026, Berlin skips the hour from 2 to 3.
-        let night = hours(22, 2, Tz::Europe__Berlin);
+        let night = quiet_hours(22, 2, Tz::Europe__Berlin);
         assert_eq!(night.until(at("2026-03-29T00:30:00Z")), Some(at("2026-03-29T01:00:00Z")));
         // The only non-quiet hour is skipped, so the period ends on the next day.
-        let all_but_one = hours(3, 2, Tz::Europe__Berlin);
+        let all_but_one = quiet_hours(3, 2, Tz::Europe__Berlin);
         assert_eq!(all_but_one.until(at("2026-03-29T00:30:00Z")), Some(at("2026-03-30T00:00:00Z")));
     }
 
     #[test]
-    fn where_the_end_comes_twice_it_is_the_first_one() {
+    fn repeated_end_hour_ends_at_first_occurrence() {
         // On 25 October 2026, the hour from 2 to 3 occurs twice in Berlin.
-        let night = hours(22, 2, Tz::Europe__Berlin);
+        let night = quiet_hours(22, 2, Tz::Europe__Berlin);
         assert_eq!(night.until(at("2026-10-24T23:30:00Z")), Some(at("2026-10-25T00:00:00Z")));
         assert_eq!(night.until(at("2026-10-25T01:10:00Z")), None, "the second time, too");
-        let longer = hours(22, 3, Tz::Europe__Berlin);
+        let longer = quiet_hours(22, 3, Tz::Europe__Berlin);
         assert_eq!(
             longer.until(at("2026-10-25T00:30:00Z")),
             Some(at("2026-10-25T02:00:00Z")),
@@ -128,19 +128,19 @@ mod tests {
     }
 
     #[test]
-    fn hours_that_cannot_be_are_refused() {
-        let no = |from: u8, to: u8| QuietHours::new("quietHours", from, to, Tz::UTC).unwrap_err();
-        assert_eq!(no(24, 8).of("quietHours.from"), Some("must be a full hour from 0 to 23"));
-        assert_eq!(no(20, 99).of("quietHours.to"), Some("must be a full hour from 0 to 23"));
-        assert_eq!(no(8, 8).of("quietHours.to"), Some("must differ from quietHours.from"));
+    fn invalid_hours_are_rejected() {
+        let errors_for = |from: u8, to: u8| QuietHours::new("quietHours", from, to, Tz::UTC).unwrap_err();
+        assert_eq!(errors_for(24, 8).message_for("quietHours.from"), Some("must be a full hour from 0 to 23"));
+        assert_eq!(errors_for(20, 99).message_for("quietHours.to"), Some("must be a full hour from 0 to 23"));
+        assert_eq!(errors_for(8, 8).message_for("quietHours.to"), Some("must differ from quietHours.from"));
     }
 
     proptest! {
         #[test]
-        fn quiet_hours_end_after_now_and_everything_before_is_quiet(
+        fn quiet_period_ends_in_the_future_at_a_boundary(
             from in 0..24_u8, length in 1..24_u8, zone in prop::sample::select(Tz::all().collect::<Vec<_>>()), now in 1_577_836_800..1_893_456_000_i64,
         ) {
-            let quiet = hours(from, (from + length) % 24, zone);
+            let quiet = quiet_hours(from, (from + length) % 24, zone);
             let now = Timestamp::from_timestamp(now, 0).unwrap();
             match quiet.until(now) {
                 None => prop_assert!(!quiet.contain(now)),

@@ -3,7 +3,7 @@
 use super::{DelegationRef, Happening, MemberRef, PolicyRef, TriggerRef};
 use crate::factor::Factor;
 use crate::gate::Gate;
-use crate::people::in_words;
+use crate::people::summarize_names;
 use crate::refusal::Violation;
 use crate::state::{Basis, Verdict};
 use crate::time::{day_in_words, duration_in_words, length_in_words};
@@ -15,9 +15,9 @@ impl Happening {
     pub fn sentence(&self) -> String {
         let fixed = match self {
             Self::RequestOpened { gate, policies, resubmission_of, triggered_by, .. } => {
-                let names = named(policies);
+                let names = join_policy_names(policies);
                 let again = resubmission_of.map(|number| t!(events.opened_again, number)).unwrap_or_default();
-                let job = job(triggered_by.as_ref());
+                let job = triggered_by_suffix(triggered_by.as_ref());
                 return match gate {
                     Gate::Pending => t!(events.opened_pending, again, job),
                     // If only a freeze was bypassed, the bypass event reports it.
@@ -59,23 +59,26 @@ impl Happening {
                 t!(events.expired_not_run)
             }
             Self::RequestReopened { violations } => {
-                return t!(events.reopened, violations = told(violations));
+                return t!(events.reopened, violations = join_violations(violations));
             }
             Self::RequestSuperseded { by } => {
                 return t!(events.superseded, newer = by);
             }
             Self::RequestNudged { members, count } => {
-                return t!(events.nudged, names = in_words(members.iter().map(|member| member.name.as_str()), *count));
+                return t!(
+                    events.nudged,
+                    names = summarize_names(members.iter().map(|member| member.name.as_str()), *count)
+                );
             }
             Self::RequestReminded { policies, count } => {
-                return t!(events.reminded, count = *count, policies = named(policies));
+                return t!(events.reminded, count = *count, policies = join_policy_names(policies));
             }
             Self::RequestEscalated { policies, team, count } => {
                 let nobody = if *count == 0 { t!(events.escalated_to_no_one) } else { "" };
-                return t!(events.escalated, team = team.name, no_one = nobody, policies = named(policies));
+                return t!(events.escalated, team = team.name, no_one = nobody, policies = join_policy_names(policies));
             }
             Self::RequestReevaluated { policies, dropped, unconfirmed } => {
-                return reevaluated(policies, dropped, unconfirmed);
+                return describe_reevaluation(policies, dropped, unconfirmed);
             }
             Self::RequestResumed => t!(events.resumed),
             Self::OlderAllowed { newer } => {
@@ -86,10 +89,10 @@ impl Happening {
                 return t!(events.sent_to_executor, place = executor);
             }
             Self::ClaimRefused { violations, executor: None } => {
-                return t!(events.claim_refused, violations = told(violations));
+                return t!(events.claim_refused, violations = join_violations(violations));
             }
             Self::ClaimRefused { violations, executor: Some(executor) } => {
-                return t!(events.sending_refused, place = executor, violations = told(violations));
+                return t!(events.sending_refused, place = executor, violations = join_violations(violations));
             }
             Self::RequestSucceeded { .. } => t!(events.succeeded),
             Self::RequestFailed { executor: Some(executor), given_up: Some(why), .. } => {
@@ -100,7 +103,7 @@ impl Happening {
                 let actions = actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
                 return t!(events.break_glass_started, actions, scope);
             }
-            Self::BreakGlassBypassed { policies, freezes, .. } => return bypassed(policies, freezes),
+            Self::BreakGlassBypassed { policies, freezes, .. } => return describe_bypass(policies, freezes),
             Self::BreakGlassRevoked { seconds, .. } => {
                 return t!(events.break_glass_ended, duration = duration_in_words(TimeDelta::seconds(*seconds)));
             }
@@ -165,8 +168,12 @@ impl Happening {
             Self::PasswordLinkCreated { name, .. } => {
                 return t!(events.password_link_created, name);
             }
-            Self::FactorAdded { factor, name } => return t!(events.factor_added, device = device(*factor, name)),
-            Self::FactorRemoved { factor, name } => return t!(events.factor_removed, device = device(*factor, name)),
+            Self::FactorAdded { factor, name } => {
+                return t!(events.factor_added, device = describe_factor(*factor, name));
+            }
+            Self::FactorRemoved { factor, name } => {
+                return t!(events.factor_removed, device = describe_factor(*factor, name));
+            }
             Self::RecoveryCodeUsed { left } => return t!(events.recovery_code_used, count = *left),
             Self::RecoveryCodesRenewed => t!(events.recovery_codes_renewed),
             Self::MemberErased { texts: false, .. } => t!(events.member_erased),
@@ -198,7 +205,9 @@ impl Happening {
             Self::TeamDeleted => t!(events.team_deleted),
             Self::OrgRoleDeleted => t!(events.org_role_deleted),
             Self::TokenIssued { scopes } => return t!(events.token_created, scopes = scopes.join(", ")),
-            Self::TokenRotated { previous_hours } => return rotated(t!(events.secret_of_token), *previous_hours),
+            Self::TokenRotated { previous_hours } => {
+                return describe_rotation(t!(events.secret_of_token), *previous_hours);
+            }
             Self::TokenRevoked => t!(events.token_revoked),
             Self::ServiceAccountCreated { scopes } => {
                 return t!(events.service_account_created, scopes = scopes.join(", "));
@@ -209,7 +218,7 @@ impl Happening {
             }
             Self::WebhookDeleted => t!(events.webhook_deleted),
             Self::WebhookSecretRotated { previous_hours } => {
-                return rotated(t!(events.secret_of_webhook), *previous_hours);
+                return describe_rotation(t!(events.secret_of_webhook), *previous_hours);
             }
             Self::ExecutorCreated { host, actions } => {
                 let what =
@@ -218,7 +227,7 @@ impl Happening {
             }
             Self::ExecutorDeleted => t!(events.executor_deleted),
             Self::ExecutorSecretRotated { previous_hours } => {
-                return rotated(t!(events.secret_of_executor), *previous_hours);
+                return describe_rotation(t!(events.secret_of_executor), *previous_hours);
             }
             Self::WebhookDisabled { says } => return t!(events.webhook_disabled, reason = says),
             Self::OrganizationCreated => t!(events.organization_created),
@@ -241,10 +250,12 @@ impl Happening {
 
     /// Returns the actor's name for an event that no member caused: the executor that reported a result ("The executor
     /// of project api"), the identity provider that synced groups, the server's administrator, or Countersign itself.
-    pub fn doer(&self) -> String {
+    pub fn system_actor_name(&self) -> String {
         match self {
-            Self::RequestSucceeded { executor: Some(of), .. }
-            | Self::RequestFailed { executor: Some(of), given_up: None, .. } => t!(events.actor_executor, place = of),
+            Self::RequestSucceeded { executor: Some(executor_name), .. }
+            | Self::RequestFailed { executor: Some(executor_name), given_up: None, .. } => {
+                t!(events.actor_executor, place = executor_name)
+            }
             Self::BindingRemoved { by_administrator: true, .. }
             | Self::PasswordLinkCreated { by_administrator: true, .. }
             | Self::FactorRemoved { .. }
@@ -282,13 +293,13 @@ impl Happening {
 }
 
 /// Returns the suffix that names who started the requesting job: " for a job that Bo started".
-pub(super) fn job(triggered_by: Option<&TriggerRef>) -> String {
+pub(super) fn triggered_by_suffix(triggered_by: Option<&TriggerRef>) -> String {
     let name = triggered_by.map(|by| if by.name.is_empty() { t!(events.unknown_person) } else { &by.name });
     name.map(|name| t!(events.for_job, name)).unwrap_or_default()
 }
 
 /// Describes a second factor: "the passkey Laptop", or "an authenticator app" if it has its default name.
-fn device(factor: Factor, name: &str) -> String {
+fn describe_factor(factor: Factor, name: &str) -> String {
     let kind = factor.name();
     match factor {
         _ if !name.eq_ignore_ascii_case(kind) => t!(events.device_named, kind, name),
@@ -297,44 +308,48 @@ fn device(factor: Factor, name: &str) -> String {
     }
 }
 
-fn rotated(whose: &str, previous_hours: u32) -> String {
+fn describe_rotation(secret_owner: &str, previous_hours: u32) -> String {
     if previous_hours == 0 {
-        return t!(events.rotated_at_once, owner = whose);
+        return t!(events.rotated_at_once, owner = secret_owner);
     }
     let hours = length_in_words(TimeDelta::hours(previous_hours.into()));
-    t!(events.rotated_with_overlap, owner = whose, duration = hours)
+    t!(events.rotated_with_overlap, owner = secret_owner, duration = hours)
 }
 
-fn named(policies: &[PolicyRef]) -> String {
+fn join_policy_names(policies: &[PolicyRef]) -> String {
     policies.iter().map(|policy| policy.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-fn reevaluated(policies: &[PolicyRef], dropped: &[PolicyRef], unconfirmed: &[MemberRef]) -> String {
+fn describe_reevaluation(policies: &[PolicyRef], dropped: &[PolicyRef], unconfirmed: &[MemberRef]) -> String {
     let newer =
         policies.iter().map(|policy| t!(events.version_applies, version = policy.version, policy = policy.name));
-    let freed = dropped.iter().map(|policy| t!(events.no_longer_applies, policy = policy.name));
-    let again = unconfirmed.iter().map(|member| t!(events.must_approve_again, name = member.name));
-    t!(events.reevaluated, changes = newer.chain(freed).chain(again).collect::<Vec<_>>().join(", "))
+    let no_longer_applying = dropped.iter().map(|policy| t!(events.no_longer_applies, policy = policy.name));
+    let must_reapprove = unconfirmed.iter().map(|member| t!(events.must_approve_again, name = member.name));
+    t!(
+        events.reevaluated,
+        changes = newer.chain(no_longer_applying).chain(must_reapprove).collect::<Vec<_>>().join(", ")
+    )
 }
 
 /// Lists the checks that break-glass skipped: "skipped Production (version 2), the freeze of production".
-pub(crate) fn bypassed<'a>(
+pub(crate) fn describe_bypass<'a>(
     policies: impl IntoIterator<Item = &'a PolicyRef>,
     freezes: impl IntoIterator<Item = &'a String>,
 ) -> String {
     let policies =
         policies.into_iter().map(|policy| t!(events.skipped_policy, policy = policy.name, version = policy.version));
-    let freezes = freezes.into_iter().map(|freeze| t!(events.skipped_freeze, environment = frozen(freeze).0));
+    let freezes =
+        freezes.into_iter().map(|freeze| t!(events.skipped_freeze, environment = parse_freeze_message(freeze).0));
     t!(events.skipped, checks = policies.chain(freezes).collect::<Vec<_>>().join(", "))
 }
 
 /// Splits a freeze message ("production is frozen: Quarter end") into the environment and the reason.
-pub fn frozen(freeze: &str) -> (&str, Option<&str>) {
-    let (environment, because) = freeze.split_once(" is frozen").unwrap_or((freeze, ""));
-    (environment, because.strip_prefix(": "))
+pub fn parse_freeze_message(freeze: &str) -> (&str, Option<&str>) {
+    let (environment, reason) = freeze.split_once(" is frozen").unwrap_or((freeze, ""));
+    (environment, reason.strip_prefix(": "))
 }
 
 /// Joins the violations' messages into one line.
-pub(super) fn told(violations: &[Violation]) -> String {
+pub(super) fn join_violations(violations: &[Violation]) -> String {
     violations.iter().map(|violation| violation.message.as_str()).collect::<Vec<_>>().join("; ")
 }

@@ -11,11 +11,14 @@
 //!   is never sent again, so nothing runs twice.
 //! - A final report is accepted once. Reports after that, or after a deadline, change nothing.
 
-mod charge;
-mod course;
+mod progress;
+mod routing;
 
-pub use charge::{Charge, in_charge};
-pub use course::{
-    ACKNOWLEDGED_WITHIN, Answered, CalledBack, Course, ExecutionState, GivenUp, LIMIT_DEFAULT, LIMIT_MINUTES, Report,
-    Spent,
+pub use progress::{
+    ACKNOWLEDGEMENT_TIMEOUT, DEFAULT_LIMIT_MINUTES, ExecutionClosed, ExecutionProgress, ExecutionState, GiveUpReason,
+    LIMIT_MINUTES, Report, ReportEffect, SendAttemptResult,
 };
+pub use routing::{ExecutorRoute, find_executor};
+
+#[allow(deprecated)]
+pub use crate::deprecated::execution::*;

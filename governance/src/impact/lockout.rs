@@ -7,7 +7,7 @@
 use super::{Impact, PolicyImpact};
 use crate::Timestamp;
 use crate::action::Action;
-use crate::evaluation::Supply;
+use crate::evaluation::ApproverPool;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
 use crate::people::Roster;
@@ -18,11 +18,11 @@ use crate::resources::Target;
 use crate::zone::Tz;
 
 /// The number of days to check. Eight days cover every hour of the week, whatever the current time is.
-const DAYS: u32 = 8;
+const LOOKAHEAD_DAYS: u32 = 8;
 
 /// The audience of a lockout warning, which determines when one is raised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reader {
+pub enum LockoutAudience {
     /// A person, who is warned about every lockout.
     Person,
     /// A program, which can't answer an unexpected prompt. It's warned only about a total lockout, in which it's
@@ -32,17 +32,20 @@ pub enum Reader {
 
 /// Returns the new lockouts that the policies `after` would cause. Scans all members for each changed policy that
 /// protects policy changes or break-glass.
-pub fn lockout(before: &Facts, after: &PolicySet, reader: Reader, now: Timestamp) -> Impact {
-    let later = Facts { policies: after.clone().into(), ..before.clone() };
+pub fn lockout(before: &Facts, after: &PolicySet, audience: LockoutAudience, now: Timestamp) -> Impact {
+    let facts_after = Facts { policies: after.clone().into(), ..before.clone() };
     let mut policies: Vec<PolicyImpact> = Vec::new();
     for policy in after.policies.iter().filter(|policy| differs(policy.id, &before.policies, after)) {
-        let Some(stuck) = Stuck::of(policy, &later, now) else { continue };
-        let earlier = before.policies.policy(policy.id).and_then(|policy| Stuck::of(policy, before, now));
-        if !earlier.is_some_and(|earlier| earlier.holds(&stuck)) {
-            policies.push(stuck.told());
+        let Some(locking) = LockingPolicy::detect(policy, &facts_after, now) else { continue };
+        let earlier = before.policies.policy(policy.id).and_then(|policy| LockingPolicy::detect(policy, before, now));
+        if !earlier.is_some_and(|earlier| earlier.covers(&locking)) {
+            policies.push(locking.to_impact());
         }
     }
-    if policies.is_empty() || (reader == Reader::Program && (no_way_out(before, now) || !no_way_out(&later, now))) {
+    if policies.is_empty()
+        || (audience == LockoutAudience::Program
+            && (has_total_lockout(before, now) || !has_total_lockout(&facts_after, now)))
+    {
         return Impact::default();
     }
     policies.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
@@ -55,48 +58,56 @@ fn differs(id: TemplateId, one: &PolicySet, other: &PolicySet) -> bool {
 }
 
 /// A policy that requires an approval no one can give, with the actions that it blocks.
-struct Stuck<'a> {
+struct LockingPolicy<'a> {
     policy: &'a Policy,
     /// Whether the policy blocks its own removal and all changes to itself.
-    changes: bool,
-    break_glass: bool,
+    blocks_changes: bool,
+    blocks_break_glass: bool,
     /// The periods within [`LOOKAHEAD_DAYS`] in which the policy applies.
     spans: Vec<Span>,
     zone: Tz,
     /// The requirements that can't be met.
-    why: Vec<String>,
+    reasons: Vec<String>,
 }
 
-impl<'a> Stuck<'a> {
-    fn of(policy: &'a Policy, facts: &'a Facts, now: Timestamp) -> Option<Self> {
-        let changes = gates_its_removal(policy, facts);
-        let break_glass = gates(policy, Action::BreakGlassInitiate, &Target::ORGANIZATION, facts);
+impl<'a> LockingPolicy<'a> {
+    fn detect(policy: &'a Policy, facts: &'a Facts, now: Timestamp) -> Option<Self> {
+        let changes = protects_own_removal(policy, facts);
+        let break_glass = is_enforced_for(policy, Action::BreakGlassInitiate, &Target::ORGANIZATION, facts);
         if !changes && !break_glass {
             return None;
         }
-        let supply = Supply::new(policy, &facts.roster);
-        let missing = |action, gated: bool| if gated { in_vain(&supply, action, &facts.roster) } else { None };
+        let pool = ApproverPool::new(policy, &facts.roster);
+        let missing =
+            |action, gated: bool| if gated { unapprovable_reasons(&pool, action, &facts.roster) } else { None };
         let (change, start) =
             (missing(Action::EnvironmentPolicyUpdate, changes), missing(Action::BreakGlassInitiate, break_glass));
         let (changes, break_glass) = (change.is_some(), start.is_some());
         let (conditions, zone) = (&policy.template.conditions, facts.settings.timezone);
         let why = change.or(start)?;
-        let spans = next_days(conditions, now, DAYS, zone, &ZoneDatabase);
-        let stuck = Self { policy, changes, break_glass, spans, zone: conditions.zone(zone), why };
-        (!stuck.spans.is_empty()).then_some(stuck)
+        let spans = next_days(conditions, now, LOOKAHEAD_DAYS, zone, &ZoneDatabase);
+        let locking = Self {
+            policy,
+            blocks_changes: changes,
+            blocks_break_glass: break_glass,
+            spans,
+            zone: conditions.zone(zone),
+            reasons: why,
+        };
+        (!locking.spans.is_empty()).then_some(locking)
     }
 
     /// Whether this lockout includes everything that another version of the policy blocks, at all the same times.
-    fn holds(&self, other: &Stuck<'_>) -> bool {
+    fn covers(&self, other: &LockingPolicy<'_>) -> bool {
         let within = |span: &Span| self.spans.iter().any(|own| own.from.at <= span.from.at && span.to.at <= own.to.at);
         self.policy.id == other.policy.id
-            && self.changes >= other.changes
-            && self.break_glass >= other.break_glass
+            && self.blocks_changes >= other.blocks_changes
+            && self.blocks_break_glass >= other.blocks_break_glass
             && other.spans.iter().all(within)
     }
 
-    fn told(&self) -> PolicyImpact {
-        let what = match (self.changes, self.break_glass) {
+    fn to_impact(&self) -> PolicyImpact {
+        let what = match (self.blocks_changes, self.blocks_break_glass) {
             (true, true) => t!(impact.locked_policy_and_break_glass),
             (true, false) => t!(impact.locked_policy),
             (false, _) => t!(impact.locked_break_glass),
@@ -112,35 +123,35 @@ impl<'a> Stuck<'a> {
             Some(span) if !always(span) => until(span),
             _ => t!(impact.until_more_approvers).to_owned(),
         };
-        let says = t!(impact.lockout, what, when);
-        let reasons = std::iter::once(says).chain(self.why.iter().cloned()).collect();
+        let message = t!(impact.lockout, what, when);
+        let reasons = std::iter::once(message).chain(self.reasons.iter().cloned()).collect();
         PolicyImpact { id: self.policy.id, name: self.policy.template.name.clone(), reasons }
     }
 }
 
 /// Whether there's a time at which both changing policies and starting break-glass are impossible.
-fn no_way_out(facts: &Facts, now: Timestamp) -> bool {
+fn has_total_lockout(facts: &Facts, now: Timestamp) -> bool {
     let (mut changes, mut starts): (Vec<Span>, Vec<Span>) = Default::default();
     for policy in &facts.policies.policies {
-        let Some(stuck) = Stuck::of(policy, facts, now) else { continue };
-        if stuck.changes {
-            changes.extend_from_slice(&stuck.spans);
+        let Some(locking) = LockingPolicy::detect(policy, facts, now) else { continue };
+        if locking.blocks_changes {
+            changes.extend_from_slice(&locking.spans);
         }
-        if stuck.break_glass {
-            starts.extend_from_slice(&stuck.spans);
+        if locking.blocks_break_glass {
+            starts.extend_from_slice(&locking.spans);
         }
     }
-    let meet = |a: &Span, b: &Span| a.from.at < b.to.at && b.from.at < a.to.at;
-    changes.iter().any(|change| starts.iter().any(|start| meet(change, start)))
+    let overlap = |a: &Span, b: &Span| a.from.at < b.to.at && b.from.at < a.to.at;
+    changes.iter().any(|change| starts.iter().any(|start| overlap(change, start)))
 }
 
 /// Explains why no one's request for the action could be approved. Returns `None` if someone's could, or if no one can
 /// request the action.
-fn in_vain(supply: &Supply<'_>, action: Action, roster: &Roster) -> Option<Vec<String>> {
-    let askers = roster.members().map(|member| member.id).filter(|id| roster.may_ask_for(*id, action));
+fn unapprovable_reasons(pool: &ApproverPool<'_>, action: Action, roster: &Roster) -> Option<Vec<String>> {
+    let requesters = roster.members().map(|member| member.id).filter(|id| roster.can_request(*id, action));
     let mut first = None;
-    for asker in askers {
-        let missing = supply.reasons(Some(asker));
+    for requester in requesters {
+        let missing = pool.reasons(Some(requester));
         if missing.is_empty() {
             return None;
         }
@@ -150,18 +161,19 @@ fn in_vain(supply: &Supply<'_>, action: Action, roster: &Roster) -> Option<Vec<S
 }
 
 /// Whether the policy applies to changes of itself.
-fn gates_its_removal(policy: &Policy, facts: &Facts) -> bool {
+fn protects_own_removal(policy: &Policy, facts: &Facts) -> bool {
     policy.template.protects(Action::EnvironmentPolicyUpdate)
         && ChangeSet::from(Change::Archive { policy: policy.id })
-            .touches(facts)
+            .affected_targets(facts)
             .iter()
-            .any(|target| gates(policy, Action::EnvironmentPolicyUpdate, target, facts))
+            .any(|target| is_enforced_for(policy, Action::EnvironmentPolicyUpdate, target, facts))
 }
 
 /// Whether the policy is enforced for an action on a target, ignoring time conditions.
-fn gates(policy: &Policy, action: Action, target: &Target, facts: &Facts) -> bool {
-    let here = |binding: &Binding| binding.mode == Mode::Enforce && binding.place.holds(target, &facts.directory);
+fn is_enforced_for(policy: &Policy, action: Action, target: &Target, facts: &Facts) -> bool {
+    let here =
+        |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, &facts.directory);
     policy.template.protects(action)
-        && policy.template.conditions.hold_for(target, &facts.directory)
+        && policy.template.conditions.matches_target(target, &facts.directory)
         && facts.policies.bindings_of(policy.id).any(here)
 }

@@ -2,11 +2,11 @@
 
 mod lockout;
 
-pub use lockout::{Reader, lockout};
+pub use lockout::{LockoutAudience, lockout};
 
 use crate::Timestamp;
-use crate::evaluation::Supply;
-use crate::evaluation::feasibility::{in_vain, newly_impossible};
+use crate::evaluation::ApproverPool;
+use crate::evaluation::feasibility::{blocked_requesters_among, describe_blocked_requesters};
 use crate::ids::{MemberId, RequestId, TemplateId};
 use crate::payload::Digest;
 use crate::people::{Member, Requesters, Roster};
@@ -106,7 +106,7 @@ impl Impact {
     }
 
     /// Returns a short summary of the impact.
-    pub fn says(&self) -> String {
+    pub fn summary(&self) -> String {
         if self.blocks() || self.members.is_empty() {
             return t!(impact.blocks_approvals).to_owned();
         }
@@ -125,13 +125,13 @@ impl Impact {
         self.policies.iter().for_each(|policy| line("policy", &format!("{:?}", policy.name), &policy.reasons));
         self.requests.iter().for_each(|request| line("request", &request.id, &request.reasons));
         self.members.iter().for_each(|member| line("member", &member.id, &member.changes));
-        Digest::of(text)
+        Digest::compute(text)
     }
 }
 
 /// Whether `after` deactivates a member, removes one from a team or role, or removes a permission from a role. Other
 /// changes can't block anything, because more approvers never make a policy unsatisfiable.
-pub fn takes(before: &Roster, after: &Roster) -> bool {
+pub fn reduces_access(before: &Roster, after: &Roster) -> bool {
     let member_loses = before.members().any(|old| {
         let new = after.member(old.id);
         !new.is_some_and(|new| {
@@ -152,10 +152,10 @@ pub fn takes(before: &Roster, after: &Roster) -> bool {
 pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Request]) -> Impact {
     let enforced = set.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
     let enforced: BTreeSet<TemplateId> = enforced.map(|binding| binding.policy).collect();
-    let (mut old, mut new) = (Blocked::by(before), Blocked::by(after));
+    let (mut old, mut new) = (BlockedPolicies::new(before), BlockedPolicies::new(after));
     let mut policies: Vec<PolicyImpact> = Vec::new();
     for policy in set.policies.iter().filter(|policy| enforced.contains(&policy.id)) {
-        let reasons = policy_reasons(old.judged(policy), new.judged(policy), after);
+        let reasons = newly_blocked_reasons(old.analysis(policy), new.analysis(policy), after);
         if !reasons.is_empty() {
             policies.push(PolicyImpact { id: policy.id, name: policy.template.name.clone(), reasons });
         }
@@ -164,15 +164,15 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
 
     let mut impossible = Vec::new();
     for request in requests.iter().filter(|request| request.state.name() == StateName::Pending) {
-        let (mut was, mut reasons) = (true, Vec::new());
+        let (mut was_approvable, mut reasons) = (true, Vec::new());
         for matched in request.enforced() {
             let policy = &matched.policy;
-            was &= !old.has(policy, request.requesters());
+            was_approvable &= !old.is_blocked(policy, request.requesters());
             let name = &policy.template.name;
-            let found = new.judged(policy).reasons(request.requesters());
-            reasons.extend(found.iter().map(|reason| format!("{name} {reason}")));
+            let new_reasons = new.analysis(policy).reasons(request.requesters());
+            reasons.extend(new_reasons.iter().map(|reason| format!("{name} {reason}")));
         }
-        if was && !reasons.is_empty() {
+        if was_approvable && !reasons.is_empty() {
             let (id, number, subject) = (request.id, request.number, request.subject());
             impossible.push(RequestImpact { id, number, subject, reasons });
         }
@@ -183,8 +183,8 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
 
 /// Returns the approved requests whose approvals suffice with the roster `before`, but not with `after`.
 /// [`Request::reopen`] sets them back to pending.
-pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<ReopenedRequest> {
-    let mut blocked = Blocked::by(after);
+pub fn reopened_requests(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<ReopenedRequest> {
+    let mut blocked = BlockedPolicies::new(after);
     let mut found = Vec::new();
     for request in requests {
         let rests_on_approvals = request.state.name() == StateName::Approved && request.session.is_none();
@@ -193,9 +193,9 @@ pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<Re
         }
         let mut needs = Vec::new();
         for (matched, verdict) in request.enforced().zip(request.verdicts(after)) {
-            let Some(missing) = verdict.needs(&matched.policy, after) else { continue };
+            let Some(missing) = verdict.describe_missing(&matched.policy, after) else { continue };
             let policy = &matched.policy.template.name;
-            needs.push(if blocked.has(&matched.policy, request.requesters()) {
+            needs.push(if blocked.is_blocked(&matched.policy, request.requesters()) {
                 t!(impact.would_need_in_vain, policy, missing)
             } else {
                 t!(impact.would_need, policy, missing)
@@ -206,63 +206,66 @@ pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<Re
     found
 }
 
-/// Returns the requests of a break-glass session that [`Request::lose_session`] would expire if the session ended now.
-pub fn expiring(requests: Vec<Request>, now: Timestamp) -> Vec<ExpiringRequest> {
+/// Returns the requests of a break-glass session that [`Request::expire_with_session`] would expire if the session ended now.
+pub fn expiring_requests(requests: Vec<Request>, now: Timestamp) -> Vec<ExpiringRequest> {
     let approved = requests.into_iter().filter(|request| request.state_at(now) == StateName::Approved);
-    let lost = approved.filter_map(|request| request.lose_session(now));
+    let lost = approved.filter_map(|request| request.expire_with_session(now));
     lost.map(|lost| ExpiringRequest { id: lost.request.id, subject: lost.request.subject() }).collect()
 }
 
 /// A cache of which policies are unsatisfiable with a given roster. Fast enough to filter thousands of requests down to
 /// the few that [`impact`] needs.
-pub struct Blocked<'a> {
+pub struct BlockedPolicies<'a> {
     roster: &'a Roster,
-    versions: BTreeMap<(TemplateId, u32), Judged<'a>>,
+    versions: BTreeMap<(TemplateId, u32), VersionAnalysis<'a>>,
 }
 
-impl<'a> Blocked<'a> {
-    pub fn by(roster: &'a Roster) -> Self {
+impl<'a> BlockedPolicies<'a> {
+    pub fn new(roster: &'a Roster) -> Self {
         Self { roster, versions: BTreeMap::new() }
     }
 
     /// Whether no one could satisfy the policy for a request by these requesters.
-    pub fn has(&mut self, policy: &'a Policy, requesters: Requesters) -> bool {
-        !self.judged(policy).reasons(requesters).is_empty()
+    pub fn is_blocked(&mut self, policy: &'a Policy, requesters: Requesters) -> bool {
+        !self.analysis(policy).reasons(requesters).is_empty()
     }
 
     /// Returns the cached analysis of a policy version. Versions are immutable, so all requests can share it.
-    fn judged(&mut self, policy: &'a Policy) -> &mut Judged<'a> {
+    fn analysis(&mut self, policy: &'a Policy) -> &mut VersionAnalysis<'a> {
         let roster = self.roster;
-        self.versions.entry((policy.id, policy.version)).or_insert_with(|| Judged::new(policy, roster))
+        self.versions.entry((policy.id, policy.version)).or_insert_with(|| VersionAnalysis::new(policy, roster))
     }
 }
 
 /// The approver pool of one policy version, with cached results for each set of requesters.
-struct Judged<'a> {
-    supply: Supply<'a>,
-    answers: BTreeMap<Requesters, Vec<String>>,
+struct VersionAnalysis<'a> {
+    pool: ApproverPool<'a>,
+    cached_reasons: BTreeMap<Requesters, Vec<String>>,
 }
 
-impl<'a> Judged<'a> {
+impl<'a> VersionAnalysis<'a> {
     fn new(policy: &'a Policy, roster: &'a Roster) -> Self {
-        Self { supply: Supply::new(policy, roster), answers: BTreeMap::new() }
+        Self { pool: ApproverPool::new(policy, roster), cached_reasons: BTreeMap::new() }
     }
 
     /// Explains why no one could approve a request by these requesters. Requesters who don't shrink the pool share one
     /// cache entry.
     fn reasons(&mut self, requester: Requesters) -> &[String] {
-        let Self { supply, answers } = self;
-        let left_out = requester.filter(|id| !supply.leaves_nobody_out(id));
+        let Self { pool: supply, cached_reasons: answers } = self;
+        let left_out = requester.filter(|id| !supply.excludes_no_one(id));
         answers.entry(left_out).or_insert_with(|| supply.reasons(left_out))
     }
 }
 
-fn policy_reasons(old: &Judged<'_>, new: &Judged<'_>, after: &Roster) -> Vec<String> {
-    let (old, new) = (&old.supply, &new.supply);
+fn newly_blocked_reasons(old: &VersionAnalysis<'_>, new: &VersionAnalysis<'_>, after: &Roster) -> Vec<String> {
+    let (old, new) = (&old.pool, &new.pool);
     let in_general = new.reasons(None);
     if !in_general.is_empty() {
         return if old.reasons(None).is_empty() { in_general } else { Vec::new() };
     }
     let possible = |requester| old.reasons(Some(requester)).is_empty();
-    in_vain(&newly_impossible(new, after, possible), after)
+    describe_blocked_requesters(&blocked_requesters_among(new, after, possible), after)
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::impact::*;

@@ -1,6 +1,6 @@
 //! Request statistics for one day, which can be merged across days.
 
-use super::story::{End, Ended};
+use super::history::{FinishedWait, WaitOutcome};
 use super::{Histogram, QUICK_SECONDS};
 use crate::ids::{MemberId, ProjectId, TeamId, TemplateId};
 use crate::people::Roster;
@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of requester-approver pairs stored per day. Pairs with the most approvals are kept.
-const PAIRS_KEPT: usize = 300;
+const MAX_PAIRS_PER_DAY: usize = 300;
 
 /// The minimum number of approvals for a pattern to be reported.
-const PATTERN: u64 = 3;
+const MIN_PATTERN_APPROVALS: u64 = 3;
 
 /// Histograms of how long requests waited.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,7 +25,7 @@ pub struct Waits {
 }
 
 impl Waits {
-    fn add(&mut self, ended: &Ended) {
+    fn add(&mut self, ended: &FinishedWait) {
         if let Some(seconds) = ended.first_review {
             self.review.add(seconds);
         }
@@ -41,7 +41,7 @@ impl Waits {
 /// One member's request and approval counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Person {
+pub struct MemberCounts {
     /// The number of the member's own requests that were approved.
     pub requests: u64,
     /// The number of approvals that the member gave to other people's requests that ended up approved.
@@ -55,21 +55,21 @@ pub struct Person {
 #[serde(default)]
 pub struct Counts {
     /// The number of requests for each way of ending.
-    pub ends: BTreeMap<End, u64>,
+    pub ends: BTreeMap<WaitOutcome, u64>,
     /// The waiting times of all decided requests.
     pub all: Waits,
     pub projects: BTreeMap<ProjectId, Waits>,
     pub policies: BTreeMap<TemplateId, Waits>,
     /// The waiting times, grouped by the reviewers' teams.
     pub teams: BTreeMap<TeamId, Waits>,
-    pub people: BTreeMap<MemberId, Person>,
+    pub people: BTreeMap<MemberId, MemberCounts>,
     /// For each requester, how many of their requests each approver approved.
     pub pairs: BTreeMap<MemberId, BTreeMap<MemberId, u64>>,
 }
 
 /// A member who approved requests within seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Quick {
+pub struct QuickApprover {
     pub member: MemberId,
     pub quick: u64,
     pub approvals: u64,
@@ -77,7 +77,7 @@ pub struct Quick {
 
 /// Two members who approved most of each other's requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Pair {
+pub struct MutualApprovers {
     /// For each member: their ID, the number of their approved requests, and how many of those the other member
     /// approved.
     pub sides: [(MemberId, u64, u64); 2],
@@ -85,9 +85,9 @@ pub struct Pair {
 
 impl Counts {
     /// Adds a finished request to the statistics.
-    pub fn add(&mut self, ended: &Ended, roster: &Roster) {
+    pub fn add(&mut self, ended: &FinishedWait, roster: &Roster) {
         *self.ends.entry(ended.end).or_default() += 1;
-        if !ended.end.decided() {
+        if !ended.end.is_decision() {
             return;
         }
         self.all.add(ended);
@@ -100,12 +100,12 @@ impl Counts {
         for team in teams(ended, roster) {
             self.teams.entry(team).or_default().add(ended);
         }
-        if ended.end == End::Approved {
+        if ended.end == WaitOutcome::Approved {
             self.add_people(ended);
         }
     }
 
-    fn add_people(&mut self, ended: &Ended) {
+    fn add_people(&mut self, ended: &FinishedWait) {
         if let Some(requester) = ended.requester {
             self.people.entry(requester).or_default().requests += 1;
         }
@@ -124,73 +124,75 @@ impl Counts {
             *self.ends.entry(*end).or_default() += count;
         }
         self.all.merge(&other.all);
-        merge(&mut self.projects, &other.projects);
-        merge(&mut self.policies, &other.policies);
-        merge(&mut self.teams, &other.teams);
-        for (member, theirs) in &other.people {
+        merge_waits(&mut self.projects, &other.projects);
+        merge_waits(&mut self.policies, &other.policies);
+        merge_waits(&mut self.teams, &other.teams);
+        for (member, other_counts) in &other.people {
             let person = self.people.entry(*member).or_default();
-            person.requests += theirs.requests;
-            person.approvals += theirs.approvals;
-            person.quick += theirs.quick;
+            person.requests += other_counts.requests;
+            person.approvals += other_counts.approvals;
+            person.quick += other_counts.quick;
         }
         for (requester, approvers) in &other.pairs {
-            let ours = self.pairs.entry(*requester).or_default();
+            let own_counts = self.pairs.entry(*requester).or_default();
             for (approver, count) in approvers {
-                *ours.entry(*approver).or_default() += count;
+                *own_counts.entry(*approver).or_default() += count;
             }
         }
     }
 
     /// Drops the rarest pairs above [`MAX_PAIRS_PER_DAY`], to limit the stored size of a day.
-    pub fn keep_few_pairs(&mut self) {
+    pub fn truncate_pairs(&mut self) {
         let mut counts: Vec<u64> = self.pairs.values().flat_map(|approvers| approvers.values().copied()).collect();
-        if counts.len() <= PAIRS_KEPT {
+        if counts.len() <= MAX_PAIRS_PER_DAY {
             return;
         }
         counts.sort_unstable_by(|a, b| b.cmp(a));
-        let least = counts[PAIRS_KEPT];
+        let cutoff = counts[MAX_PAIRS_PER_DAY];
         // Pairs exactly at the cutoff fill the remaining room.
-        let mut room = PAIRS_KEPT - counts.partition_point(|count| *count > least);
+        let mut room = MAX_PAIRS_PER_DAY - counts.partition_point(|count| *count > cutoff);
         for approvers in self.pairs.values_mut() {
             approvers.retain(|_, count| {
-                let fits = *count == least && room > 0;
+                let fits = *count == cutoff && room > 0;
                 room -= usize::from(fits);
-                fits || *count > least
+                fits || *count > cutoff
             });
         }
         self.pairs.retain(|_, approvers| !approvers.is_empty());
     }
 
     /// Returns the number of requests that ended in this way.
-    pub fn ended(&self, end: End) -> u64 {
+    pub fn ended(&self, end: WaitOutcome) -> u64 {
         self.ends.get(&end).copied().unwrap_or_default()
     }
 
     /// Returns the members who approved several requests within [`QUICK_SECONDS`], highest count first.
-    pub fn quick(&self) -> Vec<Quick> {
-        let people = self.people.iter().filter(|(_, person)| person.quick >= PATTERN);
-        let quick = |(member, person): (&MemberId, &Person)| Quick {
+    pub fn quick_approvers(&self) -> Vec<QuickApprover> {
+        let people = self.people.iter().filter(|(_, person)| person.quick >= MIN_PATTERN_APPROVALS);
+        let quick = |(member, person): (&MemberId, &MemberCounts)| QuickApprover {
             member: *member,
             quick: person.quick,
             approvals: person.approvals,
         };
-        let mut found: Vec<Quick> = people.map(quick).collect();
+        let mut found: Vec<QuickApprover> = people.map(quick).collect();
         found.sort_by_key(|found| std::cmp::Reverse(found.quick));
         found
     }
 
     /// Returns the pairs of members who approved several, and at least 80%, of each other's requests. Highest count
     /// first.
-    pub fn pairs(&self) -> Vec<Pair> {
+    pub fn mutual_approvers(&self) -> Vec<MutualApprovers> {
         let side = |requester: MemberId, approver: MemberId| {
             let approved = *self.pairs.get(&requester)?.get(&approver)?;
             let requests = self.people.get(&requester)?.requests;
-            (approved >= PATTERN && approved * 5 >= requests * 4).then_some((requester, requests, approved))
+            (approved >= MIN_PATTERN_APPROVALS && approved * 5 >= requests * 4)
+                .then_some((requester, requests, approved))
         };
-        let both = |one: MemberId, other: MemberId| Some(Pair { sides: [side(one, other)?, side(other, one)?] });
+        let both =
+            |one: MemberId, other: MemberId| Some(MutualApprovers { sides: [side(one, other)?, side(other, one)?] });
         let known = self.pairs.iter().flat_map(|(one, others)| others.keys().map(|other| (*one, *other)));
         // List each pair once, and don't pair members with themselves.
-        let mut found: Vec<Pair> =
+        let mut found: Vec<MutualApprovers> =
             known.filter(|(one, other)| one < other).filter_map(|(one, other)| both(one, other)).collect();
         found.sort_by_key(|pair| std::cmp::Reverse(pair.sides.iter().map(|(.., approved)| approved).sum::<u64>()));
         found
@@ -198,20 +200,20 @@ impl Counts {
 }
 
 /// Returns the teams whose members reviewed the request.
-pub fn teams(ended: &Ended, roster: &Roster) -> BTreeSet<TeamId> {
+pub fn teams(ended: &FinishedWait, roster: &Roster) -> BTreeSet<TeamId> {
     let reviewers = ended.reviews.keys().filter_map(|member| roster.member(*member));
     reviewers.flat_map(|member| member.teams.iter().copied()).collect()
 }
 
 /// Returns the approvers other than the requester, each with the seconds from opening to their approval.
-pub fn approvals(ended: &Ended) -> impl Iterator<Item = (MemberId, u64)> {
+pub fn approvals(ended: &FinishedWait) -> impl Iterator<Item = (MemberId, u64)> {
     let requester = ended.requester;
     let others = ended.reviews.iter().filter(move |(member, _)| Some(**member) != requester);
     others.filter(|(_, (verdict, _))| *verdict == Verdict::Approve).map(|(member, (_, seconds))| (*member, *seconds))
 }
 
-fn merge<K: Copy + Ord>(ours: &mut BTreeMap<K, Waits>, theirs: &BTreeMap<K, Waits>) {
-    for (key, waits) in theirs {
-        ours.entry(*key).or_default().merge(waits);
+fn merge_waits<K: Copy + Ord>(into: &mut BTreeMap<K, Waits>, from: &BTreeMap<K, Waits>) {
+    for (key, waits) in from {
+        into.entry(*key).or_default().merge(waits);
     }
 }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The histogram's resolution. Durations are accurate to about 3%, and exact below 32 seconds.
-const FINE: u64 = 16;
+const BUCKETS_PER_DOUBLING: u64 = 16;
 
 /// The number of durations in each bucket.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,7 +14,7 @@ pub struct Histogram(BTreeMap<u16, u64>);
 impl Histogram {
     /// Records a duration.
     pub fn add(&mut self, seconds: u64) {
-        *self.0.entry(bucket(seconds)).or_default() += 1;
+        *self.0.entry(bucket_index(seconds)).or_default() += 1;
     }
 
     pub fn merge(&mut self, other: &Self) {
@@ -34,32 +34,32 @@ impl Histogram {
 
     /// Returns a percentile in seconds, or `None` if the histogram is empty. The median of an even number of durations
     /// is the mean of the middle two.
-    pub fn percentile(&self, of_hundred: u64) -> Option<u64> {
-        let lower = self.nth((self.count() * of_hundred).div_ceil(100).max(1))?;
-        Some(if of_hundred == 50 { lower.midpoint(self.nth(self.count() / 2 + 1)?) } else { lower })
+    pub fn percentile(&self, percent: u64) -> Option<u64> {
+        let lower = self.nth((self.count() * percent).div_ceil(100).max(1))?;
+        Some(if percent == 50 { lower.midpoint(self.nth(self.count() / 2 + 1)?) } else { lower })
     }
 
     /// Returns the duration at a 1-based rank, shortest first.
-    fn nth(&self, wanted: u64) -> Option<u64> {
-        let mut seen = 0;
+    fn nth(&self, rank: u64) -> Option<u64> {
+        let mut cumulative = 0;
         let reached = self.0.iter().find(|(_, count)| {
-            seen += **count;
-            seen >= wanted
+            cumulative += **count;
+            cumulative >= rank
         });
-        reached.map(|(bucket, _)| middle(*bucket))
+        reached.map(|(bucket, _)| bucket_midpoint(*bucket))
     }
 }
 
-fn bucket(seconds: u64) -> u16 {
-    let shift = seconds.max(FINE).ilog2() - FINE.ilog2();
-    u16::try_from(u64::from(shift) * FINE + (seconds >> shift)).unwrap_or(u16::MAX)
+fn bucket_index(seconds: u64) -> u16 {
+    let shift = seconds.max(BUCKETS_PER_DOUBLING).ilog2() - BUCKETS_PER_DOUBLING.ilog2();
+    u16::try_from(u64::from(shift) * BUCKETS_PER_DOUBLING + (seconds >> shift)).unwrap_or(u16::MAX)
 }
 
 /// Returns the duration in the middle of a bucket, in seconds.
-fn middle(bucket: u16) -> u64 {
+fn bucket_midpoint(bucket: u16) -> u64 {
     let bucket = u64::from(bucket);
-    let shift = (bucket / FINE).saturating_sub(1).min(59);
-    ((bucket - shift * FINE) << shift) + (1 << shift) / 2
+    let shift = (bucket / BUCKETS_PER_DOUBLING).saturating_sub(1).min(59);
+    ((bucket - shift * BUCKETS_PER_DOUBLING) << shift) + (1 << shift) / 2
 }
 
 #[cfg(test)]
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_median_of_an_even_number_is_between_the_two_in_the_middle() {
+    fn median_of_even_count_is_mean_of_middle_two() {
         let median = |lengths: &[u64]| {
             let mut histogram = Histogram::default();
             lengths.iter().for_each(|seconds| histogram.add(*seconds));
@@ -81,13 +81,13 @@ mod tests {
     }
 
     #[test]
-    fn a_length_comes_back_nearly_as_it_was() {
+    fn bucketing_preserves_durations_within_tolerance() {
         for seconds in (0..100_000).chain([7 * 24 * 3600, 400 * 24 * 3600]) {
-            let back = middle(bucket(seconds));
+            let back = bucket_midpoint(bucket_index(seconds));
             assert!(back.abs_diff(seconds) * 32 <= seconds, "{seconds} came back as {back}");
-            assert!(bucket(seconds) <= bucket(seconds + 1), "{seconds}");
+            assert!(bucket_index(seconds) <= bucket_index(seconds + 1), "{seconds}");
         }
-        assert!(middle(bucket(u64::MAX)) > u64::MAX / 2);
-        assert!(middle(u16::MAX) > 0, "what no program wrote is no panic");
+        assert!(bucket_midpoint(bucket_index(u64::MAX)) > u64::MAX / 2);
+        assert!(bucket_midpoint(u16::MAX) > 0, "what no program wrote is no panic");
     }
 }

@@ -4,14 +4,17 @@
 mod age;
 mod counts;
 mod histogram;
+mod history;
 mod period;
-mod story;
 
 pub use age::{Age, OpenedBetween};
-pub use counts::{Counts, Pair, Person, Quick, Waits, approvals, teams};
+pub use counts::{Counts, MemberCounts, MutualApprovers, QuickApprover, Waits, approvals, teams};
 pub use histogram::Histogram;
+pub use history::{FinishedWait, HISTORY_EVENT_KINDS, HistoryEvent, WaitOutcome};
 pub use period::{Period, Span};
-pub use story::{End, Ended, STORY, Told};
 
 /// The time after a request's creation within which an approval counts as quick. The time of viewing isn't known.
 pub const QUICK_SECONDS: u64 = 10;
+
+#[allow(deprecated)]
+pub use crate::deprecated::insights::*;

@@ -43,7 +43,7 @@ impl Period {
     /// Returns the date range of the period that ends on `last`.
     pub fn until(self, last: NaiveDate) -> Span {
         let (steps, days) = self.steps();
-        Span::ending(last, steps * days)
+        Span::ending_on(last, steps * days)
     }
 
     /// Returns the steps of the period that ends on `last`, oldest first. They have equal lengths, so they're
@@ -51,7 +51,7 @@ impl Period {
     pub fn steps_until(self, last: NaiveDate) -> Vec<Span> {
         let (steps, days) = self.steps();
         let ends = (0..steps).rev().map(|back| last.checked_sub_days(Days::new(back * days)).unwrap_or(last));
-        ends.map(|end| Span::ending(end, days)).collect()
+        ends.map(|end| Span::ending_on(end, days)).collect()
     }
 }
 
@@ -70,11 +70,11 @@ pub struct Span {
 }
 
 impl Span {
-    fn ending(last: NaiveDate, days: u64) -> Self {
+    fn ending_on(last: NaiveDate, days: u64) -> Self {
         Self { from: last.checked_sub_days(Days::new(days - 1)).unwrap_or(last), until: last }
     }
 
-    pub fn holds(&self, day: NaiveDate) -> bool {
+    pub fn contains(&self, day: NaiveDate) -> bool {
         self.from <= day && day <= self.until
     }
 }

@@ -12,10 +12,10 @@ use std::borrow::Cow;
 use std::iter::Peekable;
 use std::str::FromStr;
 
-const DEPTH_MOST: usize = 128;
+const MAX_DEPTH: usize = 128;
 
 /// Larger output is formatted without indentation, which at most triples the size of the input.
-const INDENTED_MOST: usize = 16 * 1024 * 1024;
+const MAX_INDENTED_BYTES: usize = 16 * 1024 * 1024;
 
 /// A normalized JSON value: unique, sorted object keys (RFC 8785 §3.2.3), no whitespace, and numbers exactly as
 /// written.
@@ -32,25 +32,25 @@ pub enum JsonError {
     #[error("{}", t!(payloads.key_twice, key = .0))]
     Twice(String),
     /// The nesting exceeds the depth limit.
-    #[error("{}", t!(payloads.too_deep, max = DEPTH_MOST))]
+    #[error("{}", t!(payloads.too_deep, max = MAX_DEPTH))]
     Deep,
 }
 
 impl JsonError {
     /// Prepends a path segment, such as `spec` or `[2]`, to the error's location.
-    fn within(self, place: &str) -> Self {
+    fn prepend_path(self, segment: &str) -> Self {
         match self {
-            Self::Twice(key) if key.starts_with('[') => Self::Twice(format!("{place}{key}")),
-            Self::Twice(key) => Self::Twice(format!("{place}.{key}")),
+            Self::Twice(key) if key.starts_with('[') => Self::Twice(format!("{segment}{key}")),
+            Self::Twice(key) => Self::Twice(format!("{segment}.{key}")),
             other => other,
         }
     }
 }
 
 impl ExactJson {
-    fn of(raw: &RawValue) -> Result<Self, JsonError> {
+    fn from_raw(raw: &RawValue) -> Result<Self, JsonError> {
         let mut out = String::with_capacity(raw.get().len());
-        write(&mut Tokens(raw.get()).peekable(), &mut out, 0)?;
+        write_value(&mut Tokens(raw.get()).peekable(), &mut out, 0)?;
         Ok(Self(RawValue::from_string(out)?))
     }
 
@@ -87,10 +87,10 @@ impl ExactJson {
 
     /// Pretty-prints the value with one item or field per line.
     pub fn indented(&self) -> String {
-        self.lines(2, INDENTED_MOST).or_else(|| self.lines(0, usize::MAX)).unwrap_or_default()
+        self.pretty_print(2, MAX_INDENTED_BYTES).or_else(|| self.pretty_print(0, usize::MAX)).unwrap_or_default()
     }
 
-    fn lines(&self, indent: usize, most: usize) -> Option<String> {
+    fn pretty_print(&self, indent: usize, max_bytes: usize) -> Option<String> {
         let mut out = String::with_capacity(self.as_str().len() * 2);
         let mut depth = 0_usize;
         let mut tokens = Tokens(self.as_str()).peekable();
@@ -118,7 +118,7 @@ impl ExactJson {
                 ":" => out.push_str(": "),
                 _ => out.push_str(token),
             }
-            if out.len() > most {
+            if out.len() > max_bytes {
                 return None;
             }
         }
@@ -158,14 +158,14 @@ impl FromStr for ExactJson {
 
     /// Parses the contents of a file, ignoring a leading byte order mark.
     fn from_str(text: &str) -> Result<Self, JsonError> {
-        Self::of(serde_json::from_str(text.strip_prefix('\u{feff}').unwrap_or(text))?)
+        Self::from_raw(serde_json::from_str(text.strip_prefix('\u{feff}').unwrap_or(text))?)
     }
 }
 
 impl<'de> Deserialize<'de> for ExactJson {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let raw = Box::<RawValue>::deserialize(deserializer)?;
-        Self::of(&raw).map_err(D::Error::custom)
+        Self::from_raw(&raw).map_err(D::Error::custom)
     }
 }
 
@@ -173,7 +173,7 @@ impl From<Value> for ExactJson {
     fn from(value: Value) -> Self {
         // A `Value` always serializes, and never has duplicate keys.
         let raw = to_raw_value(&value).unwrap_or_else(|_| RawValue::NULL.to_owned());
-        Self::of(&raw).unwrap_or(Self(raw))
+        Self::from_raw(&raw).unwrap_or(Self(raw))
     }
 }
 
@@ -201,7 +201,7 @@ impl<'a> Iterator for Tokens<'a> {
         let end = match *bytes.first()? {
             b'{' | b'}' | b'[' | b']' | b':' | b',' => 1,
             b'"' => string_end(bytes),
-            _ => bytes.iter().position(|byte| !is_word(*byte)).filter(|end| *end > 0).unwrap_or(bytes.len()),
+            _ => bytes.iter().position(|byte| !is_literal_byte(*byte)).filter(|end| *end > 0).unwrap_or(bytes.len()),
         };
         let (token, rest) = text.split_at(end);
         self.0 = rest;
@@ -221,7 +221,7 @@ fn string_end(bytes: &[u8]) -> usize {
     bytes.len()
 }
 
-fn is_word(byte: u8) -> bool {
+fn is_literal_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'-' | b'.')
 }
 
@@ -229,32 +229,32 @@ fn is_number(token: &str) -> bool {
     token.starts_with(|first: char| first == '-' || first.is_ascii_digit())
 }
 
-type Reader<'a> = Peekable<Tokens<'a>>;
+type TokenStream<'a> = Peekable<Tokens<'a>>;
 
 /// Writes the next value in normalized form.
-fn write(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
+fn write_value(tokens: &mut TokenStream<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
     match tokens.next() {
-        Some("{" | "[") if depth == DEPTH_MOST => return Err(JsonError::Deep),
+        Some("{" | "[") if depth == MAX_DEPTH => return Err(JsonError::Deep),
         Some("{") => write_fields(tokens, out, depth + 1)?,
         Some("[") => write_items(tokens, out, depth + 1)?,
-        Some(token) => out.push_str(&one_spelling(token)?),
+        Some(token) => out.push_str(&normalize_escapes(token)?),
         None => {}
     }
     Ok(())
 }
 
-fn write_items(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
-    let mut place = 0;
+fn write_items(tokens: &mut TokenStream<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
+    let mut index = 0;
     out.push('[');
     while let Some(&token) = tokens.peek() {
         match token {
             "]" => break,
             "," => {
-                place += 1;
+                index += 1;
                 out.push(',');
                 tokens.next();
             }
-            _ => write(tokens, out, depth).map_err(|error| error.within(&format!("[{place}]")))?,
+            _ => write_value(tokens, out, depth).map_err(|error| error.prepend_path(&format!("[{index}]")))?,
         }
     }
     tokens.next();
@@ -262,7 +262,7 @@ fn write_items(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Resul
     Ok(())
 }
 
-fn write_fields(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
+fn write_fields(tokens: &mut TokenStream<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
     let start = out.len();
     let mut fields = Vec::new();
     while let Some(token) = tokens.next() {
@@ -271,10 +271,10 @@ fn write_fields(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Resu
             "," => {}
             _ => {
                 let (key, from) = (serde_json::from_str::<String>(token)?, out.len());
-                out.push_str(&one_spelling(token)?);
+                out.push_str(&normalize_escapes(token)?);
                 // Copy the colon.
                 out.extend(tokens.next());
-                write(tokens, out, depth).map_err(|error| error.within(&key))?;
+                write_value(tokens, out, depth).map_err(|error| error.prepend_path(&key))?;
                 fields.push((key, from..out.len()));
             }
         }
@@ -283,7 +283,7 @@ fn write_fields(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Resu
     if let Some(pair) = fields.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         return Err(JsonError::Twice(pair[0].0.clone()));
     }
-    let in_order = fields.into_iter().map(|(_, place)| &out[place]).collect::<Vec<_>>().join(",");
+    let in_order = fields.into_iter().map(|(_, range)| &out[range]).collect::<Vec<_>>().join(",");
     out.truncate(start);
     out.push('{');
     out.push_str(&in_order);
@@ -292,7 +292,7 @@ fn write_fields(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Resu
 }
 
 /// Rewrites a string token with only the required escapes. Other tokens are unchanged.
-fn one_spelling(token: &str) -> Result<Cow<'_, str>, JsonError> {
+fn normalize_escapes(token: &str) -> Result<Cow<'_, str>, JsonError> {
     if !token.contains('\\') {
         return Ok(token.into());
     }
@@ -303,51 +303,54 @@ fn one_spelling(token: &str) -> Result<Cow<'_, str>, JsonError> {
 mod tests {
     use super::*;
 
-    fn read(text: &str) -> ExactJson {
+    fn parse_json(text: &str) -> ExactJson {
         text.parse().unwrap()
     }
 
     #[test]
-    fn a_value_has_one_form_in_which_numbers_stay_as_written() {
-        let json = read(
+    fn normalization_keeps_numbers_as_written() {
+        let json = parse_json(
             "\u{feff} { \"b\" : [ 1e2 , 900719925474099301 ],\r\n\t\"a\\u00e9\\/\" : \"\\u0009{\\\"\" , \"\": null } ",
         );
         assert_eq!(json.as_str(), r#"{"":null,"aé/":"\t{\"","b":[1e2,900719925474099301]}"#);
         assert_eq!(json.canonical(), r#"{"":null,"aé/":"\t{\"","b":[100,900719925474099301]}"#);
-        assert_eq!(read(json.as_str()), json);
+        assert_eq!(parse_json(json.as_str()), json);
         assert_eq!(serde_json::to_string(&json).unwrap(), json.as_str());
     }
 
     #[test]
-    fn keys_stand_in_the_order_of_utf_16() {
-        let json = read(r#"{"\ufb33":1,"\ud83d\ude00":2,"\u20ac":3,"1":4}"#);
+    fn keys_are_sorted_by_utf_16_code_units() {
+        let json = parse_json(r#"{"\ufb33":1,"\ud83d\ude00":2,"\u20ac":3,"1":4}"#);
         assert_eq!(json.as_str(), "{\"1\":4,\"€\":3,\"😀\":2,\"\u{fb33}\":1}");
     }
 
     #[test]
-    fn a_key_that_appears_twice_is_named_with_its_place() {
-        let says = |text: &str| text.parse::<ExactJson>().unwrap_err().to_string();
-        assert_eq!(says(r#"{"a":1,"a":2}"#), "the key `a` appears twice");
-        assert_eq!(says(r#"{"spec":{"of":[{},{"\u0061":1,"b":0,"a":1}]}}"#), "the key `spec.of[1].a` appears twice");
+    fn duplicate_key_is_reported_with_its_path() {
+        let error_for = |text: &str| text.parse::<ExactJson>().unwrap_err().to_string();
+        assert_eq!(error_for(r#"{"a":1,"a":2}"#), "the key `a` appears twice");
+        assert_eq!(
+            error_for(r#"{"spec":{"of":[{},{"\u0061":1,"b":0,"a":1}]}}"#),
+            "the key `spec.of[1].a` appears twice"
+        );
         let body = serde_json::from_str::<ExactJson>(r#"{"a":1,"a":1}"#).unwrap_err().to_string();
         assert!(body.starts_with("the key `a` appears twice"), "{body}");
     }
 
     #[test]
-    fn people_read_a_line_for_each_value() {
-        let json = read(r#"{"a":[1.0,{"b":[],"c":{}}],"d":"x: {,"}"#);
+    fn indented_output_has_one_value_per_line() {
+        let json = parse_json(r#"{"a":[1.0,{"b":[],"c":{}}],"d":"x: {,"}"#);
         let value: Value = json.read().unwrap();
         assert_eq!(json.indented(), serde_json::to_string_pretty(&value).unwrap());
-        assert_eq!(json.lines(2, 10), None);
-        assert_eq!(read("[1,[2]]").lines(0, usize::MAX).unwrap(), "[\n1,\n[\n2\n]\n]");
+        assert_eq!(json.pretty_print(2, 10), None);
+        assert_eq!(parse_json("[1,[2]]").pretty_print(0, usize::MAX).unwrap(), "[\n1,\n[\n2\n]\n]");
     }
 
     #[test]
     fn nesting_is_counted_and_bounded() {
         let nested = |levels: usize| format!("{}{}", "[".repeat(levels), "]".repeat(levels));
-        assert_eq!((read("1").depth(), read(r#"[{"a":[]},[]]"#).depth()), (0, 3));
-        assert_eq!(read(&nested(DEPTH_MOST)).depth(), DEPTH_MOST);
-        assert!(matches!(nested(DEPTH_MOST + 1).parse::<ExactJson>(), Err(JsonError::Deep)));
+        assert_eq!((parse_json("1").depth(), parse_json(r#"[{"a":[]},[]]"#).depth()), (0, 3));
+        assert_eq!(parse_json(&nested(MAX_DEPTH)).depth(), MAX_DEPTH);
+        assert!(matches!(nested(MAX_DEPTH + 1).parse::<ExactJson>(), Err(JsonError::Deep)));
         assert!(matches!(nested(200_000).parse::<ExactJson>(), Err(JsonError::Deep)));
     }
 }

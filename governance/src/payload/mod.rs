@@ -1,11 +1,11 @@
 //! Payloads, which describe the change that a request would make, and the digests that tie a claim to the approved
 //! payload.
 
-mod bound;
+mod bound_inputs;
 mod json;
 mod number;
 
-pub use bound::{BoundFile, BoundInputs};
+pub use bound_inputs::{BoundFile, BoundInputs};
 pub use json::{ExactJson, JsonError};
 
 use serde::de::Error as _;
@@ -22,7 +22,7 @@ pub struct Digest([u8; 32]);
 
 impl Digest {
     /// Hashes `bytes` with SHA-256.
-    pub fn of(bytes: impl AsRef<[u8]>) -> Self {
+    pub fn compute(bytes: impl AsRef<[u8]>) -> Self {
         Self(sha2::Sha256::digest(bytes).into())
     }
 
@@ -93,9 +93,9 @@ pub enum Payload {
 /// The stored form of a payload.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Stored {
+struct StoredPayload {
     /// The JSON payload. An explicit `null` is a valid payload.
-    #[serde(default, deserialize_with = "given")]
+    #[serde(default, deserialize_with = "deserialize_present")]
     json: Option<ExactJson>,
     media_type: Option<String>,
     text: Option<String>,
@@ -103,15 +103,15 @@ struct Stored {
 }
 
 /// Deserializes a field that is present as `Some`, even if its value is `null`.
-fn given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<ExactJson>, D::Error> {
+fn deserialize_present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<ExactJson>, D::Error> {
     ExactJson::deserialize(deserializer).map(Some)
 }
 
 impl<'de> Deserialize<'de> for Payload {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        match Stored::deserialize(deserializer)? {
-            Stored { json: Some(json), before, .. } => Ok(Self::Json { json, before }),
-            Stored { media_type: Some(media_type), text: Some(text), before, .. } => {
+        match StoredPayload::deserialize(deserializer)? {
+            StoredPayload { json: Some(json), before, .. } => Ok(Self::Json { json, before }),
+            StoredPayload { media_type: Some(media_type), text: Some(text), before, .. } => {
                 let before = before.map(|before| before.read()).transpose().map_err(D::Error::custom)?;
                 Ok(Self::Text { media_type, text, before })
             }
@@ -132,14 +132,14 @@ impl Payload {
     /// Returns the SHA-256 of the text's UTF-8 bytes, or of the canonical JSON (docs/payload-digest.md). The digest
     /// doesn't cover `before`.
     pub fn digest(&self) -> Digest {
-        Digest::of(self.bytes())
+        Digest::compute(self.bytes())
     }
 
     /// Returns the digest that earlier releases computed, which rounded JSON numbers. `None` if they rejected this
     /// payload.
     pub fn rounded_digest(&self) -> Option<Digest> {
         match self {
-            Self::Json { json, .. } => json.rounded().map(Digest::of),
+            Self::Json { json, .. } => json.rounded().map(Digest::compute),
             Self::Text { .. } => Some(self.digest()),
         }
     }
@@ -164,7 +164,7 @@ impl Payload {
     pub fn text(&self) -> String {
         match self {
             Self::Json { json, .. } => json.indented(),
-            Self::Text { text, .. } => without_mark(text).to_owned(),
+            Self::Text { text, .. } => strip_bom(text).to_owned(),
         }
     }
 
@@ -172,7 +172,7 @@ impl Payload {
     pub fn before(&self) -> Option<String> {
         match self {
             Self::Json { before, .. } => before.as_ref().map(ExactJson::indented),
-            Self::Text { before, .. } => before.as_deref().map(|text| without_mark(text).to_owned()),
+            Self::Text { before, .. } => before.as_deref().map(|text| strip_bom(text).to_owned()),
         }
     }
 
@@ -189,21 +189,24 @@ impl Payload {
 }
 
 /// Removes a leading byte order mark, which some editors add.
-fn without_mark(text: &str) -> &str {
+fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
 /// Returns the payload's digest, or the digest of the empty text if there's no payload.
 pub fn digest(payload: Option<&Payload>) -> Digest {
-    payload.map_or_else(|| Digest::of(""), Payload::digest)
+    payload.map_or_else(|| Digest::compute(""), Payload::digest)
 }
 
 /// Returns the digest to compare with `approved` during a claim. That's normally `presented`. It's `approved` if the
 /// two are the exact and the rounded digest of the same `payload`, because they then describe the same content.
-pub fn same_content(approved: Digest, presented: Digest, payload: Option<&Payload>) -> Digest {
+pub fn digest_to_compare(approved: Digest, presented: Digest, payload: Option<&Payload>) -> Digest {
     let same = |payload: &Payload| payload.digest() == presented && payload.rounded_digest() == Some(approved);
     if approved != presented && payload.is_some_and(same) { approved } else { presented }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::payload::*;
 
 #[cfg(test)]
 mod tests {
@@ -216,11 +219,11 @@ mod tests {
     }
 
     #[test]
-    fn the_order_of_keys_and_the_spelling_of_numbers_do_not_change_a_digest() {
+    fn digest_ignores_key_order_and_number_format() {
         let one = Payload::Json { json: serde_json::json!({"b": 1.0, "a": "é"}).into(), before: None };
         let other = Payload::Json { json: serde_json::json!({"a": "é", "b": 1}).into(), before: None };
         assert_eq!(one.digest(), other.digest());
-        assert_eq!(one.digest(), Digest::of("{\"a\":\"é\",\"b\":1}"));
+        assert_eq!(one.digest(), Digest::compute("{\"a\":\"é\",\"b\":1}"));
     }
 
     #[test]
@@ -241,21 +244,21 @@ mod tests {
     }
 
     #[test]
-    fn a_rounded_digest_is_taken_for_the_exact_one_of_the_same_payload_alone() {
+    fn rounded_digest_matches_exact_digest_only_for_same_payload() {
         let payload = |id: &str| Payload::Json { json: format!(r#"{{"id":{id}}}"#).parse().unwrap(), before: None };
         let (one, other) = (payload("900719925474099301"), payload("900719925474099302"));
         let rounded = one.rounded_digest().unwrap();
-        assert_eq!(rounded, Digest::of(r#"{"id":900719925474099300}"#));
+        assert_eq!(rounded, Digest::compute(r#"{"id":900719925474099300}"#));
         assert_eq!(other.rounded_digest(), Some(rounded));
-        assert_eq!(same_content(rounded, one.digest(), Some(&one)), rounded, "opened before digits were kept");
-        assert_eq!(same_content(rounded, other.digest(), Some(&one)), other.digest());
-        assert_eq!(same_content(one.digest(), rounded, Some(&one)), rounded, "proves nothing");
-        assert_eq!(same_content(rounded, one.digest(), None), one.digest());
+        assert_eq!(digest_to_compare(rounded, one.digest(), Some(&one)), rounded, "opened before digits were kept");
+        assert_eq!(digest_to_compare(rounded, other.digest(), Some(&one)), other.digest());
+        assert_eq!(digest_to_compare(one.digest(), rounded, Some(&one)), rounded, "proves nothing");
+        assert_eq!(digest_to_compare(rounded, one.digest(), None), one.digest());
     }
 
     #[test]
-    fn a_digest_reads_back_and_nothing_else_does() {
-        let digest = Digest::of("x");
+    fn digest_round_trips_and_malformed_text_is_rejected() {
+        let digest = Digest::compute("x");
         assert_eq!(digest.to_string().parse(), Ok(digest));
         assert_eq!("sha256:abc".parse::<Digest>(), Err(BadDigest));
         assert_eq!("e3b0c4".parse::<Digest>(), Err(BadDigest));

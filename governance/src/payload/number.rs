@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_double_holds_is_written_as_rfc_8785_writes_it() {
+    fn doubles_are_formatted_as_in_rfc_8785() {
         let doubles = [
             "0",
             "-0",
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_double_does_not_hold_keeps_its_digits() {
+    fn numbers_beyond_double_precision_keep_their_digits() {
         let table = [
             ("9007199254740993", "9007199254740993"),
             ("900719925474099301", "900719925474099301"),

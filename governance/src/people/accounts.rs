@@ -63,7 +63,7 @@ pub fn account_name(text: &str) -> &str {
 
 /// Normalizes the identity of a job's starter to an email address, `github:octocat`, or a username without a host.
 pub(crate) fn starter_name(text: &str) -> String {
-    let text = lower(super::typed::address(text).unwrap_or(text).trim());
+    let text = lower(super::list_parser::extract_email(text).unwrap_or(text).trim());
     if let Some(user) = text.strip_suffix("@users.noreply.github.com") {
         return format!("github:{}", user.rsplit('+').next().unwrap_or(user));
     }
@@ -83,8 +83,8 @@ impl Roster {
         accounts: impl IntoIterator<Item = ServiceAccount>,
         names: impl IntoIterator<Item = (CodeHost, String, MemberId)>,
     ) -> Self {
-        self.everyone.accounts = accounts.into_iter().map(|account| (account.id, account)).collect();
-        self.everyone.code_hosts =
+        self.data.accounts = accounts.into_iter().map(|account| (account.id, account)).collect();
+        self.data.code_hosts =
             names.into_iter().map(|(host, name, member)| ((host, lower(account_name(&name))), member)).collect();
         self
     }
@@ -92,20 +92,20 @@ impl Roster {
     /// Copies the service accounts, usernames and duplicates from the roster that this one was derived from.
     #[must_use]
     pub fn with_pipelines_of(mut self, other: &Self) -> Self {
-        self.everyone.accounts = other.everyone.accounts.clone();
-        self.everyone.code_hosts = other.everyone.code_hosts.clone();
-        self.everyone.duplicates = other.everyone.duplicates.clone();
+        self.data.accounts = other.data.accounts.clone();
+        self.data.code_hosts = other.data.code_hosts.clone();
+        self.data.duplicates = other.data.duplicates.clone();
         self
     }
 
     /// Returns all service accounts, active or not.
     pub fn service_accounts(&self) -> impl Iterator<Item = &ServiceAccount> {
-        self.everyone.accounts.values()
+        self.data.accounts.values()
     }
 
     /// Returns the service account, active or not.
     pub fn service_account(&self, id: MemberId) -> Option<&ServiceAccount> {
-        self.everyone.accounts.get(&id)
+        self.data.accounts.get(&id)
     }
 
     /// Finds a member with [`Roster::find_member`], or else a service account by ID or name.
@@ -124,25 +124,26 @@ impl Roster {
 
     /// Returns a member's username at a code host.
     pub fn name_at(&self, host: CodeHost, member: MemberId) -> Option<&str> {
-        let mut names = self.everyone.code_hosts.iter();
+        let mut names = self.data.code_hosts.iter();
         names.find(|((at, _), id)| *at == host && **id == member).map(|((_, name), _)| name.as_str())
     }
 
     /// Returns the member with this username at a code host, active or not.
     pub fn member_at(&self, host: CodeHost, name: &str) -> Option<&Member> {
-        self.everyone.code_hosts.get(&(host, lower(account_name(name)))).and_then(|id| self.member(*id))
+        self.data.code_hosts.get(&(host, lower(account_name(name)))).and_then(|id| self.member(*id))
     }
 
     /// Finds the active member who started a job, by email address, ID or code host username. A username can have a
     /// host prefix (`github:octocat`). `Name <address>`, `@octocat` and profile URLs work too. In a comma-separated
     /// list, the first known entry wins.
-    pub fn who_started(&self, text: &str) -> Option<&Member> {
-        text.split(',').find_map(|name| self.who_is(name.trim()).or_else(|| self.who_is(&starter_name(name))))
+    pub fn find_job_starter(&self, text: &str) -> Option<&Member> {
+        text.split(',')
+            .find_map(|name| self.find_by_identity(name.trim()).or_else(|| self.find_by_identity(&starter_name(name))))
     }
 
     /// Finds the active member with exactly one identity. Commas aren't separators here, because an ID token's claim
     /// isn't a list. Returns `None` if the username belongs to different members at different hosts.
-    pub fn who_is(&self, text: &str) -> Option<&Member> {
+    pub fn find_by_identity(&self, text: &str) -> Option<&Member> {
         if let Ok(id) = text.parse() {
             return self.active(id);
         }

@@ -8,10 +8,10 @@ use crate::time::day_in_words;
 use crate::zone::Tz;
 use chrono::{NaiveDate, TimeDelta};
 
-const LONGEST: TimeDelta = TimeDelta::days(90);
+const MAX_DURATION: TimeDelta = TimeDelta::days(90);
 
 /// The longest time between setting up a delegation and its first day.
-const AHEAD: TimeDelta = TimeDelta::days(365);
+const MAX_LEAD_TIME: TimeDelta = TimeDelta::days(365);
 
 /// Lets one member approve on behalf of another for a range of days.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Delegation {
 
 impl Delegation {
     /// Whether `at` falls on one of the delegation's days.
-    pub fn holds(&self, zone: Tz, at: Timestamp) -> bool {
+    pub fn is_active_at(&self, zone: Tz, at: Timestamp) -> bool {
         let today = today(zone, at);
         self.first <= today && today <= self.last
     }
@@ -63,16 +63,16 @@ impl Delegation {
         }
         if self.first < today {
             errors.add("firstDay", t!(people.first_day_in_past, today));
-        } else if self.first - today > AHEAD {
-            errors.add("firstDay", t!(people.first_day_too_late, days = AHEAD.num_days()));
+        } else if self.first - today > MAX_LEAD_TIME {
+            errors.add("firstDay", t!(people.first_day_too_late, days = MAX_LEAD_TIME.num_days()));
         } else if let Some(other) = away(self.from) {
             let (to, last) = (roster.member_name(other.to), day_in_words(other.last));
             errors.add("firstDay", t!(people.delegation_overlaps, delegate = to, until = last));
         }
         if self.last < self.first {
             errors.add("lastDay", t!(people.last_day_too_early));
-        } else if self.last - self.first >= LONGEST {
-            errors.add("lastDay", t!(people.last_day_too_late, days = LONGEST.num_days() - 1));
+        } else if self.last - self.first >= MAX_DURATION {
+            errors.add("lastDay", t!(people.last_day_too_late, days = MAX_DURATION.num_days() - 1));
         }
         errors.or(())
     }

@@ -35,7 +35,8 @@ impl Identifiers {
     /// because an account can be recreated.
     pub fn is_other_person(&self, other: &Self) -> bool {
         let joined_by_scim = other.shares_any(&self.scim_addresses) || self.shares_any(&other.scim_addresses);
-        differ(&self.scim_users, &other.scim_users) || differ(&self.subjects, &other.subjects) && !joined_by_scim
+        has_conflicting_value(&self.scim_users, &other.scim_users)
+            || has_conflicting_value(&self.subjects, &other.subjects) && !joined_by_scim
     }
 
     fn shares_any<'a>(&self, addresses: impl IntoIterator<Item = &'a String>) -> bool {
@@ -43,26 +44,26 @@ impl Identifiers {
     }
 }
 
-fn differ<K: Ord, V: PartialEq>(one: &BTreeMap<K, V>, other: &BTreeMap<K, V>) -> bool {
-    one.iter().any(|(key, value)| other.get(key).is_some_and(|theirs| theirs != value))
+fn has_conflicting_value<K: Ord, V: PartialEq>(one: &BTreeMap<K, V>, other: &BTreeMap<K, V>) -> bool {
+    one.iter().any(|(key, value)| other.get(key).is_some_and(|other_value| other_value != value))
 }
 
 impl Roster {
     /// Returns the roster with these duplicates, each with the member who counts in their place.
     #[must_use]
     pub fn with_duplicates(mut self, duplicates: impl IntoIterator<Item = (MemberId, MemberId)>) -> Self {
-        self.everyone.duplicates = duplicates.into_iter().collect();
+        self.data.duplicates = duplicates.into_iter().collect();
         self
     }
 
     /// Returns every duplicate, active or not, with the member who counts in their place.
     pub fn duplicates(&self) -> impl Iterator<Item = (MemberId, MemberId)> {
-        self.everyone.duplicates.iter().map(|(duplicate, counted)| (*duplicate, *counted))
+        self.data.duplicates.iter().map(|(duplicate, counted)| (*duplicate, *counted))
     }
 
     /// Returns the member who counts in the place of a duplicate.
     pub fn duplicate_of(&self, id: MemberId) -> Option<MemberId> {
-        self.everyone.duplicates.get(&id).copied()
+        self.data.duplicates.get(&id).copied()
     }
 
     /// Returns the member who counts for this person. For nearly everyone, that's `id`.

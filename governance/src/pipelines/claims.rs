@@ -74,7 +74,7 @@ impl JobClaims {
     pub(super) fn is_rerun_by_another(&self) -> bool {
         let names = self.triggered_by.as_deref().zip(self.actor.as_deref());
         let is_same =
-            names.is_some_and(|(told, actor)| lower(told.trim()).trim_start_matches("github:") == lower(actor));
+            names.is_some_and(|(reported, actor)| lower(reported.trim()).trim_start_matches("github:") == lower(actor));
         self.run_attempt.as_deref().is_some_and(|attempt| attempt != "1") && !is_same
     }
 
@@ -109,7 +109,7 @@ impl JobClaims {
     }
 
     /// Whether the job runs in a different project than `project_path`.
-    pub(super) fn runs_elsewhere(&self) -> bool {
+    pub(super) fn runs_in_other_project(&self) -> bool {
         self.job_project_path.is_some() && self.job_project_path != self.project_path
     }
 }

@@ -4,7 +4,7 @@
 //! policy that accepts delegates and lets the delegator approve. It never counts for the delegate as well.
 
 use super::Policy;
-use super::approvers::{Bar, Eligibility, eligibility};
+use super::approvers::{Eligibility, IneligibilityReason, eligibility};
 use crate::ids::MemberId;
 use crate::people::{Requesters, Roster};
 use std::iter::once;
@@ -27,13 +27,13 @@ impl From<MemberId> for Approval {
 
 impl Approval {
     /// Returns the approvals that a member can give: their own, then one for each current delegator.
-    pub fn each_by(member: MemberId, roster: &Roster) -> impl Iterator<Item = Self> {
+    pub fn available_to(member: MemberId, roster: &Roster) -> impl Iterator<Item = Self> {
         once(Self::from(member)).chain(roster.acts_for(member).map(move |of| Self { of, by: member }))
     }
 
     /// Whether this approval can still be given after `reviews`. A delegate can't review for a member who already has a
     /// review, whether their own or a delegated one.
-    pub fn is_free(self, reviews: impl IntoIterator<Item = Self>) -> bool {
+    pub fn is_available(self, reviews: impl IntoIterator<Item = Self>) -> bool {
         !self.is_delegated() || reviews.into_iter().all(|review| review.of != self.of)
     }
 
@@ -55,23 +55,23 @@ impl Approval {
         let (template, requester) = (&policy.template, roster.counted_requesters(requester));
         if self.is_delegated() {
             if !template.allow_delegates {
-                return Eligibility::NotEligible(Bar::Delegate);
+                return Eligibility::NotEligible(IneligibilityReason::Delegate);
             }
             if roster.active(self.by).is_none() {
-                return Eligibility::NotEligible(Bar::Inactive);
+                return Eligibility::NotEligible(IneligibilityReason::Inactive);
             }
             if roster.duplicate_of(self.by).is_some() {
-                return Eligibility::NotEligible(Bar::Duplicate);
+                return Eligibility::NotEligible(IneligibilityReason::Duplicate);
             }
             if !template.requester_can_approve && requester.contains(self.by) {
-                return Eligibility::NotEligible(Bar::Requester);
+                return Eligibility::NotEligible(IneligibilityReason::Requester);
             }
         }
         eligibility(policy, self.of, requester, roster)
     }
 
     /// Names the approver: "Ana", "Bo for Ana".
-    pub fn in_words(self, roster: &Roster) -> String {
+    pub fn describe(self, roster: &Roster) -> String {
         let by = roster.member_name(self.by);
         match self.on_behalf_of() {
             Some(of) => t!(policy.approval_for, delegate = by, approver = roster.member_name(of)),

@@ -39,7 +39,11 @@ impl NeededApprovals {
         // Omit the number if the names are enough, because one person can be in a team and also hold a role.
         if !required.is_empty() && self.count <= people.max(1) && teams <= 1 {
             required.extend(team);
-            return Some(t!(policy.approval_from, count = required.len(), approvers = list(&required, t!(policy.and))));
+            return Some(t!(
+                policy.approval_from,
+                count = required.len(),
+                approvers = join_with_conjunction(&required, t!(policy.and))
+            ));
         }
         let total = self.count.max(teams).max(people);
         if total == 0 {
@@ -66,15 +70,18 @@ impl NeededApprovals {
         } else {
             t!(policy.approvals, count = total)
         };
-        let including =
-            if some.is_empty() { String::new() } else { t!(policy.including, approvals = list(&some, t!(policy.and))) };
+        let including = if some.is_empty() {
+            String::new()
+        } else {
+            t!(policy.including, approvals = join_with_conjunction(&some, t!(policy.and)))
+        };
         Some(format!("{approvals}{}{including}", from.join(",")))
     }
 
     /// Summarizes what several policies need together, short enough for a list row: "2 more: SRE and security".
     /// `people` is the minimum number of members who must still approve. [`Self::phrase`] gives the full text for one
     /// policy.
-    pub fn in_brief<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String {
+    pub fn summarize<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String {
         let mut sources: Vec<(&str, usize)> = Vec::new();
         let (mut teams, mut more_teams) = (0, false);
         for needed in policies {
@@ -92,7 +99,8 @@ impl NeededApprovals {
         let once = sources.iter().all(|(_, count)| *count == 1);
         let names: Vec<String> = sources.iter().map(|(name, _)| (*name).to_owned()).collect();
         let counted: Vec<String> = sources.iter().map(|(name, count)| t!(policy.count_from, count, name)).collect();
-        let (names, counted) = (list(&names, t!(policy.and)), list(&counted, t!(policy.and)));
+        let (names, counted) =
+            (join_with_conjunction(&names, t!(policy.and)), join_with_conjunction(&counted, t!(policy.and)));
         match sources.len() {
             0 if teams > 1 && more_teams => t!(policy.more_from_other_teams, count = people.max(teams), teams),
             0 if teams > 1 => t!(policy.more_from_different_teams, count = people.max(teams), teams),
@@ -126,11 +134,11 @@ impl NeededApprovals {
 }
 
 /// Joins items with a conjunction: "a", "a and b", "a, b and c".
-pub(super) fn list(items: &[String], word: &str) -> String {
+pub(super) fn join_with_conjunction(items: &[String], conjunction: &str) -> String {
     match items {
         [] => String::new(),
         [one] => one.clone(),
-        [most @ .., last] => format!("{} {word} {last}", most.join(", ")),
+        [init @ .., last] => format!("{} {conjunction} {last}", init.join(", ")),
     }
 }
 
@@ -139,7 +147,7 @@ mod tests {
     use super::*;
 
     /// The names of the required teams, roles and people.
-    type Named = [&'static [&'static str]; 3];
+    type RequiredNames = [&'static [&'static str]; 3];
 
     fn needed(count: usize, teams: usize, required: [&[&str]; 3]) -> NeededApprovals {
         let [required_teams, required_roles, required_people] =
@@ -149,7 +157,7 @@ mod tests {
 
     #[test]
     fn a_quorum_counts_no_one_twice() {
-        let table: [(usize, usize, Named, Option<&str>); 21] = [
+        let table: [(usize, usize, RequiredNames, Option<&str>); 21] = [
             (0, 0, [&[], &[], &[]], None),
             (1, 0, [&[], &[], &[]], Some("1 approval")),
             (2, 0, [&[], &[], &[]], Some("2 approvals")),
@@ -187,13 +195,13 @@ mod tests {
                 Some("2 or more approvals, including 1 from Data, 1 from SRE and 1 from Web"),
             ),
         ];
-        for (count, teams, required, says) in table {
-            assert_eq!(needed(count, teams, required).phrase().as_deref(), says, "{count} {teams} {required:?}");
+        for (count, teams, required, expected) in table {
+            assert_eq!(needed(count, teams, required).phrase().as_deref(), expected, "{count} {teams} {required:?}");
         }
     }
 
     #[test]
-    fn after_some_approvals_other_teams_are_more_teams() {
+    fn teams_are_described_as_additional_after_some_approvals() {
         let table: [(usize, usize, [&[&str]; 3], &str); 7] = [
             (0, 1, [&[], &[], &[]], "1 approval from another team"),
             (1, 2, [&[], &[], &[]], "2 approvals from 2 more teams"),
@@ -203,14 +211,14 @@ mod tests {
             (1, 1, [&[], &["a tech-lead"], &[]], "approval from a tech-lead and another team"),
             (2, 2, [&["SRE"], &[], &[]], "2 approvals from 2 more teams, including 1 from SRE"),
         ];
-        for (count, teams, required, says) in table {
+        for (count, teams, required, expected) in table {
             let needed = NeededApprovals { more_teams: true, ..needed(count, teams, required) };
-            assert_eq!(needed.phrase().unwrap(), says, "{count} {teams} {required:?}");
+            assert_eq!(needed.phrase().unwrap(), expected, "{count} {teams} {required:?}");
         }
     }
 
     #[test]
-    fn a_line_says_in_brief_what_all_policies_need_together() {
+    fn summary_combines_the_needs_of_all_policies() {
         let sre = needed(2, 0, [&["SRE"], &[], &[]]);
         let security = needed(2, 0, [&["security"], &[], &[]]);
         let one = needed(1, 0, [&[], &[], &[]]);
@@ -238,14 +246,14 @@ mod tests {
             (&[more_teams(2)], 1, "2 more from 2 other teams"),
             (&[needed(3, 2, [&[], &[], &[]])], 3, "3 more from 2 different teams"),
         ];
-        for (policies, people, says) in table {
-            assert_eq!(NeededApprovals::in_brief(policies, people), says, "{policies:?}");
+        for (policies, people, expected) in table {
+            assert_eq!(NeededApprovals::summarize(policies, people), expected, "{policies:?}");
         }
     }
 
     #[test]
-    fn approvers_are_named_where_others_do_not_count() {
-        let table: [(usize, usize, Named, &str, &str); 6] = [
+    fn approvers_are_named_if_the_policy_restricts_them() {
+        let table: [(usize, usize, RequiredNames, &str, &str); 6] = [
             (1, 0, [&[], &[], &[]], "SRE", "1 approval from SRE"),
             (2, 2, [&[], &[], &[]], "SRE or Web", "2 approvals from SRE or Web, from 2 different teams"),
             (2, 0, [&["SRE"], &[], &[]], "SRE or Web", "2 approvals from SRE or Web, including 1 from SRE"),
@@ -253,9 +261,9 @@ mod tests {
             (1, 0, [&["SRE"], &[], &[]], "SRE or Web", "1 approval from SRE"),
             (1, 0, [&["SRE", "Web"], &[], &[]], "SRE or Web", "approval from SRE and Web"),
         ];
-        for (count, teams, required, approvers, says) in table {
+        for (count, teams, required, approvers, expected) in table {
             let needed = NeededApprovals { approvers: Some(approvers.to_owned()), ..needed(count, teams, required) };
-            assert_eq!(needed.phrase().unwrap(), says, "{count} {teams} {required:?}");
+            assert_eq!(needed.phrase().unwrap(), expected, "{count} {teams} {required:?}");
         }
     }
 }

@@ -7,7 +7,7 @@
 use super::{Approval, Policy, Template};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::people::{Member, Permission, Requesters, Roster};
-use crate::policy::quorum::a;
+use crate::policy::quorum::with_article;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -23,20 +23,20 @@ pub struct Approvers {
 /// Whether a member can approve for a policy, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Eligibility {
-    Eligible(Ground),
-    NotEligible(Bar),
+    Eligible(EligibilityReason),
+    NotEligible(IneligibilityReason),
 }
 
 impl Eligibility {
     /// Whether the member is eligible.
-    pub const fn holds(&self) -> bool {
+    pub const fn is_eligible(&self) -> bool {
         matches!(self, Self::Eligible(_))
     }
 }
 
 /// The reason why a member can approve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ground {
+pub enum EligibilityReason {
     /// The member is named as an approver or as a required approver.
     Named,
     /// The member is in a named team.
@@ -47,9 +47,9 @@ pub enum Ground {
     Open,
 }
 
-impl Ground {
+impl EligibilityReason {
     /// Returns a short description of the reason.
-    pub fn says(&self, roster: &Roster) -> String {
+    pub fn describe(&self, roster: &Roster) -> String {
         match self {
             Self::Named => t!(policy.ground_named).to_owned(),
             Self::Team(id) => t!(policy.ground_team, team = roster.team_name(*id)),
@@ -61,7 +61,7 @@ impl Ground {
 
 /// The reason why a member can't approve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Bar {
+pub enum IneligibilityReason {
     /// The member is the requester, and `requesterCanApprove` is false.
     Requester,
     /// The member is deactivated, or isn't in this organization.
@@ -76,9 +76,9 @@ pub enum Bar {
     Duplicate,
 }
 
-impl Bar {
+impl IneligibilityReason {
     /// Returns the reason as a sentence addressed to the member.
-    pub const fn says(&self) -> &'static str {
+    pub const fn message(&self) -> &'static str {
         match self {
             Self::Requester => t!(policy.own_request),
             Self::Inactive => t!(policy.inactive),
@@ -98,7 +98,7 @@ pub fn eligibility(
     roster: &Roster,
 ) -> Eligibility {
     let person = roster.member(member);
-    person.map_or(Eligibility::NotEligible(Bar::Inactive), |person| {
+    person.map_or(Eligibility::NotEligible(IneligibilityReason::Inactive), |person| {
         eligibility_of(policy, person, roster.counted_requesters(requester), roster)
     })
 }
@@ -106,44 +106,45 @@ pub fn eligibility(
 fn eligibility_of(policy: &Policy, person: &Member, requester: Requesters, roster: &Roster) -> Eligibility {
     let template = &policy.template;
     if !person.active {
-        return Eligibility::NotEligible(Bar::Inactive);
+        return Eligibility::NotEligible(IneligibilityReason::Inactive);
     }
     if roster.duplicate_of(person.id).is_some() {
-        return Eligibility::NotEligible(Bar::Duplicate);
+        return Eligibility::NotEligible(IneligibilityReason::Duplicate);
     }
     // Check this first: the requester is excluded even if the policy names them.
     if !template.requester_can_approve && requester.contains(person.id) {
-        return Eligibility::NotEligible(Bar::Requester);
+        return Eligibility::NotEligible(IneligibilityReason::Requester);
     }
     let quorum = &template.quorum;
-    let by_quorum = named(person, &quorum.required_user_ids, &quorum.required_team_ids, &quorum.required_org_roles);
+    let by_quorum =
+        reason_if_named(person, &quorum.required_user_ids, &quorum.required_team_ids, &quorum.required_org_roles);
     let ground = by_quorum.or_else(|| match &template.approvers {
-        Some(explicit) => named(person, &explicit.users, &explicit.teams, &explicit.org_roles),
-        None => roster.roles_give(person, Permission::RequestsReview).then_some(Ground::Open),
+        Some(explicit) => reason_if_named(person, &explicit.users, &explicit.teams, &explicit.org_roles),
+        None => roster.roles_grant(person, Permission::RequestsReview).then_some(EligibilityReason::Open),
     });
     match (ground, &template.approvers) {
         (Some(ground), _) => Eligibility::Eligible(ground),
-        (None, Some(_)) => Eligibility::NotEligible(Bar::NotNamed),
-        (None, None) => Eligibility::NotEligible(Bar::MayNotReview),
+        (None, Some(_)) => Eligibility::NotEligible(IneligibilityReason::NotNamed),
+        (None, None) => Eligibility::NotEligible(IneligibilityReason::MayNotReview),
     }
 }
 
 /// The requests that a member can approve under a policy, for themselves or as a delegate. The requester matters only
 /// if it's the member or their delegator, so one result covers all requests under a policy version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reach {
+pub struct ApprovalReach {
     /// Whether the member can approve other people's requests.
     pub others: bool,
     /// Whether the member can approve their own requests, or their delegator's.
     pub own: bool,
 }
 
-impl Reach {
+impl ApprovalReach {
     /// Computes a member's reach. Reads only that member and their roles from the roster.
-    pub fn of(policy: &Policy, name: impl Into<Approval>, roster: &Roster) -> Self {
-        let name: Approval = name.into();
-        let eligible = |requester| name.eligibility(policy, requester, roster).holds();
-        Self { others: eligible(None), own: eligible(Some(name.by)) }
+    pub fn new(policy: &Policy, approval: impl Into<Approval>, roster: &Roster) -> Self {
+        let approval: Approval = approval.into();
+        let eligible = |requester| approval.eligibility(policy, requester, roster).is_eligible();
+        Self { others: eligible(None), own: eligible(Some(approval.by)) }
     }
 }
 
@@ -152,7 +153,7 @@ pub fn eligible<'a>(
     policy: &'a Policy,
     requester: impl Into<Requesters>,
     roster: &'a Roster,
-) -> impl Iterator<Item = (&'a Member, Ground)> {
+) -> impl Iterator<Item = (&'a Member, EligibilityReason)> {
     let requester = roster.counted_requesters(requester);
     // Stay lazy: nearly everyone is eligible for an open policy, and many callers need only the first.
     let template = &policy.template;
@@ -167,7 +168,7 @@ pub fn eligible<'a>(
 /// Counts the members that [`eligible`] returns if there's no requester. Cached per roster.
 pub(crate) fn count_eligible(policy: &Policy, roster: &Roster) -> usize {
     let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
-    roster.memos().recent.recall(question, |_| eligible(policy, None, roster).count())
+    roster.caches().recent.get_or_compute(question, |_| eligible(policy, None, roster).count())
 }
 
 /// Returns the only members who can be eligible if the policy names its approvers. Empty for an open policy.
@@ -187,18 +188,24 @@ fn candidates(template: &Template, roster: &Roster) -> Vec<MemberId> {
 }
 
 /// The maximum number of approvers to list in full. Longer lists end with "or 4 others".
-const NAMED: usize = 3;
+const MAX_LISTED_APPROVERS: usize = 3;
 
 impl Template {
     /// Describes the named approvers: "SRE", "SRE, a tech-lead or Ana". `None` if the policy names no one, or is open
     /// to everyone who can review requests.
-    pub fn approvers_in_words(&self, roster: &Roster) -> Option<String> {
+    pub fn describe_approvers(&self, roster: &Roster) -> Option<String> {
         let names = self.approver_names(roster);
         match names.as_slice() {
             [] => None,
             [one] => Some(one.clone()),
-            [most @ .., last] if names.len() <= NAMED => Some(t!(policy.names_or_last, names = most.join(", "), last)),
-            all => Some(t!(policy.names_or_others, names = all[..NAMED - 1].join(", "), count = all.len() + 1 - NAMED)),
+            [most @ .., last] if names.len() <= MAX_LISTED_APPROVERS => {
+                Some(t!(policy.names_or_last, names = most.join(", "), last))
+            }
+            all => Some(t!(
+                policy.names_or_others,
+                names = all[..MAX_LISTED_APPROVERS - 1].join(", "),
+                count = all.len() + 1 - MAX_LISTED_APPROVERS
+            )),
         }
     }
 
@@ -208,21 +215,24 @@ impl Template {
         let Some(named) = &self.approvers else { return Vec::new() };
         let quorum = &self.quorum;
         let teams = named.teams.union(&quorum.required_team_ids).map(|id| roster.team_name(*id).to_owned());
-        let roles = named.org_roles.union(&quorum.required_org_roles).map(|id| a(roster.role_name(*id)));
+        let roles = named.org_roles.union(&quorum.required_org_roles).map(|id| with_article(roster.role_name(*id)));
         let users = named.users.union(&quorum.required_user_ids).map(|id| roster.member_name(*id).to_owned());
         teams.chain(roles).chain(users).collect()
     }
 }
 
-fn named(
+fn reason_if_named(
     person: &Member,
     users: &BTreeSet<MemberId>,
     teams: &BTreeSet<TeamId>,
     roles: &BTreeSet<OrgRoleId>,
-) -> Option<Ground> {
+) -> Option<EligibilityReason> {
     if users.contains(&person.id) {
-        return Some(Ground::Named);
+        return Some(EligibilityReason::Named);
     }
-    let team = person.teams.intersection(teams).next().copied().map(Ground::Team);
-    team.or_else(|| person.roles.intersection(roles).next().copied().map(Ground::Role))
+    let team = person.teams.intersection(teams).next().copied().map(EligibilityReason::Team);
+    team.or_else(|| person.roles.intersection(roles).next().copied().map(EligibilityReason::Role))
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy_approvers::*;

@@ -78,19 +78,20 @@ impl PolicySet {
     /// Finds a policy by ID or name. Returns `None` if the text is ambiguous, which [`Self::lookup_error`] explains.
     pub fn find(&self, text: &str) -> Option<&Policy> {
         let by_id = text.trim().parse().ok().and_then(|id| self.policy(id));
-        by_id.or_else(|| names::only(&self.named(text)))
+        by_id.or_else(|| names::only(&self.policies_named(text)))
     }
 
     /// Explains why [`Self::find`] finds nothing.
-    pub fn no_policy(&self, text: &str) -> String {
-        let found = self.named(text).into_iter().map(|policy| (policy.template.name.as_str(), policy.id.to_string()));
+    pub fn lookup_error(&self, text: &str) -> String {
+        let found =
+            self.policies_named(text).into_iter().map(|policy| (policy.template.name.as_str(), policy.id.to_string()));
         match found.collect::<Vec<_>>() {
             found if found.is_empty() => t!(policy_errors.not_found, name = text),
             found => names::ambiguous(t!(policy_errors.plural), text, &found),
         }
     }
 
-    fn named(&self, text: &str) -> Vec<&Policy> {
+    fn policies_named(&self, text: &str) -> Vec<&Policy> {
         names::find(self.policies.iter(), text, |policy| [policy.template.name.as_str()])
     }
 }

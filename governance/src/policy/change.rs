@@ -4,8 +4,8 @@
 //! section 12). Changes are therefore values, which travel as a request's payload and are applied when the request
 //! runs.
 //!
-//! A [`ChangeSet`] is applied atomically ([`ChangeSet::applied`]). It affects every environment within the bindings of
-//! its policies ([`ChangeSet::touches`]), so no one can avoid approval by editing a template, at whatever level it's
+//! A [`ChangeSet`] is applied atomically ([`ChangeSet::apply`]). It affects every environment within the bindings of
+//! its policies ([`ChangeSet::affected_targets`]), so no one can avoid approval by editing a template, at whatever level it's
 //! bound. It names the versions that it's based on, so exactly the approved change takes effect. Actions have no
 //! bindings, so changing one affects no environment.
 

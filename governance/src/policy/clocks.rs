@@ -27,12 +27,12 @@ impl Clocks for ZoneDatabase {
 
 /// The offsets of all zones during a limited period. Outside that period, the first or last offset applies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Vec<Alike>", into = "Vec<Alike>")]
-pub struct ZoneTable(BTreeMap<String, Offsets>);
+#[serde(from = "Vec<ZoneGroup>", into = "Vec<ZoneGroup>")]
+pub struct ZoneTable(BTreeMap<String, ZoneOffsets>);
 
 /// A zone's initial offset, and each later offset with the Unix time at which it takes effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-struct Offsets {
+struct ZoneOffsets {
     first: i32,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     then: Vec<(i64, i32)>,
@@ -40,23 +40,23 @@ struct Offsets {
 
 /// A group of zones with identical offsets, which keeps the serialized table small.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Alike {
+struct ZoneGroup {
     zones: Vec<String>,
-    offsets: Offsets,
+    offsets: ZoneOffsets,
 }
 
 impl ZoneTable {
     /// Builds the table for `days` days starting at `from`. No zone changes its offset twice a day, so sampling once a
     /// day finds every change.
-    pub fn of(from: Timestamp, days: u32) -> Self {
+    pub fn new(from: Timestamp, days: u32) -> Self {
         let offsets = |zone: Tz| {
-            let mut offsets = Offsets { first: ZoneDatabase.offset(zone, from), then: Vec::new() };
+            let mut offsets = ZoneOffsets { first: ZoneDatabase.offset(zone, from), then: Vec::new() };
             for day in 0..days {
                 let at = from + TimeDelta::days(day.into());
                 let next = at + TimeDelta::days(1);
                 let (before, after) = (ZoneDatabase.offset(zone, at), ZoneDatabase.offset(zone, next));
                 if before != after {
-                    offsets.then.push((change(&ZoneDatabase, zone, at, next).timestamp(), after));
+                    offsets.then.push((find_transition(&ZoneDatabase, zone, at, next).timestamp(), after));
                 }
             }
             offsets
@@ -74,7 +74,7 @@ impl Clocks for ZoneTable {
 }
 
 /// Finds the second at which the zone's offset changes, by binary search. The offsets at `from` and `to` must differ.
-pub(super) fn change(clocks: &impl Clocks, zone: Tz, from: Timestamp, to: Timestamp) -> Timestamp {
+pub(super) fn find_transition(clocks: &impl Clocks, zone: Tz, from: Timestamp, to: Timestamp) -> Timestamp {
     let before = clocks.offset(zone, from);
     let (mut low, mut high) = (from.timestamp(), to.timestamp());
     while high - low > 1 {
@@ -85,20 +85,20 @@ pub(super) fn change(clocks: &impl Clocks, zone: Tz, from: Timestamp, to: Timest
     DateTime::from_timestamp(high, 0).unwrap_or(to)
 }
 
-impl From<Vec<Alike>> for ZoneTable {
-    fn from(groups: Vec<Alike>) -> Self {
-        let named = |group: Alike| group.zones.into_iter().map(move |zone| (zone, group.offsets.clone()));
+impl From<Vec<ZoneGroup>> for ZoneTable {
+    fn from(groups: Vec<ZoneGroup>) -> Self {
+        let named = |group: ZoneGroup| group.zones.into_iter().map(move |zone| (zone, group.offsets.clone()));
         Self(groups.into_iter().flat_map(named).collect())
     }
 }
 
-impl From<ZoneTable> for Vec<Alike> {
+impl From<ZoneTable> for Vec<ZoneGroup> {
     fn from(table: ZoneTable) -> Self {
-        let mut groups: BTreeMap<Offsets, Vec<String>> = BTreeMap::new();
+        let mut groups: BTreeMap<ZoneOffsets, Vec<String>> = BTreeMap::new();
         for (zone, offsets) in table.0 {
             groups.entry(offsets).or_default().push(zone);
         }
-        groups.into_iter().map(|(offsets, zones)| Alike { zones, offsets }).collect()
+        groups.into_iter().map(|(offsets, zones)| ZoneGroup { zones, offsets }).collect()
     }
 }
 
@@ -107,11 +107,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_table_tells_the_offset_of_every_zone_as_the_database_does() {
+    fn table_matches_the_database_for_every_zone() {
         // These periods include clock changes in Europe, in America and on Lord Howe Island.
         for from in ["2026-03-01T00:30:00Z", "2026-09-20T11:59:00Z", "2026-10-20T23:00:00Z"] {
             let from: Timestamp = from.parse().unwrap();
-            let sent = serde_json::to_string(&ZoneTable::of(from, 40)).unwrap();
+            let sent = serde_json::to_string(&ZoneTable::new(from, 40)).unwrap();
             let table: ZoneTable = serde_json::from_str(&sent).unwrap();
             for zone in Tz::all() {
                 for half_hour in 0..40 * 48 {
@@ -124,7 +124,7 @@ mod tests {
 
     #[test]
     fn the_table_is_small_enough_to_be_sent() {
-        let sent = serde_json::to_string(&ZoneTable::of("2026-03-01T00:30:00Z".parse().unwrap(), 40)).unwrap();
+        let sent = serde_json::to_string(&ZoneTable::new("2026-03-01T00:30:00Z".parse().unwrap(), 40)).unwrap();
         assert!(sent.len() < 24_000, "{} bytes", sent.len());
     }
 }

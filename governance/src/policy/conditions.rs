@@ -205,7 +205,7 @@ impl UnknownTrigger {
     /// Whether `one` is at least as strict as `other`, for every kind of token.
     pub fn covers(one: Option<Self>, other: Option<Self>) -> bool {
         // The default blocks only service accounts.
-        let strictness = |asked: Option<Self>| match asked {
+        let strictness = |setting: Option<Self>| match setting {
             Some(Self::Allow) => 0,
             None => 1,
             Some(Self::Block) => 2,
@@ -257,15 +257,15 @@ impl Conditions {
 
     /// Whether the weekday and hour conditions match at `at`. An instant has exactly one local time, so daylight saving
     /// changes can't make the result ambiguous.
-    pub fn hold_at(&self, at: Timestamp, organization_zone: Tz) -> bool {
-        let (day, hour) = local(at, self.zone(organization_zone));
+    pub fn matches_time(&self, at: Timestamp, organization_zone: Tz) -> bool {
+        let (day, hour) = local_day_and_hour(at, self.zone(organization_zone));
         self.covers(day, hour)
     }
 
     /// Whether the environment and label conditions match a target. Ignores time.
-    pub fn hold_for(&self, target: &Target, directory: &Directory) -> bool {
-        self.hold_in(directory.environment_name(target))
-            && (self.labels.is_empty() || self.labels.hold(&directory.labels_at(target)))
+    pub fn matches_target(&self, target: &Target, directory: &Directory) -> bool {
+        self.matches_environment(directory.environment_name(target))
+            && (self.labels.is_empty() || self.labels.matches(&directory.labels_at(target)))
     }
 
     /// Whether there's an environment or label condition.
@@ -285,11 +285,11 @@ impl Conditions {
 
     /// Whether the environment condition matches this environment name. Pass `None` for a target without an
     /// environment.
-    pub fn hold_in(&self, environment: Option<&str>) -> bool {
+    pub fn matches_environment(&self, environment: Option<&str>) -> bool {
         self.environments.is_empty()
             || environment.is_some_and(|name| {
                 let key = crate::names::key(name);
-                self.environments.iter().any(|wanted| crate::names::has_key(wanted, &key))
+                self.environments.iter().any(|listed| crate::names::has_key(listed, &key))
             })
     }
 
@@ -311,48 +311,48 @@ impl Conditions {
 
     fn check_environment(&self, environment: Option<&str>) -> Finding {
         let names = self.environments.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
-        let holds = self.hold_in(environment);
-        let says = match environment {
+        let holds = self.matches_environment(environment);
+        let message = match environment {
             None => t!(evaluation.environment_missing, names),
             Some(name) if holds => t!(evaluation.environment_matches, name, names),
             Some(name) => t!(evaluation.environment_differs, name, names),
         };
-        Finding::new(Rule::Environments, holds, says)
+        Finding::new(Rule::Environments, holds, message)
     }
 
     fn check_time(&self, at: Timestamp, organization_zone: Tz) -> Option<Finding> {
-        let holds = self.hold_at(at, organization_zone);
+        let holds = self.matches_time(at, organization_zone);
         let zone = self.zone(organization_zone);
-        let (today, hour) = local(at, zone);
+        let (today, hour) = local_day_and_hour(at, zone);
 
         let day = |holds: bool| {
             let days = self.weekdays.iter().map(|day| day.title()).collect::<Vec<_>>().join(", ");
             let day = today.title();
-            let says =
+            let message =
                 if holds { t!(evaluation.day_matches, day, days) } else { t!(evaluation.day_differs, day, days) };
-            Finding::new(Rule::Weekdays, holds, says)
+            Finding::new(Rule::Weekdays, holds, message)
         };
         let inside = |hours: Hours, holds: bool| {
             let time = at.with_timezone(&zone).format("%H:%M");
             let range = t!(policy.hour_range, start = hours.start, end = hours.end);
-            let says = if holds {
+            let message = if holds {
                 t!(evaluation.hour_matches, time, zone, range)
             } else {
                 t!(evaluation.hour_differs, time, zone, range)
             };
-            Finding::new(Rule::Hours, holds, says)
+            Finding::new(Rule::Hours, holds, message)
         };
         match (self.weekdays.is_empty(), self.hours) {
             (true, None) => None,
             (false, None) => Some(day(holds)),
             (true, Some(hours)) => Some(inside(hours, holds)),
             (false, Some(hours)) => {
-                let says = match self.time_match {
+                let message = match self.time_match {
                     TimeMatch::All => t!(evaluation.match_both),
                     TimeMatch::Any => t!(evaluation.match_either),
                 };
                 let both = [day(self.weekdays.contains(&today)), inside(hours, hours.contains(hour))];
-                Some(Finding::new(Rule::TimeMatch, holds, says).because(both))
+                Some(Finding::new(Rule::TimeMatch, holds, message).because(both))
             }
         }
     }
@@ -383,8 +383,8 @@ impl Conditions {
     }
 }
 
-fn local(at: Timestamp, zone: Tz) -> (Weekday, u8) {
-    LocalTime::of(at, zone, &ZoneDatabase).day_and_hour()
+fn local_day_and_hour(at: Timestamp, zone: Tz) -> (Weekday, u8) {
+    LocalTime::new(at, zone, &ZoneDatabase).day_and_hour()
 }
 
 #[cfg(test)]
@@ -395,7 +395,7 @@ mod tests {
         text.parse().unwrap()
     }
 
-    fn holds(conditions: &Conditions, when: &str, environment: Option<&str>) -> bool {
+    fn all_match(conditions: &Conditions, when: &str, environment: Option<&str>) -> bool {
         conditions.check(at(when), environment, Tz::UTC).iter().all(|finding| finding.holds)
     }
 
@@ -404,19 +404,19 @@ mod tests {
     }
 
     #[test]
-    fn friday_from_22_to_6_is_the_small_hours_and_the_late_evening_of_friday_alone() {
+    fn overnight_hours_match_only_on_the_listed_calendar_day() {
         let night =
             Conditions { weekdays: days(&["FRI"]), hours: Some(Hours::new(22, 6).unwrap()), ..Conditions::default() };
         // 2026-01-09 is a Friday.
-        assert!(holds(&night, "2026-01-09T05:59:59Z", None));
-        assert!(!holds(&night, "2026-01-09T06:00:00Z", None));
-        assert!(holds(&night, "2026-01-09T22:00:00Z", None));
-        assert!(!holds(&night, "2026-01-10T01:00:00Z", None));
-        assert!(!holds(&night, "2026-01-08T23:00:00Z", None));
+        assert!(all_match(&night, "2026-01-09T05:59:59Z", None));
+        assert!(!all_match(&night, "2026-01-09T06:00:00Z", None));
+        assert!(all_match(&night, "2026-01-09T22:00:00Z", None));
+        assert!(!all_match(&night, "2026-01-10T01:00:00Z", None));
+        assert!(!all_match(&night, "2026-01-08T23:00:00Z", None));
     }
 
     #[test]
-    fn the_briefs_off_hours_example_covers_evenings_nights_and_weekends() {
+    fn off_hours_cover_evenings_nights_and_weekends() {
         let off_hours = Conditions {
             weekdays: days(&["saturday", "Sun"]),
             hours: Some(Hours::new(18, 9).unwrap()),
@@ -424,14 +424,14 @@ mod tests {
             time_match: TimeMatch::Any,
             ..Conditions::default()
         };
-        assert!(holds(&off_hours, "2026-01-10T10:00:00Z", None), "Saturday at one in the afternoon");
-        assert!(holds(&off_hours, "2026-01-08T15:00:00Z", None), "Thursday at six in the evening");
-        assert!(!holds(&off_hours, "2026-01-08T14:59:59Z", None), "Thursday just before six");
-        assert!(holds(&off_hours, "2026-01-08T05:59:59Z", None), "Thursday just before nine");
+        assert!(all_match(&off_hours, "2026-01-10T10:00:00Z", None), "Saturday at one in the afternoon");
+        assert!(all_match(&off_hours, "2026-01-08T15:00:00Z", None), "Thursday at six in the evening");
+        assert!(!all_match(&off_hours, "2026-01-08T14:59:59Z", None), "Thursday just before six");
+        assert!(all_match(&off_hours, "2026-01-08T05:59:59Z", None), "Thursday just before nine");
     }
 
     #[test]
-    fn midnight_may_be_written_0_or_24_and_the_whole_day_is_0_to_24() {
+    fn midnight_is_0_or_24_and_invalid_hours_are_rejected() {
         assert_eq!(Hours::new(18, 0), Hours::new(18, 24));
         let whole = Hours::new(0, 24).unwrap();
         assert!((0..24).all(|hour| whole.contains(hour)));
@@ -443,32 +443,32 @@ mod tests {
     }
 
     #[test]
-    fn environments_compare_without_case_and_a_target_without_one_does_not_match() {
+    fn environment_condition_ignores_case_and_needs_an_environment() {
         let only = Conditions { environments: BTreeSet::from(["Production".to_owned()]), ..Conditions::default() };
-        assert!(holds(&only, "2026-01-09T12:00:00Z", Some("PRODUCTION")));
-        assert!(!holds(&only, "2026-01-09T12:00:00Z", Some("staging")));
-        assert!(!holds(&only, "2026-01-09T12:00:00Z", None));
+        assert!(all_match(&only, "2026-01-09T12:00:00Z", Some("PRODUCTION")));
+        assert!(!all_match(&only, "2026-01-09T12:00:00Z", Some("staging")));
+        assert!(!all_match(&only, "2026-01-09T12:00:00Z", None));
     }
 
     #[test]
-    fn a_condition_holds_for_every_spelling_of_its_environment() {
+    fn environment_condition_matches_every_equivalent_spelling() {
         // The name appears in both composed and decomposed Unicode form.
         let only = Conditions { environments: BTreeSet::from(["Pre\u{301}-prod".to_owned()]), ..Conditions::default() };
         for name in ["Pré-prod", "PRÉ-PROD", "pre\u{301}-prod", "Pre-prod"] {
-            assert_eq!(only.hold_in(Some(name)), name != "Pre-prod", "{name}");
+            assert_eq!(only.matches_environment(Some(name)), name != "Pre-prod", "{name}");
         }
     }
 
     #[test]
-    fn any_with_only_one_of_day_and_hours_is_that_one() {
+    fn time_match_any_without_hours_checks_only_weekdays() {
         let weekend =
             Conditions { weekdays: days(&["sat", "sun"]), time_match: TimeMatch::Any, ..Conditions::default() };
-        assert!(holds(&weekend, "2026-01-10T12:00:00Z", None));
-        assert!(!holds(&weekend, "2026-01-09T12:00:00Z", None));
+        assert!(all_match(&weekend, "2026-01-10T12:00:00Z", None));
+        assert!(!all_match(&weekend, "2026-01-09T12:00:00Z", None));
     }
 
     #[test]
-    fn the_organizations_zone_decides_where_the_policy_names_none() {
+    fn time_zone_defaults_to_the_organizations() {
         let morning = Conditions { hours: Some(Hours::new(9, 10).unwrap()), ..Conditions::default() };
         let findings = morning.check(at("2026-01-09T14:30:00Z"), None, Tz::America__New_York);
         assert!(findings[0].holds, "{findings:?}");

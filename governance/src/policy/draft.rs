@@ -113,17 +113,17 @@ pub struct ConditionsBody {
 }
 
 /// The maximum number of approvals or teams. A higher number is almost certainly a typo.
-const MOST: i64 = 1000;
+const MAX_QUORUM_COUNT: i64 = 1000;
 
-const MOST_ENVIRONMENTS: usize = 50;
+const MAX_ENVIRONMENTS: usize = 50;
 
 /// The longest name that an environment can have, which also applies to a cluster that stands in for one.
-const LONGEST_ENVIRONMENT: usize = 63;
+const MAX_ENVIRONMENT_NAME_CHARS: usize = 63;
 
 impl PolicyBody {
     /// Validates all fields and returns the template. `roster` resolves members, teams and org roles, and
     /// `known_actions` resolves actions.
-    pub fn check(&self, roster: &Roster, known: &Actions) -> Result<Template, FieldErrors> {
+    pub fn check(&self, roster: &Roster, known_actions: &Actions) -> Result<Template, FieldErrors> {
         let mut errors = FieldErrors::default();
         let name = required_line(&mut errors, "name", &self.name, 120);
         let description = optional_text(&mut errors, "description", &self.description, 2000);
@@ -133,12 +133,12 @@ impl PolicyBody {
         } else if scope.is_err() {
             errors.add("scope", t!(policy_errors.scope_unknown));
         }
-        let actions = actions(&mut errors, "actions", &self.actions, known);
-        let except_actions = actions_left_out(&mut errors, self, known);
+        let actions = resolve_actions(&mut errors, "actions", &self.actions, known_actions);
+        let except_actions = resolve_except_actions(&mut errors, self, known_actions);
         let approvers = self.approvers.as_ref().map(|body| Approvers {
-            users: members(&mut errors, "approvers.users", &body.users, roster),
-            teams: teams(&mut errors, "approvers.teams", &body.teams, roster),
-            org_roles: roles(&mut errors, "approvers.orgRoles", &body.org_roles, roster),
+            users: resolve_members(&mut errors, "approvers.users", &body.users, roster),
+            teams: resolve_teams(&mut errors, "approvers.teams", &body.teams, roster),
+            org_roles: resolve_roles(&mut errors, "approvers.orgRoles", &body.org_roles, roster),
         });
         let quorum = self.quorum.check(&mut errors, roster);
         let conditions = self.conditions.check(&mut errors);
@@ -161,9 +161,9 @@ impl PolicyBody {
     }
 
     /// Like [`Self::check`], but also rejects a quorum that requires nothing.
-    pub fn check_for_save(&self, roster: &Roster, known: &Actions) -> Result<Template, FieldErrors> {
-        let checked = self.check(roster, known);
-        if !self.quorum.asks_for_nothing() {
+    pub fn check_for_save(&self, roster: &Roster, known_actions: &Actions) -> Result<Template, FieldErrors> {
+        let checked = self.check(roster, known_actions);
+        if !self.quorum.requires_nothing() {
             return checked;
         }
         let mut errors = checked.err().unwrap_or_default();
@@ -172,7 +172,7 @@ impl PolicyBody {
     }
 
     /// Converts a template to the input format, with members and teams as IDs and org roles as names.
-    pub fn of(template: &Template, roster: &Roster) -> Self {
+    pub fn from_template(template: &Template, roster: &Roster) -> Self {
         let role_names = |ids: &BTreeSet<_>| ids.iter().map(|id| roster.role_name(*id).to_owned()).collect();
         let Conditions { environments, labels, weekdays, hours, timezone, time_match, require_reason, unknown_trigger } =
             &template.conditions;
@@ -180,8 +180,8 @@ impl PolicyBody {
             name: template.name.clone(),
             description: template.description.clone(),
             scope: template.scope.word().to_owned(),
-            actions: keys(&template.actions),
-            except_actions: keys(&template.except_actions),
+            actions: action_keys(&template.actions),
+            except_actions: action_keys(&template.except_actions),
             approvers: template.approvers.as_ref().map(|approvers| ApproversBody {
                 users: approvers.users.iter().map(ToString::to_string).collect(),
                 teams: approvers.teams.iter().map(ToString::to_string).collect(),
@@ -196,7 +196,7 @@ impl PolicyBody {
             },
             conditions: ConditionsBody {
                 environments: environments.iter().cloned().collect(),
-                labels: labels.written(),
+                labels: labels.to_input(),
                 weekdays: weekdays.iter().map(|day| day.word().to_owned()).collect(),
                 start_hour: hours.map(|hours| hours.start().into()),
                 end_hour: hours.map(|hours| hours.end().into()),
@@ -215,39 +215,39 @@ impl PolicyBody {
 
 impl QuorumBody {
     /// Whether the quorum needs no approval at all.
-    fn asks_for_nothing(&self) -> bool {
+    fn requires_nothing(&self) -> bool {
         let none = [&self.required_user_ids, &self.required_team_ids, &self.required_org_roles];
         self.min_approvals == 0 && self.min_distinct_teams == 0 && none.iter().all(|named| named.is_empty())
     }
 
     fn check(&self, errors: &mut FieldErrors, roster: &Roster) -> Quorum {
         Quorum {
-            min_approvals: count(errors, "quorum.minApprovals", self.min_approvals),
-            min_distinct_teams: count(errors, "quorum.minDistinctTeams", self.min_distinct_teams),
-            required_user_ids: members(errors, "quorum.requiredUserIds", &self.required_user_ids, roster),
-            required_team_ids: teams(errors, "quorum.requiredTeamIds", &self.required_team_ids, roster),
-            required_org_roles: roles(errors, "quorum.requiredOrgRoles", &self.required_org_roles, roster),
+            min_approvals: validate_count(errors, "quorum.minApprovals", self.min_approvals),
+            min_distinct_teams: validate_count(errors, "quorum.minDistinctTeams", self.min_distinct_teams),
+            required_user_ids: resolve_members(errors, "quorum.requiredUserIds", &self.required_user_ids, roster),
+            required_team_ids: resolve_teams(errors, "quorum.requiredTeamIds", &self.required_team_ids, roster),
+            required_org_roles: resolve_roles(errors, "quorum.requiredOrgRoles", &self.required_org_roles, roster),
         }
     }
 }
 
 impl ConditionsBody {
     fn check(&self, errors: &mut FieldErrors) -> Conditions {
-        if self.environments.len() > MOST_ENVIRONMENTS {
-            errors.add("conditions.environments", t!(policy_errors.too_many_environments, most = MOST_ENVIRONMENTS));
+        if self.environments.len() > MAX_ENVIRONMENTS {
+            errors.add("conditions.environments", t!(policy_errors.too_many_environments, most = MAX_ENVIRONMENTS));
         }
-        let names = &self.environments[..self.environments.len().min(MOST_ENVIRONMENTS)];
+        let names = &self.environments[..self.environments.len().min(MAX_ENVIRONMENTS)];
         let environments = parse_each(errors, "conditions.environments", names, |text| {
             let text = text.trim();
             if text.is_empty() {
                 Err(t!(policy_errors.environment_empty).to_owned())
-            } else if text.chars().count() > LONGEST_ENVIRONMENT {
-                Err(t!(policy_errors.environment_too_long, longest = LONGEST_ENVIRONMENT))
+            } else if text.chars().count() > MAX_ENVIRONMENT_NAME_CHARS {
+                Err(t!(policy_errors.environment_too_long, longest = MAX_ENVIRONMENT_NAME_CHARS))
             } else {
                 Ok(text.to_owned())
             }
         });
-        let labels = RequiredLabels::read(errors, "conditions.labels", &self.labels);
+        let labels = RequiredLabels::from_input(errors, "conditions.labels", &self.labels);
         let weekdays = parse_each(errors, "conditions.weekdays", &self.weekdays, |text| {
             text.parse().map_err(|()| t!(policy_errors.weekday_unknown, text))
         });
@@ -291,9 +291,9 @@ impl ConditionsBody {
     }
 }
 
-fn count(errors: &mut FieldErrors, field: &str, value: i64) -> u32 {
-    if !(0..=MOST).contains(&value) {
-        errors.add(field, t!(policy_errors.number_out_of_range, most = MOST));
+fn validate_count(errors: &mut FieldErrors, field: &str, value: i64) -> u32 {
+    if !(0..=MAX_QUORUM_COUNT).contains(&value) {
+        errors.add(field, t!(policy_errors.number_out_of_range, most = MAX_QUORUM_COUNT));
     }
     u32::try_from(value).unwrap_or_default()
 }
@@ -316,39 +316,59 @@ fn parse_each<T: Ord>(
     values
 }
 
-fn actions(errors: &mut FieldErrors, field: &str, texts: &[String], known: &Actions) -> BTreeSet<Action> {
-    parse_each(errors, field, texts, |text| known.find(text).map_err(|unknown| unknown.to_string()))
+fn resolve_actions(
+    errors: &mut FieldErrors,
+    field: &str,
+    texts: &[String],
+    known_actions: &Actions,
+) -> BTreeSet<Action> {
+    parse_each(errors, field, texts, |text| known_actions.find(text).map_err(|unknown| unknown.to_string()))
 }
 
 /// Resolves and validates `exceptActions`.
-fn actions_left_out(errors: &mut FieldErrors, body: &PolicyBody, known: &Actions) -> BTreeSet<Action> {
-    let except = actions(errors, "exceptActions", &body.except_actions, known);
+fn resolve_except_actions(errors: &mut FieldErrors, body: &PolicyBody, known_actions: &Actions) -> BTreeSet<Action> {
+    let except = resolve_actions(errors, "exceptActions", &body.except_actions, known_actions);
     if !except.is_empty() && !body.actions.is_empty() {
         errors.add("exceptActions", t!(policy_errors.except_with_actions));
-    } else if known.all().all(|definition| except.contains(&definition.action)) {
+    } else if known_actions.all().all(|definition| except.contains(&definition.action)) {
         errors.add("exceptActions", t!(policy_errors.except_everything));
     }
     except
 }
 
-fn keys(actions: &BTreeSet<Action>) -> Vec<String> {
+fn action_keys(actions: &BTreeSet<Action>) -> Vec<String> {
     actions.iter().map(|action| action.key().to_owned()).collect()
 }
 
-fn members(errors: &mut FieldErrors, field: &str, texts: &[String], roster: &Roster) -> BTreeSet<crate::ids::MemberId> {
+fn resolve_members(
+    errors: &mut FieldErrors,
+    field: &str,
+    texts: &[String],
+    roster: &Roster,
+) -> BTreeSet<crate::ids::MemberId> {
     parse_each(errors, field, texts, |text| {
-        roster.find_member(text).map(|member| member.id).ok_or_else(|| roster.no_member(text))
+        roster.find_member(text).map(|member| member.id).ok_or_else(|| roster.member_lookup_error(text))
     })
 }
 
-fn teams(errors: &mut FieldErrors, field: &str, texts: &[String], roster: &Roster) -> BTreeSet<crate::ids::TeamId> {
+fn resolve_teams(
+    errors: &mut FieldErrors,
+    field: &str,
+    texts: &[String],
+    roster: &Roster,
+) -> BTreeSet<crate::ids::TeamId> {
     parse_each(errors, field, texts, |text| {
-        roster.find_team(text).map(|team| team.id).ok_or_else(|| roster.no_team(text))
+        roster.find_team(text).map(|team| team.id).ok_or_else(|| roster.team_lookup_error(text))
     })
 }
 
-fn roles(errors: &mut FieldErrors, field: &str, texts: &[String], roster: &Roster) -> BTreeSet<crate::ids::OrgRoleId> {
+fn resolve_roles(
+    errors: &mut FieldErrors,
+    field: &str,
+    texts: &[String],
+    roster: &Roster,
+) -> BTreeSet<crate::ids::OrgRoleId> {
     parse_each(errors, field, texts, |text| {
-        roster.find_role(text).map(|role| role.id).ok_or_else(|| roster.no_role(text))
+        roster.find_role(text).map(|role| role.id).ok_or_else(|| roster.role_lookup_error(text))
     })
 }

@@ -8,13 +8,13 @@
 use super::{Binding, Mode, Policy, PolicySet};
 use crate::action::{Action, Definition};
 use crate::ids::TemplateId;
-use crate::labels::LabelsAt;
+use crate::labels::EffectiveLabels;
 use crate::resources::{Directory, Environment, Place, Scope, Target};
 use std::collections::BTreeSet;
 
 /// A target, and a policy that would no longer apply to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Loss {
+pub struct CoverageLoss {
     /// The target's name before the change.
     pub target: String,
     pub policy: String,
@@ -23,58 +23,61 @@ pub struct Loss {
 impl PolicySet {
     /// Returns the policies that are enforced at a target according to their bindings, environments and labels. Ignores
     /// the action and the time.
-    pub(crate) fn holding(&self, target: &Target, directory: &Directory) -> Vec<&Policy> {
-        let here = |binding: &Binding| binding.mode == Mode::Enforce && binding.place.holds(target, directory);
+    pub(crate) fn enforced_at(&self, target: &Target, directory: &Directory) -> Vec<&Policy> {
+        let here =
+            |binding: &Binding| binding.mode == Mode::Enforce && binding.place.contains_target(target, directory);
         let holds = |policy: &&Policy| {
-            self.bindings_of(policy.id).any(here) && policy.template.conditions.hold_for(target, directory)
+            self.bindings_of(policy.id).any(here) && policy.template.conditions.matches_target(target, directory)
         };
         self.policies.iter().filter(holds).collect()
     }
 
     /// Returns the policies that guarded targets would lose through a resource change.
-    pub fn lost(&self, before: &Directory, after: &Directory) -> Vec<Loss> {
-        let lost = self.guarded(changed_targets(before, after), before).flat_map(|(target, held)| {
-            self.no_longer_holding(held, &target, after).map(move |policy| (policy, target))
+    pub fn coverage_losses(&self, before: &Directory, after: &Directory) -> Vec<CoverageLoss> {
+        let lost = self.guarded_targets(changed_targets(before, after), before).flat_map(|(target, held)| {
+            self.no_longer_enforced(held, &target, after).map(move |policy| (policy, target))
         });
-        lost.map(|(policy, target)| Loss { target: before.name(&target), policy: policy.template.name.clone() })
+        lost.map(|(policy, target)| CoverageLoss { target: before.name(&target), policy: policy.template.name.clone() })
             .collect()
     }
 
     /// Returns each policy that a target, guarded or not, would lose through a resource change, with that target.
     pub fn uncovered<'a>(&'a self, before: &Directory, after: &Directory) -> Vec<(&'a Policy, Target)> {
         let lost = changed_targets(before, after).flat_map(|target| {
-            self.no_longer_holding(self.holding(&target, before), &target, after).map(move |policy| (policy, target))
+            self.no_longer_enforced(self.enforced_at(&target, before), &target, after)
+                .map(move |policy| (policy, target))
         });
         lost.collect()
     }
 
-    fn no_longer_holding<'a>(
+    fn no_longer_enforced<'a>(
         &self,
-        held: Vec<&'a Policy>,
+        enforced_before: Vec<&'a Policy>,
         target: &Target,
         after: &Directory,
     ) -> impl Iterator<Item = &'a Policy> + use<'a> {
-        let left: BTreeSet<TemplateId> = self.holding(target, after).into_iter().map(|policy| policy.id).collect();
-        held.into_iter().filter(move |policy| !left.contains(&policy.id))
+        let enforced_after: BTreeSet<TemplateId> =
+            self.enforced_at(target, after).into_iter().map(|policy| policy.id).collect();
+        enforced_before.into_iter().filter(move |policy| !enforced_after.contains(&policy.id))
     }
 
     /// Returns a policy that a guarded target would lose if a name moved from the resource `earlier` to the resource
     /// `later`. `now` holds the bindings that apply to `later`.
-    pub fn lost_by_name<'a>(
+    pub fn loss_from_moved_name<'a>(
         &'a self,
         (earlier, before): (Place, &'a Directory),
         now: &Self,
         (later, after): (Place, &Directory),
     ) -> Option<&'a Policy> {
         let projects = before.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
-        let all = projects.chain(targets(before)).chain(on_clusters(before));
+        let all = projects.chain(guardable_targets(before)).chain(unhosted_environment_targets(before));
         let named = all.filter(move |target| match earlier {
             Place::Organization => false,
             Place::Project(id) => target.project == Some(id) && target.environment.is_none(),
             Place::Environment(id) => target.environment == Some(id),
             Place::Cluster(id) => target.cluster == Some(id),
         });
-        self.guarded(named, before).find_map(|(target, held)| {
+        self.guarded_targets(named, before).find_map(|(target, held)| {
             let target = match later {
                 Place::Organization => target,
                 Place::Project(id) => Target { project: Some(id), ..target },
@@ -84,13 +87,13 @@ impl PolicySet {
                 }
                 Place::Cluster(id) => Target { cluster: Some(id), ..target },
             };
-            now.no_longer_holding(held, &target, after).next()
+            now.no_longer_enforced(held, &target, after).next()
         })
     }
 
     /// Returns a policy that a guarded target would lose if an action were redefined. That happens if requests could
     /// then name another kind of target, at which the policy isn't enforced.
-    pub fn lost_by(&self, after: &Definition, directory: &Directory) -> Option<Loss> {
+    pub fn loss_from_redefinition(&self, after: &Definition, directory: &Directory) -> Option<CoverageLoss> {
         let action = after.action;
         let before = directory.actions().definition(action)?;
         let new: Vec<Scope> = after.targets.iter().copied().filter(|kind| !before.targets.contains(kind)).collect();
@@ -98,24 +101,28 @@ impl PolicySet {
             return None;
         }
         let projects = directory.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
-        let suiting = targets(directory).chain(projects).filter(|target| directory.check(action, target).is_ok());
-        self.guarded(suiting, directory).find_map(|(target, held)| {
-            let mut others = new.iter().flat_map(|kind| around(&target, *kind, directory));
+        let suiting =
+            guardable_targets(directory).chain(projects).filter(|target| directory.check(action, target).is_ok());
+        self.guarded_targets(suiting, directory).find_map(|(target, held)| {
+            let mut others = new.iter().flat_map(|kind| related_targets(&target, *kind, directory));
             let escaped = others.find_map(|other| {
                 let there: BTreeSet<TemplateId> =
-                    self.holding(&other, directory).into_iter().map(|policy| policy.id).collect();
+                    self.enforced_at(&other, directory).into_iter().map(|policy| policy.id).collect();
                 held.iter().find(|policy| policy.template.protects(action) && !there.contains(&policy.id))
             });
             let policy = escaped?.template.name.clone();
-            Some(Loss { target: directory.name(&target), policy })
+            Some(CoverageLoss { target: directory.name(&target), policy })
         })
     }
 
     /// Returns the names of the policies that are enforced at guarded targets and whose hours or weekdays use the
     /// organization's time zone.
-    pub fn tied_to_the_zone(&self, directory: &Directory) -> Vec<&str> {
-        let held: BTreeSet<TemplateId> =
-            self.guarded(targets(directory), directory).flat_map(|(_, held)| held).map(|policy| policy.id).collect();
+    pub fn using_organization_zone(&self, directory: &Directory) -> Vec<&str> {
+        let held: BTreeSet<TemplateId> = self
+            .guarded_targets(guardable_targets(directory), directory)
+            .flat_map(|(_, held)| held)
+            .map(|policy| policy.id)
+            .collect();
         let tied = |policy: &&Policy| {
             let conditions = &policy.template.conditions;
             let timed = conditions.limits_time();
@@ -125,13 +132,13 @@ impl PolicySet {
     }
 
     /// Returns the targets at which a policy protects policy changes at any time, each with its enforced policies.
-    fn guarded<'a>(
+    fn guarded_targets<'a>(
         &'a self,
         targets: impl Iterator<Item = Target> + 'a,
         directory: &'a Directory,
     ) -> impl Iterator<Item = (Target, Vec<&'a Policy>)> {
         targets.filter_map(|target| {
-            let held = self.holding(&target, directory);
+            let held = self.enforced_at(&target, directory);
             let guards = |policy: &&Policy| policy.template.protects(Action::EnvironmentPolicyUpdate);
             held.iter().any(guards).then_some((target, held))
         })
@@ -141,12 +148,12 @@ impl PolicySet {
 /// Returns the targets whose places, environment name or labels change. Most targets are unaffected.
 fn changed_targets<'a>(before: &'a Directory, after: &'a Directory) -> impl Iterator<Item = Target> + 'a {
     let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
-    let all = targets(before).chain(on_clusters(before)).filter(stays);
-    all.filter(|target| Marks::of(target, before) != Marks::of(target, after))
+    let all = guardable_targets(before).chain(unhosted_environment_targets(before)).filter(stays);
+    all.filter(|target| TargetAttributes::new(target, before) != TargetAttributes::new(target, after))
 }
 
 /// Returns the targets of the given kind that contain or are inside `target`, which a request could name instead.
-fn around(target: &Target, kind: Scope, directory: &Directory) -> Vec<Target> {
+fn related_targets(target: &Target, kind: Scope, directory: &Directory) -> Vec<Target> {
     let cluster = directory.cluster_of(target);
     match kind {
         Scope::Organization => vec![Target::ORGANIZATION],
@@ -164,23 +171,23 @@ fn around(target: &Target, kind: Scope, directory: &Directory) -> Vec<Target> {
                     && target.project.is_none_or(|project| project == environment.project)
                     && target.cluster.is_none_or(|cluster| environment.cluster == Some(cluster))
             });
-            within.map(Target::of).collect()
+            within.map(Target::for_environment).collect()
         }
     }
 }
 
 /// The attributes of a target that bindings and conditions match against.
 #[derive(PartialEq, Eq)]
-struct Marks<'a> {
+struct TargetAttributes<'a> {
     places: Vec<Place>,
     environment: Option<&'a str>,
-    labels: LabelsAt<'a>,
+    labels: EffectiveLabels<'a>,
 }
 
-impl<'a> Marks<'a> {
-    fn of(target: &Target, directory: &'a Directory) -> Self {
+impl<'a> TargetAttributes<'a> {
+    fn new(target: &Target, directory: &'a Directory) -> Self {
         Self {
-            places: Place::of(target, directory).collect(),
+            places: Place::for_target(target, directory).collect(),
             environment: directory.environment_name(target),
             labels: directory.labels_at(target),
         }
@@ -189,8 +196,8 @@ impl<'a> Marks<'a> {
 
 /// Returns all targets whose policies depend on names, labels and hosting: environments, clusters, and clusters within
 /// projects.
-fn targets(directory: &Directory) -> impl Iterator<Item = Target> {
-    let environments = directory.environments().map(Target::of);
+fn guardable_targets(directory: &Directory) -> impl Iterator<Item = Target> {
+    let environments = directory.environments().map(Target::for_environment);
     let clusters = directory.clusters().flat_map(|cluster| {
         let alone = Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
         let within = directory.projects().map(move |project| Target { project: Some(project.id), ..alone });
@@ -200,9 +207,14 @@ fn targets(directory: &Directory) -> impl Iterator<Item = Target> {
 }
 
 /// Pairs each unhosted environment with each cluster. These targets have the labels of both.
-fn on_clusters(directory: &Directory) -> impl Iterator<Item = Target> {
+fn unhosted_environment_targets(directory: &Directory) -> impl Iterator<Item = Target> {
     let unhosted = |environment: &&Environment| environment.cluster.is_none();
     directory.environments().filter(unhosted).flat_map(|environment| {
-        directory.clusters().map(move |cluster| Target { cluster: Some(cluster.id), ..Target::of(environment) })
+        directory
+            .clusters()
+            .map(move |cluster| Target { cluster: Some(cluster.id), ..Target::for_environment(environment) })
     })
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy_guard::*;

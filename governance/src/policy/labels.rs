@@ -2,7 +2,7 @@
 
 use crate::fields::FieldErrors;
 use crate::finding::{Finding, Rule};
-use crate::labels::{self, LabelsAt};
+use crate::labels::{self, EffectiveLabels};
 use crate::names;
 use serde::de::{SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -25,12 +25,12 @@ impl RequiredLabels {
     }
 
     /// Whether a target with these labels meets the condition.
-    pub fn hold(&self, labels: &LabelsAt<'_>) -> bool {
-        self.0.iter().all(|(key, values)| has(labels, key, values))
+    pub fn matches(&self, labels: &EffectiveLabels<'_>) -> bool {
+        self.0.iter().all(|(key, values)| has_accepted_value(labels, key, values))
     }
 
     /// Whether every target that meets this condition also meets `others`.
-    pub fn include(&self, others: &Self) -> bool {
+    pub fn implies(&self, others: &Self) -> bool {
         others.0.iter().all(|(key, accepted)| {
             let own = self.0.iter().find(|(own, _)| names::same(own, key));
             own.is_some_and(|(_, values)| values.iter().all(|value| accepts(accepted, value)))
@@ -38,74 +38,74 @@ impl RequiredLabels {
     }
 
     /// Returns a finding for each required label. `target_name` describes the target: "this environment".
-    pub fn check(&self, labels: &LabelsAt<'_>, whose: &str) -> Vec<Finding> {
+    pub fn check(&self, labels: &EffectiveLabels<'_>, target_name: &str) -> Vec<Finding> {
         let finding = |(key, values): (&String, &BTreeSet<String>)| {
-            let required = one_of(key, values);
-            let holds = has(labels, key, values);
-            let says = match labels.value(key) {
+            let required = format_label(key, values);
+            let holds = has_accepted_value(labels, key, values);
+            let message = match labels.value(key) {
                 Some(value) if holds => t!(evaluation.label_matches, key, value),
-                Some(value) => t!(evaluation.label_differs, required, target = whose, key, value),
-                None => t!(evaluation.label_missing, required, target = whose, key),
+                Some(value) => t!(evaluation.label_differs, required, target = target_name, key, value),
+                None => t!(evaluation.label_missing, required, target = target_name, key),
             };
-            Finding::new(Rule::Labels, holds, says)
+            Finding::new(Rule::Labels, holds, message)
         };
         self.0.iter().map(finding).collect()
     }
 
     /// Formats each required label as "tier: critical or high".
     pub fn texts(&self) -> Vec<String> {
-        self.0.iter().map(|(key, values)| one_of(key, values)).collect()
+        self.0.iter().map(|(key, values)| format_label(key, values)).collect()
     }
 
     /// Returns the condition as a clause: "where tier is critical and team is payments". `None` if it's empty.
     pub fn sentence(&self) -> Option<String> {
         let each: Vec<String> =
-            self.0.iter().map(|(key, values)| t!(policy.label_is, key, values = any_of(values))).collect();
+            self.0.iter().map(|(key, values)| t!(policy.label_is, key, values = join_with_or(values))).collect();
         (!each.is_empty()).then(|| t!(policy.where_labels, labels = each.join(t!(policy.spaced_and))))
     }
 
     /// Validates user input, and adds an error for each invalid label.
-    pub(super) fn read(errors: &mut FieldErrors, field: &str, written: &BTreeMap<String, LabelValues>) -> Self {
+    pub(super) fn from_input(errors: &mut FieldErrors, field: &str, input: &BTreeMap<String, LabelValues>) -> Self {
         let mut required = Self::default();
-        if written.len() > labels::MOST {
-            errors.add(field, t!(policy_errors.too_many_labels, most = labels::MOST));
+        if input.len() > labels::MAX_LABELS {
+            errors.add(field, t!(policy_errors.too_many_labels, most = labels::MAX_LABELS));
             return required;
         }
-        for (text, LabelValues(values)) in written {
-            match read_one(text, values) {
+        for (text, LabelValues(values)) in input {
+            match validate_label(text, values) {
                 Ok((key, _)) if required.0.keys().any(|other| names::same(other, &key)) => {
                     errors.add(field, t!(policy_errors.label_twice, key));
                 }
                 Ok((key, values)) => {
                     required.0.insert(key, values);
                 }
-                Err(says) => errors.add(field, says),
+                Err(message) => errors.add(field, message),
             }
         }
         required
     }
 
     /// Converts the condition to the input format.
-    pub(super) fn written(&self) -> BTreeMap<String, LabelValues> {
+    pub(super) fn to_input(&self) -> BTreeMap<String, LabelValues> {
         let written = |values: &BTreeSet<String>| LabelValues(values.iter().cloned().collect());
         self.0.iter().map(|(key, values)| (key.clone(), written(values))).collect()
     }
 }
 
-fn read_one(key: &str, values: &[String]) -> Result<(String, BTreeSet<String>), String> {
+fn validate_label(key: &str, values: &[String]) -> Result<(String, BTreeSet<String>), String> {
     let key = labels::key(key)?;
     if values.is_empty() {
         // Report the same error as for an empty value.
         labels::value(&key, "")?;
     }
-    if values.len() > labels::MOST {
-        return Err(t!(policy_errors.too_many_values, key, most = labels::MOST));
+    if values.len() > labels::MAX_LABELS {
+        return Err(t!(policy_errors.too_many_values, key, most = labels::MAX_LABELS));
     }
     let values = values.iter().map(|value| labels::value(&key, value)).collect::<Result<_, _>>()?;
     Ok((key, values))
 }
 
-fn has(labels: &LabelsAt<'_>, key: &str, values: &BTreeSet<String>) -> bool {
+fn has_accepted_value(labels: &EffectiveLabels<'_>, key: &str, values: &BTreeSet<String>) -> bool {
     labels.value(key).is_some_and(|value| accepts(values, value))
 }
 
@@ -114,11 +114,11 @@ fn accepts(values: &BTreeSet<String>, value: &str) -> bool {
 }
 
 /// Formats a required label: "tier: critical or high".
-fn one_of(key: &str, values: &BTreeSet<String>) -> String {
-    format!("{key}: {}", any_of(values))
+fn format_label(key: &str, values: &BTreeSet<String>) -> String {
+    format!("{key}: {}", join_with_or(values))
 }
 
-fn any_of(values: &BTreeSet<String>) -> String {
+fn join_with_or(values: &BTreeSet<String>) -> String {
     values.iter().map(String::as_str).collect::<Vec<_>>().join(t!(policy.spaced_or))
 }
 
@@ -177,40 +177,40 @@ impl<'de> Visitor<'de> for ValuesVisitor {
 mod tests {
     use super::*;
 
-    fn required(json: &str) -> RequiredLabels {
+    fn required_labels(json: &str) -> RequiredLabels {
         let mut errors = FieldErrors::default();
-        let read = RequiredLabels::read(&mut errors, "labels", &serde_json::from_str(json).unwrap());
+        let read = RequiredLabels::from_input(&mut errors, "labels", &serde_json::from_str(json).unwrap());
         assert!(errors.is_empty(), "{errors:?}");
         read
     }
 
-    fn at(labels: &[(&str, &str)]) -> labels::Labels {
+    fn target_labels(labels: &[(&str, &str)]) -> labels::Labels {
         labels.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
     }
 
     #[test]
     fn every_label_must_have_one_of_its_values() {
-        let both = required(r#"{"tier": ["critical", "high"], "team": "payments"}"#);
+        let both = required_labels(r#"{"tier": ["critical", "high"], "team": "payments"}"#);
         for (labels, holds) in [
-            (at(&[("tier", "critical"), ("team", "payments")]), true),
-            (at(&[("Tier", "HIGH"), ("TEAM", "Payments"), ("region", "eu")]), true),
-            (at(&[("tier", "standard"), ("team", "payments")]), false),
-            (at(&[("tier", "critical")]), false),
-            (at(&[]), false),
+            (target_labels(&[("tier", "critical"), ("team", "payments")]), true),
+            (target_labels(&[("Tier", "HIGH"), ("TEAM", "Payments"), ("region", "eu")]), true),
+            (target_labels(&[("tier", "standard"), ("team", "payments")]), false),
+            (target_labels(&[("tier", "critical")]), false),
+            (target_labels(&[]), false),
         ] {
-            let seen = LabelsAt::of([&labels]);
-            assert_eq!(both.hold(&seen), holds, "{labels:?}");
-            assert_eq!(both.check(&seen, "it").iter().all(|finding| finding.holds), holds, "{labels:?}");
+            let effective = EffectiveLabels::merged([&labels]);
+            assert_eq!(both.matches(&effective), holds, "{labels:?}");
+            assert_eq!(both.check(&effective, "it").iter().all(|finding| finding.holds), holds, "{labels:?}");
         }
-        assert!(RequiredLabels::default().hold(&LabelsAt::default()));
+        assert!(RequiredLabels::default().matches(&EffectiveLabels::default()));
     }
 
     #[test]
-    fn a_finding_says_what_is_needed_and_what_is_there() {
-        let critical = required(r#"{"tier": "critical"}"#);
+    fn finding_names_the_required_and_the_actual_label() {
+        let critical = required_labels(r#"{"tier": "critical"}"#);
         let says = |labels: &[(&str, &str)]| {
-            let labels = at(labels);
-            critical.check(&LabelsAt::of([&labels]), "this environment")[0].says.clone()
+            let labels = target_labels(labels);
+            critical.check(&EffectiveLabels::merged([&labels]), "this environment")[0].says.clone()
         };
         assert_eq!(says(&[("tier", "critical")]), "has the label tier: critical");
         assert_eq!(says(&[("tier", "standard")]), "needs label tier: critical; this environment has tier: standard");
@@ -218,16 +218,22 @@ mod tests {
     }
 
     #[test]
-    fn stricter_labels_include_the_looser_ones() {
+    fn stricter_labels_imply_looser_ones() {
         let (one, other) = (r#"{"tier": "critical", "team": "payments"}"#, r#"{"Tier": ["Critical", "high"]}"#);
-        assert!(required(one).include(&required(other)) && required(other).include(&required("{}")));
-        assert!(!required(other).include(&required(one)) && !required("{}").include(&required(other)));
+        assert!(
+            required_labels(one).implies(&required_labels(other))
+                && required_labels(other).implies(&required_labels("{}"))
+        );
+        assert!(
+            !required_labels(other).implies(&required_labels(one))
+                && !required_labels("{}").implies(&required_labels(other))
+        );
     }
 
     #[test]
-    fn one_value_is_written_as_a_text_and_several_as_a_list() {
+    fn one_value_serializes_as_a_string_and_several_as_a_list() {
         for json in [r#"{"team":["data","payments"],"tier":"critical"}"#, "{}"] {
-            assert_eq!(serde_json::to_string(&required(json).written()).unwrap(), json);
+            assert_eq!(serde_json::to_string(&required_labels(json).to_input()).unwrap(), json);
         }
     }
 }

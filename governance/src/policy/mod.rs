@@ -7,6 +7,7 @@ pub mod binding;
 pub mod change;
 pub mod clocks;
 pub mod conditions;
+pub mod describe;
 pub mod draft;
 pub mod guard;
 pub mod labels;
@@ -20,7 +21,6 @@ pub mod resolve;
 mod sentence;
 pub mod template;
 pub mod week;
-pub mod words;
 
 pub use crate::resources::{Place, Scope};
 pub use approval::Approval;
@@ -30,9 +30,12 @@ pub use change::{Change, ChangeSet};
 pub use conditions::{Conditions, Hours, TimeMatch, UnknownTrigger, Weekday};
 pub use draft::PolicyBody;
 pub use labels::RequiredLabels;
-pub use protects::WAYS_OUT;
+pub use protects::RECOVERY_ACTIONS;
 pub use quorum::Quorum;
 pub use reminders::{Escalation, Reminders};
-pub use resolve::{Matched, Resolution, resolve, resolve_over};
+pub use resolve::{PolicyMatch, Resolution, resolve, resolve_over};
 pub use template::{Policy, Template};
 pub use week::Week;
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy::*;

@@ -4,7 +4,7 @@
 //! when the zone's offset changes (by any amount, at any minute). It's evaluated at just those instants, about 24 per
 //! day.
 
-use super::clocks::{Clocks, change};
+use super::clocks::{Clocks, find_transition};
 use super::{Conditions, Weekday};
 use crate::Timestamp;
 use crate::zone::{Tz, offset_in_words};
@@ -72,9 +72,9 @@ pub fn next_days(
     let mut spans: Vec<Span> = Vec::new();
     let mut inside = false;
     let mut at = from;
-    let until = end(from, days, zone, clocks);
+    let until = range_end(from, days, zone, clocks);
     while at < until {
-        let now = LocalTime::of(at, zone, clocks);
+        let now = LocalTime::new(at, zone, clocks);
         let holds = hold(now);
         match spans.last_mut() {
             Some(span) if inside && !holds => span.to = now,
@@ -82,10 +82,10 @@ pub fn next_days(
             _ => {}
         }
         inside = holds;
-        at = next_change(at, zone, clocks);
+        at = next_boundary(at, zone, clocks);
     }
     if let Some(span) = spans.last_mut().filter(|_| inside) {
-        span.to = LocalTime::of(until, zone, clocks);
+        span.to = LocalTime::new(until, zone, clocks);
         span.goes_on = hold(span.to);
     }
     spans
@@ -93,11 +93,11 @@ pub fn next_days(
 
 /// Returns the clock changes in the same range that [`next_days`] covers.
 pub fn clock_changes(zone: Tz, from: Timestamp, days: u32, clocks: &impl Clocks) -> Vec<ClockChange> {
-    let until = end(from, days, zone, clocks);
+    let until = range_end(from, days, zone, clocks);
     let mut changes = Vec::new();
     let mut at = from;
     while at < until {
-        let next = next_change(at, zone, clocks);
+        let next = next_boundary(at, zone, clocks);
         let (before, after) = (clocks.offset(zone, at), clocks.offset(zone, next));
         if before != after {
             changes.push(ClockChange { at: next, before, after });
@@ -109,32 +109,32 @@ pub fn clock_changes(zone: Tz, from: Timestamp, days: u32, clocks: &impl Clocks)
 
 /// Returns the first instant of the local day that is `days` after `from`. If a clock change skips midnight, the day
 /// starts later.
-fn end(from: Timestamp, days: u32, zone: Tz, clocks: &impl Clocks) -> Timestamp {
-    let date = |at| LocalTime::of(at, zone, clocks).local().date();
+fn range_end(from: Timestamp, days: u32, zone: Tz, clocks: &impl Clocks) -> Timestamp {
+    let date = |at| LocalTime::new(at, zone, clocks).local().date();
     let today = date(from);
     let Some(after) = today.checked_add_days(Days::new(days.into())) else { return from };
     let mut at = from;
     while date(at) < after {
-        at = next_change(at, zone, clocks);
+        at = next_boundary(at, zone, clocks);
     }
     at
 }
 
 /// Returns the next instant at which a new local hour starts or the offset changes.
-fn next_change(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Timestamp {
-    let local = LocalTime::of(at, zone, clocks).local();
+fn next_boundary(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Timestamp {
+    let local = LocalTime::new(at, zone, clocks).local();
     let into = TimeDelta::seconds(i64::from(local.minute() * 60 + local.second()))
         + TimeDelta::nanoseconds(local.nanosecond().into());
     let full_hour = at - into + TimeDelta::hours(1);
     if clocks.offset(zone, full_hour) == clocks.offset(zone, at) {
         full_hour
     } else {
-        change(clocks, zone, at, full_hour)
+        find_transition(clocks, zone, at, full_hour)
     }
 }
 
 impl LocalTime {
-    pub fn of(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Self {
+    pub fn new(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Self {
         Self { at, offset: clocks.offset(zone, at) }
     }
 
@@ -167,7 +167,7 @@ impl LocalTime {
     }
 
     /// Formats the date and time as the end of a span. Midnight becomes 24:00 of the previous day.
-    fn ends(self) -> (String, String) {
+    fn format_as_end(self) -> (String, String) {
         if self.local().time() == chrono::NaiveTime::MIN {
             let last = Self { at: self.at - TimeDelta::seconds(1), ..self };
             (last.day(), "24:00".to_owned())
@@ -180,11 +180,11 @@ impl LocalTime {
 impl Span {
     /// Formats the span in local time: "Fri 6 Mar 18:00 to Mon 9 Mar 09:00". If the clock changes within the span, each
     /// end shows its offset: "Sun 8 Mar 00:00 (UTC-5) to 09:00 (UTC-4)".
-    pub fn says(&self) -> String {
+    pub fn describe(&self) -> String {
         let with = |time: LocalTime| {
             if self.from.offset == self.to.offset { String::new() } else { format!(" ({})", time.utc()) }
         };
-        let (last_day, end) = self.to.ends();
+        let (last_day, end) = self.to.format_as_end();
         let day = if last_day == self.from.day() { String::new() } else { format!("{last_day} ") };
         let from = if self.began_before {
             t!(policy.span_now, offset = with(self.from))
@@ -198,7 +198,7 @@ impl Span {
     }
 
     /// Formats the span's length: "9 h", "1 h 30 min".
-    pub fn lasts(&self) -> String {
+    pub fn format_duration(&self) -> String {
         let minutes = (self.to.at - self.from.at).num_minutes();
         match (minutes / 60, minutes % 60) {
             (0, minutes) => t!(policy.span_minutes, minutes),
@@ -210,7 +210,7 @@ impl Span {
 
 impl ClockChange {
     /// Describes the change: "On Sun 8 Mar at 02:00 clocks go forward to 03:00 (UTC-5 to UTC-4)."
-    pub fn says(&self) -> String {
+    pub fn describe(&self) -> String {
         let (before, after) =
             (LocalTime { at: self.at, offset: self.before }, LocalTime { at: self.at, offset: self.after });
         let (from, to) = (offset_in_words(self.before), offset_in_words(self.after));

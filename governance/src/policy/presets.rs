@@ -2,7 +2,7 @@
 //! actions.
 
 use super::draft::{ApproversBody, ConditionsBody, QuorumBody};
-use super::{PolicyBody, WAYS_OUT};
+use super::{PolicyBody, RECOVERY_ACTIONS};
 use crate::action::{Action, Actions, Category};
 
 /// A ready-made policy that users can start from.
@@ -26,7 +26,7 @@ pub fn presets() -> Vec<Preset> {
                 description: t!(examples.production_deploy_description).into(),
                 scope: "environment".into(),
                 actions: Vec::new(),
-                except_actions: ways_out(),
+                except_actions: recovery_action_keys(),
                 approvers: None,
                 quorum: QuorumBody { min_approvals: 2, required_team_ids: vec!["SRE".into()], ..QuorumBody::default() },
                 conditions: ConditionsBody::default(),
@@ -44,7 +44,7 @@ pub fn presets() -> Vec<Preset> {
                 description: t!(examples.off_hours_description).into(),
                 scope: "organization".into(),
                 actions: Vec::new(),
-                except_actions: ways_out(),
+                except_actions: recovery_action_keys(),
                 approvers: None,
                 quorum: QuorumBody::default(),
                 conditions: ConditionsBody {
@@ -70,7 +70,7 @@ pub fn presets() -> Vec<Preset> {
                 description: t!(examples.production_release_description).into(),
                 scope: "project".into(),
                 actions: Vec::new(),
-                except_actions: ways_out(),
+                except_actions: recovery_action_keys(),
                 approvers: None,
                 quorum: QuorumBody {
                     min_approvals: 2,
@@ -109,7 +109,7 @@ pub fn presets() -> Vec<Preset> {
                 name: t!(examples.four_eyes_name).into(),
                 description: t!(examples.four_eyes_description).into(),
                 scope: "organization".into(),
-                actions: keys(&[
+                actions: action_keys(&[
                     Action::ProjectDelete,
                     Action::EnvironmentPolicyUpdate,
                     Action::TokenIssue,
@@ -132,8 +132,8 @@ pub fn presets() -> Vec<Preset> {
 }
 
 /// Returns the keys of [`RECOVERY_ACTIONS`], which "every action" excludes by default.
-pub fn ways_out() -> Vec<String> {
-    keys(&WAYS_OUT)
+pub fn recovery_action_keys() -> Vec<String> {
+    action_keys(&RECOVERY_ACTIONS)
 }
 
 /// Returns the keys of the built-in cluster actions.
@@ -143,6 +143,9 @@ fn cluster_actions() -> Vec<String> {
     on_clusters.map(|definition| definition.action.to_string()).collect()
 }
 
-fn keys(actions: &[Action]) -> Vec<String> {
+fn action_keys(actions: &[Action]) -> Vec<String> {
     actions.iter().map(ToString::to_string).collect()
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy_presets::*;

@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn production_is_known_by_the_words_of_its_name() {
+    fn production_is_recognized_by_words_in_the_name() {
         let names = ["staging", "Prod-EU", "pre-prod", "production", "Production", "nonprod", "live"];
         assert_eq!(production_names(names), ["live", "Prod-EU", "production"]);
         assert_eq!(production_names(["staging"]), ["production"]);

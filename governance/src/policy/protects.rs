@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 /// The actions that recover from an unsatisfiable policy: changing policies and starting break-glass. "Every action"
 /// excludes them unless someone protects them on purpose.
-pub const WAYS_OUT: [Action; 2] = [Action::EnvironmentPolicyUpdate, Action::BreakGlassInitiate];
+pub const RECOVERY_ACTIONS: [Action; 2] = [Action::EnvironmentPolicyUpdate, Action::BreakGlassInitiate];
 
 impl Template {
     pub fn protects(&self, action: Action) -> bool {
@@ -35,13 +35,13 @@ impl Template {
 
 /// Returns "every action", or a phrase such as "every action except starting break-glass and changing policies".
 pub fn every_action(except: &BTreeSet<Action>, actions: &Actions) -> String {
-    t!(policy.every_action_except, exceptions = but_for(except, actions))
+    t!(policy.every_action_except, exceptions = exceptions_suffix(except, actions))
 }
 
 /// Returns a suffix such as " except starting break-glass and changing policies". Empty if there are no exceptions.
-pub(super) fn but_for(except: &BTreeSet<Action>, actions: &Actions) -> String {
+pub(super) fn exceptions_suffix(except: &BTreeSet<Action>, actions: &Actions) -> String {
     // Reverse the order, so that starting break-glass comes first. The recovery actions are last in their categories.
-    let left_out: Vec<Cow<str>> = except.iter().rev().map(|action| doing(*action, actions)).collect();
+    let left_out: Vec<Cow<str>> = except.iter().rev().map(|action| action_phrase(*action, actions)).collect();
     match left_out.as_slice() {
         [] => String::new(),
         [one] => t!(policy.except_one, action = one),
@@ -54,6 +54,9 @@ pub fn every_action_but(keys: &[String], actions: &Actions) -> String {
     every_action(&keys.iter().filter_map(|key| key.trim().to_ascii_lowercase().parse().ok()).collect(), actions)
 }
 
-fn doing(action: Action, actions: &Actions) -> Cow<'static, str> {
-    actions.definition(action).map_or_else(|| action.to_string().into(), Definition::doing)
+fn action_phrase(action: Action, actions: &Actions) -> Cow<'static, str> {
+    actions.definition(action).map_or_else(|| action.to_string().into(), Definition::except_phrase)
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy_protects::*;

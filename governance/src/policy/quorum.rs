@@ -51,7 +51,7 @@ impl Quorum {
             count: self.min_approvals as usize,
             teams: self.min_distinct_teams as usize,
             required_teams: self.required_team_ids.iter().map(|id| roster.team_name(*id).to_owned()).collect(),
-            required_roles: self.required_org_roles.iter().map(|id| a(roster.role_name(*id))).collect(),
+            required_roles: self.required_org_roles.iter().map(|id| with_article(roster.role_name(*id))).collect(),
             required_people: self.required_user_ids.iter().map(|id| roster.member_name(*id).to_owned()).collect(),
             ..NeededApprovals::default()
         }
@@ -64,7 +64,10 @@ impl Quorum {
 }
 
 /// Prefixes a name with "a" or "an".
-pub fn a(name: &str) -> String {
+pub fn with_article(name: &str) -> String {
     let article = if lower(name).starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
     format!("{article} {name}")
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy_quorum::*;

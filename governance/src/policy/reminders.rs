@@ -66,15 +66,15 @@ impl Reminders {
 
     /// Describes the settings: "after 4 hours approvers are reminded, after 24 hours SRE is notified".
     pub fn sentence(&self, roster: &Roster) -> String {
-        let reminder = self.remind_after.map(|after| t!(policy.reminder_after, hours = hours(after)));
+        let reminder = self.remind_after.map(|after| t!(policy.reminder_after, hours = format_hours(after)));
         let escalation = self.escalation.map(|Escalation { after, to }| {
-            t!(policy.escalation_after, hours = hours(after), team = roster.team_name(to))
+            t!(policy.escalation_after, hours = format_hours(after), team = roster.team_name(to))
         });
         reminder.into_iter().chain(escalation).collect::<Vec<_>>().join(", ")
     }
 }
 
-pub(super) fn hours(hours: u32) -> String {
+pub(super) fn format_hours(hours: u32) -> String {
     t!(policy.hours, count = hours)
 }
 
@@ -95,38 +95,41 @@ pub struct RemindersBody {
 }
 
 /// The longest delay of a reminder: one week.
-const LATEST_REMINDER: i64 = 168;
+const MAX_REMINDER_HOURS: i64 = 168;
 
 /// The longest delay of an escalation: two weeks.
-const LATEST_ESCALATION: i64 = 336;
+const MAX_ESCALATION_HOURS: i64 = 336;
 
 impl RemindersBody {
     /// Validates the settings, and adds an error for each invalid field.
     pub(super) fn check(&self, errors: &mut FieldErrors, roster: &Roster) -> Option<Reminders> {
-        const REMIND: &str = "reminders.remindAfterHours";
-        const ESCALATE: &str = "reminders.escalateAfterHours";
-        const TO: &str = "reminders.escalateTo";
-        let remind_after = self.remind_after_hours.and_then(|after| within(errors, REMIND, after, LATEST_REMINDER));
-        let after = self.escalate_after_hours.and_then(|after| within(errors, ESCALATE, after, LATEST_ESCALATION));
+        const REMIND_FIELD: &str = "reminders.remindAfterHours";
+        const ESCALATE_FIELD: &str = "reminders.escalateAfterHours";
+        const TEAM_FIELD: &str = "reminders.escalateTo";
+        let remind_after =
+            self.remind_after_hours.and_then(|after| validate_hours(errors, REMIND_FIELD, after, MAX_REMINDER_HOURS));
+        let after = self
+            .escalate_after_hours
+            .and_then(|after| validate_hours(errors, ESCALATE_FIELD, after, MAX_ESCALATION_HOURS));
         // Check the order only if both numbers are valid.
         if let (Some(first), Some(then)) = (remind_after, after)
             && then <= first
         {
-            errors.add(ESCALATE, t!(policy_errors.escalation_too_early));
+            errors.add(ESCALATE_FIELD, t!(policy_errors.escalation_too_early));
         }
         let named = self.escalate_to.as_deref().map(str::trim).filter(|team| !team.is_empty());
         let to = named.and_then(|text| {
             let team = roster.find_team(text);
             if team.is_none() {
-                errors.add(TO, roster.no_team(text));
+                errors.add(TEAM_FIELD, roster.team_lookup_error(text));
             }
             team.map(|team| team.id)
         });
         match (self.escalate_after_hours, named) {
-            (Some(_), None) => errors.add(TO, t!(policy_errors.escalation_team_required)),
-            (None, Some(_)) => errors.add(ESCALATE, t!(policy_errors.escalation_hours_required)),
+            (Some(_), None) => errors.add(TEAM_FIELD, t!(policy_errors.escalation_team_required)),
+            (None, Some(_)) => errors.add(ESCALATE_FIELD, t!(policy_errors.escalation_hours_required)),
             (None, None) if self.remind_after_hours.is_none() => {
-                errors.add(REMIND, t!(policy_errors.reminder_required));
+                errors.add(REMIND_FIELD, t!(policy_errors.reminder_required));
             }
             _ => {}
         }
@@ -146,7 +149,7 @@ impl From<&Reminders> for RemindersBody {
 }
 
 /// Returns `value` if it's between 1 and the maximum, and adds an error otherwise.
-fn within(errors: &mut FieldErrors, field: &str, value: i64, most: i64) -> Option<u32> {
+fn validate_hours(errors: &mut FieldErrors, field: &str, value: i64, most: i64) -> Option<u32> {
     let hours = u32::try_from(value).ok().filter(|_| (1..=most).contains(&value));
     if hours.is_none() {
         errors.add(field, t!(policy_errors.hours_out_of_range, most));

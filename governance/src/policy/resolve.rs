@@ -9,7 +9,7 @@ use crate::Timestamp;
 use crate::action::Action;
 use crate::finding::{Finding, Rule};
 use crate::ids::TemplateId;
-use crate::labels::LabelsAt;
+use crate::labels::EffectiveLabels;
 use crate::resources::{Directory, Target};
 use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 /// A policy that applies to a request, frozen at the version that matched, with the bindings that caused the match.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Matched {
+pub struct PolicyMatch {
     pub policy: Policy,
     /// The matching bindings, ordered by scope.
     pub bindings: Vec<Binding>,
@@ -26,7 +26,7 @@ pub struct Matched {
     pub mode: Mode,
 }
 
-impl Matched {
+impl PolicyMatch {
     /// Whether the policy requires approval, rather than only being observed.
     pub fn enforced(&self) -> bool {
         self.mode == Mode::Enforce
@@ -36,13 +36,13 @@ impl Matched {
 /// The matched policies sorted by name, and a finding for every policy that explains why it did or didn't match.
 #[derive(Clone, Debug, Default)]
 pub struct Resolution {
-    pub matched: Vec<Matched>,
+    pub matched: Vec<PolicyMatch>,
     pub findings: Vec<Finding>,
 }
 
 impl Resolution {
     /// Returns the matched policies that require approval.
-    pub fn enforced(&self) -> impl Iterator<Item = &Matched> {
+    pub fn enforced(&self) -> impl Iterator<Item = &PolicyMatch> {
         self.matched.iter().filter(|matched| matched.enforced())
     }
 }
@@ -73,59 +73,63 @@ pub fn resolve_over(
     at: Timestamp,
 ) -> Resolution {
     let mut resolution = Resolution::default();
-    let bound = ByPlace::of(set);
-    let stands = targets.iter().map(|target| Stand {
-        noun: noun(target),
+    let bound = BindingIndex::new(set);
+    let contexts = targets.iter().map(|target| TargetContext {
+        noun: target_noun(target),
         environment: directory.environment_name(target),
         labels: directory.labels_at(target),
-        places: Place::of(target, directory).collect(),
+        places: Place::for_target(target, directory).collect(),
     });
-    let stands: Vec<Stand<'_>> = stands.collect();
-    let Some(first) = stands.first() else { return resolution };
+    let contexts: Vec<TargetContext<'_>> = contexts.collect();
+    let Some(first) = contexts.first() else { return resolution };
     for policy in set.by_name() {
         let Policy { id, template, .. } = policy;
-        let may = template.protects(action) && template.conditions.hold_at(at, zone);
-        let (mut causes, mut told) = (BTreeMap::new(), None);
-        for stand in stands.iter().filter(|stand| may && stand.suits(&template.conditions)) {
-            causes.extend(bound.here(*id, stand).map(|binding| ((binding.place.scope(), binding.id), binding)));
-            told = told.or((!causes.is_empty()).then_some(stand));
+        let can_match = template.protects(action) && template.conditions.matches_time(at, zone);
+        let (mut causes, mut first_match) = (BTreeMap::new(), None);
+        for context in contexts.iter().filter(|context| can_match && context.satisfies(&template.conditions)) {
+            causes
+                .extend(bound.bindings_at(*id, context).map(|binding| ((binding.place.scope(), binding.id), binding)));
+            first_match = first_match.or((!causes.is_empty()).then_some(context));
         }
-        let stand = told.unwrap_or(first);
-        let mut why = vec![bound_at(bound.here(*id, stand), directory), protects(policy, action, directory)];
-        why.extend(template.conditions.labels.check(&stand.labels, stand.noun));
-        why.extend(template.conditions.check(at, stand.environment, zone));
-        let says = if told.is_some() {
+        let context = first_match.unwrap_or(first);
+        let mut why = vec![
+            binding_finding(bound.bindings_at(*id, context), directory),
+            action_finding(policy, action, directory),
+        ];
+        why.extend(template.conditions.labels.check(&context.labels, context.noun));
+        why.extend(template.conditions.check(at, context.environment, zone));
+        let message = if first_match.is_some() {
             t!(evaluation.applies, policy = template.name)
         } else {
             t!(evaluation.does_not_apply, policy = template.name)
         };
-        let finding = Finding::new(Rule::Policy, told.is_some(), says);
+        let finding = Finding::new(Rule::Policy, first_match.is_some(), message);
         resolution.findings.push(finding.because(why));
         if let Some(mode) = causes.values().map(|binding| binding.mode).max() {
             let bindings = causes.into_values().cloned().collect();
-            resolution.matched.push(Matched { policy: policy.clone(), bindings, mode });
+            resolution.matched.push(PolicyMatch { policy: policy.clone(), bindings, mode });
         }
     }
     resolution
 }
 
 /// The attributes of a target that resolution needs, looked up once for all policies.
-struct Stand<'d> {
+struct TargetContext<'d> {
     /// The phrase for the target in findings, such as "this environment".
     noun: &'static str,
     environment: Option<&'d str>,
-    labels: LabelsAt<'d>,
+    labels: EffectiveLabels<'d>,
     places: Vec<Place>,
 }
 
-impl Stand<'_> {
+impl TargetContext<'_> {
     /// Equivalent to [`Conditions::matches_target`].
-    fn suits(&self, conditions: &Conditions) -> bool {
-        conditions.hold_in(self.environment) && conditions.labels.hold(&self.labels)
+    fn satisfies(&self, conditions: &Conditions) -> bool {
+        conditions.matches_environment(self.environment) && conditions.labels.matches(&self.labels)
     }
 }
 
-const fn noun(target: &Target) -> &'static str {
+const fn target_noun(target: &Target) -> &'static str {
     match target {
         Target { environment: Some(_), .. } => t!(evaluation.this_environment),
         Target { cluster: Some(_), .. } => t!(evaluation.this_cluster),
@@ -134,10 +138,10 @@ const fn noun(target: &Target) -> &'static str {
 }
 
 /// An index of bindings by template and place.
-struct ByPlace<'a>(BTreeMap<(TemplateId, Place), Vec<&'a Binding>>);
+struct BindingIndex<'a>(BTreeMap<(TemplateId, Place), Vec<&'a Binding>>);
 
-impl<'a> ByPlace<'a> {
-    fn of(set: &'a PolicySet) -> Self {
+impl<'a> BindingIndex<'a> {
+    fn new(set: &'a PolicySet) -> Self {
         let mut all: BTreeMap<_, Vec<&Binding>> = BTreeMap::new();
         for binding in &set.bindings {
             all.entry((binding.policy, binding.place)).or_default().push(binding);
@@ -147,13 +151,13 @@ impl<'a> ByPlace<'a> {
     }
 
     /// Returns a template's bindings at the places that contain the target, ordered by scope.
-    fn here(&self, policy: TemplateId, stand: &Stand<'_>) -> impl Iterator<Item = &'a Binding> {
-        stand.places.iter().filter_map(move |place| self.0.get(&(policy, *place))).flatten().copied()
+    fn bindings_at(&self, policy: TemplateId, context: &TargetContext<'_>) -> impl Iterator<Item = &'a Binding> {
+        context.places.iter().filter_map(move |place| self.0.get(&(policy, *place))).flatten().copied()
     }
 }
 
-fn bound_at<'a>(here: impl Iterator<Item = &'a Binding>, directory: &Directory) -> Finding {
-    let places: Vec<String> = here
+fn binding_finding<'a>(bindings: impl Iterator<Item = &'a Binding>, directory: &Directory) -> Finding {
+    let places: Vec<String> = bindings
         .map(|binding| {
             let observed = if binding.mode == Mode::Observe { t!(evaluation.binding_test_mode) } else { "" };
             format!("{} ({}{observed})", binding.place.name(directory), binding.place.scope())
@@ -165,14 +169,17 @@ fn bound_at<'a>(here: impl Iterator<Item = &'a Binding>, directory: &Directory) 
     Finding::new(Rule::Bound, true, t!(evaluation.bound_to, places = places.join(t!(policy.spaced_and))))
 }
 
-fn protects(policy: &Policy, action: Action, directory: &Directory) -> Finding {
+fn action_finding(policy: &Policy, action: Action, directory: &Directory) -> Finding {
     let template = &policy.template;
-    let says = if !template.protects(action) {
+    let message = if !template.protects(action) {
         t!(evaluation.does_not_protect, action)
     } else if template.actions.is_empty() {
         t!(evaluation.protects, action = every_action(&template.except_actions, directory.actions()))
     } else {
         t!(evaluation.protects, action)
     };
-    Finding::new(Rule::Protects, template.protects(action), says)
+    Finding::new(Rule::Protects, template.protects(action), message)
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::policy_resolve::*;

@@ -1,7 +1,7 @@
 //! Summarizes a policy in one sentence, which users see before they save it.
 
-use super::approvals::{NeededApprovals, list};
-use super::protects::but_for;
+use super::approvals::{NeededApprovals, join_with_conjunction};
+use super::protects::exceptions_suffix;
 use super::{Conditions, Template, TimeMatch, UnknownTrigger, Weekday};
 use crate::action::{Action, Actions, Category, Definition};
 use crate::letters::capital;
@@ -15,14 +15,16 @@ impl Template {
     /// reminded."
     ///
     /// The scope is omitted, because it limits where the policy can be bound and not what it requires.
-    pub fn sentence(&self, roster: &Roster, known: &Actions, organization_zone: Tz) -> String {
+    pub fn sentence(&self, roster: &Roster, known_actions: &Actions, organization_zone: Tz) -> String {
         let needs = if self.actions.is_empty() { t!(policy.needs_singular) } else { t!(policy.needs_plural) };
-        let what = what(self, known);
-        if self.can_never_apply(known) && self.actions.iter().all(|action| known.definition(*action).is_some()) {
+        let what = describe_subject(self, known_actions);
+        if self.can_never_apply(known_actions)
+            && self.actions.iter().all(|action| known_actions.definition(*action).is_some())
+        {
             return t!(policy.never_applies, what);
         }
-        let approvals = self.approvals_in_words(roster);
-        let when = when(&self.conditions, organization_zone);
+        let approvals = self.describe_approvals(roster);
+        let when = describe_schedule(&self.conditions, organization_zone);
         let requester = if self.requester_can_approve {
             t!(policy.requester_can_approve)
         } else {
@@ -36,8 +38,8 @@ impl Template {
             ""
         };
         let reason = if self.conditions.require_reason { t!(policy.reason_required) } else { "" };
-        let told = self.reminders.as_ref().map(|reminders| format!("; {}", reminders.sentence(roster)));
-        let told = told.unwrap_or_default();
+        let reminder_text = self.reminders.as_ref().map(|reminders| format!("; {}", reminders.sentence(roster)));
+        let reminder_text = reminder_text.unwrap_or_default();
         t!(
             policy.sentence,
             what,
@@ -49,13 +51,13 @@ impl Template {
             confirmed,
             delegates,
             proved,
-            reminders = told
+            reminders = reminder_text
         )
     }
 
-    fn approvals_in_words(&self, roster: &Roster) -> String {
+    fn describe_approvals(&self, roster: &Roster) -> String {
         let names = self.approver_names(roster);
-        let approvers = (!names.is_empty()).then(|| list(&names, t!(policy.or)));
+        let approvers = (!names.is_empty()).then(|| join_with_conjunction(&names, t!(policy.or)));
         let needed = NeededApprovals { approvers, ..self.quorum.needed(roster) };
         match needed.phrase() {
             None => t!(policy.no_approval).to_owned(),
@@ -68,16 +70,20 @@ impl Template {
 }
 
 /// The maximum number of actions to list in full.
-const NAMED: usize = 4;
+const MAX_LISTED_ACTIONS: usize = 4;
 
-fn what(Template { actions, except_actions, conditions, .. }: &Template, known: &Actions) -> String {
-    let definitions: Vec<Option<&Definition>> = actions.iter().map(|action| known.definition(*action)).collect();
+fn describe_subject(
+    Template { actions, except_actions, conditions, .. }: &Template,
+    known_actions: &Actions,
+) -> String {
+    let definitions: Vec<Option<&Definition>> =
+        actions.iter().map(|action| known_actions.definition(*action)).collect();
     let noun = |(action, definition): (&Action, &Option<&Definition>)| {
         definition.map_or_else(|| action.to_string(), |definition| definition.noun().into_owned())
     };
     let names: Vec<String> = actions.iter().zip(&definitions).map(noun).collect();
     let category = |category: Category| {
-        let all = known.all().filter(|definition| definition.category() == category);
+        let all = known_actions.all().filter(|definition| definition.category() == category);
         all.map(|definition| definition.action).eq(actions.iter().copied())
     };
     let subject = if names.is_empty() {
@@ -86,26 +92,27 @@ fn what(Template { actions, except_actions, conditions, .. }: &Template, known: 
         t!(policy.all_project_actions).to_owned()
     } else if category(Category::Cluster) {
         t!(policy.all_cluster_actions).to_owned()
-    } else if names.len() > NAMED {
-        let others = names.len() + 1 - NAMED;
-        t!(policy.actions_and_others, actions = names[..NAMED - 1].join(", "), count = others)
+    } else if names.len() > MAX_LISTED_ACTIONS {
+        let others = names.len() + 1 - MAX_LISTED_ACTIONS;
+        t!(policy.actions_and_others, actions = names[..MAX_LISTED_ACTIONS - 1].join(", "), count = others)
     } else {
-        list(&names, t!(policy.and))
+        join_with_conjunction(&names, t!(policy.and))
     };
     let environments: Vec<String> = conditions.environments.iter().cloned().collect();
-    let lead_there = definitions.iter().all(|definition| definition.is_some_and(Definition::leads_to));
+    let use_preposition_to =
+        definitions.iter().all(|definition| definition.is_some_and(Definition::uses_to_preposition));
     let place = match environments.is_empty() {
         true => String::new(),
-        false if !actions.is_empty() && lead_there => {
-            t!(policy.to_environments, environments = list(&environments, t!(policy.or)))
+        false if !actions.is_empty() && use_preposition_to => {
+            t!(policy.to_environments, environments = join_with_conjunction(&environments, t!(policy.or)))
         }
-        false => t!(policy.in_environments, environments = list(&environments, t!(policy.or))),
+        false => t!(policy.in_environments, environments = join_with_conjunction(&environments, t!(policy.or))),
     };
     let labels = conditions.labels.sentence().map(|labels| format!(" {labels}")).unwrap_or_default();
-    capital(&format!("{subject}{place}{labels}{}", but_for(except_actions, known)))
+    capital(&format!("{subject}{place}{labels}{}", exceptions_suffix(except_actions, known_actions)))
 }
 
-fn when(conditions: &Conditions, organization_zone: Tz) -> String {
+fn describe_schedule(conditions: &Conditions, organization_zone: Tz) -> String {
     let Conditions {
         environments: _,
         labels: _,
@@ -116,7 +123,7 @@ fn when(conditions: &Conditions, organization_zone: Tz) -> String {
         require_reason: _,
         unknown_trigger: _,
     } = conditions;
-    let days = days(weekdays);
+    let days = describe_days(weekdays);
     let hours = hours.map(|hours| format!("{:02}:00–{:02}:00", hours.start(), hours.end()));
     let when = match (days, hours) {
         (None, None) => return t!(policy.at_any_time).to_owned(),
@@ -130,7 +137,7 @@ fn when(conditions: &Conditions, organization_zone: Tz) -> String {
     format!("{when} ({})", conditions.zone(organization_zone))
 }
 
-fn days(days: &BTreeSet<Weekday>) -> Option<String> {
+fn describe_days(days: &BTreeSet<Weekday>) -> Option<String> {
     use Weekday::{Friday, Monday, Saturday, Sunday, Thursday, Tuesday, Wednesday};
     if days.is_empty() {
         None
@@ -142,6 +149,6 @@ fn days(days: &BTreeSet<Weekday>) -> Option<String> {
         Some(t!(policy.every_day).to_owned())
     } else {
         let names: Vec<String> = days.iter().map(|day| t!(policy.day_plural, day = day.title())).collect();
-        Some(t!(policy.on_named_days, days = list(&names, t!(policy.and))))
+        Some(t!(policy.on_named_days, days = join_with_conjunction(&names, t!(policy.and))))
     }
 }

@@ -23,7 +23,7 @@ pub struct WeekLine {
 const ALL_DAY: u32 = (1 << 24) - 1;
 
 impl Week {
-    pub fn of(conditions: &Conditions) -> Self {
+    pub fn from_conditions(conditions: &Conditions) -> Self {
         Self(
             Weekday::ALL.map(|day| {
                 (0..24).filter(|hour| conditions.covers(day, *hour)).fold(0, |hours, hour| hours | 1 << hour)
@@ -32,13 +32,13 @@ impl Week {
     }
 
     /// Returns the week that the opposite `timeMatch` setting would give, if it differs.
-    pub fn of_the_other_match(conditions: &Conditions) -> Option<Self> {
+    pub fn for_opposite_time_match(conditions: &Conditions) -> Option<Self> {
         let time_match = match conditions.time_match {
             TimeMatch::All => TimeMatch::Any,
             TimeMatch::Any => TimeMatch::All,
         };
-        let other = Self::of(&Conditions { time_match, ..conditions.clone() });
-        (other != Self::of(conditions)).then_some(other)
+        let other = Self::from_conditions(&Conditions { time_match, ..conditions.clone() });
+        (other != Self::from_conditions(conditions)).then_some(other)
     }
 
     /// Whether an hour (0 to 23) of a day is covered.
@@ -61,56 +61,56 @@ impl Week {
     /// include hours of Saturday.
     pub fn lines(self) -> Vec<WeekLine> {
         if self.0.iter().all(|hours| *hours == self.0[0]) {
-            let hours = if self.0[0] == 0 { t!(policy.week_never).to_owned() } else { every_day(self.0[0]) };
+            let hours = if self.0[0] == 0 { t!(policy.week_never).to_owned() } else { describe_daily_hours(self.0[0]) };
             return vec![WeekLine { days: t!(policy.week_every_day).to_owned(), hours }];
         }
-        let mut told = Vec::new();
+        let mut seen_hours = Vec::new();
         let mut lines = Vec::new();
         for hours in self.0.into_iter().filter(|hours| *hours != 0) {
-            if !told.contains(&hours) {
-                told.push(hours);
+            if !seen_hours.contains(&hours) {
+                seen_hours.push(hours);
                 let days: Vec<_> = Weekday::ALL
                     .into_iter()
                     .filter(|day| self.0[*day as usize] == hours)
                     .map(|day| day as usize)
                     .collect();
-                lines.push(WeekLine { days: names(&days), hours: words(hours) });
+                lines.push(WeekLine { days: describe_days(&days), hours: describe_hours(hours) });
             }
         }
         lines
     }
 
     /// Joins the lines: "Monday to Friday: 00:00 to 09:00; Saturday, Sunday: all day".
-    pub fn says(self) -> String {
+    pub fn describe(self) -> String {
         self.lines().iter().map(|line| format!("{}: {}", line.days, line.hours)).collect::<Vec<_>>().join("; ")
     }
 }
 
 /// Returns the ranges of consecutive hours in a day's bitmask, with exclusive ends.
-fn runs(hours: u32) -> Vec<(u32, u32)> {
+fn hour_ranges(hours: u32) -> Vec<(u32, u32)> {
     let inside = |hour: u32| hours >> hour & 1 == 1;
     let starts = (0..24).filter(|hour| inside(*hour) && (*hour == 0 || !inside(hour - 1)));
     starts.map(|start| (start, (start..24).find(|hour| !inside(*hour)).unwrap_or(24))).collect()
 }
 
-fn words(hours: u32) -> String {
+fn describe_hours(hours: u32) -> String {
     if hours == ALL_DAY {
         return t!(policy.week_all_day).to_owned();
     }
     let run = |(start, end): (u32, u32)| t!(policy.hour_range, start, end);
-    runs(hours).into_iter().map(run).collect::<Vec<_>>().join(t!(policy.spaced_and))
+    hour_ranges(hours).into_iter().map(run).collect::<Vec<_>>().join(t!(policy.spaced_and))
 }
 
 /// Describes hours that are the same every day, as one range across midnight if possible.
-fn every_day(hours: u32) -> String {
-    match runs(hours).as_slice() {
+fn describe_daily_hours(hours: u32) -> String {
+    match hour_ranges(hours).as_slice() {
         [(0, end), (start, 24)] => t!(policy.hour_range, start, end),
-        _ => words(hours),
+        _ => describe_hours(hours),
     }
 }
 
 /// Lists days, shortening three or more consecutive ones to "Monday to Friday".
-fn names(days: &[usize]) -> String {
+fn describe_days(days: &[usize]) -> String {
     let title = |day: usize| Weekday::ALL[day].title();
     let runs = days.chunk_by(|one, next| one + 1 == *next);
     let name = |run: &[usize]| match run {
@@ -134,12 +134,12 @@ mod tests {
         }
     }
 
-    fn says(days: &[&str], hours: Option<(i64, i64)>, time_match: TimeMatch) -> String {
-        Week::of(&conditions(days, hours, time_match)).says()
+    fn describe_week(days: &[&str], hours: Option<(i64, i64)>, time_match: TimeMatch) -> String {
+        Week::from_conditions(&conditions(days, hours, time_match)).describe()
     }
 
     #[test]
-    fn the_text_tells_what_the_picture_shows() {
+    fn description_matches_the_grid() {
         let weekdays = ["mon", "tue", "wed", "thu", "fri"];
         for (days, hours, time_match, expected) in [
             (&[][..], None, TimeMatch::All, "Every day: all day"),
@@ -156,29 +156,29 @@ mod tests {
                 "Monday to Friday: 00:00 to 09:00 and 18:00 to 24:00; Saturday, Sunday: all day",
             ),
         ] {
-            assert_eq!(says(days, hours, time_match), expected);
+            assert_eq!(describe_week(days, hours, time_match), expected);
         }
     }
 
     #[test]
-    fn the_other_choice_is_shown_only_where_it_makes_a_difference() {
+    fn opposite_time_match_is_returned_only_if_it_differs() {
         let both = conditions(&["sat"], Some((18, 24)), TimeMatch::All);
-        let either = Week::of_the_other_match(&both).unwrap();
-        assert_eq!((Week::of(&both).hours(), either.hours()), (6, 24 + 6 * 6));
-        assert_eq!(Week::of_the_other_match(&conditions(&["sat"], None, TimeMatch::All)), None);
-        assert_eq!(Week::of_the_other_match(&conditions(&[], Some((1, 2)), TimeMatch::Any)), None);
+        let either = Week::for_opposite_time_match(&both).unwrap();
+        assert_eq!((Week::from_conditions(&both).hours(), either.hours()), (6, 24 + 6 * 6));
+        assert_eq!(Week::for_opposite_time_match(&conditions(&["sat"], None, TimeMatch::All)), None);
+        assert_eq!(Week::for_opposite_time_match(&conditions(&[], Some((1, 2)), TimeMatch::Any)), None);
     }
 
     #[test]
-    fn a_cell_is_inside_exactly_when_the_conditions_cover_it() {
+    fn grid_covers_exactly_the_hours_that_the_conditions_cover() {
         let night = conditions(&["fri"], Some((22, 6)), TimeMatch::All);
-        let week = Week::of(&night);
+        let week = Week::from_conditions(&night);
         for day in Weekday::ALL {
             for hour in 0..24 {
                 assert_eq!(week.covers(day, hour), night.covers(day, hour));
             }
         }
         assert!(!week.is_whole());
-        assert!(Week::of(&Conditions::default()).is_whole());
+        assert!(Week::from_conditions(&Conditions::default()).is_whole());
     }
 }

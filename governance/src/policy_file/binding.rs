@@ -37,7 +37,7 @@ fn enforces(mode: &Mode) -> bool {
 
 impl BindingEntry {
     /// Creates the entry for a binding of the policy with this name.
-    pub fn of(policy: &str, place: &Place, mode: Mode, directory: &Directory) -> Self {
+    pub fn new(policy: &str, place: &Place, mode: Mode, directory: &Directory) -> Self {
         let mut entry = Self { policy: policy.to_owned(), mode, ..Self::default() };
         match *place {
             Place::Organization => entry.organization = Some(true),
@@ -64,24 +64,24 @@ impl BindingEntry {
             (None, Some(text), None, None) => {
                 let found = directory.find_project(text).map(|project| Place::Project(project.id));
                 let known = directory.projects().map(|project| project.slug.clone());
-                found.ok_or_else(|| ("project", unknown(holder, t!(policy_files.noun_project), text, known)))
+                found.ok_or_else(|| ("project", lookup_error(holder, t!(policy_files.noun_project), text, known)))
             }
             (None, None, Some(text), None) => {
                 let found = directory.find_environment_path(text);
                 found.map(|environment| Place::Environment(environment.id)).ok_or_else(|| {
                     let known = directory.environments().map(|environment| full_name(environment, directory));
-                    let says = unknown(holder, t!(policy_files.noun_environment), text, known);
-                    ("environment", t!(policy_files.environment_unknown, not_found = says))
+                    let message = lookup_error(holder, t!(policy_files.noun_environment), text, known);
+                    ("environment", t!(policy_files.environment_unknown, not_found = message))
                 })
             }
             (None, None, None, Some(text)) => {
                 let found = directory.find_cluster(text).map(|cluster| Place::Cluster(cluster.id));
                 let known = directory.clusters().map(|cluster| cluster.slug.clone());
-                found.ok_or_else(|| ("cluster", unknown(holder, t!(policy_files.noun_cluster), text, known)))
+                found.ok_or_else(|| ("cluster", lookup_error(holder, t!(policy_files.noun_cluster), text, known)))
             }
             _ => {
-                let says = t!(policy_files.binding_needs_one_place);
-                Err(("", says.to_owned()))
+                let message = t!(policy_files.binding_needs_one_place);
+                Err(("", message.to_owned()))
             }
         }
     }
@@ -93,22 +93,22 @@ fn full_name(environment: &Environment, directory: &Directory) -> String {
 }
 
 /// The maximum number of existing names that an error lists.
-pub(crate) const LISTED: usize = 12;
+pub(crate) const MAX_LISTED_NAMES: usize = 12;
 
 /// Returns the error message for a name that's ambiguous or unknown. For an unknown name, it lists the first existing
 /// ones.
-pub(crate) fn unknown(holder: &str, noun: &str, text: &str, known: impl Iterator<Item = String>) -> String {
+pub(crate) fn lookup_error(holder: &str, noun: &str, text: &str, known: impl Iterator<Item = String>) -> String {
     let (mut known, key): (Vec<String>, _) = (known.collect(), names::key(text));
     let same: Vec<&str> = known.iter().map(String::as_str).filter(|name| names::has_key(name, &key)).collect();
     if same.len() > 1 {
         return t!(policy_files.ambiguous, text, noun, matches = same.join(", "));
     }
-    known.truncate(LISTED + 1);
+    known.truncate(MAX_LISTED_NAMES + 1);
     if known.is_empty() {
         return t!(policy_files.not_found_none, noun, text, holder);
     }
-    if known.len() > LISTED {
-        known[LISTED] = "…".to_owned();
+    if known.len() > MAX_LISTED_NAMES {
+        known[MAX_LISTED_NAMES] = "…".to_owned();
     }
     t!(policy_files.not_found, noun, text, holder, known = known.join(", "))
 }

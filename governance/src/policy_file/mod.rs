@@ -19,17 +19,17 @@
 
 mod binding;
 mod changes;
-mod named;
+mod compact;
+mod export;
 mod plan;
-mod written;
 #[cfg(feature = "cases")]
 mod yaml;
 
 pub use binding::BindingEntry;
-pub(crate) use binding::{LISTED, unknown};
+pub(crate) use binding::{MAX_LISTED_NAMES, lookup_error};
 pub use plan::{CurrentVersion, Plan, Planned, Verb};
 #[cfg(feature = "cases")]
-pub(crate) use yaml::open_to_everyone;
+pub(crate) use yaml::empty_approvers_warnings;
 
 use crate::action::ActionBody;
 use crate::facts::Facts;
@@ -45,7 +45,7 @@ pub struct PolicyFile {
     /// The organization's custom actions. Omit to keep them unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<Vec<ActionBody>>,
-    #[serde(serialize_with = "written::policies")]
+    #[serde(serialize_with = "compact::policies")]
     pub policies: Vec<PolicyBody>,
     pub bindings: Vec<BindingEntry>,
 }
@@ -53,19 +53,19 @@ pub struct PolicyFile {
 impl PolicyFile {
     /// Exports an organization's current policies, bindings and custom actions, if any. Policies are sorted by name,
     /// bindings by policy, scope and place, and actions by key.
-    pub fn of(facts: &Facts) -> Self {
+    pub fn from_facts(facts: &Facts) -> Self {
         let own = facts.directory.actions().custom().filter(|action| !action.archived);
-        let actions: Vec<ActionBody> = own.map(ActionBody::brief).collect();
+        let actions: Vec<ActionBody> = own.map(ActionBody::without_defaults).collect();
         let set = &facts.policies;
         let mut policies: Vec<PolicyBody> =
-            set.policies.iter().map(|policy| named::body(&policy.template, &facts.roster)).collect();
+            set.policies.iter().map(|policy| export::to_policy_body(&policy.template, &facts.roster)).collect();
         policies.sort_by(|a, b| a.name.cmp(&b.name));
         let mut bindings: Vec<_> = set
             .bindings
             .iter()
             .filter_map(|binding| {
                 let policy = &set.policy(binding.policy)?.template.name;
-                let entry = BindingEntry::of(policy, &binding.place, binding.mode, &facts.directory);
+                let entry = BindingEntry::new(policy, &binding.place, binding.mode, &facts.directory);
                 Some((binding.place.scope(), binding.place.name(&facts.directory), entry))
             })
             .collect();

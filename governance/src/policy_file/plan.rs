@@ -5,13 +5,13 @@ use crate::Timestamp;
 use crate::action::{Action, CustomAction};
 use crate::analysis::{self, compare_within};
 use crate::changes::PolicyWarning;
-use crate::changes::actions::{differences, sentence};
-use crate::evaluation::Looks;
+use crate::changes::actions::{differences, summarize};
+use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::ids::{BindingId, TemplateId};
 use crate::payload::Digest;
-use crate::policy::words::{self, FieldChange};
+use crate::policy::describe::{self, FieldChange};
 use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, Scope, Template};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -105,12 +105,12 @@ impl PolicyFile {
     /// `policies[2].quorum.requiredTeamIds`.
     pub fn plan(&self, facts: &Facts, now: Timestamp) -> Result<Plan, FieldErrors> {
         // Nothing is stored, so the IDs only have to be unique within the plan.
-        let mut minted = 0;
+        let mut last_id = 0;
         let set = self.changes(facts, || {
-            minted += 1;
-            Uuid::from_u128(minted)
+            last_id += 1;
+            Uuid::from_u128(last_id)
         })?;
-        let base = Self::of(facts).digest();
+        let base = Self::from_facts(facts).digest();
         Ok(Plan { base, changes: set.planned(facts, now), warnings: set.warnings(facts, now) })
     }
 }
@@ -118,18 +118,18 @@ impl PolicyFile {
 impl ChangeSet {
     /// Describes the changes, using current names. Skips changes to things that no longer exist.
     pub fn planned(&self, facts: &Facts, now: Timestamp) -> Vec<Planned> {
-        self.planned_within(facts, now, Looks::default())
+        self.planned_within(facts, now, SearchBudget::default())
     }
 
     /// Like [`Self::planned`], with one search budget for all comparisons. Comparisons that exceed it are reported as
     /// possibly weaker.
-    pub fn planned_within(&self, facts: &Facts, now: Timestamp, looks: Looks) -> Vec<Planned> {
+    pub fn planned_within(&self, facts: &Facts, now: Timestamp, budget: SearchBudget) -> Vec<Planned> {
         // Describe policies with the action definitions as they will be after the changes.
         let actions = self.actions_after(facts.directory.actions());
         let later = (actions != *facts.directory.actions())
             .then(|| Facts { directory: facts.directory.clone().with_actions(actions), ..facts.clone() });
-        let scene = Scene { set: self, before: facts, facts: later.as_ref().unwrap_or(facts), now, looks };
-        self.changes.iter().filter_map(|change| scene.planned(change)).collect()
+        let planner = Planner { set: self, before: facts, facts: later.as_ref().unwrap_or(facts), now, budget };
+        self.changes.iter().filter_map(|change| planner.plan_change(change)).collect()
     }
 }
 
@@ -148,15 +148,15 @@ impl Planned {
             (Verb::Bind, _) => t!(policy_files.bind, policy, place, mode),
             (Verb::SetMode, _) => t!(policy_files.set_mode, policy, place, mode),
             (Verb::Unbind, _) => t!(policy_files.unbind, policy, place),
-            (Verb::CreateAction, _) => t!(policy_files.create_action, action = policy, key = self.key()),
-            (Verb::ChangeAction, _) => t!(policy_files.change_action, action = policy, key = self.key()),
-            (Verb::ArchiveAction, _) => t!(policy_files.archive_action, action = policy, key = self.key()),
-            (Verb::RestoreAction, _) => t!(policy_files.restore_action, action = policy, key = self.key()),
+            (Verb::CreateAction, _) => t!(policy_files.create_action, action = policy, key = self.key_suffix()),
+            (Verb::ChangeAction, _) => t!(policy_files.change_action, action = policy, key = self.key_suffix()),
+            (Verb::ArchiveAction, _) => t!(policy_files.archive_action, action = policy, key = self.key_suffix()),
+            (Verb::RestoreAction, _) => t!(policy_files.restore_action, action = policy, key = self.key_suffix()),
         }
     }
 
     /// Returns the action's key as a suffix for its name: " (terraform.apply)".
-    fn key(&self) -> String {
+    fn key_suffix(&self) -> String {
         self.action.map(|action| format!(" ({action})")).unwrap_or_default()
     }
 
@@ -169,7 +169,7 @@ impl Planned {
         let fields = fields.collect::<Vec<_>>().join("; ");
         // Show the changed fields for an update, and the description for something new.
         let more = if fields.is_empty() { self.says.clone() } else { Some(fields) };
-        let strength = self.effect.map(|effect| effect.strength().to_owned());
+        let strength = self.effect.map(|effect| effect.label().to_owned());
         [Some(self.headline()), strength, more].into_iter().flatten().collect::<Vec<_>>().join(". ")
     }
 }
@@ -183,7 +183,7 @@ impl Plan {
 }
 
 /// The context for describing the changes in a change set.
-struct Scene<'a> {
+struct Planner<'a> {
     set: &'a ChangeSet,
     /// The current state.
     before: &'a Facts,
@@ -191,12 +191,12 @@ struct Scene<'a> {
     facts: &'a Facts,
     now: Timestamp,
     /// The search budget that all comparisons share.
-    looks: Looks,
+    budget: SearchBudget,
 }
 
-impl Scene<'_> {
+impl Planner<'_> {
     /// Describes a change. Returns `None` only if its subject doesn't exist.
-    fn planned(&self, change: &Change) -> Option<Planned> {
+    fn plan_change(&self, change: &Change) -> Option<Planned> {
         Some(match change {
             Change::Create { template, .. } => Planned {
                 version: Some(1),
@@ -205,64 +205,64 @@ impl Scene<'_> {
                     self.facts.directory.actions(),
                     self.facts.settings.timezone,
                 )),
-                ..plain(Verb::Create, template)
+                ..policy_entry(Verb::Create, template)
             },
-            Change::Save { policy, template, .. } => self.saved(self.facts.policies.policy(*policy)?, template),
+            Change::Save { policy, template, .. } => self.plan_save(self.facts.policies.policy(*policy)?, template),
             Change::Archive { policy } => {
                 let template = &self.facts.policies.policy(*policy)?.template;
                 let ended: Vec<&Binding> = self.facts.policies.bindings_of(*policy).collect();
                 let enforced = ended.iter().any(|binding| binding.mode == Mode::Enforce);
                 Planned {
-                    places: ended.iter().map(|binding| self.name(&binding.place)).collect(),
+                    places: ended.iter().map(|binding| self.place_name(&binding.place)).collect(),
                     effect: enforced.then_some(analysis::Change::Weaker),
-                    ..plain(Verb::Archive, template)
+                    ..policy_entry(Verb::Archive, template)
                 }
             }
             Change::Bind { policy, place, mode, .. } => {
                 let effect = (*mode == Mode::Enforce).then_some(analysis::Change::Stronger);
-                self.binding(Verb::Bind, *policy, place, *mode, effect)?
+                self.plan_binding(Verb::Bind, *policy, place, *mode, effect)?
             }
             Change::SetMode { binding, mode } => {
-                let binding = self.bound(*binding)?;
+                let binding = self.find_binding(*binding)?;
                 let effect = match mode {
                     Mode::Enforce => analysis::Change::Stronger,
                     Mode::Observe => analysis::Change::Weaker,
                 };
-                self.binding(Verb::SetMode, binding.policy, &binding.place, *mode, Some(effect))?
+                self.plan_binding(Verb::SetMode, binding.policy, &binding.place, *mode, Some(effect))?
             }
             Change::Unbind { binding } => {
-                let binding = self.bound(*binding)?;
+                let binding = self.find_binding(*binding)?;
                 let effect = (binding.mode == Mode::Enforce).then_some(analysis::Change::Weaker);
-                self.binding(Verb::Unbind, binding.policy, &binding.place, binding.mode, effect)?
+                self.plan_binding(Verb::Unbind, binding.policy, &binding.place, binding.mode, effect)?
             }
             Change::CreateAction { action } => {
-                Planned { says: Some(sentence(action)), ..of_action(Verb::CreateAction, action) }
+                Planned { says: Some(summarize(action)), ..action_entry(Verb::CreateAction, action) }
             }
             Change::ChangeAction { action, .. } => {
-                let differences = differences(self.own(action.definition.action)?, action);
+                let differences = differences(self.custom_action(action.definition.action)?, action);
                 let fields = differences.into_iter().map(|(field, _)| field).collect();
-                Planned { fields, ..of_action(Verb::ChangeAction, action) }
+                Planned { fields, ..action_entry(Verb::ChangeAction, action) }
             }
-            Change::ArchiveAction { action } => of_action(Verb::ArchiveAction, self.own(*action)?),
-            Change::RestoreAction { action } => of_action(Verb::RestoreAction, self.own(*action)?),
+            Change::ArchiveAction { action } => action_entry(Verb::ArchiveAction, self.custom_action(*action)?),
+            Change::RestoreAction { action } => action_entry(Verb::RestoreAction, self.custom_action(*action)?),
         })
     }
 
     /// Returns the current definition of a custom action.
-    fn own(&self, action: Action) -> Option<&CustomAction> {
-        self.before.directory.actions().own(action)
+    fn custom_action(&self, action: Action) -> Option<&CustomAction> {
+        self.before.directory.actions().custom_for(action)
     }
 
     /// Describes a new policy version. The versions are compared at the places that stay enforced, because binding
     /// changes are described separately.
-    fn saved(&self, policy: &Policy, template: &Template) -> Planned {
+    fn plan_save(&self, policy: &Policy, template: &Template) -> Planned {
         let unbound = |binding: &Binding| self.set.changes.contains(&Change::Unbind { binding: binding.id });
         let stays = |binding: &&Binding| binding.mode == Mode::Enforce && !unbound(binding);
         let bindings = self.facts.policies.bindings_of(policy.id).filter(stays);
         let places: Vec<Place> = bindings.map(|binding| binding.place).collect();
         // Without any places, the comparison would assume that the policy is enforced everywhere.
         let comparison = (!places.is_empty())
-            .then(|| compare_within(&policy.template, template, &places, self.facts, self.now, &self.looks));
+            .then(|| compare_within(&policy.template, template, &places, self.facts, self.now, &self.budget));
         let examples = comparison.iter().flat_map(|found| [&found.weaker, &found.stronger]).flatten();
         Planned {
             version: Some(policy.version + 1),
@@ -271,14 +271,14 @@ impl Scene<'_> {
                 self.facts.directory.actions(),
                 self.facts.settings.timezone,
             )),
-            fields: words::changes(&policy.template, template, &self.facts.roster, self.facts.directory.actions()),
+            fields: describe::changes(&policy.template, template, &self.facts.roster, self.facts.directory.actions()),
             effect: comparison.as_ref().map(analysis::Comparison::change),
             examples: examples.map(|example| example.says.clone()).collect(),
-            ..plain(Verb::Save, template)
+            ..policy_entry(Verb::Save, template)
         }
     }
 
-    fn binding(
+    fn plan_binding(
         &self,
         verb: Verb,
         policy: TemplateId,
@@ -302,28 +302,28 @@ impl Scene<'_> {
             analysis::protected_actions(saved.unwrap_or(template), &[*place].into(), &self.facts.directory).is_empty()
         };
         let effect = effect.filter(|effect| *effect != analysis::Change::Stronger || !protects_nothing());
-        let places = vec![self.name(place)];
-        Some(Planned { level: place.scope(), places, mode: Some(mode), effect, ..plain(verb, template) })
+        let places = vec![self.place_name(place)];
+        Some(Planned { level: place.scope(), places, mode: Some(mode), effect, ..policy_entry(verb, template) })
     }
 
-    fn bound(&self, id: BindingId) -> Option<&Binding> {
+    fn find_binding(&self, id: BindingId) -> Option<&Binding> {
         self.facts.policies.bindings.iter().find(|binding| binding.id == id)
     }
 
-    fn name(&self, place: &Place) -> String {
+    fn place_name(&self, place: &Place) -> String {
         place.name(&self.facts.directory)
     }
 }
 
-fn of_action(change: Verb, CustomAction { definition, .. }: &CustomAction) -> Planned {
-    Planned { action: Some(definition.action), ..about(change, &definition.name, Scope::Organization) }
+fn action_entry(change: Verb, CustomAction { definition, .. }: &CustomAction) -> Planned {
+    Planned { action: Some(definition.action), ..new_entry(change, &definition.name, Scope::Organization) }
 }
 
-fn plain(change: Verb, template: &Template) -> Planned {
-    about(change, &template.name, template.scope)
+fn policy_entry(change: Verb, template: &Template) -> Planned {
+    new_entry(change, &template.name, template.scope)
 }
 
-fn about(change: Verb, name: &str, level: Scope) -> Planned {
+fn new_entry(change: Verb, name: &str, level: Scope) -> Planned {
     Planned {
         change,
         policy: name.to_owned(),

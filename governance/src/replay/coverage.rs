@@ -1,6 +1,6 @@
 //! Checks whether a policy version applies to a past request.
 
-use super::Past;
+use super::PastRequest;
 use crate::facts::Facts;
 use crate::policy::{Place, Template};
 use crate::request::targets;
@@ -19,24 +19,24 @@ impl Coverage<'_> {
     ///
     /// Uses the same criteria as [`crate::policy::resolve`], but builds no explanations: place, action, environment
     /// name, labels and time.
-    pub fn of(&self, past: &Past) -> Option<bool> {
+    pub fn applies_to_request(&self, past: &PastRequest) -> Option<bool> {
         let targets = targets(past.target, &past.touches);
-        let known: Vec<&Target> = targets.iter().filter(|target| self.known(target)).collect();
-        (!known.is_empty()).then(|| known.iter().any(|target| self.applies(past, target)))
+        let known: Vec<&Target> = targets.iter().filter(|target| self.target_exists(target)).collect();
+        (!known.is_empty()).then(|| known.iter().any(|target| self.applies_to_target(past, target)))
     }
 
-    fn known(&self, target: &Target) -> bool {
+    fn target_exists(&self, target: &Target) -> bool {
         let directory = &self.facts.directory;
         target.project.is_none_or(|id| directory.project(id).is_some())
             && target.environment.is_none_or(|id| directory.environment(id).is_some())
             && target.cluster.is_none_or(|id| directory.cluster(id).is_some())
     }
 
-    fn applies(&self, past: &Past, target: &Target) -> bool {
+    fn applies_to_target(&self, past: &PastRequest, target: &Target) -> bool {
         let Self { template, places, facts } = self;
         template.protects(past.action)
-            && places.iter().any(|place| place.holds(target, &facts.directory))
-            && template.conditions.hold_for(target, &facts.directory)
-            && template.conditions.hold_at(past.opened_at, facts.settings.timezone)
+            && places.iter().any(|place| place.contains_target(target, &facts.directory))
+            && template.conditions.matches_target(target, &facts.directory)
+            && template.conditions.matches_time(past.opened_at, facts.settings.timezone)
     }
 }

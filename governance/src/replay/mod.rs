@@ -4,27 +4,27 @@
 //! taken as they are now, because their past state isn't recorded. So a request whose target was deleted is counted but
 //! skipped. The policy versions frozen on a request show exactly which approvals it needed at the time.
 
+mod approvers;
 mod coverage;
-mod pace;
-mod people;
+mod decision_times;
 
 pub use coverage::Coverage;
-pub use pace::Pace;
+pub use decision_times::DecisionTimes;
 
 use crate::Timestamp;
 use crate::action::Action;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId, TemplateId};
-use crate::policy::{Matched, Place, Policy};
+use crate::policy::{Place, Policy, PolicyMatch};
 use crate::resources::Target;
-use people::People;
+use approvers::ApproverComparison;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The parts of a past request that a replay needs.
 #[derive(Clone, Debug)]
-pub struct Past {
+pub struct PastRequest {
     pub id: RequestId,
     pub action: Action,
     pub target: Target,
@@ -35,21 +35,21 @@ pub struct Past {
     /// Whether any policy required approval, not counting policies that a re-evaluation dropped.
     pub gated: bool,
     /// The replayed policy as it applied at the time. `None` if it didn't require approval for this request.
-    pub then: Option<Arc<Then>>,
+    pub then: Option<Arc<PastEnforcement>>,
 }
 
 /// A policy as it was enforced on a past request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Then {
+pub struct PastEnforcement {
     /// The version that was frozen on the request.
     pub policy: Policy,
     /// Whether no other policy was enforced on the request.
     pub alone: bool,
 }
 
-impl Then {
+impl PastEnforcement {
     /// Looks up `policy` among a request's frozen policies. Returns `None` if it didn't match or was only observed.
-    pub fn of(policy: TemplateId, matched: &[Matched]) -> Option<Self> {
+    pub fn from_matched(policy: TemplateId, matched: &[PolicyMatch]) -> Option<Self> {
         let mut enforced = matched.iter().filter(|matched| matched.enforced());
         let this = enforced.clone().find(|matched| matched.policy.id == policy)?;
         Some(Self { policy: this.policy.clone(), alone: enforced.all(|matched| matched.policy.id == policy) })
@@ -89,7 +89,7 @@ impl Difference {
     }
 
     /// Returns a sentence that explains the difference.
-    pub const fn says(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::NewlyGated => t!(replay.newly_required_text),
             Self::NoLongerGated => t!(replay.no_longer_required_text),
@@ -104,17 +104,17 @@ impl Difference {
 
 /// The requests with the same kind of [`Difference`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Group {
+pub struct DifferenceGroup {
     pub count: u64,
     /// The first requests of the group, at most [`MAX_LISTED_REQUESTS`].
-    pub listed: Vec<Listed>,
+    pub listed: Vec<AffectedRequest>,
 }
 
-pub const LISTED: usize = 25;
+pub const MAX_LISTED_REQUESTS: usize = 25;
 
 /// A past request that the replayed version would have treated differently.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
+pub struct AffectedRequest {
     pub id: RequestId,
     /// The members who could approve only under the replayed version. Empty unless the approvers change.
     pub gained: Vec<MemberId>,
@@ -128,14 +128,14 @@ pub struct Listed {
 #[derive(Debug)]
 pub struct Replay<'a> {
     coverage: Coverage<'a>,
-    people: People<'a>,
+    approvers: ApproverComparison<'a>,
     /// The results so far.
-    pub tally: Tally,
+    pub tally: ReplayTally,
 }
 
 /// The results of a replay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct ReplayTally {
     /// The number of requests examined.
     pub seen: u64,
     /// The number of requests skipped because their target was deleted.
@@ -144,10 +144,10 @@ pub struct Tally {
     pub gated_then: u64,
     /// The number of requests for which the replayed version would have required approval.
     pub gated_now: u64,
-    pub groups: BTreeMap<Difference, Group>,
+    pub groups: BTreeMap<Difference, DifferenceGroup>,
 }
 
-impl Tally {
+impl ReplayTally {
     /// Returns the number of requests with this kind of difference.
     pub fn count(&self, difference: Difference) -> u64 {
         self.groups.get(&difference).map_or(0, |group| group.count)
@@ -163,37 +163,40 @@ impl<'a> Replay<'a> {
     pub fn new(policy: &'a Policy, places: &'a [Place], facts: &'a Facts) -> Self {
         Self {
             coverage: Coverage { template: &policy.template, places, facts },
-            people: People::new(policy, &facts.roster),
-            tally: Tally::default(),
+            approvers: ApproverComparison::new(policy, &facts.roster),
+            tally: ReplayTally::default(),
         }
     }
 
     /// Replays one request and updates the tally. Returns `None` if nothing changes or the target was deleted.
-    pub fn see(&mut self, past: &Past) -> Option<Difference> {
+    pub fn add_request(&mut self, past: &PastRequest) -> Option<Difference> {
         self.tally.seen += 1;
-        let Some(now) = self.coverage.of(past) else {
+        let Some(applies_now) = self.coverage.applies_to_request(past) else {
             self.tally.gone += 1;
             return None;
         };
         self.tally.gated_then += u64::from(past.then.is_some());
-        self.tally.gated_now += u64::from(now);
-        let difference = match (&past.then, now) {
+        self.tally.gated_now += u64::from(applies_now);
+        let difference = match (&past.then, applies_now) {
             (None, true) if past.gated => Difference::GatedAlso,
             (None, true) => Difference::NewlyGated,
             (Some(then), false) if then.alone => Difference::NoLongerGated,
             (Some(_), false) => Difference::GatedLess,
-            (Some(then), true) if self.people.differ(&then.policy, past.requester) => Difference::AsksOthers,
+            (Some(then), true) if self.approvers.differs_from(&then.policy, past.requester) => Difference::AsksOthers,
             (Some(_), true) | (None, false) => return None,
         };
         let group = self.tally.groups.entry(difference).or_default();
         group.count += 1;
-        if group.listed.len() < LISTED {
+        if group.listed.len() < MAX_LISTED_REQUESTS {
             let then = past.then.as_ref().filter(|_| difference == Difference::AsksOthers);
             group.listed.push(match then {
-                Some(then) => self.people.change(past.id, &then.policy, past.requester),
-                None => Listed { id: past.id, gained: Vec::new(), lost: Vec::new(), quorum: false },
+                Some(then) => self.approvers.compare_request(past.id, &then.policy, past.requester),
+                None => AffectedRequest { id: past.id, gained: Vec::new(), lost: Vec::new(), quorum: false },
             });
         }
         Some(difference)
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::replay::*;

@@ -13,12 +13,12 @@ use crate::facts::Facts;
 use crate::gate::{Bypass, freezes_since, reasons_required};
 use crate::ids::ClaimId;
 use crate::payload::Digest;
-use crate::policy::Matched;
+use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 
 /// The policies and freezes that a break-glass session bypassed when a request was opened or claimed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Bypassed {
+pub struct BypassRecord {
     pub at: Timestamp,
     /// The enforced policies, in the versions that applied. At a claim, only those not bypassed before.
     pub policies: Vec<PolicyRef>,
@@ -27,9 +27,9 @@ pub struct Bypassed {
     pub freezes: Vec<String>,
 }
 
-impl Bypassed {
+impl BypassRecord {
     /// Returns `None` for any event other than a bypass.
-    pub fn of_event(happening: &Happening, at: Timestamp) -> Option<Self> {
+    pub fn from_event(happening: &Happening, at: Timestamp) -> Option<Self> {
         match happening {
             Happening::BreakGlassBypassed { policies, freezes, .. } => {
                 Some(Self { at, policies: policies.clone(), freezes: freezes.clone() })
@@ -40,7 +40,7 @@ impl Bypassed {
 }
 
 /// Returns the approved state of a bypassed request. The approval expires no later than the session.
-pub(super) fn approved(bypass: &Bypass, facts: &Facts, now: Timestamp) -> State {
+pub(super) fn approved_state(bypass: &Bypass, facts: &Facts, now: Timestamp) -> State {
     let lapses_at = (now + facts.settings.approval_ttl).min(bypass.session.ends_at);
     State::Approved { at: now, basis: Basis::BreakGlass, lapses_at, despite: None }
 }
@@ -50,7 +50,7 @@ impl Request {
     pub(super) fn bypass_event<'a>(
         &self,
         bypass: &Bypass,
-        policies: impl Iterator<Item = &'a Matched>,
+        policies: impl Iterator<Item = &'a PolicyMatch>,
         facts: &Facts,
         now: Timestamp,
     ) -> Happening {
@@ -62,14 +62,14 @@ impl Request {
             target: self.target_name.clone(),
             policies: policies.map(|matched| PolicyRef::from(&matched.policy)).collect(),
             freezes: freezes.iter().map(|freeze| freeze.message.clone()).collect(),
-            seconds_left: (session.ends_at - facts.sessions.instant(now)).num_seconds(),
+            seconds_left: (session.ends_at - facts.sessions.effective_now(now)).num_seconds(),
         }
     }
 
     /// Returns the session that currently bypasses the request's policies. Returns `None` if there never was one, if it
     /// has ended, or if it no longer covers the request, for example because the environment moved to another cluster.
-    pub(super) fn bypass_in_force<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
-        let session = facts.sessions.in_force(self.session?, &facts.roster, now)?;
+    pub(super) fn active_bypass_session<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
+        let session = facts.sessions.find_usable(self.session?, &facts.roster, now)?;
         session.grant.covers(self.action, &self.targets(), &facts.directory).then_some(session)
     }
 
@@ -97,19 +97,19 @@ impl Request {
         now: Timestamp,
     ) -> ClaimDecision {
         let targets = self.targets();
-        let added = self.policies_since(facts, now);
-        let violations = self.never_bypassed(facts, digest, &added);
+        let added = self.added_policies(facts, now);
+        let violations = self.unbypassable_violations(facts, digest, &added);
         if !violations.is_empty() {
-            return self.claim_refused(by, violations, now);
+            return self.refuse_claim(by, violations, now);
         }
         let blocked = self.definition.blocked_by_freeze;
         let freezes = if blocked { freezes_since(self.opened_at, facts, &targets) } else { Vec::new() };
-        let more = !added.is_empty() || !freezes.is_empty();
-        let bypassed = more.then(|| {
+        let has_new_bypasses = !added.is_empty() || !freezes.is_empty();
+        let bypassed = has_new_bypasses.then(|| {
             let bypass = Bypass { session: session.clone(), freezes };
             self.bypass_event(&bypass, added.iter(), facts, now)
         });
-        self.bypassed.extend(bypassed.as_ref().and_then(|event| Bypassed::of_event(event, now)));
+        self.bypassed.extend(bypassed.as_ref().and_then(|event| BypassRecord::from_event(event, now)));
         self.state = State::Executing { at: now, by, claim };
         let mut outcome = Outcome::new(self, by, now, Happening::RequestClaimed { claim, executor: None });
         if let Some(bypassed) = bypassed {
@@ -120,17 +120,22 @@ impl Request {
 
     /// Returns the violations that no session can bypass. `added` holds the policies that began to apply after the
     /// request was opened.
-    pub(super) fn never_bypassed(&self, facts: &Facts, digest: Digest, added: &[Matched]) -> Vec<Violation> {
-        let mut violations = self.not_what_was_asked(facts, digest);
+    pub(super) fn unbypassable_violations(
+        &self,
+        facts: &Facts,
+        digest: Digest,
+        added: &[PolicyMatch],
+    ) -> Vec<Violation> {
+        let mut violations = self.payload_and_target_violations(facts, digest);
         // A policy that requires a reason also requires one for a bypass.
         violations.extend(reasons_required(&added.iter().collect::<Vec<_>>(), &self.reason));
         violations
     }
 
     /// Returns the violations that block a bypassed request after its session has ended.
-    pub(super) fn session_over(&self, facts: &Facts, digest: Digest) -> Vec<Violation> {
+    pub(super) fn violations_after_session(&self, facts: &Facts, digest: Digest) -> Vec<Violation> {
         let mut violations = vec![Violation::session_over()];
-        violations.extend(self.not_what_was_asked(facts, digest));
+        violations.extend(self.payload_and_target_violations(facts, digest));
         violations
     }
 
@@ -143,12 +148,12 @@ impl Request {
         digest: Digest,
         now: Timestamp,
     ) -> Result<ClaimDecision, Refusal> {
-        let violations = self.session_over(facts, digest);
+        let violations = self.violations_after_session(facts, digest);
         if let State::Expired { refused: true, .. } = self.state {
             return Err(Refusal::Violations(violations));
         }
-        let ClaimDecision { mut outcome, answer } = self.claim_refused(by, violations, now);
-        if let Some(lost) = outcome.request.clone().lose_session(now) {
+        let ClaimDecision { mut outcome, answer } = self.refuse_claim(by, violations, now);
+        if let Some(lost) = outcome.request.clone().expire_with_session(now) {
             outcome = outcome.then(lost);
         }
         if let State::Expired { refused, .. } = &mut outcome.request.state {
@@ -159,7 +164,7 @@ impl Request {
 
     /// Expires the approval because its break-glass session has ended. Returns `None` if the request isn't currently
     /// approved by a session.
-    pub fn lose_session(mut self, now: Timestamp) -> Option<Outcome> {
+    pub fn expire_with_session(mut self, now: Timestamp) -> Option<Outcome> {
         let State::Approved { basis: Basis::BreakGlass, lapses_at, .. } = self.state else { return None };
         // The approval might have expired earlier without being recorded.
         self.state = State::Expired { at: now.min(lapses_at), approved: true, refused: false };
@@ -167,7 +172,7 @@ impl Request {
         Some(Outcome::new(self, Actor::System, now, expired))
     }
 
-    fn claim_refused(self, by: Actor, violations: Vec<Violation>, now: Timestamp) -> ClaimDecision {
+    fn refuse_claim(self, by: Actor, violations: Vec<Violation>, now: Timestamp) -> ClaimDecision {
         let refused = Happening::ClaimRefused { violations: violations.clone(), executor: None };
         ClaimDecision { outcome: Outcome::new(self, by, now, refused), answer: Err(Refusal::Violations(violations)) }
     }

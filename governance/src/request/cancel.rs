@@ -15,7 +15,7 @@ impl Request {
         }
         // The system actor never cancels a request.
         let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
-        self.acts_for(member, facts)?;
+        self.check_can_manage(member, facts)?;
         if !matches!(state, StateName::Pending | StateName::Approved) {
             return Err(Refusal::Closed(state));
         }

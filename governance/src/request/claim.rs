@@ -3,11 +3,11 @@
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::event::{Actor, Happening};
-use crate::execution::GivenUp;
+use crate::execution::GiveUpReason;
 use crate::facts::Facts;
 use crate::ids::ClaimId;
 use crate::payload::Digest;
-use crate::policy::{Matched, resolve_over};
+use crate::policy::{PolicyMatch, resolve_over};
 use crate::refusal::{Refusal, Violation};
 
 /// The result of an attempt to claim a request.
@@ -20,11 +20,11 @@ pub struct ClaimDecision {
 }
 
 /// The result of checking an approved request again at claim time.
-struct Check {
+struct ClaimCheck {
     /// All violations that block the claim.
     violations: Vec<Violation>,
     /// The subset of `violations` that sets the request back to pending.
-    lost: Vec<Violation>,
+    lost_quorums: Vec<Violation>,
 }
 
 impl Request {
@@ -32,7 +32,7 @@ impl Request {
     /// request isn't approved.
     pub fn claim_violations(&self, facts: &Facts, now: Timestamp) -> Vec<Violation> {
         let approved = self.state_at(now) == StateName::Approved;
-        if approved { self.check(facts, self.digest, now).violations } else { Vec::new() }
+        if approved { self.check_claim(facts, self.digest, now).violations } else { Vec::new() }
     }
 
     /// Claims the request for execution by its requester or a member with `requests.manage`.
@@ -52,12 +52,12 @@ impl Request {
         now: Timestamp,
     ) -> Result<ClaimDecision, Refusal> {
         if let Some(member) = by.member_id() {
-            self.acts_for(member, facts)?;
+            self.check_can_manage(member, facts)?;
         }
         if self.session.is_some()
             && matches!(self.state, State::Approved { .. } | State::Expired { approved: true, .. })
         {
-            match self.bypass_in_force(facts, now).cloned() {
+            match self.active_bypass_session(facts, now).cloned() {
                 None => return self.claim_after_session(facts, by, digest, now),
                 Some(session) if self.state_at(now) == StateName::Approved => {
                     return Ok(self.claim_bypassed(&session, facts, by, claim, digest, now));
@@ -70,7 +70,7 @@ impl Request {
             StateName::Executing | StateName::Succeeded | StateName::Failed => return Err(Refusal::AlreadyClaimed),
             state => return Err(Refusal::NotApproved(state)),
         }
-        let Check { violations, lost } = self.check(facts, digest, now);
+        let ClaimCheck { violations, lost_quorums: lost } = self.check_claim(facts, digest, now);
         if violations.is_empty() {
             self.state = State::Executing { at: now, by, claim };
             let outcome = Outcome::new(self, by, now, Happening::RequestClaimed { claim, executor: None });
@@ -78,7 +78,7 @@ impl Request {
         }
         let refused = Happening::ClaimRefused { violations: violations.clone(), executor: None };
         let outcome = Outcome::new(self, by, now, refused);
-        let outcome = match outcome.request.clone().set_back(lost, facts, now) {
+        let outcome = match outcome.request.clone().revert_to_pending(lost, facts, now) {
             Some(pending) => outcome.then(pending),
             None => outcome,
         };
@@ -90,10 +90,10 @@ impl Request {
     pub fn reopen(self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         let rests_on_approvals = self.state_at(now) == StateName::Approved && self.session.is_none();
         let lost = if rests_on_approvals { self.lost_quorums(facts) } else { Vec::new() };
-        self.set_back(lost, facts, now)
+        self.revert_to_pending(lost, facts, now)
     }
 
-    fn set_back(mut self, lost: Vec<Violation>, facts: &Facts, now: Timestamp) -> Option<Outcome> {
+    fn revert_to_pending(mut self, lost: Vec<Violation>, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         if lost.is_empty() {
             return None;
         }
@@ -103,23 +103,23 @@ impl Request {
     }
 
     /// Claims the request as Countersign for an executor. `executor` is its display name, such as "project api".
-    pub fn claim_for(
+    pub fn claim_for_executor(
         self,
         facts: &Facts,
-        of: &str,
+        executor: &str,
         claim: ClaimId,
         digest: Digest,
         now: Timestamp,
     ) -> Result<ClaimDecision, Refusal> {
         let mut decision = self.claim(facts, Actor::System, claim, digest, now)?;
-        decision.outcome.name_executor(of);
+        decision.outcome.set_executor(executor);
         Ok(decision)
     }
 
     /// Asks Countersign to retry a blocked claim of an approved request for its executor.
     pub fn resume(self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
         if let Some(member) = by.member_id() {
-            self.acts_for(member, facts)?;
+            self.check_can_manage(member, facts)?;
         }
         let state = self.state_at(now);
         if state != StateName::Approved {
@@ -138,7 +138,7 @@ impl Request {
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
         if let Some(member) = by.member_id() {
-            self.acts_for(member, facts)?;
+            self.check_can_manage(member, facts)?;
         }
         if self.state.claim() != Some(claim) {
             return Err(Refusal::ClaimNotFound);
@@ -160,59 +160,59 @@ impl Request {
     }
 
     /// Records the result that an executor reported. `executor` is its display name, such as "project api".
-    pub fn report_for(
+    pub fn report_for_executor(
         self,
         facts: &Facts,
-        of: &str,
+        executor: &str,
         claim: ClaimId,
         result: Result<String, String>,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
         let mut outcome = self.report(facts, Actor::System, claim, result, now)?;
-        outcome.name_executor(of);
+        outcome.set_executor(executor);
         Ok(outcome)
     }
 
     /// Marks the execution as failed without a report from its executor.
-    pub fn give_up_on(
+    pub fn give_up_on_executor(
         self,
         facts: &Facts,
-        of: &str,
+        executor: &str,
         claim: ClaimId,
-        why: GivenUp,
+        reason: GiveUpReason,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
-        let mut outcome = self.report_for(facts, of, claim, Err(why.says()), now)?;
-        outcome.give_up(why);
+        let mut outcome = self.report_for_executor(facts, executor, claim, Err(reason.message()), now)?;
+        outcome.mark_given_up(reason);
         Ok(outcome)
     }
 
     /// Checks an approved request again. All reasons for refusing its claim are computed here.
-    fn check(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Check {
+    fn check_claim(&self, facts: &Facts, digest: Digest, now: Timestamp) -> ClaimCheck {
         if self.session.is_none() {
             let lost = self.lost_quorums(facts);
-            let mut violations = self.blocks(facts, digest, now);
+            let mut violations = self.non_quorum_violations(facts, digest, now);
             violations.extend(lost.iter().cloned());
-            return Check { violations, lost };
+            return ClaimCheck { violations, lost_quorums: lost };
         }
-        let violations = match self.bypass_in_force(facts, now) {
-            Some(_) => self.never_bypassed(facts, digest, &self.policies_since(facts, now)),
-            None => self.session_over(facts, digest),
+        let violations = match self.active_bypass_session(facts, now) {
+            Some(_) => self.unbypassable_violations(facts, digest, &self.added_policies(facts, now)),
+            None => self.violations_after_session(facts, digest),
         };
-        Check { violations, lost: Vec::new() }
+        ClaimCheck { violations, lost_quorums: Vec::new() }
     }
 
     fn lost_quorums(&self, facts: &Facts) -> Vec<Violation> {
         let verdicts = self.verdicts(&facts.roster);
         let lost = self.enforced().zip(&verdicts).filter_map(|(matched, verdict)| {
-            let needs = verdict.needs(&matched.policy, &facts.roster)?;
+            let needs = verdict.describe_missing(&matched.policy, &facts.roster)?;
             Some(Violation::quorum_lost(&matched.policy, &needs))
         });
         lost.collect()
     }
 
     /// Returns violations if the payload differs from the approved one or the target was deleted.
-    pub(super) fn not_what_was_asked(&self, facts: &Facts, digest: Digest) -> Vec<Violation> {
+    pub(super) fn payload_and_target_violations(&self, facts: &Facts, digest: Digest) -> Vec<Violation> {
         let mut violations = Vec::new();
         if digest != self.digest {
             violations.push(Violation::payload_mismatch());
@@ -227,22 +227,22 @@ impl Request {
         violations
     }
 
-    fn blocks(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Vec<Violation> {
-        let mut violations = self.not_what_was_asked(facts, digest);
+    fn non_quorum_violations(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Vec<Violation> {
+        let mut violations = self.payload_and_target_violations(facts, digest);
         let directory = &facts.directory;
         let freeze = directory.freeze(&self.target).filter(|_| self.definition.blocked_by_freeze);
         violations.extend(freeze.map(|(environment, freeze)| Violation::environment_frozen(environment, freeze)));
-        let added = self.policies_since(facts, now);
+        let added = self.added_policies(facts, now);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
         violations.extend(self.out_of_date_by().map(Violation::newer_released));
         violations
     }
 
     /// Returns the enforced policies that apply now but didn't when the request was opened.
-    pub(super) fn policies_since(&self, facts: &Facts, now: Timestamp) -> Vec<Matched> {
+    pub(super) fn added_policies(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyMatch> {
         let (targets, zone) = (self.targets(), facts.settings.timezone);
         let current = resolve_over(&facts.policies, self.action, &targets, &facts.directory, zone, now).matched;
-        let known = |matched: &Matched| self.enforced().any(|frozen| frozen.policy.id == matched.policy.id);
-        current.into_iter().filter(|matched| matched.enforced() && !known(matched)).collect()
+        let was_enforced = |matched: &PolicyMatch| self.enforced().any(|frozen| frozen.policy.id == matched.policy.id);
+        current.into_iter().filter(|matched| matched.enforced() && !was_enforced(matched)).collect()
     }
 }

@@ -13,7 +13,7 @@ impl Request {
         if self.state.name() == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        Ok(self.commented(by, comment, false, now))
+        Ok(self.record_comment(by, comment, false, now))
     }
 
     /// Adds a comment marked as a change request. Its author must be able to approve, at least as a delegate. The
@@ -33,16 +33,16 @@ impl Request {
         if state == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        if self.names(by, &facts.roster).is_empty() {
+        if self.review_options(by, &facts.roster).is_empty() {
             return Err(Refusal::NotEligible);
         }
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
-        Ok(self.commented(by, comment, true, now))
+        Ok(self.record_comment(by, comment, true, now))
     }
 
-    fn commented(self, by: MemberId, comment: &str, changes_requested: bool, now: Timestamp) -> Outcome {
+    fn record_comment(self, by: MemberId, comment: &str, changes_requested: bool, now: Timestamp) -> Outcome {
         let commented = Happening::RequestCommented { comment: comment.trim().to_owned(), changes_requested };
         Outcome::new(self, Actor::member(by), now, commented)
     }

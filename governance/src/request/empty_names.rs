@@ -21,7 +21,7 @@ impl EmptyNames {
     pub(crate) fn check(self, action: Action, target: &Target, facts: &Facts) -> Result<(), FieldErrors> {
         let Facts { directory, policies, .. } = facts;
         let protecting = |target: &Target| {
-            policies.holding(target, directory).into_iter().filter(|one| one.template.protects(action))
+            policies.enforced_at(target, directory).into_iter().filter(|one| one.template.protects(action))
         };
         let narrower = self.completions(*target, directory).filter(|other| other != target);
         for other in narrower.filter(|other| directory.check(action, other).is_ok()) {
@@ -56,7 +56,7 @@ impl EmptyNames {
         let projects = projects.map(move |project| Target { project: Some(project.id), ..target });
         let environments = (directory.environments().take_while(move |_| self.environment))
             .filter(move |environment| any_project || target.project == Some(environment.project))
-            .map(move |environment| Target { cluster: target.cluster, ..Target::of(environment) });
+            .map(move |environment| Target { cluster: target.cluster, ..Target::for_environment(environment) });
         let without_cluster = once(target).chain(environments).chain(projects);
         let on_clusters = without_cluster.clone().flat_map(move |place| {
             let is_open = self.cluster && directory.cluster_of(&place).is_none();

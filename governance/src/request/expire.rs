@@ -21,7 +21,7 @@ impl Request {
         let deadline = self.state.deadline().filter(|deadline| now >= *deadline)?;
         let approved = self.state.name() == StateName::Approved;
         // The claim deadline can pass before the session ends.
-        let session_over = approved && self.session.is_some() && self.bypass_in_force(facts, deadline).is_none();
+        let session_over = approved && self.session.is_some() && self.active_bypass_session(facts, deadline).is_none();
         self.state = State::Expired { at: deadline, approved, refused: false };
         Some(Outcome::new(self, Actor::System, now, Happening::RequestExpired { approved, session_over }))
     }

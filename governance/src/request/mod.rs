@@ -9,45 +9,45 @@
 //! Every operation is a method that takes the current request, the facts and the time, and returns an [`Outcome`] or a
 //! [`Refusal`](crate::Refusal). Nothing else changes a request.
 
+mod approvers;
+mod bulk_review;
 mod bypass;
 mod cancel;
 mod claim;
 mod comment;
 mod empty_names;
 mod expire;
-mod names;
 mod nudge;
 mod open;
 mod outcome;
 mod reevaluate;
 mod reminders;
+mod resubmission;
 mod review;
-mod since;
 mod supersede;
-mod together;
 
 pub use crate::state::{Basis, State, StateName, Verdict};
-pub use bypass::Bypassed;
+pub use bulk_review::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
+pub use bypass::BypassRecord;
 pub use claim::ClaimDecision;
 pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
 pub use open::RequestInput;
 pub use outcome::Outcome;
-pub use reminders::{ReminderStage, Step, Upcoming};
-pub use since::{PolicySince, Since};
-pub use together::{Difference, Matter, TOGETHER_MOST, check_together};
+pub use reminders::{DueReminder, ReminderStage, UpcomingReminder};
+pub use resubmission::{MatchedPolicyDiff, ResubmissionChanges};
 
 use crate::Timestamp;
 use crate::action::{Action, Definition};
 use crate::actor::Actor;
-use crate::evaluation::{Finish, PolicyVerdict, evaluate, finish};
+use crate::evaluation::{ApproverSuggestion, PolicyVerdict, evaluate, suggest_approvers};
 use crate::factor::Factor;
 use crate::facts::Facts;
 use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, TokenId};
 use crate::payload::{Digest, Payload};
 use crate::people::{Permission, Requesters, Roster};
-use crate::policy::{Approval, ChangeSet, Matched, Place, Policy};
+use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch};
 use crate::resources::{Directory, Target};
 use crate::shared::Shared;
 use chrono::TimeDelta;
@@ -68,7 +68,7 @@ pub struct Review {
 
 impl Review {
     /// Returns the member whose decision this is, and the member who made it.
-    pub fn name(&self) -> Approval {
+    pub fn attribution(&self) -> Approval {
         Approval { of: self.on_behalf_of.unwrap_or(self.by), by: self.by }
     }
 }
@@ -107,9 +107,9 @@ pub struct Request {
     pub session: Option<BreakGlassSessionId>,
     /// The policies and freezes bypassed at opening, and any additional ones at the claim. Loaded from the bypass
     /// events.
-    pub bypassed: Vec<Bypassed>,
+    pub bypassed: Vec<BypassRecord>,
     /// The policies that applied when the request was opened, each frozen at its version of that time.
-    pub matched: Vec<Matched>,
+    pub matched: Vec<PolicyMatch>,
     /// The current reviews, without retracted ones.
     pub reviews: Vec<Review>,
     pub state: State,
@@ -136,12 +136,12 @@ pub const STALE_AFTER: TimeDelta = TimeDelta::days(1);
 impl Request {
     /// Returns the subject of the request's events, such as "#42 release.deploy to api / production".
     pub fn subject(&self) -> String {
-        format!("#{} {}", self.number, self.action.on(&self.target_name))
+        format!("#{} {}", self.number, self.action.describe_with_target(&self.target_name))
     }
 
     /// Returns the policy changes in the payload. Returns `None` for other actions, and unless the request is pending
     /// or approved, because only then can the changes be compared with the current policies.
-    pub fn asked_changes(&self, payload: &Payload, now: Timestamp) -> Option<ChangeSet> {
+    pub fn requested_changes(&self, payload: &Payload, now: Timestamp) -> Option<ChangeSet> {
         let open = matches!(self.state_at(now), StateName::Pending | StateName::Approved);
         match payload {
             Payload::Json { json, .. } if open && self.action == Action::EnvironmentPolicyUpdate => json.read().ok(),
@@ -166,7 +166,7 @@ impl Request {
     }
 
     /// Returns whether the member or service account is the requester, or owns the API token that opened the request.
-    pub fn is_of(&self, member: MemberId) -> bool {
+    pub fn is_requested_by(&self, member: MemberId) -> bool {
         self.requesters().contains(member)
     }
 
@@ -178,11 +178,14 @@ impl Request {
     /// Returns the projects, environments and clusters that the request targets or affects.
     pub fn places(&self, directory: &Directory) -> BTreeSet<Place> {
         let targets = self.touches.iter().chain([&self.target]);
-        targets.flat_map(|target| Place::of(target, directory)).filter(|place| *place != Place::Organization).collect()
+        targets
+            .flat_map(|target| Place::for_target(target, directory))
+            .filter(|place| *place != Place::Organization)
+            .collect()
     }
 
     /// Returns the matched policies that are enforced, not just observed.
-    pub fn enforced(&self) -> impl Iterator<Item = &Matched> {
+    pub fn enforced(&self) -> impl Iterator<Item = &PolicyMatch> {
         self.matched.iter().filter(|matched| matched.enforced())
     }
 
@@ -191,13 +194,13 @@ impl Request {
         self.enforced().any(|matched| matched.policy.template.require_step_up)
     }
 
-    fn gates(&self) -> Vec<&Policy> {
+    fn enforced_policies(&self) -> Vec<&Policy> {
         self.enforced().map(|matched| &matched.policy).collect()
     }
 
     /// Returns the current approvals.
     pub fn approvals(&self) -> impl Iterator<Item = Approval> {
-        self.reviews.iter().filter(|review| review.verdict == Verdict::Approve).map(Review::name)
+        self.reviews.iter().filter(|review| review.verdict == Verdict::Approve).map(Review::attribution)
     }
 
     /// Evaluates every enforced policy against the current roster.
@@ -212,20 +215,20 @@ impl Request {
 
     /// Returns the smallest set of members whose additional approvals would satisfy all enforced policies, or `None` if
     /// there is no such set. See [`crate::evaluation::smallest`] for the complexity.
-    pub fn finish(&self, roster: &Roster) -> Option<Finish> {
-        self.recall(roster, finish)
+    pub fn smallest_approver_set(&self, roster: &Roster) -> Option<ApproverSuggestion> {
+        self.compute_cached(roster, suggest_approvers)
     }
 
     /// Returns whether the request is pending and was opened more than a day ago.
-    pub fn stale(&self, now: Timestamp) -> bool {
+    pub fn is_stale(&self, now: Timestamp) -> bool {
         self.state_at(now) == StateName::Pending && now - self.opened_at > STALE_AFTER
     }
 
     /// Checks that a member or service account can act for the requester. The requester, the owner of the API token
     /// that opened the request, and members with `requests.manage` can.
-    pub fn acts_for(&self, member: MemberId, facts: &Facts) -> Result<(), crate::Refusal> {
-        let own = self.is_of(member) && facts.roster.can_act(member);
-        if own || facts.roster.may(member, Permission::RequestsManage) {
+    pub fn check_can_manage(&self, member: MemberId, facts: &Facts) -> Result<(), crate::Refusal> {
+        let own = self.is_requested_by(member) && facts.roster.can_act(member);
+        if own || facts.roster.has_permission(member, Permission::RequestsManage) {
             Ok(())
         } else {
             Err(crate::Refusal::MayNot(Permission::RequestsManage))
@@ -237,3 +240,6 @@ impl Request {
 pub(crate) fn targets(target: Target, touches: &BTreeSet<Target>) -> Vec<Target> {
     if touches.is_empty() { vec![target] } else { touches.iter().copied().collect() }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::request::*;

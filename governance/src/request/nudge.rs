@@ -15,19 +15,19 @@ use chrono::TimeDelta;
 pub const NUDGE_PAUSE: TimeDelta = TimeDelta::hours(4);
 
 /// The maximum number of members that a nudge event lists by name.
-const NAMED: usize = 20;
+const MAX_NAMED_MEMBERS: usize = 20;
 
 impl Request {
     /// Returns [`Request::remaining_approvers`] without the nudging member, sorted by name.
     ///
     /// Fails with [`Refusal::NobodyToNudge`] and an explanation if no one is left.
-    pub fn nudged(&self, by: MemberId, roster: &Roster) -> Result<Vec<MemberId>, Refusal> {
-        let mut all: Vec<MemberId> = self.finishers(roster).into_iter().collect();
-        if all == [by] {
+    pub fn nudge_recipients(&self, by: MemberId, roster: &Roster) -> Result<Vec<MemberId>, Refusal> {
+        let mut recipients: Vec<MemberId> = self.remaining_approvers(roster).into_iter().collect();
+        if recipients == [by] {
             return Err(Refusal::NobodyToNudge(t!(refusals.only_you_can_approve).to_owned()));
         }
-        all.retain(|id| *id != by);
-        if all.is_empty() {
+        recipients.retain(|id| *id != by);
+        if recipients.is_empty() {
             let reasons = self.enforced().flat_map(|matched| {
                 feasibility(&matched.policy, self.requesters(), roster).reasons.into_iter().map(|reason| {
                     let name = &matched.policy.template.name;
@@ -35,21 +35,21 @@ impl Request {
                 })
             });
             let reasons: Vec<String> = reasons.collect();
-            let says = match reasons.as_slice() {
+            let message = match reasons.as_slice() {
                 [] if self.quorum_holds(roster) => t!(refusals.has_all_approvals).to_owned(),
                 [] => t!(refusals.everyone_decided).to_owned(),
                 reasons => reasons.join("; "),
             };
-            return Err(Refusal::NobodyToNudge(says));
+            return Err(Refusal::NobodyToNudge(message));
         }
-        all.sort_by_cached_key(|id| (sort_key(roster.member_name(*id)), *id));
-        Ok(all)
+        recipients.sort_by_cached_key(|id| (sort_key(roster.member_name(*id)), *id));
+        Ok(recipients)
     }
 
     /// Checks that the request is stale and that the last nudge was long enough ago.
-    pub fn nudge_due(&self, now: Timestamp) -> Result<(), Refusal> {
+    pub fn check_nudge_timing(&self, now: Timestamp) -> Result<(), Refusal> {
         let waited = now - self.opened_at;
-        if !self.stale(now) {
+        if !self.is_stale(now) {
             return Err(Refusal::NotStale(STALE_AFTER - waited));
         }
         match self.nudged_at.map(|last| last + NUDGE_PAUSE - now) {
@@ -65,22 +65,22 @@ impl Request {
         mut self,
         facts: &Facts,
         by: MemberId,
-        whom: Result<Vec<MemberId>, Refusal>,
+        recipients: Result<Vec<MemberId>, Refusal>,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
         let state = self.state_at(now);
         if state == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        self.acts_for(by, facts)?;
+        self.check_can_manage(by, facts)?;
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
         }
-        self.nudge_due(now)?;
-        let whom = whom?;
-        let named = whom.iter().take(NAMED);
+        self.check_nudge_timing(now)?;
+        let recipients = recipients?;
+        let named = recipients.iter().take(MAX_NAMED_MEMBERS);
         let members = named.map(|id| MemberRef { id: *id, name: facts.roster.member_name(*id).to_owned() }).collect();
-        let count = u64::try_from(whom.len()).unwrap_or(u64::MAX);
+        let count = u64::try_from(recipients.len()).unwrap_or(u64::MAX);
         self.nudged_at = Some(now);
         Ok(Outcome::new(self, Actor::member(by), now, Happening::RequestNudged { members, count }))
     }

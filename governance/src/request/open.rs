@@ -1,6 +1,6 @@
 //! Opening a request (docs/rules.md, section 6).
 
-use super::{Basis, Bypassed, Outcome, Request, State, bypass, targets};
+use super::{Basis, BypassRecord, Outcome, Request, State, bypass, targets};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
@@ -43,13 +43,13 @@ impl RequestInput {
 
     /// Returns a violation for each policy that blocks the request because the job's starter is unknown, or isn't
     /// proved by an ID token. Returns none under break-glass, which needs no approval.
-    fn unknown_trigger(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
+    fn trigger_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
         let told = self.triggered_by.as_ref().map(|told| told.name.as_str());
         if self.token.is_none() || decision.bypass.is_some() {
             return Vec::new();
         }
         let is_proved = self.triggered_by.as_ref().is_some_and(|told| told.verified);
-        let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved, told };
+        let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved, claimed_name: told };
         let by_account = facts.roster.service_account(self.requester).is_some();
         let enforced = decision.matched.iter().filter(|matched| matched.enforced());
         gate::known_triggers_required(enforced, by_account, starter)
@@ -61,27 +61,28 @@ impl Request {
     /// with all violations at once if governance checks fail.
     pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         let actor = input.actor();
-        let may = |needed: Permission| actor.member_id().is_some_and(|id| facts.roster.may(id, needed));
-        if let Some(missing) = input.action.needs().iter().find(|needed| !may(**needed)) {
+        let has_permission =
+            |needed: Permission| actor.member_id().is_some_and(|id| facts.roster.has_permission(id, needed));
+        if let Some(missing) = input.action.required_permissions().iter().find(|needed| !has_permission(**needed)) {
             return Err(Refusal::MayNot(*missing));
         }
         let targets = targets(input.target, &input.touches);
         let decision = gate::decide_over(facts, &actor, input.action, &targets, &input.reason, now);
-        let unknown = input.unknown_trigger(&decision, facts);
+        let unknown = input.trigger_violations(&decision, facts);
         if !unknown.is_empty() {
             return Err(Refusal::Violations(decision.violations.into_iter().chain(unknown).collect()));
         }
         let state = match (decision.gate, &decision.bypass) {
             (Gate::Blocked, _) => return Err(Refusal::Violations(decision.violations)),
-            (_, Some(bypass)) => bypass::approved(bypass, facts, now),
-            (Gate::Allowed, None) => approved(Basis::NoPolicy, facts, now),
+            (_, Some(bypass)) => bypass::approved_state(bypass, facts, now),
+            (Gate::Allowed, None) => approved_state(Basis::NoPolicy, facts, now),
             (Gate::Pending | Gate::Bypassed, None) => State::Pending { expires_at: now + facts.settings.request_ttl },
         };
         let mut request = Request {
             id: input.id,
             number: input.number,
             action: input.action,
-            definition: facts.directory.actions().meaning(input.action).into(),
+            definition: facts.directory.actions().definition_or_placeholder(input.action).into(),
             target: input.target,
             cluster: facts.directory.cluster_of(&input.target),
             names_host: facts.directory.names_host(&input.target),
@@ -120,7 +121,7 @@ impl Request {
         };
         let gate = request.gate;
         let bypassed = decision.bypass.map(|bypass| request.bypass_event(&bypass, request.enforced(), facts, now));
-        request.bypassed.extend(bypassed.as_ref().and_then(|event| Bypassed::of_event(event, now)));
+        request.bypassed.extend(bypassed.as_ref().and_then(|event| BypassRecord::from_event(event, now)));
         let mut outcome = Outcome::new(request, actor, now, opened);
         if let Some(bypassed) = bypassed {
             outcome = outcome.and(actor, now, bypassed);
@@ -138,6 +139,6 @@ impl Request {
 }
 
 /// Returns the approved state, with the deadline for claiming the request.
-pub(super) fn approved(basis: Basis, facts: &Facts, now: Timestamp) -> State {
+pub(super) fn approved_state(basis: Basis, facts: &Facts, now: Timestamp) -> State {
     State::Approved { at: now, basis, lapses_at: now + facts.settings.approval_ttl, despite: None }
 }

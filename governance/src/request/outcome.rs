@@ -3,7 +3,7 @@
 use super::Request;
 use crate::Timestamp;
 use crate::event::{Actor, Event, Happening};
-use crate::execution::GivenUp;
+use crate::execution::GiveUpReason;
 use crate::resources::Target;
 
 /// A request in its new state, with the events that record the change.
@@ -31,29 +31,29 @@ impl Outcome {
     }
 
     /// Sets the executor's name on all claim and result events.
-    pub(super) fn name_executor(&mut self, of: &str) {
+    pub(super) fn set_executor(&mut self, name: &str) {
         for event in &mut self.events {
             if let Happening::RequestClaimed { executor, .. }
             | Happening::ClaimRefused { executor, .. }
             | Happening::RequestSucceeded { executor, .. }
             | Happening::RequestFailed { executor, .. } = &mut event.happening
             {
-                *executor = Some(of.to_owned());
+                *executor = Some(name.to_owned());
             }
         }
     }
 
     /// Marks the failure event, if there is one, as given up by Countersign instead of reported by the executor.
-    pub(super) fn give_up(&mut self, why: GivenUp) {
+    pub(super) fn mark_given_up(&mut self, reason: GiveUpReason) {
         for event in &mut self.events {
             if let Happening::RequestFailed { given_up, .. } = &mut event.happening {
-                *given_up = Some(why);
+                *given_up = Some(reason);
             }
         }
     }
 
     /// Returns the reason if the request failed without a report from its executor.
-    pub fn given_up(&self) -> Option<GivenUp> {
+    pub fn given_up(&self) -> Option<GiveUpReason> {
         self.events.iter().find_map(|event| match event.happening {
             Happening::RequestFailed { given_up, .. } => given_up,
             _ => None,

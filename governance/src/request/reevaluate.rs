@@ -29,7 +29,7 @@ impl Request {
     pub fn reevaluate(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
         // The system actor never re-evaluates a request.
         let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
-        if !facts.roster.may(member, Permission::PoliciesManage) {
+        if !facts.roster.has_permission(member, Permission::PoliciesManage) {
             return Err(Refusal::MayNot(Permission::PoliciesManage));
         }
         let state = self.state_at(now);
@@ -48,22 +48,24 @@ impl Request {
             resolve_over(&facts.policies, self.action, &targets, &facts.directory, zone, self.opened_at).matched;
         let (mut policies, mut dropped) = (Vec::new(), Vec::new());
         for id in newer {
-            let Some(place) = self.matched.iter().position(|matched| matched.policy.id == id) else { continue };
+            let Some(index) = self.matched.iter().position(|matched| matched.policy.id == id) else { continue };
             match current.iter().find(|matched| matched.policy.id == id) {
                 Some(found) => {
                     policies.push(PolicyRef::from(&found.policy));
-                    self.matched[place] = found.clone();
+                    self.matched[index] = found.clone();
                 }
-                None => dropped.push(PolicyRef::from(&self.matched.remove(place).policy)),
+                None => dropped.push(PolicyRef::from(&self.matched.remove(index).policy)),
             }
         }
-        let silent = self.reason.is_empty();
-        let wants = self.enforced().filter(|matched| silent && matched.policy.template.conditions.require_reason);
-        let mut violations: Vec<_> = wants.map(|matched| Violation::reason_required(&matched.policy)).collect();
+        let has_no_reason = self.reason.is_empty();
+        let requiring_reason =
+            self.enforced().filter(|matched| has_no_reason && matched.policy.template.conditions.require_reason);
+        let mut violations: Vec<_> =
+            requiring_reason.map(|matched| Violation::reason_required(&matched.policy)).collect();
         if self.token.is_some() {
             let by_account = facts.roster.service_account(self.requester).is_some();
             // A request doesn't store whether its starter was proved, so it can't move to a policy that requires proof.
-            let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved: false, told: None };
+            let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved: false, claimed_name: None };
             violations.extend(known_triggers_required(self.enforced(), by_account, starter));
         }
         if !violations.is_empty() {
@@ -82,10 +84,11 @@ impl Request {
         if !self.requires_step_up() {
             return Vec::new();
         }
-        let lacks = |review: &Review| review.verdict == Verdict::Approve && review.confirmed.is_none();
-        let of = |review: &Review| MemberRef { id: review.by, name: facts.roster.member_name(review.by).to_owned() };
-        let dropped = self.reviews.iter().filter(|review| lacks(review)).map(of).collect();
-        self.reviews.retain(|review| !lacks(review));
+        let is_unconfirmed = |review: &Review| review.verdict == Verdict::Approve && review.confirmed.is_none();
+        let author_of =
+            |review: &Review| MemberRef { id: review.by, name: facts.roster.member_name(review.by).to_owned() };
+        let dropped = self.reviews.iter().filter(|review| is_unconfirmed(review)).map(author_of).collect();
+        self.reviews.retain(|review| !is_unconfirmed(review));
         dropped
     }
 }

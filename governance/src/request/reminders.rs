@@ -9,13 +9,13 @@ use crate::evaluation::evaluate;
 use crate::event::{Actor, Happening, PolicyRef, TeamRef};
 use crate::ids::{MemberId, TeamId, TemplateId};
 use crate::people::Roster;
-use crate::policy::Matched;
+use crate::policy::PolicyMatch;
 use crate::policy::reminders::{Reminders, Stage};
 use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum delay until the next check, after a check that found nothing due.
-const AGAIN: TimeDelta = TimeDelta::hours(1);
+const MAX_RECHECK_DELAY: TimeDelta = TimeDelta::hours(1);
 
 /// The reminder or escalation stage of one policy version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,7 +27,7 @@ pub struct ReminderStage {
 
 /// A reminder or escalation that is due now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum DueReminder {
     /// Reminds the awaited approvers once, however many policies are due.
     Remind { policies: Vec<PolicyRef> },
     /// Notifies a team once, however many policies name it.
@@ -36,7 +36,7 @@ pub enum Step {
 
 /// The next reminder or escalation of a pending request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Upcoming {
+pub struct UpcomingReminder {
     pub at: Timestamp,
     /// The team to escalate to. `None` for a reminder.
     pub team: Option<TeamId>,
@@ -49,7 +49,7 @@ impl Request {
     }
 
     /// Returns the stages that haven't fired yet, each with its policy and due time.
-    fn stages(&self) -> impl Iterator<Item = (&Matched, ReminderStage, Timestamp)> {
+    fn unsent_stages(&self) -> impl Iterator<Item = (&PolicyMatch, ReminderStage, Timestamp)> {
         let since = self.pending_since();
         let stages = self.enforced().flat_map(move |matched| {
             let stages = matched.policy.template.reminders.iter().flat_map(Reminders::stages);
@@ -61,47 +61,49 @@ impl Request {
         stages.filter(|(_, reminded, _)| !self.reminded.contains_key(reminded))
     }
 
-    fn satisfied(&self, matched: &Matched, roster: &Roster) -> bool {
+    fn is_policy_satisfied(&self, matched: &PolicyMatch, roster: &Roster) -> bool {
         evaluate(&matched.policy, self.approvals(), self.requesters(), roster).satisfied
     }
 
     /// Returns the earliest time at which [`Request::due_reminders`] can return something, or `None` if no stage is
     /// left. The roster is ignored, so the policy can turn out to be satisfied by then.
-    pub fn next_look(&self) -> Option<Timestamp> {
+    pub fn next_reminder_check(&self) -> Option<Timestamp> {
         let pending = self.state.name() == StateName::Pending;
-        self.stages().map(|(_, _, at)| at).min().filter(|_| pending)
+        self.unsent_stages().map(|(_, _, at)| at).min().filter(|_| pending)
     }
 
     /// Returns when to check again after a check found nothing due: at the next stage, but within an hour, because a
     /// membership change can make a past stage due.
-    pub fn look_again(&self, now: Timestamp) -> Timestamp {
-        let next = self.stages().map(|(_, _, at)| at).filter(|at| *at > now).min();
-        next.map_or(now + AGAIN, |next| next.min(now + AGAIN))
+    pub fn reminder_recheck_at(&self, now: Timestamp) -> Timestamp {
+        let next = self.unsent_stages().map(|(_, _, at)| at).filter(|at| *at > now).min();
+        next.map_or(now + MAX_RECHECK_DELAY, |next| next.min(now + MAX_RECHECK_DELAY))
     }
 
     /// Returns the next reminder or escalation under the current roster. Returns `None` if none comes before the
     /// deadline.
-    pub fn upcoming(&self, roster: &Roster, now: Timestamp) -> Option<Upcoming> {
+    pub fn upcoming_reminder(&self, roster: &Roster, now: Timestamp) -> Option<UpcomingReminder> {
         let deadline = self.state.deadline().filter(|_| self.state_at(now) == StateName::Pending)?;
-        let open = self.stages().filter(|(matched, _, at)| *at < deadline && !self.satisfied(matched, roster));
+        let open = self
+            .unsent_stages()
+            .filter(|(matched, _, at)| *at < deadline && !self.is_policy_satisfied(matched, roster));
         let (matched, reminded, at) = open.min_by_key(|(_, reminded, at)| (*at, reminded.stage))?;
         let reminders = matched.policy.template.reminders.as_ref();
         let escalation = reminders.and_then(|reminders| reminders.escalation);
         let team = escalation.filter(|_| reminded.stage == Stage::Escalation).map(|escalation| escalation.to);
-        Some(Upcoming { at, team })
+        Some(UpcomingReminder { at, team })
     }
 
     /// Returns the reminders and escalations of a pending request that are due at `now`. Skips stages that were already
     /// sent and policies that are satisfied. No reminder is due if the request has no awaited approvers.
     ///
     /// Costs as much as [`Request::remaining_approvers`].
-    pub fn due(&self, roster: &Roster, now: Timestamp) -> Vec<Step> {
+    pub fn due_reminders(&self, roster: &Roster, now: Timestamp) -> Vec<DueReminder> {
         if self.state_at(now) != StateName::Pending {
             return Vec::new();
         }
         let (mut remind, mut escalate) = (Vec::new(), BTreeMap::<TeamId, Vec<PolicyRef>>::new());
-        for (matched, reminded, _) in self.stages().filter(|(_, _, at)| *at <= now) {
-            if self.satisfied(matched, roster) {
+        for (matched, reminded, _) in self.unsent_stages().filter(|(_, _, at)| *at <= now) {
+            if self.is_policy_satisfied(matched, roster) {
                 continue;
             }
             let reminders = matched.policy.template.reminders.as_ref();
@@ -111,25 +113,25 @@ impl Request {
                 (Stage::Escalation, None) => {}
             }
         }
-        let somebody = !remind.is_empty() && !self.waits_for(roster).is_empty();
-        let remind = somebody.then_some(Step::Remind { policies: remind });
-        let escalate = escalate.into_iter().map(|(team, policies)| Step::Escalate { team, policies });
+        let has_recipients = !remind.is_empty() && !self.awaited_approvers(roster).is_empty();
+        let remind = has_recipients.then_some(DueReminder::Remind { policies: remind });
+        let escalate = escalate.into_iter().map(|(team, policies)| DueReminder::Escalate { team, policies });
         remind.into_iter().chain(escalate).collect()
     }
 
     /// Records the due reminders and escalations as system events. Returns `None` if nothing is due.
     pub fn remind(mut self, roster: &Roster, now: Timestamp) -> Option<Outcome> {
-        let steps = self.due(roster, now);
+        let steps = self.due_reminders(roster, now);
         let mut happenings = Vec::new();
         for step in steps {
             let (policies, stage) = match &step {
-                Step::Remind { policies } => (policies, Stage::Reminder),
-                Step::Escalate { policies, .. } => (policies, Stage::Escalation),
+                DueReminder::Remind { policies } => (policies, Stage::Reminder),
+                DueReminder::Escalate { policies, .. } => (policies, Stage::Escalation),
             };
             let reminded =
                 policies.iter().map(|policy| ReminderStage { policy: policy.id, version: policy.version, stage });
             self.reminded.extend(reminded.map(|reminded| (reminded, now)));
-            happenings.push(happening(step, &self, roster));
+            happenings.push(reminder_event(step, &self, roster));
         }
         let mut happenings = happenings.into_iter();
         let first = Outcome::new(self, Actor::System, now, happenings.next()?);
@@ -137,19 +139,21 @@ impl Request {
     }
 
     /// Returns the team's active members, except the requester and the API token's owner.
-    pub fn escalated_to(&self, team: TeamId, roster: &Roster) -> BTreeSet<MemberId> {
-        roster.in_team(team).iter().copied().filter(|id| !self.is_of(*id)).collect()
+    pub fn escalation_recipients(&self, team: TeamId, roster: &Roster) -> BTreeSet<MemberId> {
+        roster.in_team(team).iter().copied().filter(|id| !self.is_requested_by(*id)).collect()
     }
 }
 
-fn happening(step: Step, request: &Request, roster: &Roster) -> Happening {
+fn reminder_event(step: DueReminder, request: &Request, roster: &Roster) -> Happening {
     let counted = |members: BTreeSet<MemberId>| u64::try_from(members.len()).unwrap_or(u64::MAX);
     match step {
-        Step::Remind { policies } => Happening::RequestReminded { policies, count: counted(request.waits_for(roster)) },
-        Step::Escalate { team, policies } => Happening::RequestEscalated {
+        DueReminder::Remind { policies } => {
+            Happening::RequestReminded { policies, count: counted(request.awaited_approvers(roster)) }
+        }
+        DueReminder::Escalate { team, policies } => Happening::RequestEscalated {
             policies,
             team: TeamRef { id: team, name: roster.team_name(team).to_owned() },
-            count: counted(request.escalated_to(team, roster)),
+            count: counted(request.escalation_recipients(team, roster)),
         },
     }
 }

@@ -1,6 +1,6 @@
 //! Approving, rejecting and retracting an approval (docs/rules.md, section 7).
 
-use super::open::approved;
+use super::open::approved_state;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef};
@@ -21,7 +21,15 @@ impl Request {
         comment: &str,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
-        self.review_knowing(facts, by, verdict, comment, None, Some(Confirmation { by: Factor::Passkey, at: now }), now)
+        self.review_with_options(
+            facts,
+            by,
+            verdict,
+            comment,
+            None,
+            Some(Confirmation { by: Factor::Passkey, at: now }),
+            now,
+        )
     }
 
     /// Records a review that a member makes in person, in their own `name` or as a delegate. One rejection rejects the
@@ -34,7 +42,7 @@ impl Request {
     /// 4. The request is no longer pending.
     /// 5. The request is superseded, and an approval doesn't give the superseding request's number in `newer`.
     /// 6. A policy requires approvals to be confirmed, and the reviewer didn't confirm this one.
-    pub fn review_knowing(
+    pub fn review_with_options(
         mut self,
         facts: &Facts,
         name: impl Into<Approval>,
@@ -51,15 +59,15 @@ impl Request {
         let name: Approval = name.into();
         let (by, on_behalf_of, roster) = (name.by, name.on_behalf_of(), &facts.roster);
         // The roster can be slightly stale, but the end of a delegation must take effect at once.
-        let holds = |of| {
+        let is_delegation_active = |of| {
             let delegation = roster.delegation_of(of).filter(|delegation| delegation.to == by);
-            delegation.is_some_and(|delegation| delegation.holds(facts.settings.timezone, now))
+            delegation.is_some_and(|delegation| delegation.is_active_at(facts.settings.timezone, now))
         };
-        let in_force = on_behalf_of.is_none_or(holds);
-        if !in_force || self.eligibility(name, roster).is_err() {
+        let is_authorized = on_behalf_of.is_none_or(is_delegation_active);
+        if !is_authorized || self.eligibility(name, roster).is_err() {
             return Err(Refusal::NotEligible);
         }
-        if !self.is_free(name) || self.reviews.iter().any(|review| review.by == by) {
+        if !self.is_undecided(name) || self.reviews.iter().any(|review| review.by == by) {
             return Err(Refusal::AlreadyReviewed);
         }
         if state != StateName::Pending {
@@ -69,7 +77,7 @@ impl Request {
             return Err(Refusal::Superseded { by, id });
         }
         let must_confirm = verdict == Verdict::Approve && self.requires_step_up();
-        let confirmed = must_confirm.then(|| Confirmation::of_act(confirmation, now)).transpose()?;
+        let confirmed = must_confirm.then(|| Confirmation::require(confirmation, now)).transpose()?;
         let comment = comment.trim().to_owned();
         self.reviews.push(Review { by, on_behalf_of, verdict, comment: comment.clone(), at: now, confirmed });
         let actor = Actor::member(by);
@@ -80,7 +88,7 @@ impl Request {
             return Ok(Outcome::new(self, actor, now, reviewed).and(actor, now, Happening::RequestRejected));
         }
         let outcome = Outcome::new(self, actor, now, reviewed);
-        Ok(match outcome.request.clone().complete(facts, now) {
+        Ok(match outcome.request.clone().approve_if_quorum_holds(facts, now) {
             Some(next) => outcome.then(next),
             None => outcome,
         })
@@ -108,15 +116,15 @@ impl Request {
     /// made an earlier approval count. Returns `None` if nothing changes. Skips a superseded request, which only a
     /// reviewer who acknowledges the newer one can approve.
     pub fn reconsider(self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
-        if self.superseded_by.is_some() { None } else { self.complete(facts, now) }
+        if self.superseded_by.is_some() { None } else { self.approve_if_quorum_holds(facts, now) }
     }
 
-    fn complete(mut self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
+    fn approve_if_quorum_holds(mut self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         if self.state_at(now) != StateName::Pending || !self.quorum_holds(&facts.roster) {
             return None;
         }
         let basis = if self.enforced().next().is_some() { Basis::Quorum } else { Basis::NoPolicy };
-        self.state = approved(basis, facts, now);
+        self.state = approved_state(basis, facts, now);
         let happening = Happening::RequestApproved { basis };
         Some(Outcome::new(self, Actor::System, now, happening))
     }

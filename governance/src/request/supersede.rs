@@ -28,7 +28,7 @@ use crate::resources::Target;
 
 impl StateName {
     /// Returns whether a request in this state can supersede older ones.
-    pub const fn stands(self) -> bool {
+    pub const fn can_supersede(self) -> bool {
         !matches!(self, Self::Cancelled | Self::Rejected | Self::Expired)
     }
 
@@ -46,7 +46,7 @@ impl Request {
 
     /// Returns a key that is equal for an organization's requests with the same action and target. Returns `None` if
     /// the action never supersedes.
-    pub fn aim(&self) -> Option<String> {
+    pub fn supersede_key(&self) -> Option<String> {
         let id = |id: Option<uuid::Uuid>| id.map_or_else(|| "-".to_owned(), |id| id.simple().to_string());
         let target = self.canonical_target();
         let places = [
@@ -61,13 +61,13 @@ impl Request {
     pub fn supersedes(&self, older: &Self, now: Timestamp) -> bool {
         older.state_at(now) == StateName::Pending
             && self.number > older.number
-            && self.state_at(now).stands()
-            && self.aim().is_some_and(|aim| older.aim() == Some(aim))
+            && self.state_at(now).can_supersede()
+            && self.supersede_key().is_some_and(|aim| older.supersede_key() == Some(aim))
     }
 
     /// Returns the approval time, after which running a newer request with the same key makes the approval outdated.
     /// Returns `None` if the approval can't become outdated.
-    pub fn current_since(&self) -> Option<Timestamp> {
+    pub fn outdatable_since(&self) -> Option<Timestamp> {
         match self.state {
             State::Approved { at, basis: Basis::Quorum, .. } if self.definition.replaces_older => Some(at),
             _ => None,
@@ -85,7 +85,7 @@ impl Request {
     /// no newer request blocks it. Only the requester and members with `requests.manage` can allow this.
     pub fn allow_older(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Option<Outcome>, Refusal> {
         if let Some(member) = by.member_id() {
-            self.acts_for(member, facts)?;
+            self.check_can_manage(member, facts)?;
         }
         let approved = self.state_at(now) == StateName::Approved;
         let Some(newer) = self.out_of_date_by().filter(|_| approved) else { return Ok(None) };
@@ -97,7 +97,7 @@ impl Request {
 
     /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it in the name
     /// of the newer request's requester. Returns `None` if `newer` doesn't supersede it.
-    pub fn give_way(mut self, newer: &Self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
+    pub fn supersede_by(mut self, newer: &Self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         if !newer.supersedes(&self, now) {
             return None;
         }

@@ -1,7 +1,7 @@
 //! The labels of environments and clusters, and their inheritance.
 
 use super::{Directory, Environment, Place, Target};
-use crate::labels::{Labels, LabelsAt};
+use crate::labels::{EffectiveLabels, Labels};
 use crate::names;
 
 impl Directory {
@@ -43,9 +43,9 @@ impl Directory {
     }
 
     /// Returns the labels that conditions see for a target. The environment's labels override the cluster's.
-    pub fn labels_at(&self, target: &Target) -> LabelsAt<'_> {
+    pub fn labels_at(&self, target: &Target) -> EffectiveLabels<'_> {
         let cluster = self.cluster_of(target).map(Place::Cluster);
         let environment = target.environment.map(Place::Environment);
-        LabelsAt::of([cluster, environment].into_iter().flatten().map(|place| self.labels(place)))
+        EffectiveLabels::merged([cluster, environment].into_iter().flatten().map(|place| self.labels(place)))
     }
 }

@@ -39,7 +39,7 @@ impl Place {
     }
 
     /// Returns the places that contain the target, widest first.
-    pub fn of(target: &Target, directory: &Directory) -> impl Iterator<Item = Self> + use<> {
+    pub fn for_target(target: &Target, directory: &Directory) -> impl Iterator<Item = Self> + use<> {
         let project = target.project.map(Self::Project);
         let cluster = directory.cluster_of(target).map(Self::Cluster);
         let environment = target.environment.map(Self::Environment);
@@ -47,8 +47,8 @@ impl Place {
     }
 
     /// Returns whether this place contains the target.
-    pub fn holds(&self, target: &Target, directory: &Directory) -> bool {
-        Self::of(target, directory).any(|place| place == *self)
+    pub fn contains_target(&self, target: &Target, directory: &Directory) -> bool {
+        Self::for_target(target, directory).any(|place| place == *self)
     }
 
     /// Converts the place to a target.
@@ -72,7 +72,7 @@ impl Place {
 
     /// Returns the display name with its kind, such as "environment api / production", "cluster eu-1" or "the
     /// organization".
-    pub fn in_words(&self, directory: &Directory) -> String {
-        self.scope().named(&self.name(directory))
+    pub fn describe(&self, directory: &Directory) -> String {
+        self.scope().qualify_name(&self.name(directory))
     }
 }

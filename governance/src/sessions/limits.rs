@@ -1,6 +1,6 @@
 //! The limits on starting break-glass sessions (docs/rules.md, section 9).
 
-use super::Owed;
+use super::OwedReview;
 use crate::Timestamp;
 use crate::time::start_of_day;
 use crate::zone::Tz;
@@ -42,24 +42,24 @@ impl Default for Limits {
 
 /// The facts about a member's earlier sessions that decide whether they can start another.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Past {
+pub struct SessionHistory {
     /// The end of the last session.
     pub last_end: Option<Timestamp>,
     /// The number of sessions started since [`Limits::start_of_month`].
     pub this_month: u32,
     /// The ended sessions that haven't been reviewed.
-    pub owed: Vec<Owed>,
+    pub owed: Vec<OwedReview>,
 }
 
 impl Limits {
     /// Returns the start of the calendar month that contains `at`, in the organization's time zone.
-    pub fn month_of(at: Timestamp, zone: Tz) -> Timestamp {
+    pub fn start_of_month(at: Timestamp, zone: Tz) -> Timestamp {
         let today = at.with_timezone(&zone).date_naive();
         start_of_day(today.with_day(1).unwrap_or(today), zone)
     }
 
     /// Returns whether owners are notified if the member starts another session this month.
-    pub fn frequent(&self, past: &Past) -> bool {
-        past.this_month >= self.a_month
+    pub fn is_frequent_use(&self, history: &SessionHistory) -> bool {
+        history.this_month >= self.a_month
     }
 }

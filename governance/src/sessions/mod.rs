@@ -2,12 +2,12 @@
 //! [`crate::break_glass`] starts and ends them.
 
 mod active;
-mod debt;
 mod limits;
+mod owed_review;
 
-pub use active::{Sessions, may_hold};
-pub use debt::{Owed, Standing};
-pub use limits::{Limits, Past};
+pub use active::{Sessions, is_holder_authorized};
+pub use limits::{Limits, SessionHistory};
+pub use owed_review::{OwedReview, ReviewUrgency};
 
 use crate::Timestamp;
 use crate::action::Action;
@@ -33,12 +33,13 @@ pub struct Grant {
 impl Grant {
     /// Returns whether the grant covers the action at all of these targets.
     pub fn covers(&self, action: Action, targets: &[Target], directory: &Directory) -> bool {
-        let holds = |target: &Target| Place::of(target, directory).any(|place| self.scope.contains(&place));
-        self.actions.contains(&action) && !targets.is_empty() && targets.iter().all(holds)
+        let is_in_scope =
+            |target: &Target| Place::for_target(target, directory).any(|place| self.scope.contains(&place));
+        self.actions.contains(&action) && !targets.is_empty() && targets.iter().all(is_in_scope)
     }
 
     /// Lists the covered places, such as "api / production, eu-1".
-    pub fn scope_says(&self, directory: &Directory) -> String {
+    pub fn describe_scope(&self, directory: &Directory) -> String {
         self.scope.iter().map(|place| place.name(directory)).collect::<Vec<_>>().join(", ")
     }
 }
@@ -57,12 +58,12 @@ pub struct Session {
     /// The scheduled end. From this instant on, nothing is bypassed.
     pub ends_at: Timestamp,
     /// The actual end, once it's recorded.
-    pub end: Option<End>,
+    pub end: Option<SessionEnd>,
 }
 
 /// The recorded end of a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct End {
+pub struct SessionEnd {
     /// The instant from which the session bypasses nothing.
     pub at: Timestamp,
     /// The member who revoked the session or made its holder ineligible, and the reason. `None` if the session expired.
@@ -73,23 +74,23 @@ pub struct End {
 
 impl Session {
     /// Returns the recorded end, or else the scheduled end.
-    pub fn until(&self) -> Timestamp {
+    pub fn end_time(&self) -> Timestamp {
         self.end.as_ref().map_or(self.ends_at, |end| end.at)
     }
 
     /// Returns whether the session is active at `at`, which comes from [`Sessions::effective_now`].
-    pub fn active(&self, at: Timestamp) -> bool {
-        self.started_at <= at && !self.over(at)
+    pub fn is_active(&self, at: Timestamp) -> bool {
+        self.started_at <= at && !self.has_ended(at)
     }
 
     /// Returns whether the session has ended at `at`, which comes from [`Sessions::effective_now`].
-    pub fn over(&self, at: Timestamp) -> bool {
+    pub fn has_ended(&self, at: Timestamp) -> bool {
         self.end.is_some() || at >= self.ends_at
     }
 
     /// Returns the session's actual duration, or its scheduled duration if no end is recorded.
     pub fn length(&self) -> TimeDelta {
-        self.until() - self.started_at
+        self.end_time() - self.started_at
     }
 
     /// Returns the subject of a session's events, which includes the holder's name.

@@ -40,10 +40,10 @@ pub struct ActionView {
 
 impl ActionView {
     /// Returns `None` if the organization doesn't have this action.
-    pub fn of(action: Action, actions: &Actions) -> Option<Self> {
+    pub fn for_action(action: Action, actions: &Actions) -> Option<Self> {
         let Definition { name, verb, description, risk, targets, kind, blocked_by_freeze, replaces_older, .. } =
             actions.definition(action)?;
-        let custom = actions.own(action);
+        let custom = actions.custom_for(action);
         let schema = custom.and_then(|custom| custom.payload_schema.as_deref());
         let payload_schema = schema.and_then(|schema| serde_json::from_str(schema).ok());
         Some(Self {
@@ -66,6 +66,6 @@ impl ActionView {
     /// Returns all of an organization's actions: built-in ones in their usual order, then custom ones by key, including
     /// archived ones.
     pub fn all(actions: &Actions) -> Vec<Self> {
-        actions.with_archived().filter_map(|definition| Self::of(definition.action, actions)).collect()
+        actions.with_archived().filter_map(|definition| Self::for_action(definition.action, actions)).collect()
     }
 }

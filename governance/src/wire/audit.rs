@@ -78,7 +78,7 @@ pub struct VerificationView {
 
 impl VerificationView {
     /// Describes in one sentence how much of an intact log the last verification covered.
-    pub fn says(&self) -> String {
+    pub fn summary(&self) -> String {
         let Self { verified, swept, swept_at, checked_at, .. } = self;
         match checked_at {
             None => t!(audit.not_verified).to_owned(),

@@ -7,7 +7,7 @@ use crate::action::Action;
 use crate::analysis::{Change, Comparison, Example, PolicyFinding};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::policy::words::FieldChange;
+use crate::policy::describe::FieldChange;
 use crate::resources::Target;
 use serde::{Deserialize, Serialize};
 
@@ -65,7 +65,7 @@ impl ComparisonView {
             from,
             to,
             change,
-            says: change.says().to_owned(),
+            says: change.sentence().to_owned(),
             weaker: comparison.weaker.map(view),
             stronger: comparison.stronger.map(view),
             fields,
@@ -79,14 +79,14 @@ impl ExampleView {
         let name = |id: MemberId| Ref::new(id.0, facts.roster.member_name(id));
         // An unbound template is also compared at hypothetical resources, which aren't in the directory.
         let (directory, target) = (&facts.directory, example.target);
-        let known = Target {
+        let existing = Target {
             project: target.project.filter(|id| directory.project(*id).is_some()),
             environment: target.environment.filter(|id| directory.environment(*id).is_some()),
             cluster: target.cluster.filter(|id| directory.cluster(*id).is_some()),
         };
         Self {
             action: example.action,
-            target: TargetView { name: example.target_name, ..TargetView::of(&known, directory) },
+            target: TargetView { name: example.target_name, ..TargetView::from_target(&existing, directory) },
             at: example.at,
             requester: example.requester.map(name),
             approvals: example.approvals.into_iter().map(name).collect(),

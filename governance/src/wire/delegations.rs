@@ -51,7 +51,7 @@ pub struct DelegationView {
 
 impl DelegationView {
     /// Builds the view with current member names. A delegation is active if the roster contains it.
-    pub fn of(delegation: &Delegation, roster: &Roster) -> Self {
+    pub fn from_delegation(delegation: &Delegation, roster: &Roster) -> Self {
         let named = |id: MemberId| Ref::new(id.0, roster.member_name(id));
         Self {
             id: delegation.id,
@@ -86,24 +86,30 @@ pub struct Absence {
 
 impl Absence {
     /// Returns the absences of the policy's eligible approvers who haven't reviewed `requester`'s request yet.
-    pub fn among(policy: &Policy, requester: impl Into<Requesters>, reviews: &[Review], roster: &Roster) -> Vec<Self> {
+    pub fn for_policy(
+        policy: &Policy,
+        requester: impl Into<Requesters>,
+        reviews: &[Review],
+        roster: &Roster,
+    ) -> Vec<Self> {
         let requester = requester.into();
-        let counts = |approval: Approval| approval.eligibility(policy, requester, roster).holds();
+        let is_eligible = |approval: Approval| approval.eligibility(policy, requester, roster).is_eligible();
         let named = |id: MemberId| Ref::new(id.0, roster.member_name(id));
         let away = roster.delegations().iter().filter(|delegation| {
-            counts(delegation.from.into()) && !reviews.iter().any(|review| review.name().of == delegation.from)
+            is_eligible(delegation.from.into())
+                && !reviews.iter().any(|review| review.attribution().of == delegation.from)
         });
         let absence = |delegation: &Delegation| {
             let delegate = Approval { of: delegation.from, by: delegation.to };
-            let can = counts(delegate) && !reviews.iter().any(|review| review.by == delegate.by);
+            let can_approve = is_eligible(delegate) && !reviews.iter().any(|review| review.by == delegate.by);
             let (member, until) = (named(delegation.from), delegation.last);
-            Self { member, until, delegate: can.then(|| named(delegate.by)) }
+            Self { member, until, delegate: can_approve.then(|| named(delegate.by)) }
         };
         away.map(absence).collect()
     }
 
     /// Describes the absence, such as "Ana is away until 12 June 2026. Bo can approve for Ana."
-    pub fn says(&self) -> String {
+    pub fn describe(&self) -> String {
         let name = &self.member.name;
         let away = t!(people.away, name, day = day_in_words(self.until));
         match &self.delegate {

@@ -278,7 +278,7 @@ impl TokenScope {
     ];
 
     /// The scopes that a typical pipeline needs.
-    pub const USUAL: [Self; 3] = [Self::RequestsOpen, Self::RequestsRead, Self::RequestsClaim];
+    pub const PIPELINE_DEFAULTS: [Self; 3] = [Self::RequestsOpen, Self::RequestsRead, Self::RequestsClaim];
 
     pub const fn key(self) -> &'static str {
         match self {
@@ -307,7 +307,7 @@ impl TokenScope {
     }
 
     /// Returns a short description of what the scope allows.
-    pub const fn says(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::RequestsOpen => t!(permissions.scope_requests_open),
             Self::RequestsRead => t!(permissions.scope_requests_read),

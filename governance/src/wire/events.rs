@@ -59,16 +59,18 @@ impl EventView {
     pub const UNREADABLE: &str = t!(events.unreadable);
 
     /// Returns the name of the actor: a member, the executor that reported a result, or Countersign itself.
-    pub fn who(&self) -> String {
+    pub fn actor_name(&self) -> String {
         match &self.actor {
             Some(actor) => actor.name.clone(),
-            None => self.happening().map_or_else(|| "Countersign".to_owned(), |happening| happening.doer()),
+            None => {
+                self.happening().map_or_else(|| "Countersign".to_owned(), |happening| happening.system_actor_name())
+            }
         }
     }
 
     /// Returns the actor and the action on one line, such as "Ana started break-glass for release.deploy".
     pub fn headline(&self) -> String {
-        format!("{} {}", self.who(), self.sentence)
+        format!("{} {}", self.actor_name(), self.sentence)
     }
 
     /// Parses the event's kind and details. Returns `None` if they can't be read.

@@ -4,7 +4,7 @@ use super::Ref;
 use super::requests::RequestRef;
 use crate::Timestamp;
 use crate::action::Action;
-use crate::execution::{ExecutionState, LIMIT_DEFAULT, Report};
+use crate::execution::{DEFAULT_LIMIT_MINUTES, ExecutionState, Report};
 use crate::fields::FieldErrors;
 use crate::ids::{ExecutionId, ExecutorId};
 use crate::machine_text;
@@ -30,11 +30,11 @@ pub struct ExecutorBody {
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
     pub actions: Vec<String>,
     /// The time limit from the acknowledgement to the result: 1 to 1440 minutes.
-    #[serde(default = "limit_default")]
+    #[serde(default = "default_time_limit_minutes")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 1440))]
     pub time_limit_minutes: u32,
     /// Whether the executor is enabled. While it's disabled, callers run the requests.
-    #[serde(default = "yes")]
+    #[serde(default = "default_enabled")]
     pub enabled: bool,
 }
 
@@ -55,12 +55,12 @@ pub struct ExecutorChange {
     pub enabled: bool,
 }
 
-const fn yes() -> bool {
+const fn default_enabled() -> bool {
     true
 }
 
-const fn limit_default() -> u32 {
-    LIMIT_DEFAULT
+const fn default_time_limit_minutes() -> u32 {
+    DEFAULT_LIMIT_MINUTES
 }
 
 impl ExecutorBody {
@@ -72,11 +72,11 @@ impl ExecutorBody {
             (Some(text), None) => directory
                 .find_project(&text)
                 .map(|project| Place::Project(project.id))
-                .ok_or_else(|| FieldErrors::one("project", directory.no_project(&text))),
+                .ok_or_else(|| FieldErrors::one("project", directory.project_lookup_error(&text))),
             (None, Some(text)) => directory
                 .find_cluster(&text)
                 .map(|cluster| Place::Cluster(cluster.id))
-                .ok_or_else(|| FieldErrors::one("cluster", directory.no_cluster(&text))),
+                .ok_or_else(|| FieldErrors::one("cluster", directory.cluster_lookup_error(&text))),
             (None, None) => Err(FieldErrors::one("project", t!(resources.executor_needs_target))),
             (Some(_), Some(_)) => Err(FieldErrors::one("cluster", t!(resources.executor_has_two_targets))),
         }

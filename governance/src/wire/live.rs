@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// The changes since the client's last update.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LiveNews {
+pub struct LiveUpdate {
     /// The sequence number of the organization's newest event, from which the next update continues.
     pub last: i64,
     /// The organization of this update. If the user has switched to another one, the page gets no more updates.
@@ -50,3 +50,6 @@ pub struct LiveCounts {
     /// The number of unread notifications and alerts. Each of the two is capped at 100.
     pub unread: u64,
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::wire_live::*;

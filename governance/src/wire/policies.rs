@@ -4,7 +4,7 @@ use super::Ref;
 use crate::Timestamp;
 use crate::ids::{BindingId, RequestId, TemplateId};
 use crate::payload::Digest;
-use crate::policy::words::{FieldChange, FieldWords};
+use crate::policy::describe::{FieldChange, FieldWords};
 use crate::policy::{Mode, PolicyBody, Scope};
 use crate::request::{Request, StateName};
 use serde::{Deserialize, Serialize};
@@ -165,7 +165,7 @@ pub enum Gated {
 
 impl Gated {
     /// Returns `Done` if the change's request has succeeded, and `Pending` otherwise.
-    pub fn of(request: &Request) -> Self {
+    pub fn from_request(request: &Request) -> Self {
         match request.state.name() {
             StateName::Succeeded => Self::Done { request: Some(request.id) },
             _ => Self::Pending { request: request.id, number: request.number },

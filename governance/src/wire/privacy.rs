@@ -31,7 +31,7 @@ impl ErasureBody {
         match &reason {
             Ok(reason) if reason.is_empty() => errors.add("reason", t!(fields.required)),
             Ok(_) => {}
-            Err(wrong) => errors.0.extend(wrong.0.clone()),
+            Err(reason_errors) => errors.0.extend(reason_errors.0.clone()),
         }
         errors.or(())?;
         reason
@@ -58,7 +58,7 @@ impl Retention {
     }
 
     /// Describes the period, such as "for 12 months" or "forever".
-    pub fn says(self) -> String {
+    pub fn describe(self) -> String {
         match self.payload_months {
             0 => t!(audit.kept_forever).to_owned(),
             count => t!(audit.kept_for, count),

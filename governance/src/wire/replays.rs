@@ -6,15 +6,15 @@ use crate::Timestamp;
 use crate::action::Action;
 use crate::ids::RequestId;
 use crate::policy::PolicyBody;
-use crate::replay::{Difference, Pace, Tally};
+use crate::replay::{DecisionTimes, Difference, ReplayTally};
 use serde::{Deserialize, Serialize};
 
-pub const DAYS: u32 = 30;
+pub const DEFAULT_REPLAY_DAYS: u32 = 30;
 
-pub const DAYS_MOST: u32 = 365;
+pub const MAX_REPLAY_DAYS: u32 = 365;
 
 /// The maximum number of places at which a replay can assume that a policy is enforced.
-pub const PLACES_MOST: usize = 1000;
+pub const MAX_REPLAY_PLACES: usize = 1000;
 
 /// `POST /approval-policies/{id}/replay`. Set a version or a draft. Defaults to the current version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -140,12 +140,12 @@ pub struct WaitingView {
 
 impl WaitingView {
     /// Estimates the waiting times of the tally's requests that would newly need approval.
-    pub fn of(pace: &Pace, tally: &Tally) -> Self {
-        let (median, p90) = pace.of_all(tally.count(Difference::NewlyGated));
+    pub fn estimate(times: &DecisionTimes, tally: &ReplayTally) -> Self {
+        let (median, p90) = times.estimate_total_wait(tally.count(Difference::NewlyGated));
         Self {
-            decisions: pace.decisions as u64,
-            median_seconds: pace.median.num_seconds(),
-            p90_seconds: pace.p90.num_seconds(),
+            decisions: times.decisions as u64,
+            median_seconds: times.median.num_seconds(),
+            p90_seconds: times.p90.num_seconds(),
             total_median_seconds: median.num_seconds(),
             total_p90_seconds: p90.num_seconds(),
         }
@@ -158,3 +158,6 @@ impl ReplayView {
         self.differences.iter().find(|group| group.difference == difference).map_or(0, |group| group.count)
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::wire_replays::*;

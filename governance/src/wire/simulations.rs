@@ -14,7 +14,7 @@ use crate::people::{Permission, Roster};
 use crate::policy::{Mode, Policy};
 use crate::refusal::{Refusal, Violation};
 use crate::request::{RequestInput, StateName, Verdict};
-use crate::simulation::{Simulation, Standing, Tried, simulate};
+use crate::simulation::{PolicySimulation, SimulatedPolicyStatus, Simulation, simulate};
 use crate::{Request, Timestamp};
 use chrono::Datelike;
 use serde::{Deserialize, Serialize};
@@ -64,25 +64,25 @@ pub struct Scenario {
     pub at: Timestamp,
 }
 
-const MOST_REVIEWS: usize = 100;
+const MAX_SIMULATED_REVIEWS: usize = 100;
 
 /// The years in which a request can be simulated: four-digit years since the Unix epoch. Near the largest timestamp,
 /// computing a deadline would overflow.
-const YEARS: std::ops::RangeInclusive<i32> = 1970..=9999;
+const SUPPORTED_YEARS: std::ops::RangeInclusive<i32> = 1970..=9999;
 
 impl SimulationBody {
     /// Validates the body, with an error for each invalid field. `caller` and `now` are the defaults for `actor` and
     /// `at`.
     pub fn check(self, facts: &Facts, caller: MemberId, now: Timestamp) -> Result<Scenario, FieldErrors> {
-        if self.reviews.len() > MOST_REVIEWS {
+        if self.reviews.len() > MAX_SIMULATED_REVIEWS {
             // Return before looking up the reviewers, because each lookup scans all members.
-            return Err(FieldErrors::one("reviews", t!(requests.too_many_reviews, max = MOST_REVIEWS)));
+            return Err(FieldErrors::one("reviews", t!(requests.too_many_reviews, max = MAX_SIMULATED_REVIEWS)));
         }
         let mut errors = FieldErrors::default();
         let mut member = |field: String, text: &str| {
             let found = facts.roster.find_member(text).map(|member| member.id);
             if found.is_none() {
-                errors.add(field, facts.roster.no_member(text));
+                errors.add(field, facts.roster.member_lookup_error(text));
             }
             found.unwrap_or(caller)
         };
@@ -92,8 +92,11 @@ impl SimulationBody {
         let reviews: Vec<_> =
             reviews.map(|(at, review)| (member(format!("reviews[{at}].by"), &review.by), review.verdict)).collect();
         let at = self.at.unwrap_or(now);
-        if !YEARS.contains(&at.year()) {
-            errors.add("at", t!(requests.year_out_of_range, first = YEARS.start(), last = YEARS.end()));
+        if !SUPPORTED_YEARS.contains(&at.year()) {
+            errors.add(
+                "at",
+                t!(requests.year_out_of_range, first = SUPPORTED_YEARS.start(), last = SUPPORTED_YEARS.end()),
+            );
         }
         let mut keep = |found: FieldErrors| errors.0.extend(found.0);
         let action = facts
@@ -226,11 +229,12 @@ pub struct ReceivedReview {
 
 impl SimulationView {
     /// Simulates the scenario and builds the view of its result.
-    pub fn of(scenario: &Scenario, facts: &Facts) -> Self {
+    pub fn from_scenario(scenario: &Scenario, facts: &Facts) -> Self {
         let Scenario { input, reviews, at } = scenario;
         let simulation = simulate(input, reviews, facts, *at);
         let roster = &facts.roster;
-        let mut policies: Vec<_> = simulation.policies.iter().map(|tried| SimulatedPolicy::of(tried, facts)).collect();
+        let mut policies: Vec<_> =
+            simulation.policies.iter().map(|simulated| SimulatedPolicy::new(simulated, facts)).collect();
         policies.sort_by_key(|policy| match policy.standing.as_ref().map(|standing| standing.mode) {
             Some(Mode::Enforce) => 0,
             Some(Mode::Observe) => 1,
@@ -238,18 +242,18 @@ impl SimulationView {
         });
         let received = reviews.iter().zip(&simulation.played.reviews);
         Self {
-            says: simulation.says(facts),
-            actor: named(input.requester, roster),
+            says: simulation.summary(facts),
+            actor: member_ref(input.requester, roster),
             action: input.action,
             action_name: facts.directory.actions().name(input.action).into_owned(),
-            target: TargetView::of(&input.target, &facts.directory),
+            target: TargetView::from_target(&input.target, &facts.directory),
             at: *at,
             gate: simulation.played.decision.gate,
             state: simulation.state(),
             lacks: simulation.lacks,
             policies,
             reviews: received.map(|((by, verdict), result)| received_review(*by, *verdict, result, roster)).collect(),
-            finish: simulation.finish.as_ref().map(|finish| FinishView::of(finish, roster)),
+            finish: simulation.finish.as_ref().map(|finish| FinishView::new(finish, roster)),
             payload_digest: input.digest,
             violations: violations(simulation),
         }
@@ -260,7 +264,7 @@ fn violations(simulation: Simulation) -> Vec<Violation> {
     simulation.played.decision.violations
 }
 
-fn named(id: MemberId, roster: &Roster) -> Ref {
+fn member_ref(id: MemberId, roster: &Roster) -> Ref {
     Ref::new(id.0, roster.member_name(id))
 }
 
@@ -269,26 +273,29 @@ fn received_review(by: MemberId, verdict: Verdict, result: &Result<(), Refusal>,
         Ok(()) => ("recorded", None),
         Err(refusal) => (refusal.code(), Some(refusal.to_string())),
     };
-    ReceivedReview { by: named(by, roster), verdict, received: received.to_owned(), says }
+    ReceivedReview { by: member_ref(by, roster), verdict, received: received.to_owned(), says }
 }
 
 impl SimulatedPolicy {
-    fn of(tried: &Tried, facts: &Facts) -> Self {
-        let policy = &tried.policy;
+    fn new(simulated: &PolicySimulation, facts: &Facts) -> Self {
+        let policy = &simulated.policy;
         Self {
             id: policy.id.0,
             name: policy.template.name.clone(),
             version: policy.version,
-            matched: tried.standing.is_some(),
-            why: tried.why.clone(),
+            matched: simulated.standing.is_some(),
+            why: simulated.why.clone(),
             quorum: policy.template.quorum.sentence(&facts.roster),
-            standing: tried.standing.as_ref().map(|standing| SimulatedStanding::of(standing, &tried.policy, facts)),
+            standing: simulated
+                .standing
+                .as_ref()
+                .map(|standing| SimulatedStanding::new(standing, &simulated.policy, facts)),
         }
     }
 }
 
 impl SimulatedStanding {
-    fn of(standing: &Standing, policy: &Policy, facts: &Facts) -> Self {
+    fn new(standing: &SimulatedPolicyStatus, policy: &Policy, facts: &Facts) -> Self {
         let roster = &facts.roster;
         let bindings = standing.bindings.iter();
         let eligible = standing.eligible.iter();
@@ -296,7 +303,7 @@ impl SimulatedStanding {
             .map(|(id, ground)| EligibleMember {
                 id: *id,
                 name: roster.member_name(*id).to_owned(),
-                ground: ground.says(roster),
+                ground: ground.describe(roster),
             })
             .collect();
         eligible.sort_by_cached_key(|member| (sort_key(&member.name), member.id));
@@ -306,7 +313,7 @@ impl SimulatedStanding {
                 .map(|binding| BindingRef { level: binding.place.scope(), name: binding.place.name(&facts.directory) })
                 .collect(),
             satisfied: standing.verdict.satisfied,
-            missing: standing.verdict.needs(policy, roster).into_iter().collect(),
+            missing: standing.verdict.describe_missing(policy, roster).into_iter().collect(),
             verdict: standing.verdict.finding.clone(),
             eligible,
             infeasible: standing.infeasible.clone(),
@@ -316,7 +323,7 @@ impl SimulatedStanding {
 
 impl SimulationBody {
     /// Builds a simulation of an earlier request, with its requester, time and reviews.
-    pub fn of(request: &Request, facts: &Facts) -> Self {
+    pub fn from_request(request: &Request, facts: &Facts) -> Self {
         Self {
             actor: Some(request.requester.to_string()),
             action: request.action.key().to_owned(),
@@ -325,7 +332,7 @@ impl SimulationBody {
             at: Some(request.opened_at),
             payload: None,
             reviews: (request.reviews.iter())
-                .map(|review| SimulatedReview { by: review.name().of.to_string(), verdict: review.verdict })
+                .map(|review| SimulatedReview { by: review.attribution().of.to_string(), verdict: review.verdict })
                 .collect(),
         }
     }

@@ -9,7 +9,7 @@ use crate::labels;
 use crate::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::PolicyBody;
 use crate::policy::clocks::ZoneTable;
-use crate::preview::Draft;
+use crate::preview::DraftPreview;
 use crate::zone::Tz;
 use crate::{Facts, Place, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 /// The number of weeks of local times sent to the browser. The preview looks a week ahead, and a page can stay open for
 /// several weeks.
-const WEEKS: u32 = 6;
+const ZONE_TABLE_WEEKS: u32 = 6;
 
 /// A snapshot of one organization's facts for the policy editor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,7 +62,7 @@ struct MemberFact {
 
 impl StudioFacts {
     /// Extracts the data that the preview needs.
-    pub fn of(facts: &Facts, now: Timestamp) -> Self {
+    pub fn from_facts(facts: &Facts, now: Timestamp) -> Self {
         let roster = &facts.roster;
         let teams: Vec<_> = roster.teams().map(|team| (team.id, team.name.clone())).collect();
         let roles: Vec<_> = roster.roles().map(|role| (role.id, role.name.clone(), role.permissions.clone())).collect();
@@ -80,11 +80,11 @@ impl StudioFacts {
         let places = places.chain(facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
         Self {
             members: members.collect(),
-            actions: own_actions(facts),
+            actions: custom_actions(facts),
             environments: environments.chain(of_clusters).collect(),
             labels: places.flat_map(|place| labels::texts(facts.directory.labels(place))).collect(),
             zone: facts.settings.timezone,
-            clocks: ZoneTable::of(now, WEEKS * 7),
+            clocks: ZoneTable::new(now, ZONE_TABLE_WEEKS * 7),
             now,
             reader: None,
             teams,
@@ -94,7 +94,7 @@ impl StudioFacts {
 
     /// Sets the member who edits the policy.
     #[must_use]
-    pub fn read_by(self, reader: MemberId) -> Self {
+    pub fn with_editor(self, reader: MemberId) -> Self {
         Self { reader: Some(reader), ..self }
     }
 
@@ -106,7 +106,7 @@ impl StudioFacts {
 
     /// Returns the actions that can be requested.
     pub fn actions(&self) -> Actions {
-        actions_with(&self.actions)
+        with_built_in_actions(&self.actions)
     }
 
     /// Rebuilds the roster.
@@ -116,8 +116,8 @@ impl StudioFacts {
             name: fact.name.clone(),
             email: fact.email.clone(),
             active: !fact.inactive,
-            teams: fact.teams.iter().filter_map(|place| self.teams.get(*place)).map(|team| team.0).collect(),
-            roles: fact.roles.iter().filter_map(|place| self.roles.get(*place)).map(|role| role.0).collect(),
+            teams: fact.teams.iter().filter_map(|index| self.teams.get(*index)).map(|team| team.0).collect(),
+            roles: fact.roles.iter().filter_map(|index| self.roles.get(*index)).map(|role| role.0).collect(),
         };
         // The preview doesn't depend on whether a role is built in.
         let role = |(id, name, permissions): &(OrgRoleId, String, BTreeSet<Permission>)| OrgRole {
@@ -136,32 +136,32 @@ impl StudioFacts {
 
 /// Computes on the server the same preview that a browser computes from [`StudioFacts`]. Copies the members only if one
 /// of `new_teams` doesn't exist yet.
-pub fn draft(facts: &Facts, reader: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> Draft {
+pub fn draft(facts: &Facts, editor: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> DraftPreview {
     // The browser has no delegations and no archived actions.
-    let roster = with_teams(facts.roster.clone().with_delegations(Vec::new()), new_teams, Some(reader));
-    Draft::of(body, &roster, &actions_with(&own_actions(facts)), facts.settings.timezone, now)
+    let roster = with_teams(facts.roster.clone().with_delegations(Vec::new()), new_teams, Some(editor));
+    DraftPreview::new(body, &roster, &with_built_in_actions(&custom_actions(facts)), facts.settings.timezone, now)
 }
 
 /// Returns the organization's custom actions that aren't archived.
-fn own_actions(facts: &Facts) -> Vec<Definition> {
+fn custom_actions(facts: &Facts) -> Vec<Definition> {
     let all = facts.directory.actions().all();
-    all.filter(|definition| Definition::of_built_in(definition.action).is_none()).cloned().collect()
+    all.filter(|definition| Definition::for_built_in(definition.action).is_none()).cloned().collect()
 }
 
-fn actions_with(own: &[Definition]) -> Actions {
+fn with_built_in_actions(definitions: &[Definition]) -> Actions {
     let custom = |definition: &Definition| CustomAction {
         definition: definition.clone(),
         payload_schema: None,
         archived: false,
     };
-    Actions::new(own.iter().map(custom))
+    Actions::new(definitions.iter().map(custom))
 }
 
 /// Adds those of `new_teams` that don't exist yet, each with `first_member` as its only member.
 fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberId>) -> Roster {
     let missing = new_teams.iter().filter(|name| roster.find_team(name).is_none()).enumerate();
     let missing: Vec<Team> = missing
-        .map(|(place, name)| Team { id: TeamId(Uuid::from_u128(place as u128 + 1)), name: name.clone() })
+        .map(|(index, name)| Team { id: TeamId(Uuid::from_u128(index as u128 + 1)), name: name.clone() })
         .collect();
     if missing.is_empty() {
         return roster;

@@ -1,6 +1,7 @@
 //! Reads and writes YAML and JSON files that people edit. Errors include the line, column and field. The output means
 //! the same to every YAML parser.
 
+mod error;
 mod node;
 mod path;
 mod problem;
@@ -8,11 +9,10 @@ mod read;
 mod scalars;
 mod tree;
 mod write;
-mod wrong;
 
 pub(crate) use path::{Path, locate};
 pub use problem::Problem;
-pub(crate) use read::documents;
-pub(crate) use scalars::truth;
+pub(crate) use read::parse_documents;
+pub(crate) use scalars::parse_bool;
 pub(crate) use tree::Tree;
 pub(crate) use write::write;

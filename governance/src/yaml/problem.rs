@@ -28,7 +28,7 @@ impl Problem {
     }
 
     /// Builds a problem from a field error, located at that field in the first document of `text`.
-    pub fn of_field(text: &str, error: &FieldError) -> Self {
+    pub fn from_field_error(text: &str, error: &FieldError) -> Self {
         let at = Self::at(text, 1, &Path::parse(&error.field), error.message.clone());
         Self { field: error.field.clone(), ..at }
     }

@@ -1,10 +1,10 @@
 //! Parses YAML text into typed documents, and reports errors with their positions.
 
+use super::error::YamlValueError;
 use super::node::Node;
-use super::path::{Path, find};
+use super::path::{Path, locate_source_path};
 use super::problem::Problem;
 use super::tree::Tree;
-use super::wrong::Wrong;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
@@ -22,32 +22,36 @@ pub(crate) struct Document<T> {
 }
 
 /// Parses all documents in `text`, skipping empty ones. Fails with `empty_message` if all are empty.
-pub(crate) fn documents<T: DeserializeOwned>(text: &str, empty: &str) -> Result<Vec<Document<T>>, Problem> {
-    let text = unmarked(text);
+pub(crate) fn parse_documents<T: DeserializeOwned>(
+    text: &str,
+    empty_message: &str,
+) -> Result<Vec<Document<T>>, Problem> {
+    let text = strip_bom(text);
     check_depth(text)?;
     let mut documents = Vec::new();
     // The parser can't find the next document after a syntax error, so stop at the first error.
-    for (number, (shape, texts)) in (1..).zip(documents_of(text).zip(documents_of(text))) {
-        let mut tree = Tree::deserialize(shape).map_err(|error| unreadable(text, number, &error))?;
-        if tree.is_nothing() {
+    for (number, (shape, texts)) in (1..).zip(raw_documents(text).zip(raw_documents(text))) {
+        let mut tree = Tree::deserialize(shape).map_err(|error| syntax_problem(text, number, &error))?;
+        if tree.is_null() {
             continue;
         }
-        tree.read_texts(texts).map_err(|error| unreadable(text, number, &error))?;
-        let value = T::deserialize(Node::document(&tree)).map_err(|wrong| refused(text, number, wrong))?;
+        tree.read_texts(texts).map_err(|error| syntax_problem(text, number, &error))?;
+        let value =
+            T::deserialize(Node::root(&tree)).map_err(|value_error| value_problem(text, number, value_error))?;
         documents.push(Document { number, value, tree });
     }
     if documents.is_empty() {
-        return Err(Problem::at(text, 1, &Path::default(), empty));
+        return Err(Problem::at(text, 1, &Path::default(), empty_message));
     }
     Ok(documents)
 }
 
 fn check_depth(text: &str) -> Result<(), Problem> {
     let mut open = 0_usize;
-    for (line, written) in (1..).zip(text.lines()) {
+    for (line, line_text) in (1..).zip(text.lines()) {
         // Brackets inside a quoted item are ignored.
         let (mut quote, mut previous) = (None, ' ');
-        for (column, character) in (1..).zip(written.chars()).filter(|(_, character)| *character != ' ') {
+        for (column, character) in (1..).zip(line_text.chars()).filter(|(_, character)| *character != ' ') {
             match (character, std::mem::replace(&mut previous, character)) {
                 (_, before) if quote == Some(character) && before != '\\' => quote = None,
                 _ if quote.is_some() => {}
@@ -66,25 +70,25 @@ fn check_depth(text: &str) -> Result<(), Problem> {
 }
 
 /// Removes the byte order mark that some editors put at the start of a file.
-pub(super) fn unmarked(text: &str) -> &str {
+pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
 /// Returns the YAML library's iterator over the documents in `text`.
-pub(super) fn documents_of(text: &str) -> yaml_serde::Deserializer<'_> {
+pub(super) fn raw_documents(text: &str) -> yaml_serde::Deserializer<'_> {
     yaml_serde::Deserializer::from_str(text)
 }
 
-fn refused(text: &str, document: usize, wrong: Wrong) -> Problem {
-    let Wrong { message, place } = wrong;
+fn value_problem(text: &str, document: usize, error: YamlValueError) -> Problem {
+    let YamlValueError { message, location: place } = error;
     let Some(place) = place else { return Problem::at(text, document, &Path::default(), message) };
-    let (line, column) = find(text, document, &place.written, place.spot);
+    let (line, column) = locate_source_path(text, document, &place.source_path, place.part);
     let problem = Problem { document, line, column, field: place.field.to_string(), message };
-    no_break_space(text, document, line).unwrap_or(problem)
+    no_break_space_problem(text, document, line).unwrap_or(problem)
 }
 
 /// Pairs of a phrase in the parser's error message and the advice to show instead.
-const ADVICE: [(&str, &str); 7] = [
+const SYNTAX_ERROR_ADVICE: [(&str, &str); 7] = [
     ("mapping values are not allowed", t!(yaml.colon_out_of_place)),
     ("did not find expected key", t!(yaml.line_does_not_fit)),
     ("could not find expected ':'", t!(yaml.colon_missing)),
@@ -95,24 +99,27 @@ const ADVICE: [(&str, &str); 7] = [
 ];
 
 /// Converts a syntax error to a problem, with advice if there is any for this error.
-fn unreadable(text: &str, document: usize, error: &yaml_serde::Error) -> Problem {
+fn syntax_problem(text: &str, document: usize, error: &yaml_serde::Error) -> Problem {
     let (line, column) = error.location().map_or((1, 1), |location| (location.line(), location.column()));
-    if let Some(problem) = no_break_space(text, document, line) {
+    if let Some(problem) = no_break_space_problem(text, document, line) {
         return problem;
     }
-    let written = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
-    let letter = written.chars().nth(column.saturating_sub(1));
-    let says = error.to_string();
+    let line_text = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
+    let letter = line_text.chars().nth(column.saturating_sub(1));
+    let parser_message = error.to_string();
     let message = match letter {
         Some('\t') => t!(yaml.tab_indents).to_owned(),
-        Some('`') if written.starts_with("```") => t!(yaml.markdown_line).to_owned(),
-        Some(letter) if says.contains("cannot start any token") => {
+        Some('`') if line_text.starts_with("```") => t!(yaml.markdown_line).to_owned(),
+        Some(letter) if parser_message.contains("cannot start any token") => {
             t!(yaml.needs_quotes, character = letter)
         }
         _ => {
-            let advice = ADVICE.iter().find(|(theirs, _)| says.contains(theirs)).map(|(_, ours)| (*ours).to_owned());
+            let advice = SYNTAX_ERROR_ADVICE
+                .iter()
+                .find(|(phrase, _)| parser_message.contains(phrase))
+                .map(|(_, hint)| (*hint).to_owned());
             // Strip the position from messages like "found a duplicate directive at line 3 column 2, while parsing …".
-            advice.unwrap_or_else(|| says.split(" at line ").next().unwrap_or_default().to_owned())
+            advice.unwrap_or_else(|| parser_message.split(" at line ").next().unwrap_or_default().to_owned())
         }
     };
     Problem { document, line, column, field: String::new(), message }
@@ -120,10 +127,10 @@ fn unreadable(text: &str, document: usize, error: &yaml_serde::Error) -> Problem
 
 /// Looks for a no-break space after a key, on the failing line and the one before it. Text copied from a web page can
 /// contain one, and YAML doesn't treat it as a space.
-fn no_break_space(text: &str, document: usize, line: usize) -> Option<Problem> {
+fn no_break_space_problem(text: &str, document: usize, line: usize) -> Option<Problem> {
     [line, line.saturating_sub(1)].into_iter().find_map(|line| {
-        let written = text.lines().nth(line.checked_sub(1)?)?;
-        let (before, _) = written.split_once(":\u{a0}")?;
+        let line_text = text.lines().nth(line.checked_sub(1)?)?;
+        let (before, _) = line_text.split_once(":\u{a0}")?;
         let key = before.trim_start_matches([' ', '-']);
         let column = before.chars().count() + 2;
         let message = t!(yaml.no_break_space, key);

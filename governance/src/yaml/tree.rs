@@ -27,79 +27,80 @@ pub(crate) enum Tree {
 pub(crate) struct Scalar {
     /// The text, without its quotes.
     pub text: String,
-    pub kind: Kind,
+    pub kind: ScalarKind,
 }
 
 /// The type of a scalar according to YAML 1.2.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) enum Kind {
+pub(crate) enum ScalarKind {
     /// An empty value, `~` or `null`.
     #[default]
-    Nothing,
-    Truth(bool),
-    Whole(i64),
-    Real(f64),
+    Null,
+    Bool(bool),
+    Integer(i64),
+    Float(f64),
     Text,
 }
 
 /// An entry of a mapping, which can come from a merge key.
-pub(super) struct Entry<'t> {
+pub(super) struct MappingEntry<'t> {
     pub key: &'t str,
     pub value: &'t Tree,
     /// The path at which the entry is written. For a merged entry, this differs from its effective path.
-    pub written: Path,
+    pub source_path: Path,
 }
 
 /// The key that merges in the entries of other mappings.
-const MERGE: &str = "<<";
+const MERGE_KEY: &str = "<<";
 
 impl Tree {
-    pub(crate) fn is_nothing(&self) -> bool {
-        matches!(self, Self::Scalar(Scalar { kind: Kind::Nothing, .. }))
+    pub(crate) fn is_null(&self) -> bool {
+        matches!(self, Self::Scalar(Scalar { kind: ScalarKind::Null, .. }))
     }
 
     /// Returns the value for `key`, if this is a mapping that contains it.
     pub(crate) fn get(&self, key: &str) -> Option<&Self> {
         let Self::Map(own) = self else { return None };
-        entries(own, &Path::default()).into_iter().find(|entry| entry.key == key).map(|entry| entry.value)
+        resolve_entries(own, &Path::default()).into_iter().find(|entry| entry.key == key).map(|entry| entry.value)
     }
 
     /// Returns the index of `text`, if this is a list that contains it.
-    pub(super) fn position(&self, wanted: &str) -> Option<usize> {
+    pub(super) fn position(&self, text: &str) -> Option<usize> {
         let Self::List(items) = self else { return None };
-        let same = |item: &Self| matches!(item, Self::Scalar(scalar) if names::same(&scalar.text, wanted));
+        let same = |item: &Self| matches!(item, Self::Scalar(scalar) if names::same(&scalar.text, text));
         items.iter().position(same)
     }
 
     /// Fills in the scalars' source text from the document that this tree was parsed from.
     pub(super) fn read_texts<'de, D: Deserializer<'de>>(&mut self, document: D) -> Result<(), D::Error> {
-        Texts(self).deserialize(document)
+        SourceTextReader(self).deserialize(document)
     }
 }
 
 /// Returns the entries of the mapping at path `at`, with merge keys resolved. The mapping's own entries come first.
 /// Among merged entries with the same key, the first one wins.
-pub(super) fn entries<'t>(own: &'t [(String, Tree)], at: &Path) -> Vec<Entry<'t>> {
-    let (others, plain): (Vec<_>, Vec<_>) = own.iter().partition(|(key, value)| key == MERGE && merges(value));
-    let entry = |(key, value): &'t (String, Tree)| Entry { key, value, written: at.key(key) };
-    let mut all: Vec<Entry> = plain.into_iter().map(entry).collect();
+pub(super) fn resolve_entries<'t>(own: &'t [(String, Tree)], at: &Path) -> Vec<MappingEntry<'t>> {
+    let (merge_entries, plain): (Vec<_>, Vec<_>) =
+        own.iter().partition(|(key, value)| key == MERGE_KEY && is_mergeable(value));
+    let entry = |(key, value): &'t (String, Tree)| MappingEntry { key, value, source_path: at.key(key) };
+    let mut all: Vec<MappingEntry> = plain.into_iter().map(entry).collect();
     let mut keys: BTreeSet<&str> = all.iter().map(|entry| entry.key).collect();
-    let at = at.key(MERGE);
-    for (_, merged) in others {
+    let at = at.key(MERGE_KEY);
+    for (_, merged) in merge_entries {
         let sources: Vec<(&Tree, Path)> = match merged {
             Tree::List(items) => items.iter().enumerate().map(|(index, item)| (item, at.index(index))).collect(),
             one => vec![(one, at.clone())],
         };
         for (source, at) in sources {
-            let Tree::Map(theirs) = source else { continue };
-            all.extend(entries(theirs, &at).into_iter().filter(|entry| keys.insert(entry.key)));
+            let Tree::Map(source_entries) = source else { continue };
+            all.extend(resolve_entries(source_entries, &at).into_iter().filter(|entry| keys.insert(entry.key)));
         }
     }
     all
 }
 
 /// Returns whether a merge key can merge this value. For any other value, `<<` is reported as an unknown key.
-fn merges(value: &Tree) -> bool {
+fn is_mergeable(value: &Tree) -> bool {
     match value {
         Tree::Map(_) => true,
         Tree::List(items) => items.iter().all(|item| matches!(item, Tree::Map(_))),
@@ -112,35 +113,35 @@ const MAX_EXPANDED_BYTES: usize = 128 * 1024 * 1024;
 
 impl<'de> Deserialize<'de> for Tree {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Shape(&Cell::new(MAX_EXPANDED_BYTES)).deserialize(deserializer)
+        StructureReader(&Cell::new(MAX_EXPANDED_BYTES)).deserialize(deserializer)
     }
 }
 
 /// Reads a document's structure, and leaves the text of scalars other than [`ScalarKind::Text`] empty. Holds the
 /// remaining memory budget in bytes, because aliases can repeat a large value many times.
 #[derive(Clone, Copy)]
-struct Shape<'a>(&'a Cell<usize>);
+struct StructureReader<'a>(&'a Cell<usize>);
 
-impl Shape<'_> {
-    fn charge<E: Error>(self, bytes: usize) -> Result<(), E> {
+impl StructureReader<'_> {
+    fn consume_budget<E: Error>(self, bytes: usize) -> Result<(), E> {
         self.0.set(self.0.get().checked_sub(bytes).ok_or_else(|| E::custom(t!(yaml.too_large)))?);
         Ok(())
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Shape<'_> {
+impl<'de> DeserializeSeed<'de> for StructureReader<'_> {
     type Value = Tree;
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Tree, D::Error> {
-        self.charge(size_of::<Tree>())?;
+        self.consume_budget(size_of::<Tree>())?;
         deserializer.deserialize_any(self)
     }
 }
 
-fn scalar(kind: Kind) -> Tree {
+fn scalar(kind: ScalarKind) -> Tree {
     Tree::Scalar(Scalar { text: String::new(), kind })
 }
 
-impl<'de> Visitor<'de> for Shape<'_> {
+impl<'de> Visitor<'de> for StructureReader<'_> {
     type Value = Tree;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -148,7 +149,7 @@ impl<'de> Visitor<'de> for Shape<'_> {
     }
 
     fn visit_unit<E: Error>(self) -> Result<Tree, E> {
-        Ok(scalar(Kind::Nothing))
+        Ok(scalar(ScalarKind::Null))
     }
 
     fn visit_none<E: Error>(self) -> Result<Tree, E> {
@@ -156,32 +157,32 @@ impl<'de> Visitor<'de> for Shape<'_> {
     }
 
     fn visit_bool<E: Error>(self, value: bool) -> Result<Tree, E> {
-        Ok(scalar(Kind::Truth(value)))
+        Ok(scalar(ScalarKind::Bool(value)))
     }
 
     fn visit_i64<E: Error>(self, value: i64) -> Result<Tree, E> {
-        Ok(scalar(Kind::Whole(value)))
+        Ok(scalar(ScalarKind::Integer(value)))
     }
 
     fn visit_u64<E: Error>(self, value: u64) -> Result<Tree, E> {
-        Ok(scalar(i64::try_from(value).map_or(Kind::Real(f64::INFINITY), Kind::Whole)))
+        Ok(scalar(i64::try_from(value).map_or(ScalarKind::Float(f64::INFINITY), ScalarKind::Integer)))
     }
 
     fn visit_i128<E: Error>(self, _: i128) -> Result<Tree, E> {
-        Ok(scalar(Kind::Real(f64::NEG_INFINITY)))
+        Ok(scalar(ScalarKind::Float(f64::NEG_INFINITY)))
     }
 
     fn visit_u128<E: Error>(self, _: u128) -> Result<Tree, E> {
-        Ok(scalar(Kind::Real(f64::INFINITY)))
+        Ok(scalar(ScalarKind::Float(f64::INFINITY)))
     }
 
     fn visit_f64<E: Error>(self, value: f64) -> Result<Tree, E> {
-        Ok(scalar(Kind::Real(value)))
+        Ok(scalar(ScalarKind::Float(value)))
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Tree, E> {
-        self.charge(text.len())?;
-        Ok(Tree::Scalar(Scalar { text: text.to_owned(), kind: Kind::Text }))
+        self.consume_budget(text.len())?;
+        Ok(Tree::Scalar(Scalar { text: text.to_owned(), kind: ScalarKind::Text }))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Tree, A::Error> {
@@ -195,7 +196,7 @@ impl<'de> Visitor<'de> for Shape<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Tree, A::Error> {
         let mut entries = Vec::new();
         while let Some(key) = map.next_key::<String>()? {
-            self.charge(key.len())?;
+            self.consume_budget(key.len())?;
             entries.push((key, map.next_value_seed(self)?));
         }
         Ok(Tree::Map(entries))
@@ -209,13 +210,13 @@ impl<'de> Visitor<'de> for Shape<'_> {
 }
 
 /// Reads the scalars' source text into a tree of the same structure.
-struct Texts<'t>(&'t mut Tree);
+struct SourceTextReader<'t>(&'t mut Tree);
 
-impl<'de> DeserializeSeed<'de> for Texts<'_> {
+impl<'de> DeserializeSeed<'de> for SourceTextReader<'_> {
     type Value = ();
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
         match self.0 {
-            Tree::Scalar(Scalar { kind: Kind::Text, .. }) => IgnoredAny::deserialize(deserializer).map(drop),
+            Tree::Scalar(Scalar { kind: ScalarKind::Text, .. }) => IgnoredAny::deserialize(deserializer).map(drop),
             Tree::Scalar(scalar) => String::deserialize(deserializer).map(|text| scalar.text = text),
             Tree::List(_) => deserializer.deserialize_seq(self),
             Tree::Map(_) => deserializer.deserialize_map(self),
@@ -223,7 +224,7 @@ impl<'de> DeserializeSeed<'de> for Texts<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for Texts<'_> {
+impl<'de> Visitor<'de> for SourceTextReader<'_> {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -233,7 +234,7 @@ impl<'de> Visitor<'de> for Texts<'_> {
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<(), A::Error> {
         if let Tree::List(items) = self.0 {
             for item in items {
-                list.next_element_seed(Texts(item))?;
+                list.next_element_seed(SourceTextReader(item))?;
             }
         }
         Ok(())
@@ -243,7 +244,7 @@ impl<'de> Visitor<'de> for Texts<'_> {
         if let Tree::Map(entries) = self.0 {
             for (_, value) in entries {
                 map.next_key::<IgnoredAny>()?;
-                map.next_value_seed(Texts(value))?;
+                map.next_value_seed(SourceTextReader(value))?;
             }
         }
         Ok(())

@@ -12,27 +12,29 @@ pub(crate) fn write(value: &impl Serialize) -> String {
     // The library has no option to force quotes, so an unused character serves as a placeholder for them.
     let mark = ('\u{e000}'..='\u{f8ff}').find(|letter| !plain.contains(*letter));
     let (Some(mark), Ok(mut value)) = (mark, yaml_serde::to_value(value)) else { return plain };
-    if !quote(&mut value, mark) {
+    if !mark_for_quoting(&mut value, mark) {
         return plain;
     }
     yaml_serde::to_string(&value).map_or(plain, |marked| marked.replace(mark, "'"))
 }
 
 /// Wraps `mark` around strings that need quotes but wouldn't get any. Returns whether it changed any string.
-fn quote(value: &mut Value, mark: char) -> bool {
+fn mark_for_quoting(value: &mut Value, mark: char) -> bool {
     match value {
-        Value::String(text) if is_ambiguous(text) && is_written_bare(text) => {
+        Value::String(text) if is_ambiguous(text) && is_written_unquoted(text) => {
             *text = format!("{mark}{}{mark}", text.replace('\'', "''"));
             true
         }
         // Every item must be visited, and `any` would stop at the first match.
-        Value::Sequence(items) => items.iter_mut().filter_map(|item| quote(item, mark).then_some(())).count() > 0,
+        Value::Sequence(items) => {
+            items.iter_mut().filter_map(|item| mark_for_quoting(item, mark).then_some(())).count() > 0
+        }
         Value::Mapping(entries) => {
             let mut any = false;
             // Keys need quoting too, because users choose the keys of labels.
             let quoted = std::mem::take(entries).into_iter().map(|(mut key, mut entry)| {
-                any |= quote(&mut key, mark);
-                any |= quote(&mut entry, mark);
+                any |= mark_for_quoting(&mut key, mark);
+                any |= mark_for_quoting(&mut entry, mark);
                 (key, entry)
             });
             *entries = quoted.collect();
@@ -42,23 +44,23 @@ fn quote(value: &mut Value, mark: char) -> bool {
     }
 }
 
-fn is_written_bare(text: &str) -> bool {
+fn is_written_unquoted(text: &str) -> bool {
     yaml_serde::to_string(&[text]).is_ok_and(|written| written.trim_end_matches('\n') == format!("- {text}"))
 }
 
 /// Words that some YAML parser reads as a boolean, null, a number or a directive, in upper or lower case.
-const WORDS: [&str; 16] =
+const RESERVED_WORDS: [&str; 16] =
     ["y", "n", "yes", "no", "on", "off", "true", "false", "null", "~", "<<", "=", ".nan", ".inf", "+.inf", "-.inf"];
 
 /// Returns whether some parser could read the unquoted string as another type. False positives are harmless.
 fn is_ambiguous(text: &str) -> bool {
     let text = text.to_lowercase();
     // Ruby parses `:name` as a symbol.
-    WORDS.contains(&text.as_str()) || text.starts_with(':') || is_number(&text)
+    RESERVED_WORDS.contains(&text.as_str()) || text.starts_with(':') || looks_like_number(&text)
 }
 
 /// Returns whether a lower-case string could be read as a number, a time or a date.
-fn is_number(text: &str) -> bool {
+fn looks_like_number(text: &str) -> bool {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     if ["0x", "0o", "0b"].iter().any(|radix| unsigned.starts_with(radix)) {
         return unsigned.chars().skip(2).all(|digit| digit.is_ascii_hexdigit() || matches!(digit, '_' | ','));
@@ -74,16 +76,16 @@ mod tests {
     use super::*;
 
     /// Strings that a YAML 1.1 parser reads as another type if they're unquoted.
-    const READ_OTHERWISE: &str = "\
+    const AMBIGUOUS_STRINGS: &str = "\
         y Y n N yes Yes YES no No NO on On ON off Off OFF true True TRUE false False FALSE ~ null Null NULL << = \
         0 7 010 08 -1 +1 1_000 1,000 0b1 0b1010_0111 0o7 0x1F 0xff_ff 12:30:45 190:20:30 1:30 -3:25 \
         .5 5. 1.5 6.8523015e+5 685_230.15 1e3 190:20:30.15 .inf -.Inf +.INF .nan .NaN \
         2026-01-05 2026-1-5 2001-12-14t21:59:43.10-05:00 2001-12-15T02:59:43.1Z :symbol :don't";
 
     #[test]
-    fn what_yaml_1_1_takes_for_something_else_is_quoted() {
+    fn strings_that_are_ambiguous_in_yaml_1_1_are_quoted() {
         let timestamp = "2001-12-14 21:59:43.10 -5";
-        for text in READ_OTHERWISE.split_whitespace().chain([timestamp, ""]) {
+        for text in AMBIGUOUS_STRINGS.split_whitespace().chain([timestamp, ""]) {
             let written = write(&[text]);
             assert_eq!(written, format!("- '{}'\n", text.replace('\'', "''")), "{text}");
             let read: Vec<String> = yaml_serde::from_str(&written).unwrap();
@@ -98,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_stay_as_the_library_writes_them() {
+    fn unambiguous_strings_get_no_extra_quotes() {
         for text in
             ["Norway", "api/production", "ana@example.com", "1 approval", "eu-1", "v1.2", "Größe", "don't", "a = b"]
         {

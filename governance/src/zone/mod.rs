@@ -38,12 +38,12 @@ impl Tz {
     /// # Panics
     /// If there is no such zone. In a constant, that is a compile error.
     pub const fn named(name: &str) -> Self {
-        let mut place = 0;
-        while place < NAMES.len() {
-            if equal(NAMES[place].as_bytes(), name.as_bytes()) {
-                return Self(place as u16);
+        let mut index = 0;
+        while index < NAMES.len() {
+            if bytes_equal(NAMES[index].as_bytes(), name.as_bytes()) {
+                return Self(index as u16);
             }
-            place += 1;
+            index += 1;
         }
         panic!("there is no such time zone")
     }
@@ -54,12 +54,12 @@ impl Tz {
     }
 }
 
-const fn equal(one: &[u8], other: &[u8]) -> bool {
-    let mut place = 0;
-    while place < one.len() && place < other.len() && one[place] == other[place] {
-        place += 1;
+const fn bytes_equal(one: &[u8], other: &[u8]) -> bool {
+    let mut index = 0;
+    while index < one.len() && index < other.len() && one[index] == other[index] {
+        index += 1;
     }
-    place == one.len() && place == other.len()
+    index == one.len() && index == other.len()
 }
 
 // Constants for the zones that the code uses. For example, `Europe__Berlin` is "Europe/Berlin".
@@ -124,12 +124,12 @@ impl FromStr for Tz {
     /// Ignores case and surrounding whitespace.
     fn from_str(text: &str) -> Result<Self, UnknownZone> {
         let name = text.trim();
-        let found = NAMES.binary_search_by(|known| lower(known).cmp(lower(name)));
-        found.map(|place| Self(place as u16)).map_err(|_| UnknownZone::new(name))
+        let found = NAMES.binary_search_by(|known| lowercase_bytes(known).cmp(lowercase_bytes(name)));
+        found.map(|index| Self(index as u16)).map_err(|_| UnknownZone::new(name))
     }
 }
 
-fn lower(name: &str) -> impl Iterator<Item = u8> {
+fn lowercase_bytes(name: &str) -> impl Iterator<Item = u8> {
     name.bytes().map(|letter| letter.to_ascii_lowercase())
 }
 
@@ -141,8 +141,8 @@ impl Serialize for Tz {
 
 impl<'de> Deserialize<'de> for Tz {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Name;
-        impl Visitor<'_> for Name {
+        struct ZoneNameVisitor;
+        impl Visitor<'_> for ZoneNameVisitor {
             type Value = Tz;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(t!(time.zone_expected))
@@ -151,6 +151,6 @@ impl<'de> Deserialize<'de> for Tz {
                 text.parse().map_err(E::custom)
             }
         }
-        deserializer.deserialize_str(Name)
+        deserializer.deserialize_str(ZoneNameVisitor)
     }
 }

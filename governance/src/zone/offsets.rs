@@ -36,7 +36,7 @@ impl Offset for ZoneOffset {
 
 impl Display for ZoneOffset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let known = rules(self.zone).to_offset_info(instant(self.at));
+        let known = rules(self.zone).to_offset_info(clamped_timestamp(self.at));
         match known.abbreviation() {
             // For zones without an abbreviation, the database has the offset instead, such as "+03".
             number if number.starts_with(['+', '-']) => f.write_str(&offset_in_words(self.offset.local_minus_utc())),
@@ -75,10 +75,10 @@ impl TimeZone for Tz {
     fn offset_from_local_datetime(&self, local: &NaiveDateTime) -> MappedLocalTime<ZoneOffset> {
         let clock = local.and_utc().timestamp();
         let with = |offset: tz::Offset| {
-            let offset = fixed(offset);
+            let offset = to_fixed_offset(offset);
             ZoneOffset { zone: *self, at: clock - i64::from(offset.local_minus_utc()), offset }
         };
-        match rules(*self).to_ambiguous_timestamp(tz::Offset::UTC.to_datetime(instant(clock))).offset() {
+        match rules(*self).to_ambiguous_timestamp(tz::Offset::UTC.to_datetime(clamped_timestamp(clock))).offset() {
             AmbiguousOffset::Unambiguous { offset } => MappedLocalTime::Single(with(offset)),
             AmbiguousOffset::Gap { .. } => MappedLocalTime::None,
             AmbiguousOffset::Fold { before, after } => MappedLocalTime::Ambiguous(with(before), with(after)),
@@ -91,16 +91,16 @@ impl TimeZone for Tz {
 
     fn offset_from_utc_datetime(&self, utc: &NaiveDateTime) -> ZoneOffset {
         let at = utc.and_utc().timestamp();
-        ZoneOffset { zone: *self, at, offset: fixed(rules(*self).to_offset(instant(at))) }
+        ZoneOffset { zone: *self, at, offset: to_fixed_offset(rules(*self).to_offset(clamped_timestamp(at))) }
     }
 }
 
 /// Converts Unix seconds to a timestamp, clamped to the supported years -9999 to 9999.
-fn instant(second: i64) -> Timestamp {
+fn clamped_timestamp(second: i64) -> Timestamp {
     Timestamp::from_second(second).unwrap_or(if second < 0 { Timestamp::MIN } else { Timestamp::MAX })
 }
 
-fn fixed(offset: tz::Offset) -> FixedOffset {
+fn to_fixed_offset(offset: tz::Offset) -> FixedOffset {
     // No zone's offset reaches 24 hours, so this never falls back.
     FixedOffset::east_opt(offset.seconds()).unwrap_or_else(|| Utc.fix())
 }

@@ -7,13 +7,13 @@ use crate::world::{MEMBERS, World, any_instant, any_policy, any_world, pick};
 use chrono::TimeDelta;
 use governance::analysis::{Cell, Change, Example, PolicyFlaw, Space, compare, findings};
 use governance::ids::MemberId;
-use governance::labels::{Labels, LabelsAt};
+use governance::labels::{EffectiveLabels, Labels};
 use governance::policy::{Conditions, resolve};
 use governance::{Facts, Mode, Permission, Place, Policy, Scope, Template, Timestamp};
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-fn few_cases(cases: u32) -> ProptestConfig {
+fn config_with_max_cases(cases: u32) -> ProptestConfig {
     ProptestConfig { cases: config().cases.min(cases), ..config() }
 }
 
@@ -22,47 +22,47 @@ fn now() -> Timestamp {
 }
 
 /// Returns `template` with the fields that the bit mask `fields` selects copied from `other`.
-fn edited(template: &Template, other: &Template, fields: u8) -> Template {
+fn with_fields_from(template: &Template, other: &Template, fields: u8) -> Template {
     let mut edited = template.clone();
-    let takes = |bit: u8| fields & (1 << bit) != 0;
-    if takes(0) {
+    let is_selected = |bit: u8| fields & (1 << bit) != 0;
+    if is_selected(0) {
         edited.actions.clone_from(&other.actions);
         edited.except_actions.clone_from(&other.except_actions);
     }
-    if takes(1) {
+    if is_selected(1) {
         edited.approvers.clone_from(&other.approvers);
     }
-    if takes(2) {
+    if is_selected(2) {
         edited.conditions.environments.clone_from(&other.conditions.environments);
         edited.conditions.labels.clone_from(&other.conditions.labels);
         edited.conditions.require_reason = other.conditions.require_reason;
     }
-    if takes(3) {
+    if is_selected(3) {
         let Conditions { environments, labels, .. } = std::mem::take(&mut edited.conditions);
         edited.conditions = Conditions { environments, labels, ..other.conditions.clone() };
     }
-    if takes(4) {
+    if is_selected(4) {
         edited.quorum.clone_from(&other.quorum);
     }
-    if takes(5) {
+    if is_selected(5) {
         edited.quorum.min_approvals = other.quorum.min_approvals;
         edited.quorum.min_distinct_teams = other.quorum.min_distinct_teams;
     }
-    if takes(6) {
+    if is_selected(6) {
         edited.requester_can_approve = other.requester_can_approve;
         edited.require_step_up = other.require_step_up;
     }
     edited
 }
 
-fn space_of(facts: &Facts) -> Space<'_> {
+fn request_space(facts: &Facts) -> Space<'_> {
     let places = facts.policies.bindings.iter().map(|binding| binding.place).collect();
     let templates = facts.policies.policies.iter().map(|policy| &policy.template);
     Space::new(templates, &places, &facts.directory, facts.settings.timezone, now())
 }
 
 /// Returns every cell of the space: each combination of action, target and time.
-fn points(space: &Space, facts: &Facts) -> Vec<Cell> {
+fn all_cells(space: &Space, facts: &Facts) -> Vec<Cell> {
     let everything = Template {
         actions: Default::default(),
         except_actions: Default::default(),
@@ -72,84 +72,100 @@ fn points(space: &Space, facts: &Facts) -> Vec<Cell> {
     space.cells(&space.coverage(&everything, &[Place::Organization])).collect()
 }
 
-fn matches(template: &Template, places: &BTreeSet<Place>, cell: &Cell, facts: &Facts) -> bool {
-    places.iter().any(|place| place.holds(&cell.target, &facts.directory))
+fn applies_to_cell(template: &Template, places: &BTreeSet<Place>, cell: &Cell, facts: &Facts) -> bool {
+    places.iter().any(|place| place.contains_target(&cell.target, &facts.directory))
         && template.protects(cell.action)
-        && template.conditions.hold_for(&cell.target, &facts.directory)
-        && template.conditions.hold_at(cell.at, facts.settings.timezone)
+        && template.conditions.matches_target(&cell.target, &facts.directory)
+        && template.conditions.matches_time(cell.at, facts.settings.timezone)
 }
 
 /// Returns whether `conditions` hold for every environment name and label set for which `others` hold. Always true if
 /// neither has label conditions.
-fn holds_wherever(conditions: &Conditions, others: &Conditions) -> bool {
+fn conditions_cover(conditions: &Conditions, others: &Conditions) -> bool {
     let holds = |conditions: &Conditions, name: &str, labels: &Labels| {
-        conditions.hold_in(Some(name)) && conditions.labels.hold(&LabelsAt::of([labels]))
+        conditions.matches_environment(Some(name)) && conditions.labels.matches(&EffectiveLabels::merged([labels]))
     };
-    let mut holds_there = true;
+    let mut covers = true;
     for name in ["production", "staging", "dev", "other"] {
         for tier in ["", "critical", "standard", "other"] {
             for team in ["", "payments", "other"] {
                 let given = [("tier", tier), ("team", team)].into_iter().filter(|(_, value)| !value.is_empty());
                 let labels: Labels = given.map(|(key, value)| (key.to_owned(), value.to_owned())).collect();
-                holds_there &= !holds(others, name, &labels) || holds(conditions, name, &labels);
+                covers &= !holds(others, name, &labels) || holds(conditions, name, &labels);
             }
         }
     }
-    holds_there || (conditions.labels.is_empty() && others.labels.is_empty())
+    covers || (conditions.labels.is_empty() && others.labels.is_empty())
 }
 
 /// Returns whether the member has all the permissions in `needs`.
-fn may_ask(id: MemberId, needs: &[Permission], facts: &Facts) -> bool {
+fn can_request(id: MemberId, needs: &[Permission], facts: &Facts) -> bool {
     let held = facts.roster.permissions(id);
     needs.iter().all(|needed| held.contains(needed))
 }
 
 /// Pairs each permitted requester, and `None` for a future member, with every set of approvers.
-fn asked_and_approved(needs: &[Permission], facts: &Facts) -> impl Iterator<Item = (Option<MemberId>, Vec<MemberId>)> {
-    let members = MEMBERS.into_iter().filter(move |id| may_ask(*id, needs, facts));
+fn all_requesters_and_approvals(
+    needs: &[Permission],
+    facts: &Facts,
+) -> impl Iterator<Item = (Option<MemberId>, Vec<MemberId>)> {
+    let members = MEMBERS.into_iter().filter(move |id| can_request(*id, needs, facts));
     let requesters = std::iter::once(None).chain(members.map(Some));
     requesters.flat_map(|requester| (0u8..64).map(move |mask| (requester, pick(mask, &MEMBERS).into_iter().collect())))
 }
 
 /// Whether a request has a reason, and whether its approvers confirmed with a passkey or a code.
-type Care = (bool, bool);
+type ReasonAndStepUp = (bool, bool);
 
-const CARE: [Care; 4] = [(true, true), (false, true), (true, false), (false, false)];
+const REASON_AND_STEP_UP_CASES: [ReasonAndStepUp; 4] = [(true, true), (false, true), (true, false), (false, false)];
 
 /// Returns whether a request satisfies the policy, assuming that the policy applies.
-fn passes(policy: &Policy, asked: &(Option<MemberId>, Vec<MemberId>), care: Care, facts: &Facts) -> bool {
-    let (reason, confirmed) = care;
-    let approvals: &[MemberId] = if confirmed || !policy.template.require_step_up { &asked.1 } else { &[] };
+fn passes(
+    policy: &Policy,
+    request: &(Option<MemberId>, Vec<MemberId>),
+    extras: ReasonAndStepUp,
+    facts: &Facts,
+) -> bool {
+    let (reason, confirmed) = extras;
+    let approvals: &[MemberId] = if confirmed || !policy.template.require_step_up { &request.1 } else { &[] };
     (reason || !policy.template.conditions.require_reason)
-        && oracle::satisfied(policy, approvals, asked.0, &facts.roster)
+        && oracle::satisfied(policy, approvals, request.0, &facts.roster)
 }
 
 /// For each kind of request: whether the lenient policy applies, whether the strict one applies, and the permissions
 /// needed to open the request.
-type Applies = BTreeSet<(bool, bool, &'static [Permission])>;
+type Applicability = BTreeSet<(bool, bool, &'static [Permission])>;
 
 /// Returns whether the strict policy stops some request that the lenient one allows or doesn't apply to.
-fn weaker(lenient: &Policy, strict: &Policy, applies: &Applies, facts: &Facts) -> bool {
+fn is_weaker(lenient: &Policy, strict: &Policy, applies: &Applicability, facts: &Facts) -> bool {
     applies.iter().filter(|(_, strict, _)| *strict).any(|(lenient_applies, _, needs)| {
-        asked_and_approved(needs, facts).any(|asked| {
-            CARE.into_iter().any(|care| {
-                (!lenient_applies || passes(lenient, &asked, care, facts)) && !passes(strict, &asked, care, facts)
+        all_requesters_and_approvals(needs, facts).any(|request| {
+            REASON_AND_STEP_UP_CASES.into_iter().any(|extras| {
+                (!lenient_applies || passes(lenient, &request, extras, facts))
+                    && !passes(strict, &request, extras, facts)
             })
         })
     })
 }
 
-fn holds_good(example: &Example, lenient: &Policy, strict: &Policy, places: &BTreeSet<Place>, facts: &Facts) -> bool {
+fn is_valid_example(
+    example: &Example,
+    lenient: &Policy,
+    strict: &Policy,
+    places: &BTreeSet<Place>,
+    facts: &Facts,
+) -> bool {
     let cell = Cell { at: example.at, target: example.target, action: example.action };
-    let asked = (example.requester, example.approvals.iter().copied().collect::<Vec<_>>());
-    let stops =
-        |policy: &Policy, care| matches(&policy.template, places, &cell, facts) && !passes(policy, &asked, care, facts);
-    example.requester.is_none_or(|id| may_ask(id, example.action.needs(), facts))
-        && CARE.into_iter().any(|care| stops(strict, care) && !stops(lenient, care))
+    let request = (example.requester, example.approvals.iter().copied().collect::<Vec<_>>());
+    let stops = |policy: &Policy, extras| {
+        applies_to_cell(&policy.template, places, &cell, facts) && !passes(policy, &request, extras, facts)
+    };
+    example.requester.is_none_or(|id| can_request(id, example.action.required_permissions(), facts))
+        && REASON_AND_STEP_UP_CASES.into_iter().any(|extras| stops(strict, extras) && !stops(lenient, extras))
 }
 
 proptest! {
-    #![proptest_config(few_cases(48))]
+    #![proptest_config(config_with_max_cases(48))]
 
     #[test]
     fn coverage_agrees_with_resolution(world in any_world(), picks in prop::collection::vec(any::<prop::sample::Index>(), 60)) {
@@ -158,7 +174,7 @@ proptest! {
         places.insert(Place::Organization);
         let templates = facts.policies.policies.iter().map(|policy| &policy.template);
         let space = Space::new(templates, &places, &facts.directory, facts.settings.timezone, now());
-        let all = points(&space, facts);
+        let all = all_cells(&space, facts);
         for policy in &facts.policies.policies {
             let bound: Vec<Place> = facts.policies.bindings_of(policy.id).map(|binding| binding.place).collect();
             let coverage = space.coverage(&policy.template, &bound);
@@ -173,7 +189,7 @@ proptest! {
     }
 
     #[test]
-    fn every_request_of_a_year_has_a_point_that_stands_for_it(world in any_world(), minutes in 60i64..366 * 24 * 60) {
+    fn every_request_within_a_year_has_an_equivalent_cell(world in any_world(), minutes in 60i64..366 * 24 * 60) {
         let World { facts, action, target, .. } = &world;
         let mut facts = facts.clone();
         // Bind a policy to the organization, because `all_cells` lists cells by that scope.
@@ -183,19 +199,19 @@ proptest! {
         let matched = |cell: &Cell| -> BTreeMap<_, _> {
             oracle::matched(&facts, cell.action, &cell.target, cell.at)
         };
-        let wanted = matched(&Cell { at, target: *target, action: *action });
-        let space = space_of(&facts);
-        let found = points(&space, &facts).iter().filter(|cell| cell.action == *action).any(|cell| matched(cell) == wanted);
+        let expected = matched(&Cell { at, target: *target, action: *action });
+        let space = request_space(&facts);
+        let found = all_cells(&space, &facts).iter().filter(|cell| cell.action == *action).any(|cell| matched(cell) == expected);
         prop_assert!(found, "{:?} {:?} {}", action, target, at);
     }
 
     #[test]
-    fn weaker_and_stronger_agree_with_trying_everything(
+    fn version_comparison_agrees_with_brute_force(
         world in any_world(), other in any_policy(1), fields in 1u8..128, places in 1u8..=255, any_old in any::<bool>(),
     ) {
         let mut facts = world.facts;
         let old = facts.policies.policies[0].clone();
-        let new = if any_old { other } else { Policy { template: edited(&old.template, &other.template, fields), ..old.clone() } };
+        let new = if any_old { other } else { Policy { template: with_fields_from(&old.template, &other.template, fields), ..old.clone() } };
         let places = pick(places, &crate::world::PLACES);
         facts.policies.policies = vec![old.clone(), new.clone()];
         let bound: Vec<Place> = places.iter().copied().collect();
@@ -205,13 +221,13 @@ proptest! {
         all.insert(Place::Organization);
         let templates = [&old.template, &new.template].into_iter();
         let space = Space::new(templates, &all, &facts.directory, facts.settings.timezone, now());
-        let applies = |one: &Policy, other: &Policy| -> Applies {
-            let matches = |policy: &Policy, cell| matches(&policy.template, &places, cell, &facts);
-            let cells = points(&space, &facts);
-            cells.iter().map(|cell| (matches(one, cell), matches(other, cell), cell.action.needs())).collect()
+        let applies = |one: &Policy, other: &Policy| -> Applicability {
+            let matches = |policy: &Policy, cell| applies_to_cell(&policy.template, &places, cell, &facts);
+            let cells = all_cells(&space, &facts);
+            cells.iter().map(|cell| (matches(one, cell), matches(other, cell), cell.action.required_permissions())).collect()
         };
         prop_assert!(found.proven);
-        let gaps = [weaker(&new, &old, &applies(&new, &old), &facts), weaker(&old, &new, &applies(&old, &new), &facts)];
+        let gaps = [is_weaker(&new, &old, &applies(&new, &old), &facts), is_weaker(&old, &new, &applies(&old, &new), &facts)];
         let relabelled = old.template.conditions.labels != new.template.conditions.labels;
         if relabelled && gaps == [false, false] && places.iter().any(|place| place.scope() != Scope::Environment) {
             // Label changes that affect no existing resource can still affect future ones.
@@ -220,20 +236,20 @@ proptest! {
         }
         prop_assert_eq!([found.weaker.is_some(), found.stronger.is_some()], gaps, "weaker, stronger: {:?}", found);
         if let Some(example) = &found.weaker {
-            prop_assert!(holds_good(example, &new, &old, &places, &facts), "{:?}", example);
+            prop_assert!(is_valid_example(example, &new, &old, &places, &facts), "{:?}", example);
         }
         if let Some(example) = &found.stronger {
-            prop_assert!(holds_good(example, &old, &new, &places, &facts), "{:?}", example);
+            prop_assert!(is_valid_example(example, &old, &new, &places, &facts), "{:?}", example);
         }
     }
 
     #[test]
-    fn a_random_request_never_passes_the_new_version_alone_unless_it_is_called_weaker(
-        world in any_world(), other in any_policy(1), fields in 1u8..128, mask in 0u8..64, at in any_instant(), care in prop::sample::select(&CARE[..]),
+    fn any_request_that_only_one_version_allows_shows_in_the_comparison(
+        world in any_world(), other in any_policy(1), fields in 1u8..128, mask in 0u8..64, at in any_instant(), extras in prop::sample::select(&REASON_AND_STEP_UP_CASES[..]),
     ) {
         let mut facts = world.facts;
         let old = facts.policies.policies[0].clone();
-        let new = Policy { template: edited(&old.template, &other.template, fields), ..old.clone() };
+        let new = Policy { template: with_fields_from(&old.template, &other.template, fields), ..old.clone() };
         let mut places: BTreeSet<Place> = facts.policies.bindings_of(old.id).map(|binding| binding.place).collect();
         if places.is_empty() {
             places.insert(Place::Organization);
@@ -242,28 +258,28 @@ proptest! {
         let bound: Vec<Place> = places.iter().copied().collect();
         let found = compare(&old.template, &new.template, &bound, &facts, at);
         let cell = Cell { at: at + TimeDelta::days(i64::from(mask)), target: world.target, action: world.action };
-        let asked = (Some(world.requester), pick(mask, &MEMBERS).into_iter().collect::<Vec<_>>());
-        let through = |policy: &Policy| !matches(&policy.template, &places, &cell, &facts) || passes(policy, &asked, care, &facts);
+        let request = (Some(world.requester), pick(mask, &MEMBERS).into_iter().collect::<Vec<_>>());
+        let is_allowed = |policy: &Policy| !applies_to_cell(&policy.template, &places, &cell, &facts) || passes(policy, &request, extras, &facts);
         let change = found.change();
-        let asks = may_ask(world.requester, world.action.needs(), &facts);
-        if asks && through(&new) && !through(&old) {
+        let has_permission = can_request(world.requester, world.action.required_permissions(), &facts);
+        if has_permission && is_allowed(&new) && !is_allowed(&old) {
             prop_assert!(matches!(change, Change::Weaker | Change::Both), "{change:?}");
         }
-        if asks && through(&old) && !through(&new) {
+        if has_permission && is_allowed(&old) && !is_allowed(&new) {
             prop_assert!(matches!(change, Change::Stronger | Change::Both), "{change:?}");
         }
     }
 
     #[test]
-    fn shadowing_agrees_with_trying_everything(
-        world in any_world(), fields in (0u8..128, 0u8..128), widely in any::<bool>(),
+    fn shadowing_agrees_with_brute_force(
+        world in any_world(), fields in (0u8..128, 0u8..128), bind_org_wide in any::<bool>(),
     ) {
         let mut facts = world.facts;
         let [first, second, third] = [0, 1, 2].map(|index| facts.policies.policies[index].template.clone());
         let rename = |template: Template, from: &Template| Template { name: from.name.clone(), ..template };
-        facts.policies.policies[1].template = rename(edited(&first, &second, fields.0 & fields.1), &second);
-        facts.policies.policies[2].template = rename(edited(&first, &third, fields.0), &third);
-        if widely {
+        facts.policies.policies[1].template = rename(with_fields_from(&first, &second, fields.0 & fields.1), &second);
+        facts.policies.policies[2].template = rename(with_fields_from(&first, &third, fields.0), &third);
+        if bind_org_wide {
             let policies = facts.policies.policies.clone();
             facts.policies.bindings.extend(policies.iter().zip(90..).map(|(policy, number)| {
                 governance::samples::binding(number, policy, Place::Organization)
@@ -277,36 +293,36 @@ proptest! {
         };
         let mut everywhere = facts.clone();
         everywhere.policies.bindings.push(governance::samples::binding(99, &facts.policies.policies[0], Place::Organization));
-        let cells = points(&space_of(&everywhere), &facts);
+        let cells = all_cells(&request_space(&everywhere), &facts);
         let gates = |policy: &Policy| -> Vec<bool> {
             let places = enforced(policy);
-            cells.iter().map(|cell| matches(&policy.template, &places, cell, &facts)).collect()
+            cells.iter().map(|cell| applies_to_cell(&policy.template, &places, cell, &facts)).collect()
         };
         let policies = &facts.policies.policies;
         let gated: Vec<Vec<bool>> = policies.iter().map(gates).collect();
-        let asked = |one: usize| -> Applies {
+        let applicability = |one: usize| -> Applicability {
             let cells = cells.iter().zip(&gated[one]).filter(|(_, gated)| **gated);
-            cells.map(|(cell, _)| (true, true, cell.action.needs())).collect()
+            cells.map(|(cell, _)| (true, true, cell.action.required_permissions())).collect()
         };
         let shadows = |shadow: usize, one: usize| {
             shadow != one
                 && gated[one].contains(&true)
-                && holds_wherever(&policies[shadow].template.conditions, &policies[one].template.conditions)
+                && conditions_cover(&policies[shadow].template.conditions, &policies[one].template.conditions)
                 && gated[one].iter().zip(&gated[shadow]).all(|(one, shadow)| *shadow || !*one)
                 && oracle::can_be_satisfied(&policies[shadow], None, &facts.roster)
-                && !weaker(&policies[shadow], &policies[one], &asked(one), &facts)
+                && !is_weaker(&policies[shadow], &policies[one], &applicability(one), &facts)
         };
         for one in 0..policies.len() {
-            let of = |code| found.iter().find(move |finding| finding.code == code && finding.policy.id == policies[one].id.0);
-            if of(PolicyFlaw::Twin).is_some() {
+            let finding_with = |code| found.iter().find(move |finding| finding.code == code && finding.policy.id == policies[one].id.0);
+            if finding_with(PolicyFlaw::Twin).is_some() {
                 continue;
             }
             let twins = |other: usize| Template { name: String::new(), ..policies[one].template.clone() }
                 == Template { name: String::new(), ..policies[other].template.clone() };
-            let wanted = (0..policies.len())
+            let expected = (0..policies.len())
                 .find(|other| !twins(*other) && shadows(*other, one) && (*other < one || !shadows(one, *other)));
-            let told = of(PolicyFlaw::Shadowed).and_then(|finding| Some(finding.other.as_ref()?.id));
-            prop_assert_eq!(told, wanted.map(|other| policies[other].id.0), "{}", policies[one].template.name);
+            let actual = finding_with(PolicyFlaw::Shadowed).and_then(|finding| Some(finding.other.as_ref()?.id));
+            prop_assert_eq!(actual, expected.map(|other| policies[other].id.0), "{}", policies[one].template.name);
         }
     }
 }

@@ -3,8 +3,8 @@
 use crate::config;
 use governance::Target;
 use governance::audit::{
-    Chain, Checkpoint, Fault, FaultKind, Format, Hash, Header, Intact, Line, Row, Seal, SealedEntry, SigningKey,
-    Verifier, Writer, link,
+    Chain, Checkpoint, Fault, FaultKind, Format, Hash, Header, Line, Row, Seal, SealedEntry, SigningKey,
+    VerificationSummary, Verifier, Writer, link,
 };
 use governance::ids::{BreakGlassSessionId, EnvironmentId, EventId, MemberId, OrganizationId, RequestId, TokenId};
 use governance::ids::{ClusterId, ProjectId};
@@ -68,7 +68,7 @@ prop_compose! {
     }
 }
 
-fn chained(entries: Vec<SealedEntry>) -> Vec<Row> {
+fn build_chain(entries: Vec<SealedEntry>) -> Vec<Row> {
     let mut last = Hash::GENESIS;
     let numbered = entries.into_iter().zip(1..).map(|(entry, sequence)| SealedEntry { sequence, ..entry });
     let row = |entry: SealedEntry| {
@@ -79,10 +79,10 @@ fn chained(entries: Vec<SealedEntry>) -> Vec<Row> {
 }
 
 prop_compose! {
-    fn any_log()(entries in vec(any_entry(), 1..12)) -> Vec<Row> { chained(entries) }
+    fn any_log()(entries in vec(any_entry(), 1..12)) -> Vec<Row> { build_chain(entries) }
 }
 
-fn key() -> SigningKey {
+fn signing_key() -> SigningKey {
     SigningKey::from_bytes(&[7; 32])
 }
 
@@ -92,21 +92,21 @@ fn header(sequence: u64, hash: Hash) -> Header {
         format: Format::V2,
         organization: ORGANIZATION,
         organization_name: String::new(),
-        public_key: key().public(),
+        public_key: signing_key().public(),
         exported_at: noon(),
         first: 1,
         previous: Hash::GENESIS,
-        head: Checkpoint::sign(ORGANIZATION, sequence, hash, noon(), &key()),
+        head: Checkpoint::sign(ORGANIZATION, sequence, hash, noon(), &signing_key()),
         filter: Value::Null,
     }
 }
 
 /// Writes `rows` as an export, then verifies it line by line against `header`, which describes the untampered log.
-fn exported(rows: &[Row], header: &Header) -> Result<Intact, Fault> {
+fn export_and_verify(rows: &[Row], header: &Header) -> Result<VerificationSummary, Fault> {
     let mut writer = Writer::new(header);
     writer.take();
     rows.iter().for_each(|(entry, hash)| writer.event(entry, *hash));
-    let mut verifier = Verifier::new(header, key().public(), Vec::new())?;
+    let mut verifier = Verifier::new(header, signing_key().public(), Vec::new())?;
     for line in writer.finish().split_inclusive(|byte| *byte == b'\n') {
         verifier.read(line)?;
     }
@@ -123,12 +123,12 @@ prop_compose! {
 /// Generates an edit that changes one field of a row.
 fn any_edit() -> impl Strategy<Value = fn(&mut Row)> {
     prop::sample::select(vec![
-        (|row| row.0.id.0 = flipped(row.0.id.0)) as fn(&mut Row),
+        (|row| row.0.id.0 = flip_last_bit(row.0.id.0)) as fn(&mut Row),
         |row| row.0.sequence += 1,
         |row| row.0.sequence -= 1,
         |row| row.0.at += Duration::from_micros(1),
         |row| row.0.actor = row.0.actor.map_or(Some(MemberId(Uuid::nil())), |_| None),
-        |row| row.0.actor = Some(MemberId(row.0.actor.map_or(Uuid::nil(), |id| flipped(id.0)))),
+        |row| row.0.actor = Some(MemberId(row.0.actor.map_or(Uuid::nil(), |id| flip_last_bit(id.0)))),
         |row| row.0.token = row.0.token.map_or(Some(TokenId(Uuid::nil())), |_| None),
         |row| row.0.kind.push('\u{0}'),
         |row| row.0.subject.insert(0, ' '),
@@ -141,12 +141,12 @@ fn any_edit() -> impl Strategy<Value = fn(&mut Row)> {
     ])
 }
 
-fn flipped(id: Uuid) -> Uuid {
+fn flip_last_bit(id: Uuid) -> Uuid {
     Uuid::from_u128(id.as_u128() ^ 1)
 }
 
 /// Verifies the log in two batches. Returns its last sequence number and hash, or the position and kind of the fault.
-fn in_two(rows: &[Row], split: usize) -> Result<(u64, Hash), (u64, FaultKind)> {
+fn verify_in_two_batches(rows: &[Row], split: usize) -> Result<(u64, Hash), (u64, FaultKind)> {
     let (one, other) = rows.split_at(split);
     let fault = |fault: governance::audit::Fault| (fault.sequence, fault.kind);
     let mut chain = Chain::start(ORGANIZATION);
@@ -160,12 +160,12 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn the_bytes_of_an_entry_are_canonical(entry in any_entry()) {
+    fn entry_bytes_are_canonical_json(entry in any_entry()) {
         prop_assert_eq!(entry.canonical(), serde_json_canonicalizer::to_vec(&entry).unwrap());
     }
 
     #[test]
-    fn a_line_reads_back(log in any_log()) {
+    fn export_line_round_trips(log in any_log()) {
         for (entry, hash) in log {
             let mut writer = Writer::new(&header(1, hash));
             writer.take();
@@ -178,13 +178,13 @@ proptest! {
     }
 
     #[test]
-    fn any_log_is_intact_from_any_place(log in any_log(), split in any::<prop::sample::Index>()) {
+    fn intact_log_verifies_wherever_it_is_split(log in any_log(), split in any::<prop::sample::Index>()) {
         let end = (log.len() as u64, log[log.len() - 1].1);
-        prop_assert_eq!(in_two(&log, split.index(log.len() + 1)), Ok(end));
+        prop_assert_eq!(verify_in_two_batches(&log, split.index(log.len() + 1)), Ok(end));
     }
 
     #[test]
-    fn any_log_is_intact_after_any_erasures_and_any_change_forgery_or_gap_is_found(
+    fn erasures_keep_the_log_intact_and_tampering_is_still_detected(
         mut log in any_log(), erasures in any_erasures(), at in any::<prop::sample::Index>(), edit in any_edit(),
     ) {
         let (length, last) = (log.len(), log[log.len() - 1].1);
@@ -193,40 +193,40 @@ proptest! {
         for (event, subject, detail, new_id) in erasures {
             let event = event.index(length);
             erased.insert(event);
-            log[event].0 = log[event].0.clone().erased(subject, detail, new_id, &key());
+            log[event].0 = log[event].0.clone().erased(subject, detail, new_id, &signing_key());
         }
-        prop_assert_eq!(exported(&log, &header).map(|intact| intact.erased), Ok(erased.len() as u64));
-        prop_assert_eq!(in_two(&log, 0), Ok((length as u64, last)));
+        prop_assert_eq!(export_and_verify(&log, &header).map(|intact| intact.erased), Ok(erased.len() as u64));
+        prop_assert_eq!(verify_in_two_batches(&log, 0), Ok((length as u64, last)));
 
-        let (at, place) = (at.index(length), at.index(length) as u64 + 1);
-        let found = |log: &[Row]| exported(log, &header).unwrap_err();
+        let (at, sequence_number) = (at.index(length), at.index(length) as u64 + 1);
+        let fault_in = |log: &[Row]| export_and_verify(log, &header).unwrap_err();
         let mut edited = log.clone();
         edit(&mut edited[at]);
-        let fault = found(&edited);
-        prop_assert_eq!(fault.sequence, place);
+        let fault = fault_in(&edited);
+        prop_assert_eq!(fault.sequence, sequence_number);
         prop_assert!(matches!(fault.kind, FaultKind::Edited | FaultKind::ForgedErasure), "{}", fault);
 
         let mut forged = log.clone();
         let stranger = SigningKey::from_bytes(&[9; 32]);
         forged[at].0 = forged[at].0.clone().erased("nobody".to_owned(), Value::Null, EventId(Uuid::nil()), &stranger);
-        prop_assert_eq!((found(&forged).sequence, found(&forged).kind), (place, FaultKind::UnknownKey));
+        prop_assert_eq!((fault_in(&forged).sequence, fault_in(&forged).kind), (sequence_number, FaultKind::UnknownKey));
         if let Seal::Erased(erasure) = &mut forged[at].0.seal {
-            erasure.key = key().public().id();
+            erasure.key = signing_key().public().id();
         }
-        prop_assert_eq!((found(&forged).sequence, found(&forged).kind), (place, FaultKind::ForgedErasure));
+        prop_assert_eq!((fault_in(&forged).sequence, fault_in(&forged).kind), (sequence_number, FaultKind::ForgedErasure));
 
         log.remove(at);
-        prop_assert_eq!(found(&log).sequence, place);
+        prop_assert_eq!(fault_in(&log).sequence, sequence_number);
     }
 
     #[test]
-    fn any_single_change_is_found_at_its_place_and_from_any_place(
+    fn single_edit_is_detected_at_its_position_wherever_the_log_is_split(
         mut log in any_log(), at in any::<prop::sample::Index>(), edit in any_edit(), split in any::<prop::sample::Index>(),
     ) {
         let at = at.index(log.len());
         edit(&mut log[at]);
         let found = (at as u64 + 1, FaultKind::Edited);
-        prop_assert_eq!(in_two(&log, 0), Err(found));
-        prop_assert_eq!(in_two(&log, split.index(log.len() + 1)), Err(found));
+        prop_assert_eq!(verify_in_two_batches(&log, 0), Err(found));
+        prop_assert_eq!(verify_in_two_batches(&log, split.index(log.len() + 1)), Err(found));
     }
 }

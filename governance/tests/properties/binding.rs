@@ -12,11 +12,11 @@ use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-fn decided(world: &World, reason: &str) -> GateDecision {
+fn gate_decision(world: &World, reason: &str) -> GateDecision {
     decide(&world.facts, &Actor::System, world.action, &world.target, reason, world.at)
 }
 
-fn enforced(decision: &GateDecision) -> BTreeSet<TemplateId> {
+fn enforced_policy_ids(decision: &GateDecision) -> BTreeSet<TemplateId> {
     decision.matched.iter().filter(|matched| matched.enforced()).map(|matched| matched.policy.id).collect()
 }
 
@@ -32,8 +32,8 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn resolution_agrees_with_the_definition(world in any_world()) {
-        let found = decided(&world, "because").matched;
+    fn resolution_agrees_with_the_oracle(world in any_world()) {
+        let found = gate_decision(&world, "because").matched;
         let modes: BTreeMap<_, _> = found.iter().map(|matched| (matched.policy.id, matched.mode)).collect();
         prop_assert_eq!(modes.len(), found.len(), "each policy is listed once");
         prop_assert_eq!(modes, oracle::matched(&world.facts, world.action, &world.target, world.at));
@@ -44,15 +44,15 @@ proptest! {
     }
 
     #[test]
-    fn the_gate_agrees_with_the_definition(world in any_world(), reason in prop::sample::select(vec!["", " ", "fix"])) {
-        let decision = decided(&world, reason);
+    fn gate_agrees_with_the_oracle(world in any_world(), reason in prop::sample::select(vec!["", " ", "fix"])) {
+        let decision = gate_decision(&world, reason);
         let found = (decision.gate, decision.violations.len());
         prop_assert_eq!(found, oracle::gate(&world.facts, world.action, &world.target, reason, world.at));
     }
 
     #[test]
-    fn every_policy_has_a_finding_that_holds_exactly_when_it_matched(world in any_world()) {
-        let decision = decided(&world, "because");
+    fn every_policy_has_a_finding_that_holds_only_if_it_matched(world in any_world()) {
+        let decision = gate_decision(&world, "because");
         prop_assert_eq!(decision.findings.len(), world.facts.policies.policies.len());
         let holding = decision.findings.iter().filter(|finding| finding.holds).count();
         prop_assert_eq!(holding, decision.matched.len());
@@ -67,9 +67,9 @@ proptest! {
     ) {
         let mut stricter = world.clone();
         stricter.facts.policies.bindings.push(extra);
-        let (before, after) = (decided(&world, reason), decided(&stricter, reason));
+        let (before, after) = (gate_decision(&world, reason), gate_decision(&stricter, reason));
         prop_assert!(strictness(before.gate) <= strictness(after.gate));
-        prop_assert!(enforced(&before).is_subset(&enforced(&after)));
+        prop_assert!(enforced_policy_ids(&before).is_subset(&enforced_policy_ids(&after)));
         prop_assert!(before.violations.iter().all(|violation| after.violations.contains(violation)));
         let holds = |world: &World| {
             let opened = Request::open(world.request_input(), &world.facts, world.at).ok()?.request;
@@ -85,40 +85,40 @@ proptest! {
     }
 
     #[test]
-    fn enforcing_what_was_observed_never_loosens_a_verdict(world in any_world()) {
+    fn enforcing_observed_bindings_never_loosens_a_verdict(world in any_world()) {
         let mut stricter = world.clone();
         for binding in &mut stricter.facts.policies.bindings {
             binding.mode = Mode::Enforce;
         }
-        let (before, after) = (decided(&world, ""), decided(&stricter, ""));
+        let (before, after) = (gate_decision(&world, ""), gate_decision(&stricter, ""));
         prop_assert!(strictness(before.gate) <= strictness(after.gate));
-        prop_assert!(enforced(&before).is_subset(&enforced(&after)));
+        prop_assert!(enforced_policy_ids(&before).is_subset(&enforced_policy_ids(&after)));
         prop_assert_eq!(before.matched.len(), after.matched.len());
     }
 
     #[test]
-    fn what_is_only_observed_changes_no_decision(world in any_world()) {
+    fn observed_bindings_never_change_the_decision(world in any_world()) {
         let mut without = world.clone();
         without.facts.policies.bindings.retain(|binding| binding.mode == Mode::Enforce);
-        let (with, without) = (decided(&world, ""), decided(&without, ""));
+        let (with, without) = (gate_decision(&world, ""), gate_decision(&without, ""));
         prop_assert_eq!(with.gate, without.gate);
         prop_assert_eq!(&with.violations, &without.violations);
-        prop_assert_eq!(enforced(&with), enforced(&without));
+        prop_assert_eq!(enforced_policy_ids(&with), enforced_policy_ids(&without));
     }
 
     #[test]
-    fn neither_the_order_of_policies_nor_of_bindings_matters(world in any_world()) {
+    fn order_of_policies_and_bindings_does_not_matter(world in any_world()) {
         let mut other = world.clone();
         other.facts.policies.policies.reverse();
         other.facts.policies.bindings.reverse();
-        let (one, other) = (decided(&world, ""), decided(&other, ""));
+        let (one, other) = (gate_decision(&world, ""), gate_decision(&other, ""));
         prop_assert_eq!(one.matched, other.matched);
         prop_assert_eq!(one.violations, other.violations);
         prop_assert_eq!(one.findings, other.findings);
     }
 
     #[test]
-    fn the_same_binding_twice_is_the_same_policy_once(world in any_world()) {
+    fn duplicate_binding_matches_its_policy_only_once(world in any_world()) {
         let mut twice = world.clone();
         for mut binding in world.facts.policies.bindings.clone() {
             binding.id = BindingId(Uuid::from_u128(binding.id.0.as_u128() + 100));
@@ -127,6 +127,6 @@ proptest! {
         let ids = |decision: GateDecision| -> Vec<_> {
             decision.matched.iter().map(|matched| (matched.policy.id, matched.mode)).collect()
         };
-        prop_assert_eq!(ids(decided(&world, "")), ids(decided(&twice, "")));
+        prop_assert_eq!(ids(gate_decision(&world, "")), ids(gate_decision(&twice, "")));
     }
 }

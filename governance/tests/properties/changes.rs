@@ -35,7 +35,7 @@ fn any_change() -> impl Strategy<Value = Change> {
 
 /// Gives each policy the scope of its first binding and drops bindings at other scopes, so that saving and binding can
 /// succeed.
-fn consistent(facts: &mut Facts) {
+fn align_scopes_with_bindings(facts: &mut Facts) {
     let set = &mut *facts.policies;
     for policy in &mut set.policies {
         let bound = set.bindings.iter().find(|binding| binding.policy == policy.id);
@@ -49,8 +49,8 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn what_a_change_does_not_touch_is_gated_as_before(mut world in any_world(), change in any_change()) {
-        consistent(&mut world.facts);
+    fn change_does_not_affect_targets_it_does_not_touch(mut world in any_world(), change in any_change()) {
+        align_scopes_with_bindings(&mut world.facts);
         let facts = &world.facts;
         let set = ChangeSet::from(match change {
             Change::Save { policy, base, mut template } => {
@@ -59,9 +59,9 @@ proptest! {
             }
             other => other,
         });
-        let Ok(applied) = set.applied(facts) else { return Ok(()) };
-        let touched = set.touches(facts);
-        for at in facts.directory.environments().map(Target::of).filter(|target| !touched.contains(target)) {
+        let Ok(applied) = set.apply(facts) else { return Ok(()) };
+        let touched = set.affected_targets(facts);
+        for at in facts.directory.environments().map(Target::for_environment).filter(|target| !touched.contains(target)) {
             for action in Action::BUILT_IN {
                 let gates = |set| resolve(set, action, &at, &facts.directory, facts.settings.timezone, world.at).matched;
                 prop_assert_eq!(gates(&facts.policies), gates(&applied.policies));
@@ -70,22 +70,22 @@ proptest! {
     }
 
     #[test]
-    fn a_change_travels_as_json(change in any_change()) {
+    fn change_round_trips_through_json(change in any_change()) {
         let set = ChangeSet::from(change);
         let sent = serde_json::to_value(&set).unwrap();
         prop_assert_eq!(serde_json::from_value::<ChangeSet>(sent).unwrap(), set);
     }
 
     #[test]
-    fn a_request_for_several_environments_is_gated_by_the_policies_of_each(world in any_world()) {
+    fn request_for_several_environments_matches_the_policies_of_each(world in any_world()) {
         let facts = &world.facts;
         let input = governance::request::RequestInput {
             action: Action::EnvironmentPolicyUpdate,
             target: Target::ORGANIZATION,
-            touches: facts.directory.environments().map(Target::of).collect(),
+            touches: facts.directory.environments().map(Target::for_environment).collect(),
             ..world.request_input()
         };
-        let all: Vec<Target> = facts.directory.environments().map(Target::of).collect();
+        let all: Vec<Target> = facts.directory.environments().map(Target::for_environment).collect();
         let (by, action, reason) = (input.actor(), input.action, &input.reason);
         let decision = governance::gate::decide_over(facts, &by, action, &all, reason, world.at);
         let mut expected: Vec<_> = all
@@ -104,7 +104,7 @@ proptest! {
     }
 
     #[test]
-    fn what_several_targets_match_is_what_each_of_them_matches(world in any_world()) {
+    fn resolving_several_targets_equals_the_union_of_resolving_each(world in any_world()) {
         let facts = &world.facts;
         let all: Vec<Target> = facts.directory.environments().map(|environment| Target {
             project: Some(environment.project),
@@ -112,11 +112,11 @@ proptest! {
             cluster: None,
         }).collect();
         let zone = facts.settings.timezone;
-        let of = |targets: &[Target]| {
+        let resolve_for = |targets: &[Target]| {
             resolve_over(&facts.policies, world.action, targets, &facts.directory, zone, world.at)
         };
-        let together = of(&all);
-        let apart: Vec<_> = all.iter().map(|target| of(std::slice::from_ref(target))).collect();
+        let together = resolve_for(&all);
+        let apart: Vec<_> = all.iter().map(|target| resolve_for(std::slice::from_ref(target))).collect();
         for policy in &facts.policies.policies {
             let matched = apart.iter().flat_map(|one| &one.matched).filter(|matched| matched.policy.id == policy.id);
             let causes: BTreeSet<_> = matched.flat_map(|matched| &matched.bindings).map(|binding| binding.id).collect();

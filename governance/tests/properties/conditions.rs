@@ -10,7 +10,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn conditions_hold_exactly_when_counting_says_so(
+    fn conditions_agree_with_the_oracle(
         conditions in any_conditions(),
         at in any_instant(),
         environment in prop::option::of(prop::sample::select(vec!["production", "STAGING", "dev", "qa"])),
@@ -19,13 +19,13 @@ proptest! {
         let found = conditions.check(at, environment, Tz::Europe__Berlin);
         prop_assert_eq!(
             found.iter().all(|finding| finding.holds),
-            oracle::holds(&conditions, at, environment, zone),
+            oracle::conditions_hold(&conditions, at, environment, zone),
             "{:?}", found
         );
     }
 
     #[test]
-    fn any_applies_whenever_all_does(mut conditions in any_conditions(), at in any_instant()) {
+    fn time_match_any_holds_whenever_time_match_all_does(mut conditions in any_conditions(), at in any_instant()) {
         conditions.environments.clear();
         let mut holds = |time_match| {
             conditions.time_match = time_match;

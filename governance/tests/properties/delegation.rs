@@ -1,7 +1,7 @@
 //! Property tests of approvals by delegates.
 
 use crate::config;
-use crate::lives::Life;
+use crate::histories::HistoryRun;
 use crate::oracle;
 use crate::world::{MEMBERS, any_gated_world, any_policy, any_roster};
 use chrono::NaiveDate;
@@ -41,7 +41,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn delegates_never_satisfy_what_the_people_in_their_own_names_could_not(
+    fn delegates_never_satisfy_a_policy_that_the_delegators_could_not(
         mut policy in any_policy(0), roster in any_roster(), by in any_approvals(), allowed in any::<bool>(),
         requester in prop::option::of(0usize..6),
     ) {
@@ -61,7 +61,7 @@ proptest! {
     }
 
     #[test]
-    fn the_requester_never_counts_through_a_delegate_nor_as_one(
+    fn requester_never_counts_through_a_delegate_or_as_one(
         mut policy in any_policy(0), roster in any_roster(), by in any_approvals(), requester in 0usize..6,
     ) {
         policy.template.allow_delegates = true;
@@ -73,7 +73,7 @@ proptest! {
     }
 
     #[test]
-    fn as_many_approvers_are_counted_as_are_named_and_the_same_are_away(
+    fn count_only_view_agrees_with_the_full_view_on_approvers_and_absences(
         mut world in any_gated_world(), delegates in vec(0usize..9, MEMBERS.len()), allowed in any::<bool>(),
         approvals in any_approvals(), reviewed in 0usize..3,
     ) {
@@ -81,14 +81,14 @@ proptest! {
             policy.template.allow_delegates = allowed;
         }
         world.facts.roster = with_delegations(&world.facts.roster, &delegates);
-        let Some((life, _)) = Life::begin(world) else { return Ok(()) };
-        let (facts, mut request, at) = (&life.world.facts, life.request, life.now);
+        let Some((run, _)) = HistoryRun::open(world) else { return Ok(()) };
+        let (facts, mut request, at) = (&run.world.facts, run.request, run.now);
         request.reviews.extend(approvals.into_iter().take(reviewed).map(|approval| {
             let on_behalf_of = approval.is_delegated().then_some(approval.of);
             Review { by: approval.by, on_behalf_of, verdict: Verdict::Approve, comment: String::new(), at, confirmed: None }
         }));
         let viewer = Viewer { member: MEMBERS[0], token: false };
-        let named = RequestView::of(&request, None, facts, viewer, "", at);
+        let named = RequestView::new(&request, None, facts, viewer, "", at);
         let counted = RequestView::with_counts(&request, None, facts, viewer, "", at);
         for (named, counted) in named.policies.iter().zip(&counted.policies) {
             prop_assert_eq!(counted.eligible_count, Some(named.eligible.len()));
@@ -97,7 +97,7 @@ proptest! {
     }
 
     #[test]
-    fn whom_a_request_waits_for_can_approve_it_and_that_brings_it_closer(
+    fn every_awaited_member_can_approve_and_their_approval_counts(
         mut world in any_gated_world(), delegates in vec(0usize..9, MEMBERS.len()), allowed in any::<u8>(),
         first in 0usize..6,
     ) {
@@ -105,23 +105,23 @@ proptest! {
             policy.template.allow_delegates = allowed & (1 << (place % 8)) != 0;
         }
         world.facts.roster = with_delegations(&world.facts.roster, &delegates);
-        let Some((life, _)) = Life::begin(world) else { return Ok(()) };
-        let (facts, mut request) = (&life.world.facts, life.request);
-        let confirmed = Some(Confirmation { by: Factor::Code, at: life.now });
+        let Some((run, _)) = HistoryRun::open(world) else { return Ok(()) };
+        let (facts, mut request) = (&run.world.facts, run.request);
+        let confirmed = Some(Confirmation { by: Factor::Code, at: run.now });
         // Start with one approval, in the first name that the member can approve in.
-        if let Some(name) = request.names(MEMBERS[first], &facts.roster).first()
-            && let Ok(outcome) = request.clone().review_knowing(facts, *name, Verdict::Approve, "", None, confirmed, life.now)
+        if let Some(name) = request.review_options(MEMBERS[first], &facts.roster).first()
+            && let Ok(outcome) = request.clone().review_with_options(facts, *name, Verdict::Approve, "", None, confirmed, run.now)
         {
             request = outcome.request;
         }
-        let waits = request.waits_for(&facts.roster);
+        let waits = request.awaited_approvers(&facts.roster);
         prop_assert!(waits.is_empty() || request.state.name() == StateName::Pending);
         for member in MEMBERS {
-            let names = request.names(member, &facts.roster);
-            if waits.contains(&member) || request.needs(member, &facts.roster) {
+            let names = request.review_options(member, &facts.roster);
+            if waits.contains(&member) || request.needs_member(member, &facts.roster) {
                 let before = request.verdicts(&facts.roster);
                 let approve = Verdict::Approve;
-                let approved = request.clone().review_knowing(facts, names[0], approve, "", None, confirmed, life.now);
+                let approved = request.clone().review_with_options(facts, names[0], approve, "", None, confirmed, run.now);
                 let after = approved.unwrap().request.verdicts(&facts.roster);
                 let counted = before.iter().zip(&after).any(|(before, after)| before.counted.len() < after.counted.len());
                 prop_assert!(counted, "{:?} in {:?}", names, request);

@@ -3,25 +3,26 @@
 
 use crate::config;
 use chrono::TimeDelta;
-use governance::execution::{Answered, CalledBack, Course, ExecutionState, Report};
+use governance::execution::{ExecutionProgress, ExecutionState, Report, ReportEffect, SendAttemptResult};
 use governance::samples::noon;
 use proptest::prelude::*;
 
 /// An event in the life of an execution.
 #[derive(Clone, Copy, Debug)]
-enum Step {
+enum ExecutionStep {
     /// The executor's HTTP status, or `None` if it didn't respond.
-    Answer(Option<u16>),
+    Response(Option<u16>),
     Report(Report),
     /// The given number of minutes passes.
-    Later(i64),
+    Wait(i64),
 }
 
-fn any_step() -> impl Strategy<Value = Step> {
+fn any_step() -> impl Strategy<Value = ExecutionStep> {
     prop_oneof![
-        prop::option::of(prop_oneof![Just(200u16), Just(500), Just(410), 300u16..600]).prop_map(Step::Answer),
-        prop::sample::select(vec![Report::Running, Report::Succeeded, Report::Failed]).prop_map(Step::Report),
-        (0i64..40).prop_map(Step::Later),
+        prop::option::of(prop_oneof![Just(200u16), Just(500), Just(410), 300u16..600])
+            .prop_map(ExecutionStep::Response),
+        prop::sample::select(vec![Report::Running, Report::Succeeded, Report::Failed]).prop_map(ExecutionStep::Report),
+        (0i64..40).prop_map(ExecutionStep::Wait),
     ]
 }
 
@@ -29,43 +30,43 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn nothing_is_sent_after_an_acknowledgement_and_one_result_is_taken(
+    fn nothing_is_sent_after_an_acknowledgement_and_one_result_is_accepted(
         limit in 1i64..120,
         steps in prop::collection::vec(any_step(), 0..40),
         seconds in 1i64..100_000,
     ) {
-        let (mut now, mut course) = (noon(), Course::waiting(TimeDelta::minutes(limit)).claimed(noon()));
+        let (mut now, mut course) = (noon(), ExecutionProgress::waiting(TimeDelta::minutes(limit)).claimed(noon()));
         let (mut acknowledged, mut results, mut attempts) = (false, 0, 0);
         for step in steps {
-            let end = |state| Course { state, deadline: None, ..course };
+            let end = |state| ExecutionProgress { state, deadline: None, ..course };
             match step {
-                Step::Answer(status) if course.sends(now) => {
+                ExecutionStep::Response(status) if course.can_send(now) => {
                     prop_assert!(!acknowledged && results == 0);
                     attempts += 1;
-                    match course.answered(status, attempts, now, now + TimeDelta::seconds(seconds)) {
-                        Answered::Acknowledged(next) => (course, acknowledged) = (next, true),
-                        Answered::Again(at) => prop_assert!(at >= now && Some(at) <= course.deadline),
-                        Answered::Refused(_) => (course, results) = (end(ExecutionState::Failed), results + 1),
-                        Answered::Late => prop_assert!(false, "it was sent"),
+                    match course.on_response(status, attempts, now, now + TimeDelta::seconds(seconds)) {
+                        SendAttemptResult::Acknowledged(next) => (course, acknowledged) = (next, true),
+                        SendAttemptResult::Again(at) => prop_assert!(at >= now && Some(at) <= course.deadline),
+                        SendAttemptResult::Refused(_) => (course, results) = (end(ExecutionState::Failed), results + 1),
+                        SendAttemptResult::Late => prop_assert!(false, "it was sent"),
                     }
                 }
-                Step::Answer(_) => {}
-                Step::Report(report) => match course.called_back(report, now) {
-                    Ok(CalledBack::Running(next)) => {
+                ExecutionStep::Response(_) => {}
+                ExecutionStep::Report(report) => match course.on_report(report, now) {
+                    Ok(ReportEffect::Running(next)) => {
                         prop_assert!(results == 0);
                         (course, acknowledged) = (next, true);
                     }
-                    Ok(CalledBack::Ended(true)) => (course, results) = (end(ExecutionState::Succeeded), results + 1),
-                    Ok(CalledBack::Ended(false)) => (course, results) = (end(ExecutionState::Failed), results + 1),
+                    Ok(ReportEffect::Ended(true)) => (course, results) = (end(ExecutionState::Succeeded), results + 1),
+                    Ok(ReportEffect::Ended(false)) => (course, results) = (end(ExecutionState::Failed), results + 1),
                     Err(_) => {
                         let over = course.overdue(now).is_some();
                         prop_assert!(over || results == 1);
                     }
                 },
-                Step::Later(minutes) => now += TimeDelta::minutes(minutes),
+                ExecutionStep::Wait(minutes) => now += TimeDelta::minutes(minutes),
             }
             prop_assert!(results <= 1);
-            prop_assert!(!course.sends(now) || !acknowledged && results == 0);
+            prop_assert!(!course.can_send(now) || !acknowledged && results == 0);
         }
     }
 }

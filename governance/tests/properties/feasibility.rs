@@ -2,19 +2,19 @@
 
 use crate::config;
 use crate::oracle;
-use crate::world::{MEMBERS, ROLES, TEAMS, any_gated_world, any_policy, any_roster, changed, pick};
-use governance::evaluation::{feasibility, for_every_requester};
-use governance::impact::{impact, takes};
+use crate::world::{MEMBERS, ROLES, TEAMS, any_gated_world, any_policy, any_roster, pick, with_changed_member};
+use governance::evaluation::{blocked_requesters, feasibility};
+use governance::impact::{impact, reduces_access};
 use governance::{Permission, Request, Roster, StateName};
 use proptest::prelude::*;
 
 /// Generates a change to one member: their index, whether they're active, and bit masks of teams and roles.
-fn any_change() -> impl Strategy<Value = (usize, bool, u8, u8)> {
+fn any_member_change() -> impl Strategy<Value = (usize, bool, u8, u8)> {
     (0usize..6, any::<bool>(), 0u8..16, 0u8..8)
 }
 
-fn apply(roster: &Roster, (member, active, teams, roles): (usize, bool, u8, u8)) -> Roster {
-    changed(roster, MEMBERS[member], |member| {
+fn apply_member_change(roster: &Roster, (member, active, teams, roles): (usize, bool, u8, u8)) -> Roster {
+    with_changed_member(roster, MEMBERS[member], |member| {
         member.active = active;
         member.teams = pick(teams, &TEAMS);
         member.roles = pick(roles, &ROLES);
@@ -25,10 +25,10 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn every_requester_is_judged_as_if_they_were_the_only_one(policy in any_policy(0), roster in any_roster()) {
-        let found = for_every_requester(&policy, &roster);
+    fn feasibility_for_all_requesters_equals_checking_each_one(policy in any_policy(0), roster in any_roster()) {
+        let found = blocked_requesters(&policy, &roster);
         let openers = roster.members().map(|member| member.id);
-        let openers = openers.filter(|id| roster.may(*id, Permission::RequestsOpen));
+        let openers = openers.filter(|id| roster.has_permission(*id, Permission::RequestsOpen));
         let expected: Vec<_> = openers
             .filter(|id| !oracle::can_be_satisfied(&policy, Some(*id), &roster))
             .map(|id| (id, feasibility(&policy, Some(id), &roster).reasons))
@@ -37,7 +37,7 @@ proptest! {
     }
 
     #[test]
-    fn one_draft_of_a_policy_is_not_judged_by_another(
+    fn feasibility_of_one_draft_is_not_reused_for_another(
         first in any_policy(0), second in any_policy(0), roster in any_roster(),
     ) {
         for draft in [&first, &second, &first] {
@@ -47,11 +47,11 @@ proptest! {
     }
 
     #[test]
-    fn a_change_is_held_against_what_was_possible_before_and_is_not_after(
-        world in any_gated_world(), change in any_change(),
+    fn impact_lists_the_policies_and_requests_that_become_unsatisfiable(
+        world in any_gated_world(), change in any_member_change(),
     ) {
         let before = &world.facts.roster;
-        let after = apply(before, change);
+        let after = apply_member_change(before, change);
         let requests: Vec<Request> =
             Request::open(world.request_input(), &world.facts, world.at)
                 .into_iter()
@@ -59,12 +59,12 @@ proptest! {
                 .collect();
         let found = impact(before, &after, &world.facts.policies, &requests);
 
-        prop_assert!(found.is_empty() || takes(before, &after));
+        prop_assert!(found.is_empty() || reduces_access(before, &after));
 
         for policy in &world.facts.policies.policies {
             let possible = |requester, roster: &Roster| oracle::can_be_satisfied(policy, requester, roster);
             let openers = after.members().map(|member| member.id);
-            let mut openers = openers.filter(|id| after.may(*id, Permission::RequestsOpen));
+            let mut openers = openers.filter(|id| after.has_permission(*id, Permission::RequestsOpen));
             let enforced = world.facts.policies.bindings_of(policy.id).any(|binding| binding.mode.word() == "enforce");
             let lost = if possible(None, &after) {
                 openers.any(|id| possible(Some(id), before) && !possible(Some(id), &after))

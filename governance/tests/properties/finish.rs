@@ -4,7 +4,7 @@ use crate::config;
 use crate::oracle;
 use crate::world::{MEMBERS, any_policy, any_roster, pick};
 use governance::evaluation::matching::distinct_teams;
-use governance::evaluation::{Finish, evaluate, finish, smallest};
+use governance::evaluation::{ApproverSuggestion, evaluate, smallest, suggest_approvers};
 use governance::ids::MemberId;
 use governance::policy::Approval;
 use governance::{Policy, Roster};
@@ -19,12 +19,12 @@ fn all_satisfied(policies: &[Policy], by: &Members, requester: Option<MemberId>,
 }
 
 /// Returns one approval per member, each in their own name.
-fn given(members: &Members) -> BTreeSet<Approval> {
+fn own_approvals(members: &Members) -> BTreeSet<Approval> {
     members.iter().copied().map(Approval::from).collect()
 }
 
 /// Returns the size of the smallest set of candidates that completes the quorum, by trying every subset.
-fn fewest(
+fn min_approvers_needed(
     policies: &[Policy],
     approved: &Members,
     candidates: &Members,
@@ -37,7 +37,7 @@ fn fewest(
     finishing.map(|set| set.len()).min()
 }
 
-fn sets_of(count: usize, from: &[MemberId]) -> Vec<Members> {
+fn subsets_of_size(count: usize, from: &[MemberId]) -> Vec<Members> {
     (0u8..1 << from.len()).map(|mask| pick(mask, from)).filter(|set| set.len() == count).collect()
 }
 
@@ -54,7 +54,7 @@ fn any_requester() -> impl Strategy<Value = Option<MemberId>> {
 }
 
 /// Generates policies that are easy to satisfy: no named approver is required, and the requester can approve.
-fn any_modest_policies() -> impl Strategy<Value = Vec<Policy>> {
+fn any_lenient_policies() -> impl Strategy<Value = Vec<Policy>> {
     any_policies().prop_map(|mut policies| {
         for policy in &mut policies {
             policy.template.quorum.required_user_ids.clear();
@@ -65,7 +65,7 @@ fn any_modest_policies() -> impl Strategy<Value = Vec<Policy>> {
 }
 
 fn check_slots(
-    found: &Finish,
+    found: &ApproverSuggestion,
     policies: &[Policy],
     approved: &Members,
     requester: Option<MemberId>,
@@ -78,18 +78,18 @@ fn check_slots(
         let here: Members = from.intersection(&proposed).copied().collect();
         prop_assert_eq!(here.len(), slot.count);
         let others: Members = &(&proposed - &from) | approved;
-        for set in sets_of(slot.count, &slot.from) {
+        for set in subsets_of_size(slot.count, &slot.from) {
             let teams = distinct_teams(set.iter().filter_map(|id| roster.member(*id)).map(|member| &member.teams));
             if !slot.different_teams || teams == set.len() {
                 prop_assert!(all_satisfied(policies, &(&others | &set), requester, roster), "{:?} in {:?}", set, slot);
             }
         }
         // The slot lists every member who could replace one of its proposed approvers.
-        for leaves in &here {
-            let mut stay = &proposed | approved;
-            stay.remove(leaves);
-            for id in roster.members().map(|member| member.id).filter(|id| !stay.contains(id)) {
-                if all_satisfied(policies, &(&stay | &Members::from([id])), requester, roster) {
+        for replaced in &here {
+            let mut remaining = &proposed | approved;
+            remaining.remove(replaced);
+            for id in roster.members().map(|member| member.id).filter(|id| !remaining.contains(id)) {
+                if all_satisfied(policies, &(&remaining | &Members::from([id])), requester, roster) {
                     prop_assert!(from.contains(&id), "{} is missing in {:?}", id, slot);
                 }
             }
@@ -102,14 +102,14 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn the_smallest_set_finishes_and_no_smaller_one_does(
-        policies in any_policies(), roster in any_roster(), by in 0u8..64, of in prop_oneof![Just(63u8), 0u8..64],
+    fn smallest_set_completes_the_quorum_and_no_smaller_set_does(
+        policies in any_policies(), roster in any_roster(), approved_mask in 0u8..64, candidate_mask in prop_oneof![Just(63u8), 0u8..64],
         requester in any_requester(),
     ) {
-        let (approved, candidates) = (pick(by, &MEMBERS), pick(of, &MEMBERS));
-        let several: Vec<&Policy> = policies.iter().collect();
-        let found = smallest(&several, &given(&approved), &candidates, requester, &roster);
-        let expected = fewest(&policies, &approved, &candidates, requester, &roster);
+        let (approved, candidates) = (pick(approved_mask, &MEMBERS), pick(candidate_mask, &MEMBERS));
+        let policy_refs: Vec<&Policy> = policies.iter().collect();
+        let found = smallest(&policy_refs, &own_approvals(&approved), &candidates, requester, &roster);
+        let expected = min_approvers_needed(&policies, &approved, &candidates, requester, &roster);
         prop_assert_eq!(found.as_ref().map(|found| found.members.len()), expected);
         if let Some(found) = found {
             prop_assert!(found.proven);
@@ -119,25 +119,25 @@ proptest! {
     }
 
     #[test]
-    fn whoever_stands_in_a_slot_finishes_and_nobody_else_could_stand_there(
-        policies in any_modest_policies(), roster in any_roster(), by in prop_oneof![Just(0u8), 0u8..64],
+    fn slots_list_exactly_the_members_who_can_complete_the_quorum(
+        policies in any_lenient_policies(), roster in any_roster(), approved_mask in prop_oneof![Just(0u8), 0u8..64],
         requester in any_requester(),
     ) {
-        let approved = pick(by, &MEMBERS);
-        let several: Vec<&Policy> = policies.iter().collect();
-        if let Some(found) = finish(&several, &given(&approved), requester, &roster) {
+        let approved = pick(approved_mask, &MEMBERS);
+        let policy_refs: Vec<&Policy> = policies.iter().collect();
+        if let Some(found) = suggest_approvers(&policy_refs, &own_approvals(&approved), requester, &roster) {
             check_slots(&found, &policies, &approved, requester, &roster)?;
-            prop_assert_eq!(found.says().is_empty(), found.members.is_empty());
+            prop_assert_eq!(found.describe().is_empty(), found.members.is_empty());
         }
     }
 
     #[test]
-    fn what_can_be_finished_is_what_everyone_together_satisfies(
+    fn quorum_can_be_completed_exactly_if_all_members_together_satisfy_it(
         policies in any_policies(), roster in any_roster(), requester in any_requester(),
     ) {
-        let several: Vec<&Policy> = policies.iter().collect();
+        let policy_refs: Vec<&Policy> = policies.iter().collect();
         let everyone = || roster.members().map(|member| member.id);
         let satisfied = policies.iter().all(|policy| evaluate(policy, everyone(), requester, &roster).satisfied);
-        prop_assert_eq!(finish(&several, &BTreeSet::new(), requester, &roster).is_some(), satisfied);
+        prop_assert_eq!(suggest_approvers(&policy_refs, &BTreeSet::new(), requester, &roster).is_some(), satisfied);
     }
 }

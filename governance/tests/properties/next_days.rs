@@ -26,7 +26,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn a_minute_is_in_a_span_exactly_when_the_conditions_hold(
+    fn minute_is_in_a_span_exactly_when_the_conditions_hold(
         conditions in any_conditions(),
         zone in any_zone(),
         from in any_instant(),
@@ -34,23 +34,23 @@ proptest! {
     ) {
         let conditions = Conditions { timezone: Some(zone), ..conditions };
         let spans = next_days(&conditions, from, 7, Tz::UTC, &ZoneDatabase);
-        let whole = from.with_second(0).and_then(|at| at.with_nanosecond(0)).unwrap();
+        let start_minute = from.with_second(0).and_then(|at| at.with_nanosecond(0)).unwrap();
         for minute in minutes {
-            let at = whole + TimeDelta::minutes(minute + 1);
+            let at = start_minute + TimeDelta::minutes(minute + 1);
             let listed = spans.iter().any(|span| span.from.at <= at && at < span.to.at);
-            prop_assert_eq!(listed, conditions.hold_at(at, Tz::UTC), "{} in {:?}", at, spans);
+            prop_assert_eq!(listed, conditions.matches_time(at, Tz::UTC), "{} in {:?}", at, spans);
         }
         prop_assert!(spans.windows(2).all(|pair| pair[0].to.at < pair[1].from.at), "apart and in order: {:?}", spans);
     }
 
     #[test]
-    fn the_picture_covers_an_instant_exactly_when_the_conditions_hold(
+    fn weekly_grid_covers_an_instant_exactly_when_the_conditions_hold(
         conditions in any_conditions(),
         zone in any_zone(),
         at in any_instant(),
     ) {
         let conditions = Conditions { timezone: Some(zone), ..conditions };
-        let (day, hour) = LocalTime::of(at, zone, &ZoneDatabase).day_and_hour();
-        prop_assert_eq!(Week::of(&conditions).covers(day, hour), conditions.hold_at(at, Tz::UTC));
+        let (day, hour) = LocalTime::new(at, zone, &ZoneDatabase).day_and_hour();
+        prop_assert_eq!(Week::from_conditions(&conditions).covers(day, hour), conditions.matches_time(at, Tz::UTC));
     }
 }

@@ -8,7 +8,7 @@ use governance::{OrgRole, Roster, Team};
 use proptest::prelude::*;
 
 /// Adds the missing `MEMBERS` to the roster, so that every member that a policy can name exists.
-pub fn complete(roster: &Roster) -> Roster {
+pub fn with_all_members(roster: &Roster) -> Roster {
     let first = roster.members().next().unwrap().clone();
     let missing = MEMBERS.into_iter().filter(|id| roster.member(*id).is_none());
     let missing =
@@ -24,9 +24,9 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn a_template_opens_in_the_editor_and_saves_as_it_was(policy in any_policy(0), roster in any_roster()) {
-        let roster = complete(&roster);
-        let body = PolicyBody::of(&policy.template, &roster);
+    fn template_round_trips_through_the_editor(policy in any_policy(0), roster in any_roster()) {
+        let roster = with_all_members(&roster);
+        let body = PolicyBody::from_template(&policy.template, &roster);
         prop_assert_eq!(body.check(&roster, &Actions::default()), Ok(policy.template.clone()));
         let saved = body.check_for_save(&roster, &Actions::default());
         prop_assert_eq!(saved.is_err(), policy.template.quorum.asks_for_nothing());
@@ -35,7 +35,7 @@ proptest! {
     }
 
     #[test]
-    fn a_policy_reads_back_from_what_is_stored(policy in any_policy(0)) {
+    fn policy_round_trips_through_json(policy in any_policy(0)) {
         let stored = serde_json::to_string(&policy).unwrap();
         prop_assert_eq!(serde_json::from_str::<Policy>(&stored).unwrap(), policy);
     }

@@ -1,12 +1,12 @@
 //! Property tests that the simulator and replay agree with real request handling.
 
 use crate::config;
-use crate::world::{MEMBERS, World, any_gated_world, any_policy, any_world, changed};
+use crate::world::{MEMBERS, World, any_gated_world, any_policy, any_world, with_changed_member};
 use governance::people::Permission;
 use governance::policy::resolve;
-use governance::replay::{Coverage, Past, Replay, Then};
+use governance::replay::{Coverage, PastEnforcement, PastRequest, Replay};
 use governance::request::Verdict;
-use governance::simulation::{lacks, simulate};
+use governance::simulation::{missing_permission, simulate};
 use governance::{Mode, Place, Request};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -17,8 +17,8 @@ fn any_reviews() -> impl Strategy<Value = Vec<(governance::ids::MemberId, Verdic
     vec((prop::sample::select(MEMBERS.to_vec()), verdict), 0..6)
 }
 
-fn past(request: &Request, policy: governance::ids::TemplateId) -> Past {
-    Past {
+fn to_past_request(request: &Request, policy: governance::ids::TemplateId) -> PastRequest {
+    PastRequest {
         id: request.id,
         action: request.action,
         target: request.target,
@@ -26,7 +26,7 @@ fn past(request: &Request, policy: governance::ids::TemplateId) -> Past {
         requester: request.requester,
         opened_at: request.opened_at,
         gated: request.enforced().next().is_some(),
-        then: Then::of(policy, &request.matched).map(Arc::new),
+        then: PastEnforcement::from_matched(policy, &request.matched).map(Arc::new),
     }
 }
 
@@ -39,34 +39,34 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn what_is_simulated_is_what_opening_and_reviewing_bring(
+    fn simulation_agrees_with_opening_and_reviewing_a_request(
         world in prop_oneof![any_world(), any_gated_world()],
         reviews in any_reviews(),
     ) {
         let (input, facts) = (world.request_input(), &world.facts);
         let simulation = simulate(&input, &reviews, facts, world.at);
-        let may_open = facts.roster.may(input.requester, Permission::RequestsOpen);
-        prop_assert_eq!(lacks(&input, &facts.roster).is_none(), may_open);
-        if lacks(&input, &facts.roster).is_some() {
+        let may_open = facts.roster.has_permission(input.requester, Permission::RequestsOpen);
+        prop_assert_eq!(missing_permission(&input, &facts.roster).is_none(), may_open);
+        if missing_permission(&input, &facts.roster).is_some() {
             return Ok(());
         }
-        let mut really = Request::open(input, facts, world.at).map(|outcome| outcome.request);
+        let mut actual = Request::open(input, facts, world.at).map(|outcome| outcome.request);
         let mut received = Vec::new();
         for (by, verdict) in reviews {
-            let next = really.clone().and_then(|request| request.review(facts, by, verdict, "", world.at));
-            received.push(next.map(|outcome| really = Ok(outcome.request)));
+            let next = actual.clone().and_then(|request| request.review(facts, by, verdict, "", world.at));
+            received.push(next.map(|outcome| actual = Ok(outcome.request)));
         }
-        prop_assert_eq!(&simulation.played.opened, &really);
+        prop_assert_eq!(&simulation.played.opened, &actual);
         prop_assert_eq!(&simulation.played.reviews, &received);
-        if let Ok(request) = really {
-            let told: Vec<_> = simulation.policies.iter().filter(|tried| tried.enforced())
+        if let Ok(request) = actual {
+            let simulated: Vec<_> = simulation.policies.iter().filter(|tried| tried.is_enforced())
                 .map(|tried| tried.standing.as_ref().unwrap().verdict.clone()).collect();
-            prop_assert_eq!(told, request.verdicts(&facts.roster));
+            prop_assert_eq!(simulated, request.verdicts(&facts.roster));
         }
     }
 
     #[test]
-    fn whom_the_simulator_names_to_finish_do_finish(world in any_gated_world(), reviews in any_reviews()) {
+    fn approvers_suggested_by_the_simulator_complete_the_quorum(world in any_gated_world(), reviews in any_reviews()) {
         let simulation = simulate(&world.request_input(), &reviews, &world.facts, world.at);
         if let Some(finish) = &simulation.finish {
             let more = finish.members.iter().map(|member| (*member, Verdict::Approve));
@@ -77,13 +77,13 @@ proptest! {
     }
 
     #[test]
-    fn coverage_is_what_resolution_finds(world in any_world()) {
+    fn replay_coverage_agrees_with_resolution(world in any_world()) {
         let facts = &world.facts;
         let found = resolve(&facts.policies, world.action, &world.target, &facts.directory, facts.settings.timezone, world.at);
         for policy in &facts.policies.policies {
             let places = enforced_places(&world, policy.id);
             let coverage = Coverage { template: &policy.template, places: &places, facts };
-            let past = Past {
+            let past = PastRequest {
                 id: world.request_input().id,
                 action: world.action,
                 target: world.target,
@@ -94,24 +94,24 @@ proptest! {
                 then: None,
             };
             let gates = found.enforced().any(|matched| matched.policy.id == policy.id);
-            prop_assert_eq!(coverage.of(&past), Some(gates));
+            prop_assert_eq!(coverage.applies_to_request(&past), Some(gates));
         }
     }
 
     #[test]
-    fn replaying_the_version_in_force_changes_nothing(world in prop_oneof![any_world(), any_gated_world()], leaver in 0usize..6) {
+    fn replaying_the_current_version_changes_nothing(world in prop_oneof![any_world(), any_gated_world()], leaver in 0usize..6) {
         let Ok(outcome) = Request::open(world.request_input(), &world.facts, world.at) else { return Ok(()) };
         let mut facts = world.facts.clone();
-        facts.roster = changed(&facts.roster, MEMBERS[leaver], |member| member.active = false);
+        facts.roster = with_changed_member(&facts.roster, MEMBERS[leaver], |member| member.active = false);
         for policy in &facts.policies.policies {
             let places = enforced_places(&world, policy.id);
             let mut replay = Replay::new(policy, &places, &facts);
-            prop_assert_eq!(replay.see(&past(&outcome.request, policy.id)), None);
+            prop_assert_eq!(replay.add_request(&to_past_request(&outcome.request, policy.id)), None);
         }
     }
 
     #[test]
-    fn a_version_asks_others_exactly_where_eligibility_or_quorum_differ(world in any_gated_world(), other in any_policy(0)) {
+    fn replay_reports_other_approvers_exactly_if_eligibility_or_quorum_differ(world in any_gated_world(), other in any_policy(0)) {
         use governance::policy::approvers::eligible;
         use governance::replay::Difference;
         let Ok(outcome) = Request::open(world.request_input(), &world.facts, world.at) else { return Ok(()) };
@@ -124,7 +124,7 @@ proptest! {
         new.template.quorum = other.template.quorum;
         let ids = |policy| eligible(policy, requester, roster).map(|(member, _)| member.id).collect::<Vec<_>>();
         let differ = ids(old) != ids(&new) || old.template.quorum != new.template.quorum;
-        let found = Replay::new(&new, &[Place::Organization], &world.facts).see(&past(&outcome.request, old.id));
+        let found = Replay::new(&new, &[Place::Organization], &world.facts).add_request(&to_past_request(&outcome.request, old.id));
         prop_assert_eq!(found, differ.then_some(Difference::AsksOthers));
     }
 }

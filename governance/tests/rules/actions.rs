@@ -8,10 +8,10 @@ use governance::{Action, Category, Directory, Risk, Target};
 use uuid::Uuid;
 
 #[test]
-fn each_action_has_the_briefs_group_name_description_and_risk() {
+fn built_in_actions_have_the_specified_category_name_description_and_risk() {
     use Category::{Cluster as C, Project as P, Security as S};
     use Risk::{Critical, High, Medium};
-    let brief = [
+    let expected = [
         ("release.deploy", P, "Release Deploy", "Deploying a release to an environment", High),
         ("promotion.execute", P, "Promotion Execute", "Promoting changes between environments", High),
         ("rollback.execute", P, "Rollback Execute", "Rolling back a deployment", High),
@@ -29,14 +29,14 @@ fn each_action_has_the_briefs_group_name_description_and_risk() {
         ("token.issue", C, "Token Issue", "Issuing cluster access tokens", Critical),
         ("break_glass.initiate", S, "Break-Glass Initiate", "Starting a break-glass override session", Critical),
     ];
-    let ours = Actions::default();
-    let ours: Vec<_> =
-        (ours.all().map(|a| (a.action.key(), a.category(), &*a.name, &*a.description, a.risk))).collect();
-    assert_eq!(ours, brief);
+    let actual = Actions::default();
+    let actual: Vec<_> =
+        (actual.all().map(|a| (a.action.key(), a.category(), &*a.name, &*a.description, a.risk))).collect();
+    assert_eq!(actual, expected);
 }
 
 #[test]
-fn the_inbox_files_each_action_under_one_of_six_types() {
+fn each_action_belongs_to_one_of_six_inbox_types() {
     let kinds = Actions::default();
     let kinds: Vec<_> = kinds.all().map(|definition| definition.kind.word()).collect();
     assert_eq!(kinds[..3], ["release", "promotion", "rollback"]);
@@ -47,8 +47,8 @@ fn the_inbox_files_each_action_under_one_of_six_types() {
 
 #[test]
 fn countersign_executes_five_actions_itself_and_leaves_the_others_to_the_caller() {
-    let own = Action::BUILT_IN.into_iter().filter(|action| action.executor() == Executor::Countersign);
-    let own: Vec<_> = own.map(|action| action.to_string()).collect();
+    let self_executed = Action::BUILT_IN.into_iter().filter(|action| action.executor() == Executor::Countersign);
+    let self_executed: Vec<_> = self_executed.map(|action| action.to_string()).collect();
     let expected = [
         "project.delete",
         "environment.freeze",
@@ -56,11 +56,11 @@ fn countersign_executes_five_actions_itself_and_leaves_the_others_to_the_caller(
         "environment.policy_update",
         "break_glass.initiate",
     ];
-    assert_eq!(own, expected);
+    assert_eq!(self_executed, expected);
 }
 
 /// Returns the sample directory plus project `web` and cluster `us-1`, a target in `web`, and the new cluster's id.
-fn with_web() -> (Directory, Target, ClusterId) {
+fn directory_with_web_project() -> (Directory, Target, ClusterId) {
     let (web, live, us_1) =
         (ProjectId(Uuid::from_u128(42)), EnvironmentId(Uuid::from_u128(53)), ClusterId(Uuid::from_u128(62)));
     let directory = directory();
@@ -106,20 +106,20 @@ fn each_action_needs_a_target_of_its_kind() {
 }
 
 #[test]
-fn the_error_of_a_target_names_the_field_that_is_missing() {
+fn target_error_names_the_missing_field() {
     let errors = directory().check(Action::ReleaseDeploy, &Target::ORGANIZATION).unwrap_err();
-    assert!(errors.of("target.project").is_some(), "{errors:?}");
+    assert!(errors.message_for("target.project").is_some(), "{errors:?}");
     let project = Target { project: Some(API), ..Target::ORGANIZATION };
     let errors = directory().check(Action::ReleaseDeploy, &project).unwrap_err();
-    assert!(errors.of("target.environment").is_some(), "{errors:?}");
+    assert!(errors.message_for("target.environment").is_some(), "{errors:?}");
 }
 
 #[test]
-fn a_target_cannot_join_an_environment_with_the_cluster_of_another() {
-    let (directory, _, us_1) = with_web();
+fn target_cluster_must_match_the_cluster_that_hosts_the_environment() {
+    let (directory, _, us_1) = directory_with_web_project();
     let elsewhere = Target { cluster: Some(us_1), ..TO_PRODUCTION };
     let errors = directory.check(Action::ManifestApply, &elsewhere).unwrap_err();
-    assert_eq!(errors.of("target.cluster"), Some("this environment runs on eu-1"));
+    assert_eq!(errors.message_for("target.cluster"), Some("this environment runs on eu-1"));
     let named = Target { cluster: Some(EU_1), ..TO_PRODUCTION };
     assert_eq!(directory.check(Action::ManifestApply, &named), Ok(()));
     let hosted_nowhere = Target { environment: Some(STAGING), ..elsewhere };
@@ -127,12 +127,12 @@ fn a_target_cannot_join_an_environment_with_the_cluster_of_another() {
 }
 
 #[test]
-fn a_target_cannot_join_an_environment_with_another_project_or_with_none() {
-    let (directory, web, _) = with_web();
+fn target_environment_must_belong_to_the_target_project() {
+    let (directory, web, _) = directory_with_web_project();
     for project in [Some(API), None] {
         let mixed = Target { project, ..web };
         let errors = directory.check(Action::ReleaseDeploy, &mixed).unwrap_err();
-        assert_eq!(errors.of("target.environment"), Some("this environment belongs to another project"));
+        assert_eq!(errors.message_for("target.environment"), Some("this environment belongs to another project"));
     }
     assert_eq!(directory.check(Action::ReleaseDeploy, &web), Ok(()));
     assert_eq!(directory.name(&TO_PRODUCTION), "api / production");

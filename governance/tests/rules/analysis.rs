@@ -1,8 +1,8 @@
 //! Tests of policy analysis: the findings about a set of policies, and the comparison of two policy versions.
 
-use crate::cast::change_member;
+use crate::fixtures::change_member;
 use governance::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_within};
-use governance::evaluation::Looks;
+use governance::evaluation::SearchBudget;
 use governance::ids::{BindingId, ClusterId};
 use governance::policy::{Approvers, Conditions, Hours, Quorum, TimeMatch, UnknownTrigger, Weekday};
 use governance::resources::Cluster;
@@ -13,88 +13,105 @@ use governance::{Action, Directory, Facts, Mode, Place, Policy, Scope, Template}
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-fn asking(approvals: u32) -> Quorum {
+fn quorum_of(approvals: u32) -> Quorum {
     Quorum { min_approvals: approvals, ..Quorum::default() }
 }
 
-fn with(mut policy: Policy, change: impl FnOnce(&mut Template)) -> Policy {
+fn edit_policy(mut policy: Policy, change: impl FnOnce(&mut Template)) -> Policy {
     change(&mut policy.template);
     policy
 }
 
-fn named(names: &[&str]) -> Conditions {
+fn in_environments(names: &[&str]) -> Conditions {
     Conditions { environments: names.iter().map(|name| (*name).to_owned()).collect(), ..Conditions::default() }
 }
 
 /// Returns each finding as its flaw, its policy's name and the related policy's name.
-fn found(facts: &Facts) -> Vec<(PolicyFlaw, String, Option<String>)> {
+fn finding_summaries(facts: &Facts) -> Vec<(PolicyFlaw, String, Option<String>)> {
     let all = findings(facts, noon()).into_iter();
     all.map(|finding| (finding.code, finding.policy.name, finding.other.map(|other| other.name))).collect()
 }
 
-fn alone(flaw: PolicyFlaw, name: &str) -> Vec<(PolicyFlaw, String, Option<String>)> {
+fn single_finding(flaw: PolicyFlaw, name: &str) -> Vec<(PolicyFlaw, String, Option<String>)> {
     vec![(flaw, name.to_owned(), None)]
 }
 
-fn beside(flaw: PolicyFlaw, name: &str, other: &str) -> Vec<(PolicyFlaw, String, Option<String>)> {
+fn pair_finding(flaw: PolicyFlaw, name: &str, other: &str) -> Vec<(PolicyFlaw, String, Option<String>)> {
     vec![(flaw, name.to_owned(), Some(other.to_owned()))]
 }
 
 #[test]
-fn a_policy_that_gates_and_has_no_rival_is_not_complained_of() {
-    assert_eq!(found(&governance::samples::facts()), []);
+fn sample_policy_has_no_findings() {
+    assert_eq!(finding_summaries(&governance::samples::facts()), []);
 }
 
 #[test]
-fn a_policy_whose_actions_are_never_aimed_at_its_scope_protects_nothing() {
-    let of = |scope, place, action| {
-        let one = with(policy(1, "Gate", scope, asking(1)), |t| t.actions = BTreeSet::from([action]));
-        found(&facts_with([(one, place)]))
+fn policy_whose_actions_never_target_its_scope_protects_nothing() {
+    let findings_for = |scope, place, action| {
+        let one = edit_policy(policy(1, "Gate", scope, quorum_of(1)), |t| t.actions = BTreeSet::from([action]));
+        finding_summaries(&facts_with([(one, place)]))
     };
-    let nothing = alone(PolicyFlaw::ProtectsNothing, "Gate");
-    assert_eq!(of(Scope::Cluster, Place::Cluster(EU_1), Action::ProjectDelete), nothing);
-    assert_eq!(of(Scope::Environment, Place::Environment(PRODUCTION), Action::ProjectDelete), nothing);
-    assert_eq!(of(Scope::Project, Place::Project(API), Action::BreakGlassInitiate), nothing);
-    assert_eq!(of(Scope::Project, Place::Project(API), Action::ProjectDelete), []);
-    assert_eq!(of(Scope::Cluster, Place::Cluster(EU_1), Action::ReleaseDeploy), [], "production is hosted there");
-    assert_eq!(of(Scope::Organization, Place::Organization, Action::BreakGlassInitiate), []);
+    let nothing = single_finding(PolicyFlaw::ProtectsNothing, "Gate");
+    assert_eq!(findings_for(Scope::Cluster, Place::Cluster(EU_1), Action::ProjectDelete), nothing);
+    assert_eq!(findings_for(Scope::Environment, Place::Environment(PRODUCTION), Action::ProjectDelete), nothing);
+    assert_eq!(findings_for(Scope::Project, Place::Project(API), Action::BreakGlassInitiate), nothing);
+    assert_eq!(findings_for(Scope::Project, Place::Project(API), Action::ProjectDelete), []);
+    assert_eq!(
+        findings_for(Scope::Cluster, Place::Cluster(EU_1), Action::ReleaseDeploy),
+        [],
+        "production is hosted there"
+    );
+    assert_eq!(findings_for(Scope::Organization, Place::Organization, Action::BreakGlassInitiate), []);
 }
 
 #[test]
-fn a_policy_that_no_request_can_match_where_it_is_bound_is_never_active() {
-    let elsewhere = with(policy(1, "Gate", Scope::Environment, asking(1)), |t| t.conditions = named(&["production"]));
+fn policy_that_cannot_match_at_its_binding_is_never_active() {
+    let elsewhere = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), |t| {
+        t.conditions = in_environments(&["production"])
+    });
     let facts = facts_with([(elsewhere, Place::Environment(STAGING))]);
-    assert_eq!(found(&facts), alone(PolicyFlaw::NeverActive, "Gate"));
-    let says = &findings(&facts, noon())[0].says;
-    assert_eq!(says, "No request at api / staging is for an environment named production, so it never applies there.");
+    assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::NeverActive, "Gate"));
+    let message = &findings(&facts, noon())[0].says;
+    assert_eq!(
+        message,
+        "No request at api / staging is for an environment named production, so it never applies there."
+    );
 
-    let scaling = with(policy(1, "Gate", Scope::Environment, asking(1)), |t| {
+    let scaling = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), |t| {
         t.actions = BTreeSet::from([Action::ClusterScale]);
     });
     // Any cluster can be the target for an environment without a cluster, so this policy can match.
-    assert_eq!(found(&facts_with([(scaling.clone(), Place::Environment(STAGING))])), []);
+    assert_eq!(finding_summaries(&facts_with([(scaling.clone(), Place::Environment(STAGING))])), []);
     let mut facts = facts_with([(scaling, Place::Environment(STAGING))]);
     facts.directory = Directory::new(facts.directory.projects().cloned(), facts.directory.environments().cloned(), []);
-    assert_eq!(found(&facts), alone(PolicyFlaw::NeverActive, "Gate"), "nothing to scale");
+    assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::NeverActive, "Gate"), "nothing to scale");
 }
 
 #[test]
-fn a_policy_of_the_whole_organization_can_be_there_before_what_it_protects() {
-    let gate = |name: &str| with(policy(1, "Gate", Scope::Organization, asking(1)), |t| t.conditions = named(&[name]));
+fn organization_policy_can_exist_before_the_resources_it_protects() {
+    let gate = |name: &str| {
+        edit_policy(policy(1, "Gate", Scope::Organization, quorum_of(1)), |t| t.conditions = in_environments(&[name]))
+    };
     let mut facts = facts_with([(gate("production"), Place::Organization)]);
     facts.directory = Directory::default();
-    assert_eq!(found(&facts), []);
+    assert_eq!(finding_summaries(&facts), []);
     facts.policies.policies = vec![gate("prodution")];
-    assert_eq!(found(&facts), alone(PolicyFlaw::UnknownEnvironment, "Gate"), "a typing error is still told");
+    assert_eq!(
+        finding_summaries(&facts),
+        single_finding(PolicyFlaw::UnknownEnvironment, "Gate"),
+        "a typing error is still told"
+    );
 }
 
 #[test]
-fn an_environment_name_that_nothing_has_is_told() {
-    let of = |names: &[&str]| with(policy(1, "Gate", Scope::Organization, asking(1)), |t| t.conditions = named(names));
-    let facts = facts_with([(of(&["PRODUCTION", "prod"]), Place::Organization)]);
-    assert_eq!(found(&facts), alone(PolicyFlaw::UnknownEnvironment, "Gate"));
+fn unknown_environment_name_is_reported() {
+    let policy_for = |names: &[&str]| {
+        edit_policy(policy(1, "Gate", Scope::Organization, quorum_of(1)), |t| t.conditions = in_environments(names))
+    };
+    let facts = facts_with([(policy_for(&["PRODUCTION", "prod"]), Place::Organization)]);
+    assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::UnknownEnvironment, "Gate"));
     assert!(findings(&facts, noon())[0].says.contains("named prod,"));
-    let mut aliased = facts_with([(of(&["staging", "prod/eu"]), Place::Organization)]);
+    let mut aliased = facts_with([(policy_for(&["staging", "prod/eu"]), Place::Organization)]);
     assert!(!findings(&aliased, noon())[0].advice.contains("production"));
     aliased.directory = aliased.directory.with_aliases(Place::Environment(PRODUCTION), vec!["Prod/EU".to_owned()]);
     assert_eq!(findings(&aliased, noon())[0].advice, "Did you mean production?", "conditions know no other names");
@@ -115,111 +132,122 @@ fn an_environment_name_that_nothing_has_is_told() {
     };
     let mut labelled = facts.clone();
     label(&mut labelled);
-    assert_eq!(found(&labelled), [], "a cluster can count as one");
+    assert_eq!(finding_summaries(&labelled), [], "a cluster can count as one");
 }
 
 #[test]
-fn a_policy_that_is_bound_nowhere_is_told_and_an_observed_one_is_not() {
-    let mut facts = facts_with([(policy(1, "Gate", Scope::Project, asking(1)), Place::Project(API))]);
+fn unbound_policy_is_reported_but_an_observed_policy_is_not() {
+    let mut facts = facts_with([(policy(1, "Gate", Scope::Project, quorum_of(1)), Place::Project(API))]);
     facts.policies.bindings[0].mode = Mode::Observe;
-    assert_eq!(found(&facts), []);
+    assert_eq!(finding_summaries(&facts), []);
     facts.policies.bindings.clear();
-    assert_eq!(found(&facts), alone(PolicyFlaw::Unbound, "Gate"));
+    assert_eq!(finding_summaries(&facts), single_finding(PolicyFlaw::Unbound, "Gate"));
     assert_eq!(findings(&facts, noon())[0].advice, "Choose where it applies, or archive it.");
 }
 
 #[test]
-fn twins_are_told_once_and_names_do_not_make_a_difference() {
+fn identical_policies_are_reported_once_regardless_of_their_names() {
     let facts = facts_with([
-        (policy(1, "B", Scope::Project, asking(1)), Place::Project(API)),
-        (with(policy(2, "A", Scope::Project, asking(1)), |t| t.description = "First".into()), Place::Project(API)),
+        (policy(1, "B", Scope::Project, quorum_of(1)), Place::Project(API)),
+        (
+            edit_policy(policy(2, "A", Scope::Project, quorum_of(1)), |t| t.description = "First".into()),
+            Place::Project(API),
+        ),
     ]);
-    assert_eq!(found(&facts), beside(PolicyFlaw::Twin, "B", "A"));
+    assert_eq!(finding_summaries(&facts), pair_finding(PolicyFlaw::Twin, "B", "A"));
 }
 
 #[test]
 fn a_stricter_policy_at_every_place_shadows_the_laxer_one() {
-    let lax = || policy(1, "Lax", Scope::Environment, asking(1));
-    let strict = || policy(2, "Strict", Scope::Organization, asking(2));
-    let shadowed = beside(PolicyFlaw::Shadowed, "Lax", "Strict");
+    let lax = || policy(1, "Lax", Scope::Environment, quorum_of(1));
+    let strict = || policy(2, "Strict", Scope::Organization, quorum_of(2));
+    let shadowed = pair_finding(PolicyFlaw::Shadowed, "Lax", "Strict");
     let both = |lax, strict| facts_with([(lax, Place::Environment(PRODUCTION)), (strict, Place::Organization)]);
-    assert_eq!(found(&both(lax(), strict())), shadowed);
+    assert_eq!(finding_summaries(&both(lax(), strict())), shadowed);
 
     let mut observed = both(lax(), strict());
     observed.policies.bindings[1].mode = Mode::Observe;
-    assert_eq!(found(&observed), [], "what is only observed shadows nothing");
+    assert_eq!(finding_summaries(&observed), [], "what is only observed shadows nothing");
 
-    let wants_reason = with(lax(), |t| t.conditions.require_reason = true);
-    assert_eq!(found(&both(wants_reason, strict())), [], "the stricter one does not ask for a reason");
+    let wants_reason = edit_policy(lax(), |t| t.conditions.require_reason = true);
+    assert_eq!(finding_summaries(&both(wants_reason, strict())), [], "the stricter one does not ask for a reason");
 
-    let confirmed = with(lax(), |t| t.require_step_up = true);
-    assert_eq!(found(&both(confirmed, strict())), [], "nor for a passkey or a code");
+    let confirmed = edit_policy(lax(), |t| t.require_step_up = true);
+    assert_eq!(finding_summaries(&both(confirmed, strict())), [], "nor for a passkey or a code");
 
-    let by_delegates = with(strict(), |t| t.allow_delegates = true);
-    assert_eq!(found(&both(lax(), by_delegates)), [], "the stricter one accepts delegates");
+    let by_delegates = edit_policy(strict(), |t| t.allow_delegates = true);
+    assert_eq!(finding_summaries(&both(lax(), by_delegates)), [], "the stricter one accepts delegates");
 
-    let by_night = with(strict(), |t| t.conditions.hours = Some(Hours::new(18, 9).unwrap()));
-    assert_eq!(found(&both(lax(), by_night)), [], "by day only the laxer one gates");
+    let by_night = edit_policy(strict(), |t| t.conditions.hours = Some(Hours::new(18, 9).unwrap()));
+    assert_eq!(finding_summaries(&both(lax(), by_night)), [], "by day only the laxer one gates");
 
-    let by_others = with(lax(), |t| t.approvers = Some(Approvers { users: [BO].into(), ..Approvers::default() }));
-    assert_eq!(found(&both(by_others, strict())), [], "two others may approve");
+    let by_others =
+        edit_policy(lax(), |t| t.approvers = Some(Approvers { users: [BO].into(), ..Approvers::default() }));
+    assert_eq!(finding_summaries(&both(by_others, strict())), [], "two others may approve");
 
-    let own = with(strict(), |t| t.requester_can_approve = true);
-    assert_eq!(found(&both(lax(), own)), shadowed, "of two approvers one is not the requester");
-    let own = with(policy(2, "Strict", Scope::Organization, asking(1)), |t| t.requester_can_approve = true);
-    assert_eq!(found(&both(lax(), own)), beside(PolicyFlaw::Shadowed, "Strict", "Lax").split_off(1), "nor the reverse");
+    let own = edit_policy(strict(), |t| t.requester_can_approve = true);
+    assert_eq!(finding_summaries(&both(lax(), own)), shadowed, "of two approvers one is not the requester");
+    let own = edit_policy(policy(2, "Strict", Scope::Organization, quorum_of(1)), |t| t.requester_can_approve = true);
+    assert_eq!(
+        finding_summaries(&both(lax(), own)),
+        pair_finding(PolicyFlaw::Shadowed, "Strict", "Lax").split_off(1),
+        "nor the reverse"
+    );
 }
 
 #[test]
-fn of_two_that_shadow_each_other_one_stays() {
+fn only_one_of_two_mutually_shadowing_policies_is_reported() {
     // With this roster, the default approvers and the two listed roles are the same people.
     let everyone = Approvers {
         org_roles: [governance::samples::MEMBER, governance::samples::OWNER].into(),
         ..Approvers::default()
     };
     let facts = facts_with([
-        (policy(1, "A", Scope::Project, asking(1)), Place::Project(API)),
-        (with(policy(2, "B", Scope::Project, asking(1)), |t| t.approvers = Some(everyone)), Place::Project(API)),
+        (policy(1, "A", Scope::Project, quorum_of(1)), Place::Project(API)),
+        (
+            edit_policy(policy(2, "B", Scope::Project, quorum_of(1)), |t| t.approvers = Some(everyone)),
+            Place::Project(API),
+        ),
     ]);
-    assert_eq!(found(&facts), beside(PolicyFlaw::Shadowed, "B", "A"));
+    assert_eq!(finding_summaries(&facts), pair_finding(PolicyFlaw::Shadowed, "B", "A"));
 }
 
 #[test]
-fn a_policy_is_not_shadowed_where_it_is_bound_and_the_other_one_is_not() {
-    let lax = policy(1, "Lax", Scope::Environment, asking(1));
-    let strict = policy(2, "Strict", Scope::Environment, asking(2));
+fn policy_with_a_binding_that_the_stricter_one_lacks_is_not_shadowed() {
+    let lax = policy(1, "Lax", Scope::Environment, quorum_of(1));
+    let strict = policy(2, "Strict", Scope::Environment, quorum_of(2));
     let mut facts =
         facts_with([(lax.clone(), Place::Environment(PRODUCTION)), (strict, Place::Environment(PRODUCTION))]);
-    assert_eq!(found(&facts), beside(PolicyFlaw::Shadowed, "Lax", "Strict"));
+    assert_eq!(finding_summaries(&facts), pair_finding(PolicyFlaw::Shadowed, "Lax", "Strict"));
     let also =
         governance::Binding { id: BindingId(Uuid::from_u128(777)), ..binding(9, &lax, Place::Environment(STAGING)) };
     facts.policies.bindings.push(also);
-    assert_eq!(found(&facts), []);
+    assert_eq!(finding_summaries(&facts), []);
 }
 
 /// Returns the direction of the change, and the example sentences for "weaker" and "stronger".
-fn compared(old: &Policy, new: &Policy, place: Place) -> (Change, Option<String>, Option<String>) {
+fn compare_versions(old: &Policy, new: &Policy, place: Place) -> (Change, Option<String>, Option<String>) {
     let facts = facts_with([(old.clone(), place)]);
     let found = compare(&old.template, &new.template, &[place], &facts, noon());
     (found.change(), found.weaker.map(|example| example.says), found.stronger.map(|example| example.says))
 }
 
-fn some(text: &str) -> Option<String> {
+fn some_text(text: &str) -> Option<String> {
     Some(text.to_owned())
 }
 
 #[test]
-fn an_edit_is_weaker_where_it_no_longer_applies() {
-    let old = policy(1, "Gate", Scope::Environment, asking(2));
+fn edit_that_narrows_the_conditions_is_weaker() {
+    let old = policy(1, "Gate", Scope::Environment, quorum_of(2));
     let weekdays = |t: &mut Template| {
         t.conditions.weekdays = Weekday::ALL[..5].iter().copied().collect();
         t.conditions.timezone = Some(governance::zone::Tz::Europe__Istanbul);
     };
     assert_eq!(
-        compared(&old, &with(old.clone(), weekdays), Place::Environment(PRODUCTION)),
+        compare_versions(&old, &edit_policy(old.clone(), weekdays), Place::Environment(PRODUCTION)),
         (
             Change::Weaker,
-            some(
+            some_text(
                 "Ana requests Release Deploy on api / production on Saturday at 00:00 (Europe/Istanbul): the old version needs 2 approvals, the new one doesn't apply."
             ),
             None
@@ -228,15 +256,15 @@ fn an_edit_is_weaker_where_it_no_longer_applies() {
 }
 
 #[test]
-fn an_edit_is_stronger_where_it_asks_for_more() {
-    let old = policy(1, "Gate", Scope::Environment, asking(1));
-    let new = with(old.clone(), |t| t.quorum.required_team_ids = BTreeSet::from([SRE]));
+fn edit_that_raises_the_quorum_is_stronger() {
+    let old = policy(1, "Gate", Scope::Environment, quorum_of(1));
+    let new = edit_policy(old.clone(), |t| t.quorum.required_team_ids = BTreeSet::from([SRE]));
     assert_eq!(
-        compared(&old, &new, Place::Environment(PRODUCTION)),
+        compare_versions(&old, &new, Place::Environment(PRODUCTION)),
         (
             Change::Stronger,
             None,
-            some(
+            some_text(
                 "Ana requests Release Deploy on api / production, and Cy approves: the old version allows it, the new one still needs 1 approval from SRE."
             )
         )
@@ -244,78 +272,85 @@ fn an_edit_is_stronger_where_it_asks_for_more() {
 }
 
 #[test]
-fn other_fields_can_make_up_for_each_other_and_then_nothing_changes() {
-    let of = |change: &dyn Fn(&mut Template)| with(policy(1, "Gate", Scope::Environment, asking(2)), |t| change(t));
+fn equivalent_policies_with_different_fields_compare_as_same() {
+    let edited = |change: &dyn Fn(&mut Template)| {
+        edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(2)), |t| change(t))
+    };
     let at = Place::Environment(PRODUCTION);
-    let plain = of(&|_| {});
+    let plain = edited(&|_| {});
     let same = (Change::Same, None, None);
-    assert_eq!(compared(&plain, &of(&|t| t.name = "Other".into()), at), same);
-    assert_eq!(compared(&plain, &of(&|t| t.conditions.hours = Hours::new(0, 24).ok()), at), same);
+    assert_eq!(compare_versions(&plain, &edited(&|t| t.name = "Other".into()), at), same);
+    assert_eq!(compare_versions(&plain, &edited(&|t| t.conditions.hours = Hours::new(0, 24).ok()), at), same);
     let either = |t: &mut Template| {
         t.conditions.weekdays = Weekday::ALL[..1].iter().copied().collect();
         t.conditions.hours = Hours::new(0, 24).ok();
         t.conditions.time_match = TimeMatch::Any;
     };
-    assert_eq!(compared(&plain, &of(&either), at), same);
-    assert_eq!(compared(&plain, &of(&|t| t.conditions = named(&["production"])), at), same, "at this place");
+    assert_eq!(compare_versions(&plain, &edited(&either), at), same);
+    assert_eq!(
+        compare_versions(&plain, &edited(&|t| t.conditions = in_environments(&["production"])), at),
+        same,
+        "at this place"
+    );
     // Ana is the only tech lead.
-    let lead = of(&|t| t.quorum.required_org_roles = BTreeSet::from([TECH_LEAD]));
-    let ana = of(&|t| t.quorum.required_user_ids = BTreeSet::from([ANA]));
-    assert_eq!(compared(&lead, &ana, at), same);
+    let lead = edited(&|t| t.quorum.required_org_roles = BTreeSet::from([TECH_LEAD]));
+    let ana = edited(&|t| t.quorum.required_user_ids = BTreeSet::from([ANA]));
+    assert_eq!(compare_versions(&lead, &ana, at), same);
     // Two distinct teams imply two approvals.
-    let teams = of(&|t| t.quorum.min_distinct_teams = 2);
-    let only_teams = of(&|t| t.quorum = Quorum { min_approvals: 0, min_distinct_teams: 2, ..Quorum::default() });
-    assert_eq!(compared(&teams, &only_teams, at), same);
+    let teams = edited(&|t| t.quorum.min_distinct_teams = 2);
+    let only_teams = edited(&|t| t.quorum = Quorum { min_approvals: 0, min_distinct_teams: 2, ..Quorum::default() });
+    assert_eq!(compare_versions(&teams, &only_teams, at), same);
 }
 
 #[test]
-fn a_reason_that_need_not_be_given_any_more_and_separation_of_duties_count() {
-    let old = with(policy(1, "Gate", Scope::Environment, asking(1)), |t| t.conditions.require_reason = true);
-    let new = with(old.clone(), |t| t.conditions.require_reason = false);
-    let (change, weaker, _) = compared(&old, &new, Place::Environment(PRODUCTION));
+fn dropping_the_required_reason_or_allowing_self_approval_is_weaker() {
+    let old = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), |t| t.conditions.require_reason = true);
+    let new = edit_policy(old.clone(), |t| t.conditions.require_reason = false);
+    let (change, weaker, _) = compare_versions(&old, &new, Place::Environment(PRODUCTION));
     assert_eq!(change, Change::Weaker);
     assert_eq!(
         weaker,
-        some(
+        some_text(
             "Bo requests Release Deploy on api / production without a reason, and Ana approves: the old version blocks it, the new one allows it."
         )
     );
-    let new = with(old.clone(), |t| t.requester_can_approve = true);
-    let (change, weaker, _) = compared(&old, &new, Place::Environment(PRODUCTION));
+    let new = edit_policy(old.clone(), |t| t.requester_can_approve = true);
+    let (change, weaker, _) = compare_versions(&old, &new, Place::Environment(PRODUCTION));
     assert_eq!(change, Change::Weaker);
     assert_eq!(
         weaker,
-        some(
+        some_text(
             "Ana requests Release Deploy on api / production, and Ana approves: the old version still needs 1 approval, the new one allows it."
         )
     );
 }
 
 #[test]
-fn a_policy_is_stronger_with_approvals_that_must_be_confirmed() {
-    let old = policy(1, "Gate", Scope::Environment, asking(1));
-    let new = with(old.clone(), |t| t.require_step_up = true);
-    let (change, weaker, stronger) = compared(&old, &new, Place::Environment(PRODUCTION));
+fn requiring_step_up_makes_a_policy_stronger() {
+    let old = policy(1, "Gate", Scope::Environment, quorum_of(1));
+    let new = edit_policy(old.clone(), |t| t.require_step_up = true);
+    let (change, weaker, stronger) = compare_versions(&old, &new, Place::Environment(PRODUCTION));
     assert_eq!((change, weaker), (Change::Stronger, None));
     assert_eq!(
         stronger,
-        some(
+        some_text(
             "Bo requests Release Deploy on api / production, and Ana approves without a passkey or a code: the old version allows it, the new one blocks it."
         )
     );
-    assert_eq!(compared(&new, &old, Place::Environment(PRODUCTION)).0, Change::Weaker);
+    assert_eq!(compare_versions(&new, &old, Place::Environment(PRODUCTION)).0, Change::Weaker);
 }
 
 #[test]
 fn a_policy_is_stronger_if_jobs_must_prove_who_started_them() {
-    let blocking =
-        |how| with(policy(1, "Gate", Scope::Environment, asking(1)), |t| t.conditions.unknown_trigger = Some(how));
+    let blocking = |how| {
+        edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), |t| t.conditions.unknown_trigger = Some(how))
+    };
     let (old, new) = (blocking(UnknownTrigger::Block), blocking(UnknownTrigger::BlockUnproved));
-    let (change, weaker, stronger) = compared(&old, &new, Place::Environment(PRODUCTION));
+    let (change, weaker, stronger) = compare_versions(&old, &new, Place::Environment(PRODUCTION));
     assert_eq!((change, weaker), (Change::Stronger, None));
     assert_eq!(
         stronger,
-        some(
+        some_text(
             "A job without an ID token requests Release Deploy on api / production, and Ana approves: the old version allows it, the new one blocks it."
         )
     );
@@ -323,104 +358,111 @@ fn a_policy_is_stronger_if_jobs_must_prove_who_started_them() {
 
 #[test]
 fn a_policy_that_accepts_delegates_is_weaker() {
-    let old = policy(1, "Gate", Scope::Environment, asking(1));
-    let new = with(old.clone(), |t| t.allow_delegates = true);
+    let old = policy(1, "Gate", Scope::Environment, quorum_of(1));
+    let new = edit_policy(old.clone(), |t| t.allow_delegates = true);
     let place = Place::Environment(PRODUCTION);
-    let (change, weaker, _) = compared(&old, &new, place);
+    let (change, weaker, _) = compare_versions(&old, &new, place);
     assert_eq!(change, Change::Weaker);
     assert_eq!(
         weaker,
-        some(
+        some_text(
             "Bo requests Release Deploy on api / production, and Ana approves through a delegate: the old version still needs 1 approval, the new one allows it."
         )
     );
-    assert_eq!(compared(&new, &old, place).0, Change::Stronger);
+    assert_eq!(compare_versions(&new, &old, place).0, Change::Stronger);
 }
 
 #[test]
-fn whom_a_policy_tells_of_requests_that_wait_long_makes_it_neither_weaker_nor_stronger() {
-    let old = policy(1, "Gate", Scope::Environment, asking(1));
+fn reminders_and_escalation_do_not_change_policy_strength() {
+    let old = policy(1, "Gate", Scope::Environment, quorum_of(1));
     let escalation = Some(governance::policy::Escalation { after: 24, to: governance::samples::SRE });
-    let new = with(old.clone(), |t| {
+    let new = edit_policy(old.clone(), |t| {
         t.reminders = Some(governance::policy::Reminders { remind_after: Some(4), escalation });
     });
-    assert_eq!(compared(&old, &new, Place::Environment(PRODUCTION)).0, Change::Same);
+    assert_eq!(compare_versions(&old, &new, Place::Environment(PRODUCTION)).0, Change::Same);
 }
 
 #[test]
-fn only_who_may_ask_for_the_action_counts_as_the_requester() {
+fn comparison_considers_only_requesters_with_permission_for_the_action() {
     let place = Place::Environment(PRODUCTION);
-    let asker = |approver, actions: &[Action], facts: &Facts| {
-        let old = with(policy(1, "Gate", Scope::Environment, asking(1)), |t| {
+    let example_requester = |approver, actions: &[Action], facts: &Facts| {
+        let old = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), |t| {
             t.actions = actions.iter().copied().collect();
             t.approvers = Some(Approvers { users: [approver].into(), ..Approvers::default() });
         });
-        let new = with(old.clone(), |t| t.requester_can_approve = true);
+        let new = edit_policy(old.clone(), |t| t.requester_can_approve = true);
         let found = compare(&old.template, &new.template, &[place], facts, noon());
         (found.change(), found.weaker.and_then(|example| example.requester))
     };
     let mut facts = facts_with([]);
-    assert_eq!(asker(BO, &[], &facts), (Change::Weaker, Some(BO)));
-    assert_eq!(asker(BO, &[Action::EnvironmentFreeze], &facts), (Change::Same, None), "freezing needs more");
-    assert_eq!(asker(DI, &[Action::EnvironmentFreeze], &facts), (Change::Weaker, Some(DI)));
-    assert_eq!(asker(BO, &[Action::EnvironmentFreeze, Action::ReleaseDeploy], &facts), (Change::Weaker, Some(BO)));
+    assert_eq!(example_requester(BO, &[], &facts), (Change::Weaker, Some(BO)));
+    assert_eq!(
+        example_requester(BO, &[Action::EnvironmentFreeze], &facts),
+        (Change::Same, None),
+        "freezing needs more"
+    );
+    assert_eq!(example_requester(DI, &[Action::EnvironmentFreeze], &facts), (Change::Weaker, Some(DI)));
+    assert_eq!(
+        example_requester(BO, &[Action::EnvironmentFreeze, Action::ReleaseDeploy], &facts),
+        (Change::Weaker, Some(BO))
+    );
     change_member(&mut facts, BO, |member| member.roles = [TECH_LEAD].into());
-    assert_eq!(asker(BO, &[], &facts), (Change::Same, None), "Bo may approve and may not ask");
+    assert_eq!(example_requester(BO, &[], &facts), (Change::Same, None), "Bo may approve and may not ask");
 }
 
 #[test]
-fn a_requester_who_may_ask_is_found_among_approvers_who_may_not() {
-    let old = with(policy(1, "Gate", Scope::Environment, asking(2)), |t| {
+fn comparison_finds_the_only_approver_with_permission_to_request() {
+    let old = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(2)), |t| {
         t.approvers = Some(Approvers { users: [ANA, BO, CY].into(), ..Approvers::default() });
     });
-    let new = with(old.clone(), |t| t.requester_can_approve = true);
-    for may in [ANA, BO, CY] {
+    let new = edit_policy(old.clone(), |t| t.requester_can_approve = true);
+    for permitted in [ANA, BO, CY] {
         let mut facts = facts_with([]);
-        for other in [ANA, BO, CY].into_iter().filter(|id| *id != may) {
+        for other in [ANA, BO, CY].into_iter().filter(|id| *id != permitted) {
             change_member(&mut facts, other, |member| member.roles.clear());
         }
         let found = compare(&old.template, &new.template, &[Place::Environment(PRODUCTION)], &facts, noon());
         let example = found.weaker.unwrap();
-        assert_eq!(example.requester, Some(may));
-        assert!(example.approvals.contains(&may) && example.approvals.len() == 2);
+        assert_eq!(example.requester, Some(permitted));
+        assert!(example.approvals.contains(&permitted) && example.approvals.len() == 2);
     }
 }
 
 #[test]
-fn where_no_look_is_left_nothing_is_called_the_same_or_shadowed() {
+fn exhausted_search_budget_reports_neither_same_nor_shadowed() {
     // Two distinct teams imply two approvals, but only a search can show that.
-    let of = |quorum| policy(1, "Gate", Scope::Environment, quorum);
-    let teams = of(Quorum { min_approvals: 2, min_distinct_teams: 2, ..Quorum::default() });
-    let only_teams = of(Quorum { min_approvals: 0, min_distinct_teams: 2, ..Quorum::default() });
+    let policy_for = |quorum| policy(1, "Gate", Scope::Environment, quorum);
+    let teams = policy_for(Quorum { min_approvals: 2, min_distinct_teams: 2, ..Quorum::default() });
+    let only_teams = policy_for(Quorum { min_approvals: 0, min_distinct_teams: 2, ..Quorum::default() });
     let facts = facts_with([]);
-    let change = |looks: &Looks| {
+    let change = |budget: &SearchBudget| {
         let place = Place::Environment(PRODUCTION);
-        compare_within(&teams.template, &only_teams.template, &[place], &facts, noon(), looks).change()
+        compare_within(&teams.template, &only_teams.template, &[place], &facts, noon(), budget).change()
     };
-    assert_eq!(change(&Looks::default()), Change::Same);
-    assert_eq!(change(&Looks::new(0)), Change::Undecided);
+    assert_eq!(change(&SearchBudget::default()), Change::Same);
+    assert_eq!(change(&SearchBudget::new(0)), Change::Undecided);
 
     let place = || Place::Environment(PRODUCTION);
     let facts = facts_with([
-        (policy(1, "Lax", Scope::Environment, asking(1)), place()),
-        (policy(2, "Strict", Scope::Environment, asking(2)), place()),
+        (policy(1, "Lax", Scope::Environment, quorum_of(1)), place()),
+        (policy(2, "Strict", Scope::Environment, quorum_of(2)), place()),
     ]);
-    assert_eq!(findings_within(&facts, noon(), &Looks::default()).len(), 1);
-    assert_eq!(findings_within(&facts, noon(), &Looks::new(0)), []);
+    assert_eq!(findings_within(&facts, noon(), &SearchBudget::default()).len(), 1);
+    assert_eq!(findings_within(&facts, noon(), &SearchBudget::new(0)), []);
 }
 
 #[test]
-fn other_approvers_make_an_edit_weaker_and_stronger() {
+fn replacing_the_approvers_is_both_weaker_and_stronger() {
     let by = |id| move |t: &mut Template| t.approvers = Some(Approvers { users: [id].into(), ..Approvers::default() });
-    let old = with(policy(1, "Gate", Scope::Environment, asking(1)), by(ANA));
-    let new = with(old.clone(), by(BO));
-    assert_eq!(compared(&old, &new, Place::Environment(PRODUCTION)).0, Change::Both);
+    let old = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), by(ANA));
+    let new = edit_policy(old.clone(), by(BO));
+    assert_eq!(compare_versions(&old, &new, Place::Environment(PRODUCTION)).0, Change::Both);
 }
 
 #[test]
-fn a_template_that_is_bound_nowhere_is_compared_as_if_it_were_bound_everywhere() {
-    let old = policy(1, "Gate", Scope::Project, asking(2));
-    let new = policy(1, "Gate", Scope::Project, asking(1));
+fn unbound_template_is_compared_as_if_bound_everywhere() {
+    let old = policy(1, "Gate", Scope::Project, quorum_of(2));
+    let new = policy(1, "Gate", Scope::Project, quorum_of(1));
     let mut facts = facts_with([]);
     let compared = |facts: &Facts| compare(&old.template, &new.template, &[], facts, noon()).weaker.unwrap();
     assert_eq!(compared(&facts).target_name, "api / staging");

@@ -1,11 +1,12 @@
 //! Tests of which members are notified about a request's events.
 
-use crate::cast::{
-    approvals, approve, approved_by, at, change_member, deactivate, everywhere, leave, needs, needs_with, only, opened,
+use crate::fixtures::{
+    approvals, approve, approved_by, change_member, custom_policy, deactivate, leave_team, only_approvers,
+    open_request, org_facts, policy_needing, timestamp,
 };
 use chrono::TimeDelta;
-use governance::audience::{Audience, audience, expiring, soon, why_notified};
-use governance::event::{Actor, Deed, EventKind, Happening, Notice, NotificationKind};
+use governance::audience::{Audience, audience, expiry_warning_period, expiry_warning_recipients, why_notified};
+use governance::event::{Actor, AttributedEvent, EventKind, Happening, Notice, NotificationKind};
 use governance::ids::{ClaimId, MemberId};
 use governance::payload;
 use governance::policy::Quorum;
@@ -17,236 +18,267 @@ use uuid::Uuid;
 
 type Members = BTreeSet<MemberId>;
 
-fn set(members: &[MemberId]) -> Members {
+fn member_set(members: &[MemberId]) -> Members {
     members.iter().copied().collect()
 }
 
 /// Returns the audience of an outcome, treating the actors of its events as the acting members.
-fn heard(before: Option<&Request>, outcome: &Outcome, facts: &Facts) -> Audience {
+fn audience_of(before: Option<&Request>, outcome: &Outcome, facts: &Facts) -> Audience {
     let acting = outcome.events().iter().filter_map(|event| event.actor.member_id()).collect();
     audience(before, outcome, &acting, &Members::new(), &facts.roster)
 }
 
 /// Returns the members whose approval is awaited. Panics if the outcome didn't change them.
-fn waiting(heard: &Audience) -> &Members {
-    &heard.waiting.as_ref().unwrap().on
+fn awaited_members(notified: &Audience) -> &Members {
+    &notified.waiting.as_ref().unwrap().on
 }
 
 /// Returns each notification as its kind, its event's kind and its recipients.
-fn news(heard: &Audience, outcome: &Outcome) -> Vec<(NotificationKind, EventKind, Members)> {
-    let told = heard.news.iter();
-    told.map(|news| (news.kind, outcome.events()[news.event].happening.kind(), news.to.clone())).collect()
+fn notifications(notified: &Audience, outcome: &Outcome) -> Vec<(NotificationKind, EventKind, Members)> {
+    let items = notified.news.iter();
+    items.map(|news| (news.kind, outcome.events()[news.event].happening.kind(), news.to.clone())).collect()
 }
 
-fn claimed(request: Request, facts: &Facts) -> Outcome {
+fn claim_as_requester(request: Request, facts: &Facts) -> Outcome {
     let digest = payload::digest(None);
     request.claim(facts, Actor::member(EL), ClaimId(Uuid::nil()), digest, noon()).unwrap().outcome
 }
 
 #[test]
-fn a_new_request_waits_for_everyone_who_can_finish_it_but_not_for_its_requester() {
-    let facts = everywhere([needs(1)]);
+fn new_request_waits_for_all_useful_approvers_but_not_its_requester() {
+    let facts = org_facts([policy_needing(1)]);
     let outcome = Request::open(request_input(), &facts, noon()).unwrap();
-    let heard = heard(None, &outcome, &facts);
-    assert_eq!(waiting(&heard), &set(&[ANA, BO, CY, DI]));
+    let heard = audience_of(None, &outcome, &facts);
+    assert_eq!(awaited_members(&heard), &member_set(&[ANA, BO, CY, DI]));
     assert_eq!(heard.news, []);
 }
 
 #[test]
-fn it_needs_those_for_whom_it_waits_and_nobody_whose_approval_would_change_nothing() {
-    let facts = everywhere([needs_with(2, |policy| policy.template.quorum.required_team_ids = [SRE].into())]);
+fn request_needs_exactly_the_members_it_waits_for() {
+    let facts = org_facts([custom_policy(2, |policy| policy.template.quorum.required_team_ids = [SRE].into())]);
     let after: [&[MemberId]; 4] = [&[], &[ANA], &[BO], &[CY]];
     for approvals in after {
         let request = approved_by(&facts, approvals);
-        let waits_for = request.waits_for(&facts.roster);
+        let waits_for = request.awaited_approvers(&facts.roster);
         for member in [ANA, BO, CY, DI, EL] {
-            assert_eq!(request.needs(member, &facts.roster), waits_for.contains(&member), "{member} {approvals:?}");
+            assert_eq!(
+                request.needs_member(member, &facts.roster),
+                waits_for.contains(&member),
+                "{member} {approvals:?}"
+            );
         }
     }
-    let by_sre = approved_by(&everywhere([needs(1)]), &[ANA]);
-    assert!(!by_sre.needs(BO, &facts.roster), "it is approved");
+    let by_sre = approved_by(&org_facts([policy_needing(1)]), &[ANA]);
+    assert!(!by_sre.needs_member(BO, &facts.roster), "it is approved");
 }
 
 #[test]
-fn a_requester_who_can_finish_it_has_it_waiting() {
-    let facts = everywhere([needs_with(1, |policy| policy.template.requester_can_approve = true)]);
-    assert!(opened(&facts).waits_for(&facts.roster).contains(&EL));
-    let facts = everywhere([needs_with(1, |policy| {
+fn request_waits_for_its_requester_if_they_can_self_approve() {
+    let facts = org_facts([custom_policy(1, |policy| policy.template.requester_can_approve = true)]);
+    assert!(open_request(&facts).awaited_approvers(&facts.roster).contains(&EL));
+    let facts = org_facts([custom_policy(1, |policy| {
         policy.template.requester_can_approve = true;
-        policy.template.approvers = only(&[ANA]);
+        policy.template.approvers = only_approvers(&[ANA]);
     })]);
-    assert_eq!(opened(&facts).waits_for(&facts.roster), set(&[ANA]), "it is not among the approvers");
+    assert_eq!(
+        open_request(&facts).awaited_approvers(&facts.roster),
+        member_set(&[ANA]),
+        "it is not among the approvers"
+    );
 }
 
 #[test]
-fn only_those_who_fill_an_open_place_are_told_that_it_waits() {
+fn request_waits_only_for_members_who_fill_an_open_quorum_slot() {
     // The quorum needs two teams, including SRE and a tech lead. That means Ana plus one other member.
     let facts = facts();
-    assert_eq!(opened(&facts).waits_for(&facts.roster), set(&[ANA, BO, CY, DI]));
+    assert_eq!(open_request(&facts).awaited_approvers(&facts.roster), member_set(&[ANA, BO, CY, DI]));
     let request = approved_by(&facts, &[BO]);
-    assert_eq!(request.waits_for(&facts.roster), set(&[ANA]), "Cy and Di would not finish it any more");
+    assert_eq!(request.awaited_approvers(&facts.roster), member_set(&[ANA]), "Cy and Di would not finish it any more");
 }
 
 #[test]
-fn an_approval_that_makes_others_useless_leaves_them_alone() {
+fn approval_stops_the_wait_for_redundant_approvers_without_notifying() {
     let facts = facts();
-    let before = opened(&facts);
+    let before = open_request(&facts);
     let outcome = approve(before.clone(), &facts, BO).unwrap();
-    let heard = heard(Some(&before), &outcome, &facts);
-    assert_eq!(waiting(&heard), &set(&[ANA]));
+    let heard = audience_of(Some(&before), &outcome, &facts);
+    assert_eq!(awaited_members(&heard), &member_set(&[ANA]));
     assert_eq!(heard.news, [], "it is not decided");
 }
 
 #[test]
-fn a_request_that_nobody_can_finish_waits_for_nobody() {
-    let facts = everywhere([needs(5)]);
-    assert_eq!(opened(&facts).waits_for(&facts.roster), Members::new());
+fn request_with_an_unreachable_quorum_waits_for_no_one() {
+    let facts = org_facts([policy_needing(5)]);
+    assert_eq!(open_request(&facts).awaited_approvers(&facts.roster), Members::new());
 }
 
 #[test]
-fn the_deactivated_are_told_nothing() {
-    let mut facts = everywhere([needs_with(2, |policy| policy.template.approvers = only(&[ANA, BO, CY]))]);
+fn deactivated_members_are_not_notified() {
+    let mut facts = org_facts([custom_policy(2, |policy| policy.template.approvers = only_approvers(&[ANA, BO, CY]))]);
     let before = approved_by(&facts, &[ANA]);
     deactivate(&mut facts, ANA);
     deactivate(&mut facts, EL);
-    assert_eq!(before.waits_for(&facts.roster), set(&[BO, CY]));
+    assert_eq!(before.awaited_approvers(&facts.roster), member_set(&[BO, CY]));
     let outcome = before.clone().review(&facts, BO, Verdict::Reject, "", noon()).unwrap();
-    assert_eq!(heard(Some(&before), &outcome, &facts).news, [], "its requester and its reviewer are gone");
+    assert_eq!(audience_of(Some(&before), &outcome, &facts).news, [], "its requester and its reviewer are gone");
 }
 
 #[test]
-fn the_requester_and_the_reviewers_hear_of_a_decision_and_whoever_decides_does_not() {
-    let facts = everywhere([needs_with(2, |policy| policy.template.approvers = only(&[ANA, BO, CY]))]);
+fn decision_notifies_requester_and_reviewers_but_not_the_decider() {
+    let facts = org_facts([custom_policy(2, |policy| policy.template.approvers = only_approvers(&[ANA, BO, CY]))]);
     let before = approved_by(&facts, &[ANA]);
     let outcome = approve(before.clone(), &facts, BO).unwrap();
-    let heard_of = heard(Some(&before), &outcome, &facts);
+    let notified = audience_of(Some(&before), &outcome, &facts);
     let decided = NotificationKind::Decided;
-    assert_eq!(news(&heard_of, &outcome), [(decided, EventKind::RequestApproved, set(&[ANA, EL]))]);
-    assert_eq!(waiting(&heard_of), &Members::new(), "nor does it wait for Cy");
+    assert_eq!(notifications(&notified, &outcome), [(decided, EventKind::RequestApproved, member_set(&[ANA, EL]))]);
+    assert_eq!(awaited_members(&notified), &Members::new(), "nor does it wait for Cy");
 
     let outcome = before.clone().review(&facts, BO, Verdict::Reject, "", noon()).unwrap();
-    let heard_of = heard(Some(&before), &outcome, &facts);
-    assert_eq!(news(&heard_of, &outcome), [(decided, EventKind::RequestRejected, set(&[ANA, EL]))]);
+    let notified = audience_of(Some(&before), &outcome, &facts);
+    assert_eq!(notifications(&notified, &outcome), [(decided, EventKind::RequestRejected, member_set(&[ANA, EL]))]);
 
     let outcome = before.clone().cancel(&facts, Actor::member(EL), "", noon()).unwrap();
-    let heard_of = heard(Some(&before), &outcome, &facts);
-    assert_eq!(news(&heard_of, &outcome), [(decided, EventKind::RequestCancelled, set(&[ANA]))]);
+    let notified = audience_of(Some(&before), &outcome, &facts);
+    assert_eq!(notifications(&notified, &outcome), [(decided, EventKind::RequestCancelled, member_set(&[ANA]))]);
 }
 
 #[test]
-fn the_execution_is_told_to_those_who_did_not_carry_it_out() {
-    let facts = everywhere([needs(1)]);
+fn execution_notifies_participants_other_than_the_claimant() {
+    let facts = org_facts([policy_needing(1)]);
     let before = approved_by(&facts, &[ANA]);
-    let claim = claimed(before.clone(), &facts);
-    let heard_of = heard(Some(&before), &claim, &facts);
-    assert_eq!(news(&heard_of, &claim), [(NotificationKind::Decided, EventKind::RequestClaimed, set(&[ANA]))]);
+    let claim = claim_as_requester(before.clone(), &facts);
+    let notified = audience_of(Some(&before), &claim, &facts);
+    assert_eq!(
+        notifications(&notified, &claim),
+        [(NotificationKind::Decided, EventKind::RequestClaimed, member_set(&[ANA]))]
+    );
     let (running, id) = (claim.request, ClaimId(Uuid::nil()));
     let failed = running.clone().report(&facts, Actor::member(EL), id, Err("no".into()), noon()).unwrap();
-    let heard_of = heard(Some(&running), &failed, &facts);
-    assert_eq!(news(&heard_of, &failed), [(NotificationKind::Decided, EventKind::RequestFailed, set(&[ANA]))]);
+    let notified = audience_of(Some(&running), &failed, &facts);
+    assert_eq!(
+        notifications(&notified, &failed),
+        [(NotificationKind::Decided, EventKind::RequestFailed, member_set(&[ANA]))]
+    );
 }
 
 #[test]
-fn what_follows_at_once_from_an_act_is_not_told_to_whose_act_it_was() {
-    let facts = everywhere([needs(1)]);
+fn automatic_claim_does_not_notify_the_approver_who_triggered_it() {
+    let facts = org_facts([policy_needing(1)]);
     let before = approved_by(&facts, &[ANA]);
     let claim =
         before.clone().claim(&facts, Actor::System, ClaimId(Uuid::nil()), payload::digest(None), noon()).unwrap();
     // Ana's approval completes the quorum, and Countersign runs the request immediately.
-    let heard = audience(Some(&before), &claim.outcome, &set(&[ANA]), &Members::new(), &facts.roster);
-    assert_eq!(news(&heard, &claim.outcome), [(NotificationKind::Decided, EventKind::RequestClaimed, set(&[EL]))]);
+    let notified = audience(Some(&before), &claim.outcome, &member_set(&[ANA]), &Members::new(), &facts.roster);
+    assert_eq!(
+        notifications(&notified, &claim.outcome),
+        [(NotificationKind::Decided, EventKind::RequestClaimed, member_set(&[EL]))]
+    );
 }
 
 #[test]
-fn a_deadline_that_passed_is_told_to_the_requester_and_the_reviewers() {
-    let facts = everywhere([needs_with(2, |policy| policy.template.approvers = only(&[ANA, BO, CY]))]);
+fn expiry_notifies_the_requester_and_the_reviewers() {
+    let facts = org_facts([custom_policy(2, |policy| policy.template.approvers = only_approvers(&[ANA, BO, CY]))]);
     let before = approved_by(&facts, &[ANA]);
     let outcome = before.clone().expire(&facts, noon() + TimeDelta::days(8)).unwrap();
-    let heard = heard(Some(&before), &outcome, &facts);
-    assert_eq!(news(&heard, &outcome), [(NotificationKind::Lapsed, EventKind::RequestExpired, set(&[ANA, EL]))]);
-    assert_eq!(waiting(&heard), &Members::new());
+    let heard = audience_of(Some(&before), &outcome, &facts);
+    assert_eq!(
+        notifications(&heard, &outcome),
+        [(NotificationKind::Lapsed, EventKind::RequestExpired, member_set(&[ANA, EL]))]
+    );
+    assert_eq!(awaited_members(&heard), &Members::new());
 }
 
 #[test]
-fn a_lost_approval_is_told_and_it_waits_again() {
-    let mut facts = everywhere([needs_with(1, |policy| {
+fn lost_approval_notifies_and_makes_the_request_wait_again() {
+    let mut facts = org_facts([custom_policy(1, |policy| {
         policy.template.quorum = Quorum { required_team_ids: [SRE].into(), ..approvals(1) };
     })]);
     let before = approved_by(&facts, &[BO]);
-    leave(&mut facts, BO, SRE);
-    let outcome = claimed(before.clone(), &facts);
-    let heard = heard(Some(&before), &outcome, &facts);
-    assert_eq!(news(&heard, &outcome), [(NotificationKind::Lapsed, EventKind::RequestReopened, set(&[BO]))]);
+    leave_team(&mut facts, BO, SRE);
+    let outcome = claim_as_requester(before.clone(), &facts);
+    let heard = audience_of(Some(&before), &outcome, &facts);
+    assert_eq!(
+        notifications(&heard, &outcome),
+        [(NotificationKind::Lapsed, EventKind::RequestReopened, member_set(&[BO]))]
+    );
     let waiting = heard.waiting.unwrap();
-    assert_eq!(waiting.on, set(&[ANA]));
+    assert_eq!(waiting.on, member_set(&[ANA]));
     assert!(waiting.again);
     assert_eq!(outcome.events()[waiting.event].happening.kind(), EventKind::RequestReopened);
 }
 
 #[test]
-fn what_countersign_cannot_hand_over_is_told_and_what_a_caller_cannot_claim_is_not() {
-    let facts = everywhere([needs(1)]);
+fn refused_claim_notifies_only_if_it_was_for_an_executor() {
+    let facts = org_facts([policy_needing(1)]);
     let before = approved_by(&facts, &[ANA]);
-    let other = Digest::of("other");
+    let other = Digest::compute("other");
     let id = ClaimId(Uuid::nil());
-    let refused = before.clone().claim_for(&facts, "project api (deploy.example.com)", id, other, noon()).unwrap();
-    let told = heard(Some(&before), &refused.outcome, &facts);
+    let refused =
+        before.clone().claim_for_executor(&facts, "project api (deploy.example.com)", id, other, noon()).unwrap();
+    let notified = audience_of(Some(&before), &refused.outcome, &facts);
     let decided = NotificationKind::Decided;
-    assert_eq!(news(&told, &refused.outcome), [(decided, EventKind::ClaimRefused, set(&[ANA, EL]))]);
-    let deed = Some(Deed { actor: "Countersign", happening: &refused.outcome.events()[0].happening });
+    assert_eq!(
+        notifications(&notified, &refused.outcome),
+        [(decided, EventKind::ClaimRefused, member_set(&[ANA, EL]))]
+    );
+    let deed = Some(AttributedEvent { actor: "Countersign", happening: &refused.outcome.events()[0].happening });
     let notice = Notice { kind: decided, own: true, pending: false, deed, handled: None, superseded_by: None };
-    let says = "Your request is approved, but couldn't be sent to the executor of project api (deploy.example.com): \
+    let expected = "Your request is approved, but couldn't be sent to the executor of project api (deploy.example.com): \
                 the payload isn't the one that was approved";
-    assert_eq!((notice.sentence().as_str(), notice.fate()), (says, Some("couldn't run")));
+    assert_eq!((notice.sentence().as_str(), notice.outcome_phrase()), (expected, Some("couldn't run")));
 
     let by_el = before.clone().claim(&facts, Actor::member(EL), id, other, noon()).unwrap();
-    assert_eq!(heard(Some(&before), &by_el.outcome, &facts).news, [], "El sees it");
+    assert_eq!(audience_of(Some(&before), &by_el.outcome, &facts).news, [], "El sees it");
 }
 
 #[test]
-fn a_comment_is_told_to_all_who_take_part_and_changes_nothing_about_whom_it_waits_for() {
-    let facts = everywhere([needs_with(2, |policy| policy.template.approvers = only(&[ANA, BO]))]);
+fn comment_notifies_participants_and_keeps_the_awaited_approvers() {
+    let facts = org_facts([custom_policy(2, |policy| policy.template.approvers = only_approvers(&[ANA, BO]))]);
     let before = approved_by(&facts, &[ANA]);
     let outcome = before.clone().comment(DI, "Why now?", noon()).unwrap();
-    let talked = set(&[ANA, CY, DI]);
-    let heard = audience(Some(&before), &outcome, &set(&[DI]), &talked, &facts.roster);
-    let commented = (NotificationKind::Commented, EventKind::RequestCommented, set(&[ANA, CY, EL]));
-    assert_eq!(news(&heard, &outcome), [commented]);
-    assert_eq!(heard.waiting, None);
+    let commenters = member_set(&[ANA, CY, DI]);
+    let notified = audience(Some(&before), &outcome, &member_set(&[DI]), &commenters, &facts.roster);
+    let commented = (NotificationKind::Commented, EventKind::RequestCommented, member_set(&[ANA, CY, EL]));
+    assert_eq!(notifications(&notified, &outcome), [commented]);
+    assert_eq!(notified.waiting, None);
 }
 
 #[test]
-fn a_retracted_approval_makes_it_wait_for_more() {
+fn retracted_approval_makes_the_request_wait_for_more_approvers() {
     let facts = facts();
     let before = approved_by(&facts, &[BO]);
     let outcome = before.clone().retract(BO, noon()).unwrap();
-    assert_eq!(waiting(&heard(Some(&before), &outcome, &facts)), &set(&[ANA, BO, CY, DI]));
+    assert_eq!(awaited_members(&audience_of(Some(&before), &outcome, &facts)), &member_set(&[ANA, BO, CY, DI]));
 }
 
 #[test]
-fn soon_is_a_quarter_of_the_time_and_at_most_a_day() {
+fn expiry_warning_period_is_a_quarter_of_the_ttl_and_at_most_a_day() {
     for (ttl, expected) in [(4, 1), (40, 10), (96, 24), (7 * 24, 24)] {
-        assert_eq!(soon(TimeDelta::hours(ttl)), TimeDelta::hours(expected), "{ttl} hours");
+        assert_eq!(expiry_warning_period(TimeDelta::hours(ttl)), TimeDelta::hours(expected), "{ttl} hours");
     }
 }
 
 #[test]
-fn that_it_expires_soon_is_told_to_the_requester_and_to_those_who_can_still_finish_it() {
+fn expiry_warning_goes_to_the_requester_and_the_awaited_approvers() {
     let mut facts = facts();
     let request = approved_by(&facts, &[BO]);
-    let told = |now: &str, facts: &Facts| expiring(&request, &facts.settings, &facts.roster, at(now));
+    let recipients =
+        |now: &str, facts: &Facts| expiry_warning_recipients(&request, &facts.settings, &facts.roster, timestamp(now));
     // The request is pending until noon on 14 January.
-    assert_eq!(told("2026-01-13T12:00:00Z", &facts), None, "a day is left");
-    assert_eq!(told("2026-01-13T12:00:01Z", &facts), Some(set(&[ANA, EL])));
-    assert_eq!(told("2026-01-14T12:00:00Z", &facts), None, "it is expired");
+    assert_eq!(recipients("2026-01-13T12:00:00Z", &facts), None, "a day is left");
+    assert_eq!(recipients("2026-01-13T12:00:01Z", &facts), Some(member_set(&[ANA, EL])));
+    assert_eq!(recipients("2026-01-14T12:00:00Z", &facts), None, "it is expired");
     change_member(&mut facts, EL, |el| el.active = false);
-    assert_eq!(told("2026-01-13T13:00:00Z", &facts), Some(set(&[ANA])));
+    assert_eq!(recipients("2026-01-13T13:00:00Z", &facts), Some(member_set(&[ANA])));
     let decided = approve(request.clone(), &facts, ANA).unwrap().request;
-    assert_eq!(expiring(&decided, &facts.settings, &facts.roster, at("2026-01-08T11:00:00Z")), None);
+    assert_eq!(
+        expiry_warning_recipients(&decided, &facts.settings, &facts.roster, timestamp("2026-01-08T11:00:00Z")),
+        None
+    );
 }
 
 #[test]
-fn notifications_are_told_in_sentences() {
+fn notifications_render_as_sentences() {
     use NotificationKind::{Commented, Decided, Expiring, Lapsed, Waiting};
     let approved = Happening::RequestReviewed {
         verdict: Verdict::Approve,
@@ -258,40 +290,43 @@ fn notifications_are_told_in_sentences() {
     let expired = Happening::RequestExpired { approved: true, session_over: false };
     let commented = Happening::RequestCommented { comment: "Why now?".into(), changes_requested: false };
     let retracted = Happening::ReviewRetracted;
-    let deed = |actor, happening| Some(Deed { actor, happening });
-    let says = |kind, own, pending, deed, handled| {
+    let deed = |actor, happening| Some(AttributedEvent { actor, happening });
+    let render = |kind, own, pending, deed, handled| {
         Notice { kind, own, pending, deed, handled, superseded_by: None }.sentence()
     };
     let cases = [
-        (says(Waiting, false, true, None, None), "Needs your approval: you can approve it now"),
+        (render(Waiting, false, true, None, None), "Needs your approval: you can approve it now"),
         (
-            says(Waiting, false, true, deed("Bo", &retracted), None),
+            render(Waiting, false, true, deed("Bo", &retracted), None),
             "Needs your approval again: an approval was withdrawn",
         ),
-        (says(Waiting, false, false, None, Some(deed("Bo", &approved))), "Approved by Bo. No action needed"),
-        (says(Waiting, false, false, None, Some(deed("you", &approved))), "Approved by you"),
-        (says(Waiting, false, true, None, Some(deed("Bo", &approved))), "Approved by Bo. Your approval isn't needed"),
-        (says(Waiting, false, true, None, Some(None)), "Your approval isn't needed anymore"),
-        (says(Decided, true, false, deed("Bo", &rejected), None), "Your request was rejected by Bo"),
-        (says(Decided, false, false, deed("Bo", &rejected), None), "A request you reviewed was rejected by Bo"),
-        (says(Lapsed, true, false, deed("Countersign", &expired), None), "Your request expired: it wasn't run in time"),
-        (says(Expiring, true, true, None, None), "Your request expires soon and isn't decided yet"),
-        (says(Expiring, false, true, None, None), "Expires soon and needs your approval"),
-        (says(Commented, true, true, deed("Bo", &commented), None), "Bo commented"),
+        (render(Waiting, false, false, None, Some(deed("Bo", &approved))), "Approved by Bo. No action needed"),
+        (render(Waiting, false, false, None, Some(deed("you", &approved))), "Approved by you"),
+        (render(Waiting, false, true, None, Some(deed("Bo", &approved))), "Approved by Bo. Your approval isn't needed"),
+        (render(Waiting, false, true, None, Some(None)), "Your approval isn't needed anymore"),
+        (render(Decided, true, false, deed("Bo", &rejected), None), "Your request was rejected by Bo"),
+        (render(Decided, false, false, deed("Bo", &rejected), None), "A request you reviewed was rejected by Bo"),
+        (
+            render(Lapsed, true, false, deed("Countersign", &expired), None),
+            "Your request expired: it wasn't run in time",
+        ),
+        (render(Expiring, true, true, None, None), "Your request expires soon and isn't decided yet"),
+        (render(Expiring, false, true, None, None), "Expires soon and needs your approval"),
+        (render(Commented, true, true, deed("Bo", &commented), None), "Bo commented"),
     ];
-    for (said, expected) in cases {
-        assert_eq!(said, expected);
+    for (actual, expected) in cases {
+        assert_eq!(actual, expected);
     }
     let bare = Notice { kind: Commented, own: true, pending: true, deed: None, handled: None, superseded_by: None };
     let notice = Notice { deed: deed("Bo", &commented), ..bare };
     assert_eq!(notice.text(), Some("Why now?"));
-    let no = Happening::RequestReviewed {
+    let rejection = Happening::RequestReviewed {
         verdict: Verdict::Reject,
         comment: "Not on a Friday".into(),
         on_behalf_of: None,
         confirmed: None,
     };
-    let handled = Some(deed("Bo", &no));
+    let handled = Some(deed("Bo", &rejection));
     let notice = Notice { kind: Waiting, pending: false, deed: deed("El", &commented), handled, ..bare };
     assert_eq!(
         (notice.sentence().as_str(), notice.text()),
@@ -304,7 +339,7 @@ fn notifications_are_told_in_sentences() {
 }
 
 #[test]
-fn what_became_of_a_request_is_what_the_act_that_is_told_made_of_it() {
+fn notification_describes_the_request_outcome_from_its_event() {
     use NotificationKind::{Commented, Decided, Lapsed, Waiting};
     let approve = Happening::RequestReviewed {
         verdict: Verdict::Approve,
@@ -324,9 +359,9 @@ fn what_became_of_a_request_is_what_the_act_that_is_told_made_of_it() {
     let failed = Happening::RequestFailed { detail: "exit 1".into(), executor: None, given_up: None };
     let reopened = Happening::RequestReopened { violations: Vec::new() };
     let fate = |kind, pending, happening, handled: bool| {
-        let deed = Some(Deed { actor: "Bo", happening });
+        let deed = Some(AttributedEvent { actor: "Bo", happening });
         let handled = handled.then_some(deed);
-        Notice { kind, own: false, pending, deed, handled, superseded_by: None }.fate()
+        Notice { kind, own: false, pending, deed, handled, superseded_by: None }.outcome_phrase()
     };
     for (kind, pending, happening, handled, expected) in [
         (Waiting, false, &approve, true, Some("was approved")),
@@ -345,7 +380,7 @@ fn what_became_of_a_request_is_what_the_act_that_is_told_made_of_it() {
 }
 
 #[test]
-fn a_kind_comes_back_from_its_key() {
+fn notification_kind_round_trips_through_its_key() {
     for kind in NotificationKind::ALL {
         assert_eq!(kind.key().parse(), Ok(kind));
         assert_eq!(serde_json::to_value(kind).unwrap(), kind.key());
@@ -354,13 +389,13 @@ fn a_kind_comes_back_from_its_key() {
 }
 
 #[test]
-fn each_member_is_told_in_a_line_why_they_are_notified() {
+fn notification_explains_why_the_member_received_it() {
     use NotificationKind as K;
     let facts = facts();
     let why = |request: &Request, member, kind, handled| {
         why_notified(request, member, kind, handled, &facts.roster, noon()).unwrap_or_default()
     };
-    let open = opened(&facts);
+    let open = open_request(&facts);
     assert_eq!(why(&open, BO, K::Waiting, false), "You can approve this: Production Deploy Gate needs 1 more from SRE");
     assert_eq!(
         why(&open, CY, K::Expiring, false),
@@ -380,11 +415,11 @@ fn each_member_is_told_in_a_line_why_they_are_notified() {
 }
 
 #[test]
-fn whoever_cannot_approve_hears_of_an_escalation_for_their_team() {
-    let named = |policy: &mut governance::Policy| policy.template.approvers = only(&[ANA]);
-    let facts = everywhere([needs_with(1, named)]);
+fn escalation_tells_non_approvers_that_their_team_was_notified() {
+    let named = |policy: &mut governance::Policy| policy.template.approvers = only_approvers(&[ANA]);
+    let facts = org_facts([custom_policy(1, named)]);
     let why = |member| {
-        why_notified(&opened(&facts), member, NotificationKind::Escalated, false, &facts.roster, noon()).unwrap()
+        why_notified(&open_request(&facts), member, NotificationKind::Escalated, false, &facts.roster, noon()).unwrap()
     };
     assert_eq!(why(ANA), "You can approve this: Gate needs your approval");
     assert_eq!(why(BO), "Your team is notified of requests that wait too long");

@@ -8,7 +8,7 @@ use serde_json::Value;
 const DOCS: &str = include_str!("../../../docs/audit-format.md");
 
 /// Returns the first code block in `language` that follows the text `after`.
-fn block(after: &str, language: &str) -> &'static str {
+fn code_block(after: &str, language: &str) -> &'static str {
     let (_, rest) = DOCS.split_once(after).unwrap();
     let (_, rest) = rest.split_once(&format!("```{language}\n")).unwrap();
     rest.split_once("```").unwrap().0
@@ -21,13 +21,13 @@ fn values(block: &'static str, name: &str) -> Vec<&'static str> {
 
 /// Returns the header and the lines of the first export that follows the text `after`.
 fn export(after: &str) -> (Header, impl Iterator<Item = &'static str>) {
-    let mut lines = block(after, "jsonl").lines();
+    let mut lines = code_block(after, "jsonl").lines();
     (Header::read(lines.next().unwrap().as_bytes()).unwrap(), lines)
 }
 
 #[test]
 fn the_documented_events_have_the_documented_bytes_digests_and_hashes() {
-    let vectors = block("## Test vectors", "text");
+    let vectors = code_block("## Test vectors", "text");
     let [canonical, digests, hashes] = ["canonical ", "digest ", "hash "].map(|name| values(vectors, name));
     assert_eq!((canonical.len(), digests.len(), hashes.len()), (3, 3, 3));
     let mut before = Hash::GENESIS;
@@ -42,13 +42,13 @@ fn the_documented_events_have_the_documented_bytes_digests_and_hashes() {
 }
 
 #[test]
-fn the_documented_checkpoint_is_what_the_documented_key_signs() {
-    let vectors = block("A checkpoint of the third", "text");
+fn documented_key_signs_the_documented_checkpoint() {
+    let vectors = code_block("A checkpoint of the third", "text");
     let value = |name| values(vectors, name)[0];
     let secret: Hash = value("secret ").parse().unwrap();
     let key = SigningKey::from_bytes(&secret.0);
-    let public: PublicKey = block("A checkpoint of the third", "pem").parse().unwrap();
-    assert_eq!((key.public(), public.to_string().as_str()), (public, block("A checkpoint of the third", "pem")));
+    let public: PublicKey = code_block("A checkpoint of the third", "pem").parse().unwrap();
+    assert_eq!((key.public(), public.to_string().as_str()), (public, code_block("A checkpoint of the third", "pem")));
     assert_eq!(public.id().to_string(), value("key "));
     let (header, _) = export("The export of these three");
     let Checkpoint { organization, sequence, hash, at, .. } = header.head;
@@ -59,23 +59,23 @@ fn the_documented_checkpoint_is_what_the_documented_key_signs() {
 
 #[test]
 fn the_documented_exports_are_intact() {
-    for (after, shown, erased) in [("The export of these three", 1, 0), (ERASED, 3, 2)] {
+    for (after, included, erased) in [("The export of these three", 1, 0), (ERASED_EXPORT_INTRO, 3, 2)] {
         let (header, lines) = export(after);
         let mut verifier = Verifier::new(&header, header.public_key, vec![header.head]).unwrap();
         for line in lines {
             verifier.read(line.as_bytes()).unwrap();
         }
         let intact = verifier.finish().unwrap();
-        assert_eq!((intact.shown, intact.erased, intact.omitted), (shown, erased, 2));
+        assert_eq!((intact.shown, intact.erased, intact.omitted), (included, erased, 2));
         assert_eq!((intact.checkpoints, intact.witnesses), (1, 1));
     }
 }
 
 /// The sentence in the docs that precedes the export with erased events.
-const ERASED: &str = "An export with both of her events";
+const ERASED_EXPORT_INTRO: &str = "An export with both of her events";
 
 /// Parses a version 1 event from its documented canonical form.
-fn recorded(canonical: &str) -> SealedEntry {
+fn parse_entry(canonical: &str) -> SealedEntry {
     let line = format!("{},\"hash\":\"{}\"}}", canonical.strip_suffix('}').unwrap(), Hash::GENESIS);
     let Ok(Line::Event(entry, _)) = Line::read(line.as_bytes()) else { panic!("{line}") };
     *entry
@@ -83,7 +83,7 @@ fn recorded(canonical: &str) -> SealedEntry {
 
 #[test]
 fn the_documented_event_of_version_2_has_the_documented_digest_and_hash() {
-    let vectors = block("### Version 2 and erased words", "text");
+    let vectors = code_block("### Version 2 and erased words", "text");
     let value = |name| values(vectors, name)[0];
     let words: Value = serde_json::from_str(value("words ")).unwrap();
     let mut members: Value = serde_json::from_str(value("hashed ")).unwrap();
@@ -91,36 +91,37 @@ fn the_documented_event_of_version_2_has_the_documented_digest_and_hash() {
     assert_eq!(left, [Value::from(value("w ")), Value::from(2)]);
     members["detail"] = words["detail"].clone();
     members["subject"] = words["subject"].clone();
-    let entry = SealedEntry { seal: Seal::Salted(value("salt ").parse().unwrap()), ..recorded(&members.to_string()) };
+    let entry =
+        SealedEntry { seal: Seal::Salted(value("salt ").parse().unwrap()), ..parse_entry(&members.to_string()) };
     assert_eq!(entry.digest().to_string(), value("digest "));
-    let before: Hash = values(block("## Test vectors", "text"), "hash ")[2].parse().unwrap();
+    let before: Hash = values(code_block("## Test vectors", "text"), "hash ")[2].parse().unwrap();
     assert_eq!(link(before, entry.digest()).to_string(), value("hash "));
 }
 
 #[test]
-fn the_documented_erasures_are_what_the_documented_key_signs() {
-    let secret: Hash = values(block("A checkpoint of the third", "text"), "secret ")[0].parse().unwrap();
+fn documented_key_signs_the_documented_erasures() {
+    let secret: Hash = values(code_block("A checkpoint of the third", "text"), "secret ")[0].parse().unwrap();
     let key = SigningKey::from_bytes(&secret.0);
-    let vectors = block("### Version 2 and erased words", "text");
+    let vectors = code_block("### Version 2 and erased words", "text");
     let salt = values(vectors, "salt ")[0].parse().unwrap();
-    let second = recorded(values(block("## Test vectors", "text"), "canonical ")[1]);
-    let (header, lines) = export(ERASED);
-    let mut found = 0;
+    let second = parse_entry(values(code_block("## Test vectors", "text"), "canonical ")[1]);
+    let (header, lines) = export(ERASED_EXPORT_INTRO);
+    let mut erasure_count = 0;
     for line in lines {
-        let Ok(Line::Event(shown, hash)) = Line::read(line.as_bytes()) else { continue };
-        let Seal::Erased(_) = shown.seal else { continue };
-        let before = if shown.sequence == 2 {
+        let Ok(Line::Event(documented, hash)) = Line::read(line.as_bytes()) else { continue };
+        let Seal::Erased(_) = documented.seal else { continue };
+        let before = if documented.sequence == 2 {
             second.clone()
         } else {
-            SealedEntry { subject: "member Ana Ruiz".to_owned(), seal: Seal::Salted(salt), ..(*shown).clone() }
+            SealedEntry { subject: "member Ana Ruiz".to_owned(), seal: Seal::Salted(salt), ..(*documented).clone() }
         };
-        let erased = before.erased(shown.subject.clone(), shown.detail.clone(), shown.id, &key);
-        assert_eq!(erased, *shown);
+        let erased = before.erased(documented.subject.clone(), documented.detail.clone(), documented.id, &key);
+        assert_eq!(erased, *documented);
         let mut writer = Writer::new(&header);
         writer.take();
         writer.event(&erased, hash);
         assert_eq!(String::from_utf8(writer.finish()).unwrap(), format!("{line}\n"));
-        found += 1;
+        erasure_count += 1;
     }
-    assert_eq!(found, 2);
+    assert_eq!(erasure_count, 2);
 }

@@ -5,34 +5,42 @@ use governance::samples::{API, EU_1, PRODUCTION, TO_PRODUCTION, directory};
 use governance::wire::requests::{OpenBody, PayloadBody, TargetBody};
 use governance::{Target, payload};
 
-fn target(project: Option<&str>, environment: Option<&str>, cluster: Option<&str>) -> Result<Target, FieldErrors> {
+fn resolve_target(
+    project: Option<&str>,
+    environment: Option<&str>,
+    cluster: Option<&str>,
+) -> Result<Target, FieldErrors> {
     let text = |text: Option<&str>| text.map(str::to_owned);
     TargetBody { project: text(project), environment: text(environment), cluster: text(cluster) }.resolve(&directory())
 }
 
 #[test]
-fn a_target_is_named_by_slugs_or_ids_and_an_environment_brings_its_project() {
+fn target_accepts_slugs_or_ids_and_an_environment_id_implies_its_project() {
     let (api, production) = (API.to_string(), PRODUCTION.to_string());
-    assert_eq!(target(Some("api"), Some("Production"), None), Ok(TO_PRODUCTION));
-    assert_eq!(target(Some(&api), Some(&production), Some(" ")), Ok(TO_PRODUCTION), "an empty field counts as absent");
-    assert_eq!(target(None, Some(&production), None), Ok(TO_PRODUCTION));
-    assert_eq!(target(None, None, Some("eu-1")), Ok(Target { cluster: Some(EU_1), ..Target::ORGANIZATION }));
-    assert_eq!(target(None, None, None), Ok(Target::ORGANIZATION));
+    assert_eq!(resolve_target(Some("api"), Some("Production"), None), Ok(TO_PRODUCTION));
+    assert_eq!(
+        resolve_target(Some(&api), Some(&production), Some(" ")),
+        Ok(TO_PRODUCTION),
+        "an empty field counts as absent"
+    );
+    assert_eq!(resolve_target(None, Some(&production), None), Ok(TO_PRODUCTION));
+    assert_eq!(resolve_target(None, None, Some("eu-1")), Ok(Target { cluster: Some(EU_1), ..Target::ORGANIZATION }));
+    assert_eq!(resolve_target(None, None, None), Ok(Target::ORGANIZATION));
 }
 
 #[test]
-fn each_part_of_a_target_that_does_not_exist_is_named() {
+fn each_unknown_part_of_a_target_gets_a_field_error() {
     let fields = |found: Result<Target, FieldErrors>| -> Vec<String> {
         found.unwrap_err().0.into_iter().map(|error| error.field).collect()
     };
-    let nowhere = target(Some("nope"), Some("production"), Some("nope"));
+    let nowhere = resolve_target(Some("nope"), Some("production"), Some("nope"));
     assert_eq!(
         fields(nowhere),
         ["target.project", "target.cluster"],
         "of an unknown project nobody knows the environments"
     );
-    assert_eq!(fields(target(Some("api"), Some("qa"), None)), ["target.environment"]);
-    assert_eq!(fields(target(None, Some("production"), None)), ["target.project"], "a name needs its project");
+    assert_eq!(fields(resolve_target(Some("api"), Some("qa"), None)), ["target.environment"]);
+    assert_eq!(fields(resolve_target(None, Some("production"), None)), ["target.project"], "a name needs its project");
 }
 
 #[test]
@@ -54,7 +62,7 @@ fn a_payload_is_either_json_or_a_text_of_some_media_type() {
     assert_eq!((text.media_type(), text.before().as_deref()), ("application/yaml", Some("a: 0")));
     assert_eq!(read(r#"{"text": "a: 1"}"#).unwrap().media_type(), "text/plain");
     let json = read(r#"{"json": {"b": 1.0, "a": 2}, "before": {"a": 1}}"#).unwrap();
-    assert_eq!(json.digest(), payload::Digest::of(r#"{"a":2,"b":1}"#));
+    assert_eq!(json.digest(), payload::Digest::compute(r#"{"a":2,"b":1}"#));
     let refused = [
         ("{}", "payload"),
         (r#"{"json": 1, "text": "1"}"#, "payload"),
@@ -68,7 +76,7 @@ fn a_payload_is_either_json_or_a_text_of_some_media_type() {
 }
 
 #[test]
-fn what_stood_there_before_is_not_part_of_the_digest() {
+fn before_field_is_not_part_of_the_payload_digest() {
     let text = |before: Option<&str>| PayloadBody {
         text: Some("a: 1".to_owned()),
         before: before.map(Into::into),
@@ -78,7 +86,7 @@ fn what_stood_there_before_is_not_part_of_the_digest() {
 }
 
 #[test]
-fn the_size_of_a_payload_is_that_of_what_is_sent() {
+fn payload_size_limit_applies_to_the_unformatted_payload() {
     let json = format!("[{}0]", "0,".repeat(1_100_000));
     let read = |body: &str| serde_json::from_str::<PayloadBody>(body).unwrap().check().map(|_| ());
     assert_eq!(read(&format!(r#"{{"json": {json}, "before": {json}}}"#)), Ok(()), "5.5 MB when it is indented");
@@ -89,7 +97,7 @@ fn the_size_of_a_payload_is_that_of_what_is_sent() {
 }
 
 #[test]
-fn a_payload_is_nested_64_levels_deep_at_most() {
+fn payload_can_be_nested_at_most_64_levels_deep() {
     let nested = |levels: usize, wrap: fn(serde_json::Value) -> serde_json::Value| {
         (0..levels).fold(serde_json::Value::Null, |inner, _| wrap(inner))
     };
@@ -100,10 +108,10 @@ fn a_payload_is_nested_64_levels_deep_at_most() {
             PayloadBody { json: Some(json.into()), before: before.map(Into::into), ..PayloadBody::default() }.check()
         };
         assert!(payload(nested(64, wrap), Some(nested(64, wrap))).is_ok());
-        let says = "must not be nested more than 64 levels deep";
+        let message = "must not be nested more than 64 levels deep";
         let too_deep = payload(nested(65, wrap), None).unwrap_err();
-        assert_eq!(too_deep.of("payload.json"), Some(says));
+        assert_eq!(too_deep.message_for("payload.json"), Some(message));
         let before = payload(nested(1, wrap), Some(nested(65, wrap))).unwrap_err();
-        assert_eq!(before.of("payload.json"), Some(says));
+        assert_eq!(before.message_for("payload.json"), Some(message));
     }
 }

@@ -1,8 +1,8 @@
 //! Tests of changing policies and bindings, and of re-evaluating requests under newer versions (docs/rules.md, section
 //! 12).
 
-use crate::cast::{approvals, at, bind, everywhere, needs, needs_with, opened};
-use governance::changes::Obstacle;
+use crate::fixtures::{approvals, bind, custom_policy, open_request, org_facts, policy_needing, timestamp};
+use governance::changes::ChangeError;
 use governance::event::{Actor, EventKind};
 use governance::ids::{BindingId, TemplateId};
 use governance::policy::{Change, ChangeSet, Conditions};
@@ -18,20 +18,20 @@ use uuid::Uuid;
 
 const TO_STAGING: Target = Target { project: Some(API), environment: Some(STAGING), cluster: None };
 
-fn saved(policy: &Policy, change: impl FnOnce(&mut Policy)) -> ChangeSet {
+fn save_change(policy: &Policy, change: impl FnOnce(&mut Policy)) -> ChangeSet {
     let mut next = policy.clone();
     change(&mut next);
     Change::Save { policy: policy.id, base: policy.version, template: next.template }.into()
 }
 
 /// Returns the facts after a new version of the first policy is saved.
-fn after_saving(facts: &Facts, change: impl FnOnce(&mut Policy)) -> Facts {
-    let set = saved(&facts.policies.policies[0], change);
-    Facts { policies: set.applied(facts).unwrap().policies.into(), ..facts.clone() }
+fn facts_after_save(facts: &Facts, change: impl FnOnce(&mut Policy)) -> Facts {
+    let set = save_change(&facts.policies.policies[0], change);
+    Facts { policies: set.apply(facts).unwrap().policies.into(), ..facts.clone() }
 }
 
 #[test]
-fn a_change_touches_every_environment_that_stands_where_the_policy_is_bound() {
+fn change_affects_every_environment_under_the_policy_binding() {
     let cases = [
         (Scope::Organization, Place::Organization, vec![TO_STAGING, TO_PRODUCTION]),
         (Scope::Project, Place::Project(API), vec![TO_STAGING, TO_PRODUCTION]),
@@ -45,71 +45,71 @@ fn a_change_touches_every_environment_that_stands_where_the_policy_is_bound() {
         let other = TemplateId(Uuid::from_u128(7));
         let new = BindingId(Uuid::from_u128(8));
         let changes = [
-            saved(gate, |gate| gate.template.quorum.min_approvals = 2),
+            save_change(gate, |gate| gate.template.quorum.min_approvals = 2),
             Change::Archive { policy: gate.id }.into(),
             Change::SetMode { binding, mode: Mode::Observe }.into(),
             Change::Unbind { binding }.into(),
             Change::Bind { binding: new, policy: other, version: 1, place, mode: Mode::Enforce }.into(),
         ];
         for set in changes {
-            assert_eq!(set.touches(&facts), expected.iter().copied().collect(), "{set:?}");
+            assert_eq!(set.affected_targets(&facts), expected.iter().copied().collect(), "{set:?}");
         }
     }
 }
 
 #[test]
-fn what_is_bound_nowhere_or_stays_the_same_touches_nothing() {
+fn change_to_an_unbound_policy_or_a_no_op_affects_no_targets() {
     let mut facts = facts();
     let gate = facts.policies.policies[0].clone();
-    assert_eq!(saved(&gate, |_| {}).touches(&facts), BTreeSet::new());
-    assert!(saved(&gate, |_| {}).applied(&facts).unwrap().steps.is_empty());
+    assert_eq!(save_change(&gate, |_| {}).affected_targets(&facts), BTreeSet::new());
+    assert!(save_change(&gate, |_| {}).apply(&facts).unwrap().steps.is_empty());
     facts.policies.bindings.clear();
-    assert_eq!(ChangeSet::from(Change::Archive { policy: gate.id }).touches(&facts), BTreeSet::new());
-    let create = Change::Create { policy: TemplateId(Uuid::from_u128(7)), template: needs(1).template };
-    assert_eq!(ChangeSet::from(create).touches(&facts), BTreeSet::new());
+    assert_eq!(ChangeSet::from(Change::Archive { policy: gate.id }).affected_targets(&facts), BTreeSet::new());
+    let create = Change::Create { policy: TemplateId(Uuid::from_u128(7)), template: policy_needing(1).template };
+    assert_eq!(ChangeSet::from(create).affected_targets(&facts), BTreeSet::new());
 }
 
 #[test]
-fn a_version_made_from_an_older_one_is_not_saved_over_a_newer() {
-    let facts = after_saving(&facts(), |gate| gate.template.quorum.min_approvals = 3);
-    let stale = saved(&production_gate(), |gate| gate.template.quorum.min_approvals = 1);
-    let Err(Obstacle::Conflict(says)) = stale.applied(&facts) else { panic!("expected a conflict") };
-    assert!(says.starts_with("someone else saved version 2"), "{says}");
+fn saving_from_a_stale_version_is_a_conflict() {
+    let facts = facts_after_save(&facts(), |gate| gate.template.quorum.min_approvals = 3);
+    let stale = save_change(&production_gate(), |gate| gate.template.quorum.min_approvals = 1);
+    let Err(ChangeError::Conflict(message)) = stale.apply(&facts) else { panic!("expected a conflict") };
+    assert!(message.starts_with("someone else saved version 2"), "{message}");
 }
 
 #[test]
-fn changes_are_made_together_or_not_at_all() {
+fn change_set_is_applied_atomically() {
     let facts = facts();
     let gate = facts.policies.policies[0].id;
     let binding = facts.policies.bindings[0].id;
     let set = ChangeSet { changes: vec![Change::Unbind { binding }, Change::Archive { policy: gate }] };
-    let applied = set.applied(&facts).unwrap();
+    let applied = set.apply(&facts).unwrap();
     assert_eq!((applied.policies.policies.len(), applied.policies.bindings.len()), (0, 0));
     let subjects: Vec<_> = applied.steps.iter().map(|step| step.subject.as_str()).collect();
     assert_eq!(subjects, ["policy Production Deploy Gate", "policy Production Deploy Gate"]);
     let again = ChangeSet { changes: vec![Change::Archive { policy: gate }, Change::Unbind { binding }] };
-    assert_eq!(again.applied(&facts).unwrap_err(), Obstacle::Gone("binding"));
+    assert_eq!(again.apply(&facts).unwrap_err(), ChangeError::Gone("binding"));
 }
 
 #[test]
-fn a_template_is_bound_only_at_its_scope_once_and_to_what_exists() {
+fn binding_must_match_the_scope_be_unique_and_name_an_existing_resource() {
     let facts = facts();
     let gate = facts.policies.policies[0].id;
     let bind = |place| {
         let binding = BindingId(Uuid::from_u128(9));
         let change = Change::Bind { binding, policy: gate, version: 1, place, mode: Mode::Enforce };
-        ChangeSet::from(change).applied(&facts)
+        ChangeSet::from(change).apply(&facts)
     };
-    assert!(matches!(bind(Place::Organization), Err(Obstacle::Field("organization", _))));
-    assert!(matches!(bind(Place::Environment(PRODUCTION)), Err(Obstacle::Conflict(_))));
+    assert!(matches!(bind(Place::Organization), Err(ChangeError::Field("organization", _))));
+    assert!(matches!(bind(Place::Environment(PRODUCTION)), Err(ChangeError::Conflict(_))));
     let nowhere = Place::Environment(Uuid::from_u128(77).into());
-    assert_eq!(bind(nowhere).unwrap_err(), Obstacle::Gone("environment"));
+    assert_eq!(bind(nowhere).unwrap_err(), ChangeError::Gone("environment"));
     assert!(bind(Place::Environment(STAGING)).is_ok());
 }
 
 #[test]
-fn the_request_for_a_change_is_aimed_at_the_narrowest_target_that_holds_it() {
-    let around = |targets: &[Target]| Target::around(&targets.iter().copied().collect());
+fn change_request_uses_the_narrowest_target_that_contains_all_targets() {
+    let around = |targets: &[Target]| Target::enclosing(&targets.iter().copied().collect());
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
     assert_eq!(around(&[TO_PRODUCTION]), TO_PRODUCTION);
     assert_eq!(around(&[cluster]), cluster);
@@ -119,50 +119,51 @@ fn the_request_for_a_change_is_aimed_at_the_narrowest_target_that_holds_it() {
 }
 
 #[test]
-fn a_change_says_what_it_does_and_what_stood_before() {
+fn planned_change_describes_the_edit_and_the_previous_state() {
     let facts = facts();
     let gate = &facts.policies.policies[0];
-    let set = saved(gate, |gate| gate.template.quorum.min_approvals = 1);
+    let set = save_change(gate, |gate| gate.template.quorum.min_approvals = 1);
     let planned = &set.planned(&facts, noon())[0];
     assert_eq!(planned.headline(), "Save version 2 of Production Deploy Gate");
     assert_eq!((planned.fields[0].was.as_str(), planned.fields[0].is.as_str()), ("2", "1"));
-    let Some(Change::Save { template, .. }) = set.before(&facts).map(|before| before.changes[0].clone()) else {
+    let Some(Change::Save { template, .. }) = set.with_current_versions(&facts).map(|before| before.changes[0].clone())
+    else {
         panic!("expected a `Change::Save`");
     };
     assert_eq!(template, gate.template);
     let unbind = Change::Unbind { binding: facts.policies.bindings[0].id };
     let unbind = ChangeSet::from(unbind);
     assert_eq!(unbind.planned(&facts, noon())[0].headline(), "Unbind Production Deploy Gate from api / production");
-    assert_eq!(unbind.before(&facts), None);
+    assert_eq!(unbind.with_current_versions(&facts), None);
 }
 
 #[test]
-fn a_pending_request_is_put_under_the_newer_version_and_keeps_its_reviews() {
-    let facts = everywhere([needs(3)]);
-    let request = opened(&facts).review(&facts, ANA, Verdict::Approve, "", noon()).unwrap().request;
+fn reevaluated_request_uses_the_newer_version_and_keeps_its_reviews() {
+    let facts = org_facts([policy_needing(3)]);
+    let request = open_request(&facts).review(&facts, ANA, Verdict::Approve, "", noon()).unwrap().request;
     let gate = request.matched[0].policy.id;
     assert_eq!(request.newer_version(gate, &facts), None);
-    let later = after_saving(&facts, |gate| gate.template.quorum.min_approvals = 2);
+    let later = facts_after_save(&facts, |gate| gate.template.quorum.min_approvals = 2);
     assert_eq!(request.newer_version(gate, &later), Some(2));
 
     let outcome = request.reevaluate(&later, Actor::member(DI), noon()).unwrap();
     assert_eq!(outcome.events()[0].happening.kind(), EventKind::RequestReevaluated);
-    let says = outcome.events()[0].happening.sentence();
-    assert_eq!(says, "updated the policies of the request: version 2 of Gate applies");
+    let sentence = outcome.events()[0].happening.sentence();
+    assert_eq!(sentence, "updated the policies of the request: version 2 of Gate applies");
     assert_eq!((outcome.request.matched[0].policy.version, outcome.request.reviews.len()), (2, 1));
     let done = outcome.request.review(&later, BO, Verdict::Approve, "", noon()).unwrap();
     assert_eq!(done.request.state.name(), StateName::Approved);
 }
 
 #[test]
-fn a_newer_version_that_is_satisfied_approves_and_one_that_does_not_apply_gates_no_longer() {
-    let facts = everywhere([needs(2)]);
-    let request = opened(&facts).review(&facts, ANA, Verdict::Approve, "", noon()).unwrap().request;
-    let weaker = after_saving(&facts, |gate| gate.template.quorum.min_approvals = 1);
+fn reevaluation_approves_if_the_new_version_is_satisfied_or_inapplicable() {
+    let facts = org_facts([policy_needing(2)]);
+    let request = open_request(&facts).review(&facts, ANA, Verdict::Approve, "", noon()).unwrap().request;
+    let weaker = facts_after_save(&facts, |gate| gate.template.quorum.min_approvals = 1);
     let outcome = request.clone().reevaluate(&weaker, Actor::member(DI), noon()).unwrap();
     assert_eq!(outcome.request.state.name(), StateName::Approved);
 
-    let elsewhere = after_saving(&facts, |gate| {
+    let elsewhere = facts_after_save(&facts, |gate| {
         gate.template.conditions =
             Conditions { environments: BTreeSet::from(["staging".to_owned()]), ..Conditions::default() };
     });
@@ -173,29 +174,29 @@ fn a_newer_version_that_is_satisfied_approves_and_one_that_does_not_apply_gates_
 }
 
 #[test]
-fn re_evaluation_is_refused_without_need_permission_or_reason() {
-    let facts = everywhere([needs(2)]);
-    let request = opened(&facts);
+fn reevaluation_needs_a_newer_version_permission_and_any_required_reason() {
+    let facts = org_facts([policy_needing(2)]);
+    let request = open_request(&facts);
     let by = |member| Actor::member(member);
     assert_eq!(request.clone().reevaluate(&facts, by(DI), noon()).unwrap_err(), Refusal::NothingNewer);
-    let later = after_saving(&facts, |gate| gate.template.quorum.min_approvals = 1);
+    let later = facts_after_save(&facts, |gate| gate.template.quorum.min_approvals = 1);
     let refused = request.clone().reevaluate(&later, by(EL), noon()).unwrap_err();
     assert!(matches!(refused, Refusal::MayNot(_)), "{refused:?}");
     let cancelled = request.clone().cancel(&later, by(EL), "", noon()).unwrap().request;
     assert_eq!(cancelled.reevaluate(&later, by(DI), noon()).unwrap_err(), Refusal::Closed(StateName::Cancelled));
-    let expired = request.reevaluate(&later, by(DI), at("2026-03-01T00:00:00Z")).unwrap_err();
+    let expired = request.reevaluate(&later, by(DI), timestamp("2026-03-01T00:00:00Z")).unwrap_err();
     assert_eq!(expired, Refusal::Closed(StateName::Expired));
 
-    let silent =
+    let without_reason =
         Request::open(governance::request::RequestInput { reason: String::new(), ..request_input() }, &facts, noon());
-    let wants = after_saving(&facts, |gate| gate.template.conditions.require_reason = true);
-    let refused = silent.unwrap().request.reevaluate(&wants, by(DI), noon()).unwrap_err();
+    let needs_reason = facts_after_save(&facts, |gate| gate.template.conditions.require_reason = true);
+    let refused = without_reason.unwrap().request.reevaluate(&needs_reason, by(DI), noon()).unwrap_err();
     assert!(matches!(refused, Refusal::Violations(_)), "{refused:?}");
 }
 
 #[test]
-fn a_claim_of_a_change_finds_policies_that_were_added_at_any_environment_that_it_touches() {
-    let mut facts = everywhere([needs_with(1, |gate| gate.template.name = "Wide".into())]);
+fn claim_of_a_change_detects_new_policies_at_any_affected_environment() {
+    let mut facts = org_facts([custom_policy(1, |gate| gate.template.name = "Wide".into())]);
     let touches = BTreeSet::from([TO_STAGING, TO_PRODUCTION]);
     let input = governance::request::RequestInput {
         action: governance::Action::EnvironmentPolicyUpdate,
@@ -216,7 +217,7 @@ fn a_claim_of_a_change_finds_policies_that_were_added_at_any_environment_that_it
 }
 
 #[test]
-fn a_resource_at_which_no_environment_stands_is_touched_itself() {
+fn change_affects_the_resource_itself_if_it_has_no_environments() {
     let mut facts = facts_with([
         (policy(1, "Cluster gate", Scope::Cluster, approvals(1)), Place::Cluster(EU_1)),
         (policy(2, "Project gate", Scope::Project, approvals(1)), Place::Project(API)),
@@ -225,7 +226,7 @@ fn a_resource_at_which_no_environment_stands_is_touched_itself() {
     facts.directory = Directory::new(directory.projects().cloned(), [], directory.clusters().cloned());
     let unbind = |place| {
         let binding = facts.policies.bindings.iter().find(|binding| binding.place == place).unwrap().id;
-        ChangeSet::from(Change::Unbind { binding }).touches(&facts)
+        ChangeSet::from(Change::Unbind { binding }).affected_targets(&facts)
     };
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
     assert_eq!(unbind(Place::Cluster(EU_1)), BTreeSet::from([cluster]));
@@ -234,42 +235,42 @@ fn a_resource_at_which_no_environment_stands_is_touched_itself() {
 }
 
 #[test]
-fn a_policy_is_bound_in_the_version_that_was_looked_at() {
-    let facts = after_saving(&facts(), |gate| gate.template.quorum.min_approvals = 1);
+fn binding_a_stale_policy_version_is_a_conflict() {
+    let facts = facts_after_save(&facts(), |gate| gate.template.quorum.min_approvals = 1);
     let bind = |version| {
         let policy = facts.policies.policies[0].id;
         let binding = BindingId(Uuid::from_u128(9));
         let place = Place::Environment(STAGING);
-        ChangeSet::from(Change::Bind { binding, policy, version, place, mode: Mode::Enforce }).applied(&facts)
+        ChangeSet::from(Change::Bind { binding, policy, version, place, mode: Mode::Enforce }).apply(&facts)
     };
-    let Err(Obstacle::Conflict(says)) = bind(1) else { panic!("expected a conflict") };
-    assert!(says.contains("now has version 2"), "{says}");
+    let Err(ChangeError::Conflict(message)) = bind(1) else { panic!("expected a conflict") };
+    assert!(message.contains("now has version 2"), "{message}");
     assert!(bind(2).is_ok());
 }
 
 /// Returns the directory with `change` applied to the production environment.
-fn production_as(facts: &Facts, change: impl Fn(&mut Environment)) -> Directory {
+fn with_changed_production(facts: &Facts, change: impl Fn(&mut Environment)) -> Directory {
     let mut production = facts.directory.environment(PRODUCTION).unwrap().clone();
     change(&mut production);
     facts.directory.clone().with_environment(production)
 }
 
 #[test]
-fn renaming_and_moving_take_nothing_guarded_out_of_a_policy() {
-    let by_name = needs_with(1, |gate| {
+fn rename_or_move_reports_the_policies_a_protected_environment_would_lose() {
+    let by_name = custom_policy(1, |gate| {
         gate.template.name = "By name".into();
         gate.template.conditions.environments.insert("production".into());
         gate.template.actions.insert(governance::Action::ReleaseDeploy);
     });
-    let mut facts = everywhere([by_name]);
+    let mut facts = org_facts([by_name]);
     let mut on_cluster = policy(5, "On the cluster", Scope::Cluster, approvals(1));
     on_cluster.template.actions.insert(governance::Action::ReleaseDeploy);
     bind(&mut facts, 5, &on_cluster, Place::Cluster(EU_1), Mode::Enforce);
     let lost = |facts: &Facts, after: &Directory| -> Vec<String> {
-        facts.policies.lost(&facts.directory, after).into_iter().map(|loss| loss.policy).collect()
+        facts.policies.coverage_losses(&facts.directory, after).into_iter().map(|loss| loss.policy).collect()
     };
-    let renamed = production_as(&facts, |production| production.name = "prod".into());
-    let moved = production_as(&facts, |production| production.cluster = None);
+    let renamed = with_changed_production(&facts, |production| production.name = "prod".into());
+    let moved = with_changed_production(&facts, |production| production.cluster = None);
     assert_eq!(lost(&facts, &renamed), Vec::<String>::new(), "nothing protects changes of policies");
 
     let mut guard = policy(6, "Guard", Scope::Environment, approvals(1));
@@ -281,13 +282,13 @@ fn renaming_and_moving_take_nothing_guarded_out_of_a_policy() {
 }
 
 #[test]
-fn a_guarded_policy_with_hours_and_without_a_zone_is_tied_to_the_organizations() {
+fn protected_policy_with_hours_but_no_zone_depends_on_the_org_time_zone() {
     let hours = |gate: &mut Policy| gate.template.conditions.hours = governance::policy::Hours::new(18, 9).ok();
-    let facts = everywhere([needs_with(1, hours)]);
-    assert_eq!(facts.policies.tied_to_the_zone(&facts.directory), ["Gate"]);
-    let own = everywhere([needs_with(1, |gate| {
+    let facts = org_facts([custom_policy(1, hours)]);
+    assert_eq!(facts.policies.using_organization_zone(&facts.directory), ["Gate"]);
+    let own = org_facts([custom_policy(1, |gate| {
         hours(gate);
         gate.template.conditions.timezone = Some(governance::zone::Tz::UTC);
     })]);
-    assert!(own.policies.tied_to_the_zone(&own.directory).is_empty());
+    assert!(own.policies.using_organization_zone(&own.directory).is_empty());
 }

@@ -1,6 +1,6 @@
 //! Tests of the conditions under which a policy applies (docs/rules.md, section 4).
 
-use crate::cast::{at, labelled, needs};
+use crate::fixtures::{directory_with_label, policy_needing, timestamp};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
 use governance::samples::{API, EU_1, STAGING, TO_PRODUCTION, binding};
 use governance::zone::Tz;
@@ -16,11 +16,11 @@ fn hours(start: i64, end: i64) -> Option<Hours> {
 }
 
 fn applies(conditions: &Conditions, when: &str) -> bool {
-    conditions.check(at(when), None, Tz::UTC).iter().all(|finding| finding.holds)
+    conditions.check(timestamp(when), None, Tz::UTC).iter().all(|finding| finding.holds)
 }
 
 #[test]
-fn no_conditions_always_hold() {
+fn empty_conditions_always_hold() {
     assert!(applies(&Conditions::default(), "2026-01-07T12:00:00Z"));
     assert!(Conditions::default().always());
 }
@@ -37,7 +37,7 @@ fn weekdays_without_hours_are_whole_local_days() {
 }
 
 #[test]
-fn hours_without_weekdays_are_every_day() {
+fn hours_without_weekdays_apply_every_day() {
     let morning = Conditions { hours: hours(9, 10), ..Conditions::default() };
     for day in 5..12 {
         assert!(applies(&morning, &format!("2026-01-{day:02}T09:59:59Z")), "{day}");
@@ -46,7 +46,7 @@ fn hours_without_weekdays_are_every_day() {
 }
 
 #[test]
-fn the_start_hour_is_inside_and_the_end_hour_is_outside() {
+fn start_hour_is_inclusive_and_end_hour_is_exclusive() {
     let office = Conditions { hours: hours(9, 17), ..Conditions::default() };
     let table = [("08:59:59", false), ("09:00:00", true), ("16:59:59", true), ("17:00:00", false)];
     for (time, expected) in table {
@@ -55,7 +55,7 @@ fn the_start_hour_is_inside_and_the_end_hour_is_outside() {
 }
 
 #[test]
-fn a_start_after_the_end_goes_over_midnight() {
+fn hours_wrap_past_midnight_if_the_start_is_after_the_end() {
     let night = Conditions { hours: hours(22, 6), ..Conditions::default() };
     let table = [("21:59:59", false), ("22:00:00", true), ("00:00:00", true), ("05:59:59", true), ("06:00:00", false)];
     for (time, expected) in table {
@@ -64,7 +64,7 @@ fn a_start_after_the_end_goes_over_midnight() {
 }
 
 #[test]
-fn all_needs_day_and_hours_and_any_needs_either() {
+fn time_match_all_needs_weekday_and_hours_and_any_needs_either() {
     let table = [
         // 2026-01-09 is a Friday.
         ("2026-01-09T12:00:00Z", true, true),
@@ -86,7 +86,7 @@ fn all_needs_day_and_hours_and_any_needs_either() {
 }
 
 #[test]
-fn any_concerns_the_time_alone_and_the_environment_must_hold_besides() {
+fn time_match_any_still_requires_the_environment_to_match() {
     let weekend = Conditions {
         environments: BTreeSet::from(["production".to_owned()]),
         weekdays: days(&["sat"]),
@@ -94,17 +94,18 @@ fn any_concerns_the_time_alone_and_the_environment_must_hold_besides() {
         time_match: TimeMatch::Any,
         ..Conditions::default()
     };
-    let holds = |name| weekend.check(at("2026-01-10T12:00:00Z"), name, Tz::UTC).iter().all(|finding| finding.holds);
+    let holds =
+        |name| weekend.check(timestamp("2026-01-10T12:00:00Z"), name, Tz::UTC).iter().all(|finding| finding.holds);
     assert!(holds(Some("production")));
     assert!(!holds(Some("staging")));
 }
 
 #[test]
-fn an_hour_that_the_clocks_skip_in_spring_never_comes() {
+fn hour_skipped_by_daylight_saving_never_matches() {
     // New York, 2026-03-08: 01:59:59 is followed by 03:00:00.
     let skipped = Conditions { hours: hours(2, 3), timezone: Some(Tz::America__New_York), ..Conditions::default() };
     for minute in 0..24 * 60 {
-        let when = at("2026-03-08T05:00:00Z") + chrono::TimeDelta::minutes(minute);
+        let when = timestamp("2026-03-08T05:00:00Z") + chrono::TimeDelta::minutes(minute);
         assert!(!applies(&skipped, &when.to_rfc3339()), "{when}");
     }
     let after = Conditions { hours: hours(3, 4), ..skipped };
@@ -113,7 +114,7 @@ fn an_hour_that_the_clocks_skip_in_spring_never_comes() {
 }
 
 #[test]
-fn an_hour_that_the_clocks_repeat_in_autumn_comes_twice() {
+fn hour_repeated_by_daylight_saving_matches_twice() {
     // New York, 2026-11-01: 01:00 to 02:00 starts at 05:00Z in summer time, and again at 06:00Z.
     let repeated = Conditions { hours: hours(1, 2), timezone: Some(Tz::America__New_York), ..Conditions::default() };
     let table = [("04:59:59", false), ("05:00:00", true), ("05:59:59", true), ("06:00:00", true), ("07:00:00", false)];
@@ -123,7 +124,7 @@ fn an_hour_that_the_clocks_repeat_in_autumn_comes_twice() {
 }
 
 #[test]
-fn a_day_that_a_zone_skipped_has_no_instant() {
+fn day_skipped_by_a_time_zone_never_matches() {
     // Samoa went from Thursday 29 to Saturday 31 December 2011 at 10:00Z.
     let on =
         |day: &str| Conditions { weekdays: days(&[day]), timezone: Some(Tz::Pacific__Apia), ..Conditions::default() };
@@ -135,7 +136,7 @@ fn a_day_that_a_zone_skipped_has_no_instant() {
 }
 
 #[test]
-fn zones_that_are_off_by_parts_of_an_hour_turn_at_their_own_hour() {
+fn hours_follow_local_time_in_zones_with_fractional_offsets() {
     let nine = Conditions { hours: hours(9, 10), timezone: Some(Tz::Asia__Kathmandu), ..Conditions::default() };
     // Kathmandu is at UTC+5:45.
     assert!(!applies(&nine, "2026-01-07T03:14:59Z"));
@@ -154,46 +155,46 @@ fn weekdays_are_full_names_or_three_letters_in_any_case() {
 }
 
 /// Returns 1 if a policy limited to the environment `production` matches `target`, and 0 otherwise.
-fn in_production(directory: &Directory, target: Target) -> usize {
-    let mut policy = needs(1);
+fn count_production_matches(directory: &Directory, target: Target) -> usize {
+    let mut policy = policy_needing(1);
     policy.template.conditions.environments = BTreeSet::from(["Production".to_owned()]);
     let set = PolicySet { bindings: vec![binding(1, &policy, Place::Organization)], policies: vec![policy] };
-    let when = at("2026-01-07T12:00:00Z");
+    let when = timestamp("2026-01-07T12:00:00Z");
     resolve(&set, Action::ManifestApply, &target, directory, Tz::UTC, when).matched.len()
 }
 
 #[test]
 fn a_target_without_an_environment_matches_through_its_clusters_label() {
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
-    assert_eq!(in_production(&labelled(Some("production")), cluster), 1);
-    assert_eq!(in_production(&labelled(Some("PRODUCTION")), cluster), 1);
-    assert_eq!(in_production(&labelled(Some("staging")), cluster), 0);
-    assert_eq!(in_production(&labelled(None), cluster), 0);
+    assert_eq!(count_production_matches(&directory_with_label(Some("production")), cluster), 1);
+    assert_eq!(count_production_matches(&directory_with_label(Some("PRODUCTION")), cluster), 1);
+    assert_eq!(count_production_matches(&directory_with_label(Some("staging")), cluster), 0);
+    assert_eq!(count_production_matches(&directory_with_label(None), cluster), 0);
 }
 
 #[test]
-fn the_environment_that_a_target_names_counts_rather_than_its_clusters_label() {
+fn target_environment_takes_precedence_over_its_cluster_label() {
     let staging = Target { project: Some(API), environment: Some(STAGING), cluster: Some(EU_1) };
-    assert_eq!(in_production(&labelled(Some("production")), staging), 0);
-    assert_eq!(in_production(&labelled(Some("staging")), TO_PRODUCTION), 1);
+    assert_eq!(count_production_matches(&directory_with_label(Some("production")), staging), 0);
+    assert_eq!(count_production_matches(&directory_with_label(Some("staging")), TO_PRODUCTION), 1);
 }
 
 #[test]
 fn a_target_without_environment_and_cluster_matches_no_environment() {
     let project = Target { project: Some(API), ..Target::ORGANIZATION };
-    assert_eq!(in_production(&labelled(Some("production")), project), 0);
-    assert_eq!(in_production(&labelled(Some("production")), Target::ORGANIZATION), 0);
+    assert_eq!(count_production_matches(&directory_with_label(Some("production")), project), 0);
+    assert_eq!(count_production_matches(&directory_with_label(Some("production")), Target::ORGANIZATION), 0);
 }
 
 #[test]
-fn requiring_a_reason_does_not_decide_whether_the_policy_applies() {
+fn requiring_a_reason_does_not_affect_whether_the_policy_applies() {
     let strict = Conditions { require_reason: true, ..Conditions::default() };
     assert!(strict.always());
     assert!(applies(&strict, "2026-01-07T12:00:00Z"));
 }
 
 #[test]
-fn stored_hours_are_checked_when_they_are_read_back() {
+fn hours_are_validated_when_deserialized() {
     let stored = serde_json::to_value(hours(18, 9)).unwrap();
     assert_eq!(stored, serde_json::json!({"start": 18, "end": 9}));
     assert_eq!(serde_json::from_value::<Option<Hours>>(stored).unwrap(), hours(18, 9));

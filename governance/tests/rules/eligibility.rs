@@ -1,20 +1,27 @@
 //! Tests of which members are eligible to approve (docs/rules.md, section 5).
 
-use crate::cast::{change_member, deactivate, everywhere, grant, leave, needs, needs_with, only, opened};
+use crate::fixtures::{
+    change_member, custom_policy, deactivate, grant, leave_team, only_approvers, open_request, org_facts,
+    policy_needing,
+};
 use governance::ids::MemberId;
 use governance::policy::Approvers;
-use governance::policy::approvers::{Bar, Eligibility, Ground, eligibility, eligible};
+use governance::policy::approvers::{Eligibility, EligibilityReason, IneligibilityReason, eligibility, eligible};
 use governance::samples::{ANA, BO, CY, DATA, DI, EL, MEMBER, OWNER, PLATFORM, SECURITY, SRE, TECH_LEAD, roster};
 use governance::{Facts, Permission, Policy, Roster};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-fn who(policy: &Policy, requester: Option<MemberId>, roster: &Roster) -> Vec<MemberId> {
+fn eligible_ids(policy: &Policy, requester: Option<MemberId>, roster: &Roster) -> Vec<MemberId> {
     eligible(policy, requester, roster).map(|(member, _)| member.id).collect()
 }
 
-fn named(users: &[MemberId], teams: &[governance::ids::TeamId], roles: &[governance::ids::OrgRoleId]) -> Policy {
-    needs_with(1, |policy| {
+fn policy_with_approvers(
+    users: &[MemberId],
+    teams: &[governance::ids::TeamId],
+    roles: &[governance::ids::OrgRoleId],
+) -> Policy {
+    custom_policy(1, |policy| {
         policy.template.approvers = Some(Approvers {
             users: users.iter().copied().collect(),
             teams: teams.iter().copied().collect(),
@@ -25,110 +32,119 @@ fn named(users: &[MemberId], teams: &[governance::ids::TeamId], roles: &[governa
 
 #[test]
 fn explicit_approvers_are_members_teams_and_org_roles() {
-    assert_eq!(who(&named(&[CY], &[], &[]), None, &roster()), [CY]);
-    assert_eq!(who(&named(&[], &[SRE], &[]), None, &roster()), [ANA, BO]);
-    assert_eq!(who(&named(&[], &[], &[OWNER]), None, &roster()), [DI]);
-    assert_eq!(who(&named(&[EL], &[SECURITY], &[TECH_LEAD]), None, &roster()), [ANA, DI, EL]);
-    assert!(who(&named(&[], &[DATA], &[]), None, &roster()).is_empty());
+    assert_eq!(eligible_ids(&policy_with_approvers(&[CY], &[], &[]), None, &roster()), [CY]);
+    assert_eq!(eligible_ids(&policy_with_approvers(&[], &[SRE], &[]), None, &roster()), [ANA, BO]);
+    assert_eq!(eligible_ids(&policy_with_approvers(&[], &[], &[OWNER]), None, &roster()), [DI]);
+    assert_eq!(eligible_ids(&policy_with_approvers(&[EL], &[SECURITY], &[TECH_LEAD]), None, &roster()), [ANA, DI, EL]);
+    assert!(eligible_ids(&policy_with_approvers(&[], &[DATA], &[]), None, &roster()).is_empty());
 }
 
 #[test]
-fn everyone_whom_the_quorum_names_is_eligible_besides_the_explicit_approvers() {
-    let mut policy = named(&[EL], &[], &[]);
+fn members_required_by_the_quorum_are_eligible_besides_explicit_approvers() {
+    let mut policy = policy_with_approvers(&[EL], &[], &[]);
     policy.template.quorum.required_user_ids = BTreeSet::from([CY]);
-    assert_eq!(who(&policy, None, &roster()), [CY, EL]);
+    assert_eq!(eligible_ids(&policy, None, &roster()), [CY, EL]);
     policy.template.quorum.required_team_ids = BTreeSet::from([SRE]);
-    assert_eq!(who(&policy, None, &roster()), [ANA, BO, CY, EL]);
+    assert_eq!(eligible_ids(&policy, None, &roster()), [ANA, BO, CY, EL]);
     policy.template.quorum.required_org_roles = BTreeSet::from([OWNER]);
-    assert_eq!(who(&policy, None, &roster()), [ANA, BO, CY, DI, EL]);
+    assert_eq!(eligible_ids(&policy, None, &roster()), [ANA, BO, CY, DI, EL]);
 }
 
 #[test]
-fn without_explicit_approvers_everyone_who_may_review_is_eligible() {
-    let mut facts = everywhere([]);
+fn without_explicit_approvers_the_review_permission_decides_eligibility() {
+    let mut facts = org_facts([]);
     change_member(&mut facts, CY, |member| member.roles.clear());
-    assert_eq!(who(&needs(1), None, &facts.roster), [ANA, BO, DI, EL]);
+    assert_eq!(eligible_ids(&policy_needing(1), None, &facts.roster), [ANA, BO, DI, EL]);
 }
 
 #[test]
-fn whom_the_quorum_of_an_open_policy_names_needs_no_permission_to_review() {
-    let mut facts = everywhere([]);
+fn members_required_by_the_quorum_need_no_review_permission() {
+    let mut facts = org_facts([]);
     change_member(&mut facts, CY, |member| member.roles.clear());
-    let policy = needs_with(1, |policy| policy.template.quorum.required_team_ids = BTreeSet::from([PLATFORM]));
-    assert_eq!(who(&policy, None, &facts.roster), [ANA, BO, CY, DI, EL]);
+    let policy = custom_policy(1, |policy| policy.template.quorum.required_team_ids = BTreeSet::from([PLATFORM]));
+    assert_eq!(eligible_ids(&policy, None, &facts.roster), [ANA, BO, CY, DI, EL]);
 }
 
 #[test]
 fn explicit_approvers_need_no_permission_to_review() {
-    let mut facts = everywhere([]);
+    let mut facts = org_facts([]);
     change_member(&mut facts, CY, |member| member.roles.clear());
-    assert_eq!(who(&named(&[CY], &[], &[]), None, &facts.roster), [CY]);
+    assert_eq!(eligible_ids(&policy_with_approvers(&[CY], &[], &[]), None, &facts.roster), [CY]);
 }
 
 #[test]
-fn an_empty_list_of_approvers_leaves_only_whom_the_quorum_names_and_is_never_open_to_everyone() {
-    assert!(who(&named(&[], &[], &[]), None, &roster()).is_empty());
-    let mut policy = named(&[], &[], &[]);
+fn empty_approver_list_admits_only_members_required_by_the_quorum() {
+    assert!(eligible_ids(&policy_with_approvers(&[], &[], &[]), None, &roster()).is_empty());
+    let mut policy = policy_with_approvers(&[], &[], &[]);
     policy.template.quorum.required_user_ids = BTreeSet::from([CY]);
-    assert_eq!(who(&policy, None, &roster()), [CY]);
+    assert_eq!(eligible_ids(&policy, None, &roster()), [CY]);
 }
 
 #[test]
-fn the_requester_is_never_eligible_whatever_names_them() {
-    let mut named_everywhere = named(&[ANA], &[SRE], &[TECH_LEAD]);
+fn requester_is_not_eligible_even_if_the_policy_names_them() {
+    let mut named_everywhere = policy_with_approvers(&[ANA], &[SRE], &[TECH_LEAD]);
     let quorum = &mut named_everywhere.template.quorum;
     quorum.required_user_ids = BTreeSet::from([ANA]);
     quorum.required_team_ids = BTreeSet::from([SRE]);
     quorum.required_org_roles = BTreeSet::from([TECH_LEAD]);
-    for policy in [needs(1), named_everywhere] {
-        assert_eq!(eligibility(&policy, ANA, Some(ANA), &roster()), Eligibility::NotEligible(Bar::Requester));
-        assert!(!who(&policy, Some(ANA), &roster()).contains(&ANA));
-        assert!(who(&policy, Some(EL), &roster()).contains(&ANA), "only for her own requests");
+    for policy in [policy_needing(1), named_everywhere] {
+        assert_eq!(
+            eligibility(&policy, ANA, Some(ANA), &roster()),
+            Eligibility::NotEligible(IneligibilityReason::Requester)
+        );
+        assert!(!eligible_ids(&policy, Some(ANA), &roster()).contains(&ANA));
+        assert!(eligible_ids(&policy, Some(EL), &roster()).contains(&ANA), "only for her own requests");
     }
 }
 
 #[test]
-fn an_owner_is_no_exception() {
-    assert_eq!(eligibility(&needs(1), DI, Some(DI), &roster()), Eligibility::NotEligible(Bar::Requester));
-}
-
-#[test]
-fn the_requester_may_approve_where_the_policy_says_so_and_still_has_to_be_eligible() {
-    let open = needs_with(1, |policy| policy.template.requester_can_approve = true);
-    assert_eq!(eligibility(&open, EL, Some(EL), &roster()), Eligibility::Eligible(Ground::Open));
-    let other = needs_with(1, |policy| {
-        policy.template.requester_can_approve = true;
-        policy.template.approvers = only(&[ANA]);
-    });
-    assert_eq!(eligibility(&other, EL, Some(EL), &roster()), Eligibility::NotEligible(Bar::NotNamed));
-}
-
-#[test]
-fn whoever_is_inactive_or_unknown_is_not_eligible() {
-    let mut facts = everywhere([]);
-    deactivate(&mut facts, ANA);
-    for policy in [needs(1), named(&[ANA], &[SRE], &[TECH_LEAD])] {
-        assert_eq!(eligibility(&policy, ANA, None, &facts.roster), Eligibility::NotEligible(Bar::Inactive));
-    }
-    let stranger = MemberId(Uuid::from_u128(999));
+fn owner_cannot_approve_their_own_request() {
     assert_eq!(
-        eligibility(&named(&[stranger], &[], &[]), stranger, None, &roster()),
-        Eligibility::NotEligible(Bar::Inactive)
+        eligibility(&policy_needing(1), DI, Some(DI), &roster()),
+        Eligibility::NotEligible(IneligibilityReason::Requester)
     );
 }
 
 #[test]
-fn whoever_left_the_team_or_lost_the_role_is_not_eligible_any_more() {
-    let mut facts = everywhere([]);
-    leave(&mut facts, BO, SRE);
-    change_member(&mut facts, ANA, |member| assert!(member.roles.remove(&TECH_LEAD)));
-    assert_eq!(who(&named(&[], &[SRE], &[]), None, &facts.roster), [ANA]);
-    assert!(who(&named(&[], &[], &[TECH_LEAD]), None, &facts.roster).is_empty());
+fn self_approval_needs_the_policy_flag_and_eligibility() {
+    let open = custom_policy(1, |policy| policy.template.requester_can_approve = true);
+    assert_eq!(eligibility(&open, EL, Some(EL), &roster()), Eligibility::Eligible(EligibilityReason::Open));
+    let other = custom_policy(1, |policy| {
+        policy.template.requester_can_approve = true;
+        policy.template.approvers = only_approvers(&[ANA]);
+    });
+    assert_eq!(eligibility(&other, EL, Some(EL), &roster()), Eligibility::NotEligible(IneligibilityReason::NotNamed));
 }
 
 #[test]
-fn a_role_that_lost_the_permission_to_review_opens_no_policy() {
-    let mut facts = everywhere([]);
+fn inactive_or_unknown_member_is_not_eligible() {
+    let mut facts = org_facts([]);
+    deactivate(&mut facts, ANA);
+    for policy in [policy_needing(1), policy_with_approvers(&[ANA], &[SRE], &[TECH_LEAD])] {
+        assert_eq!(
+            eligibility(&policy, ANA, None, &facts.roster),
+            Eligibility::NotEligible(IneligibilityReason::Inactive)
+        );
+    }
+    let stranger = MemberId(Uuid::from_u128(999));
+    assert_eq!(
+        eligibility(&policy_with_approvers(&[stranger], &[], &[]), stranger, None, &roster()),
+        Eligibility::NotEligible(IneligibilityReason::Inactive)
+    );
+}
+
+#[test]
+fn leaving_the_team_or_losing_the_role_ends_eligibility() {
+    let mut facts = org_facts([]);
+    leave_team(&mut facts, BO, SRE);
+    change_member(&mut facts, ANA, |member| assert!(member.roles.remove(&TECH_LEAD)));
+    assert_eq!(eligible_ids(&policy_with_approvers(&[], &[SRE], &[]), None, &facts.roster), [ANA]);
+    assert!(eligible_ids(&policy_with_approvers(&[], &[], &[TECH_LEAD]), None, &facts.roster).is_empty());
+}
+
+#[test]
+fn removing_the_review_permission_from_a_role_ends_default_eligibility() {
+    let mut facts = org_facts([]);
     let roles: Vec<_> = facts
         .roster
         .roles()
@@ -142,37 +158,40 @@ fn a_role_that_lost_the_permission_to_review_opens_no_policy() {
         .collect();
     facts.roster =
         Roster::new(facts.roster.members().cloned().collect::<Vec<_>>(), facts.roster.teams().cloned(), roles);
-    assert_eq!(who(&needs(1), None, &facts.roster), [DI]);
-    assert_eq!(eligibility(&needs(1), ANA, None, &facts.roster), Eligibility::NotEligible(Bar::MayNotReview));
+    assert_eq!(eligible_ids(&policy_needing(1), None, &facts.roster), [DI]);
+    assert_eq!(
+        eligibility(&policy_needing(1), ANA, None, &facts.roster),
+        Eligibility::NotEligible(IneligibilityReason::MayNotReview)
+    );
     grant(&mut facts, &[ANA], &[Permission::RequestsReview]);
-    assert_eq!(who(&needs(1), None, &facts.roster), [ANA, DI]);
+    assert_eq!(eligible_ids(&policy_needing(1), None, &facts.roster), [ANA, DI]);
 }
 
 #[test]
-fn the_ground_of_somebodys_eligibility_is_told() {
+fn eligibility_states_its_reason() {
     let ground = |policy: &Policy, member| match eligibility(policy, member, None, &roster()) {
-        Eligibility::Eligible(ground) => ground.says(&roster()),
+        Eligibility::Eligible(ground) => ground.describe(&roster()),
         Eligibility::NotEligible(bar) => panic!("{bar:?}"),
     };
-    let policy = named(&[CY], &[SRE], &[OWNER]);
+    let policy = policy_with_approvers(&[CY], &[SRE], &[OWNER]);
     assert_eq!(ground(&policy, CY), "named by the policy");
     assert_eq!(ground(&policy, BO), "member of SRE");
     assert_eq!(ground(&policy, DI), "has the role owner");
-    assert_eq!(ground(&needs(1), EL), "can review requests");
+    assert_eq!(ground(&policy_needing(1), EL), "can review requests");
 }
 
 #[test]
-fn on_a_request_one_policy_is_enough_and_the_bar_says_the_most_that_is_known() {
-    let mine = needs_with(1, |policy| policy.template.approvers = only(&[ANA]));
-    let facts: Facts = everywhere([
-        mine,
-        governance::samples::policy(2, "Open", governance::Scope::Organization, crate::cast::approvals(1)),
+fn one_policy_makes_a_member_eligible_and_refusals_give_a_specific_reason() {
+    let ana_only = custom_policy(1, |policy| policy.template.approvers = only_approvers(&[ANA]));
+    let facts: Facts = org_facts([
+        ana_only,
+        governance::samples::policy(2, "Open", governance::Scope::Organization, crate::fixtures::approvals(1)),
     ]);
-    let request = opened(&facts);
+    let request = open_request(&facts);
     assert_eq!(request.eligibility(ANA, &facts.roster), Ok(()));
     assert_eq!(request.eligibility(BO, &facts.roster), Ok(()), "through the open policy");
-    assert_eq!(request.eligibility(EL, &facts.roster), Err(Bar::Requester));
+    assert_eq!(request.eligibility(EL, &facts.roster), Err(IneligibilityReason::Requester));
     let mut later = facts;
     deactivate(&mut later, BO);
-    assert_eq!(request.eligibility(BO, &later.roster), Err(Bar::Inactive));
+    assert_eq!(request.eligibility(BO, &later.roster), Err(IneligibilityReason::Inactive));
 }

@@ -18,13 +18,13 @@ fn bo() -> Person {
 }
 
 /// Erases `person` from an event by Bo. Returns the new subject and detail, or `None` if nothing changed.
-fn left(person: &Person, subject: &str, detail: Value) -> Option<(String, Value)> {
+fn erase_event(person: &Person, subject: &str, detail: Value) -> Option<(String, Value)> {
     person.erase(subject, &detail, Some(BO))
 }
 
 #[test]
-fn subjects_no_longer_name_them() {
-    let left = |subject| left(&bo(), subject, Value::Null).map(|(subject, _)| subject);
+fn name_is_erased_from_event_subjects() {
+    let left = |subject| erase_event(&bo(), subject, Value::Null).map(|(subject, _)| subject);
     for (subject, expected) in [
         ("member Bo", "member Erased person 17"),
         ("invitation for bo@example.com", "invitation for Erased person 17"),
@@ -41,7 +41,7 @@ fn subjects_no_longer_name_them() {
 }
 
 #[test]
-fn what_countersign_wrote_no_longer_names_them_and_others_stay() {
+fn name_is_erased_from_generated_text_and_other_names_are_kept() {
     let detail = json!({
         "change": "added Bo to SRE; added Bo Diaz to SRE; added Bob and Bo",
         "members": [{ "id": BO, "name": "Bo" }, { "id": ANA, "name": "Bo" }],
@@ -52,39 +52,39 @@ fn what_countersign_wrote_no_longer_names_them_and_others_stay() {
         "members": [{ "id": BO, "name": "Erased person 17" }, { "id": ANA, "name": "Bo" }],
         "count": 2,
     });
-    assert_eq!(left(&bo(), "team SRE", detail), Some(("team SRE".to_owned(), expected)));
+    assert_eq!(erase_event(&bo(), "team SRE", detail), Some(("team SRE".to_owned(), expected)));
 }
 
 #[test]
-fn no_name_hides_a_change_of_settings() {
+fn crafted_name_cannot_hide_a_settings_change() {
     let change = "decided to keep payloads for 1 month instead of forever";
     let person = Person { names: vec![change.to_owned()], ..bo() };
     for subject in ["organization Acme", "org role Admin", "single sign-on"] {
-        assert_eq!(left(&person, subject, json!({ "change": change })), None, "{subject}");
+        assert_eq!(erase_event(&person, subject, json!({ "change": change })), None, "{subject}");
     }
 }
 
 #[test]
-fn why_a_session_ended_no_longer_names_them() {
-    let left = |because: &str| left(&bo(), "break-glass session of Ana", json!({ "because": because }));
-    let says = |because: &str| Some(("break-glass session of Ana".to_owned(), json!({ "because": because })));
-    assert_eq!(left("Bo was deactivated"), says("Erased person 17 was deactivated"));
+fn name_is_erased_from_generated_reasons_for_ending_a_session() {
+    let left = |because: &str| erase_event(&bo(), "break-glass session of Ana", json!({ "because": because }));
+    let expected = |because: &str| Some(("break-glass session of Ana".to_owned(), json!({ "because": because })));
+    assert_eq!(left("Bo was deactivated"), expected("Erased person 17 was deactivated"));
     assert_eq!(left("Bo was right: the disk is full"), None, "somebody wrote it");
 }
 
 #[test]
-fn what_they_wrote_goes_only_if_that_is_wanted_and_what_others_wrote_never() {
+fn own_comments_are_erased_only_on_request_and_those_of_others_never() {
     let review = || json!({ "verdict": "approve", "comment": "Bo was here" });
-    assert_eq!(left(&bo(), "#1", review()), None);
+    assert_eq!(erase_event(&bo(), "#1", review()), None);
     let all = Person { texts: true, ..bo() };
     let erased = json!({ "verdict": "approve", "comment": "Erased" });
-    assert_eq!(left(&all, "#1", review()), Some(("#1".to_owned(), erased)));
+    assert_eq!(erase_event(&all, "#1", review()), Some(("#1".to_owned(), erased)));
     assert_eq!(all.erase("#1", &review(), Some(ANA)), None);
-    assert_eq!(left(&all, "#1", json!({ "verdict": "approve", "comment": "" })), None, "nothing was written");
+    assert_eq!(erase_event(&all, "#1", json!({ "verdict": "approve", "comment": "" })), None, "nothing was written");
 }
 
 #[test]
-fn delegations_keep_their_days_and_name_only_the_other_person() {
+fn erased_delegation_keeps_its_dates_and_the_other_person() {
     let delegation = |delegator: Value, delegate: Value, note: &str| {
         let days = json!({ "delegator": delegator, "delegate": delegate, "firstDay": "2026-01-07", "note": note });
         json!({ "delegation": days })
@@ -101,13 +101,13 @@ fn delegations_keep_their_days_and_name_only_the_other_person() {
     ];
     for (texts, by, recorded, expected) in table {
         let person = Person { texts, ..bo() };
-        let left = person.erase("#1", &recorded, Some(by)).map(|(_, detail)| detail);
-        assert_eq!(left, Some(expected), "{recorded}");
+        let actual = person.erase("#1", &recorded, Some(by)).map(|(_, detail)| detail);
+        assert_eq!(actual, Some(expected), "{recorded}");
     }
 }
 
 #[test]
-fn jobs_no_longer_name_who_started_them() {
+fn job_starter_is_erased_from_opening_events() {
     let opened = |by: Value| json!({ "gate": "pending", "reason": "Fix checkout", "triggeredBy": by });
     let unknown = |name: &str| json!({ "name": name });
     let alias = || unknown("Erased person 17");
@@ -119,8 +119,8 @@ fn jobs_no_longer_name_who_started_them() {
         (unknown("gitlab:octocat"), None),
         (json!({ "id": ANA, "name": "octocat" }), None),
     ] {
-        let left = bo().erase("#1", &opened(started_by), None).map(|(_, detail)| detail);
-        assert_eq!(left, expected.map(opened));
+        let actual = bo().erase("#1", &opened(started_by), None).map(|(_, detail)| detail);
+        assert_eq!(actual, expected.map(opened));
     }
     // The reason belongs to the member who started the job, not to the API token's owner.
     let all = Person { texts: true, ..bo() };
@@ -131,60 +131,60 @@ fn jobs_no_longer_name_who_started_them() {
 }
 
 #[test]
-fn names_where_pipelines_run_are_learned_from_their_own_changes_and_erased_there() {
+fn ci_account_names_are_learned_and_erased_only_in_own_changes() {
     let change = "set their name at GitLab to bo.b; set their name at GitHub to hubot";
     let mut person = bo();
-    person.learn_own(change);
-    person.learn_own("removed their name at GitHub");
-    person.learn_own("renamed Bo to Robert");
+    person.collect_former_identities(change);
+    person.collect_former_identities("removed their name at GitHub");
+    person.collect_former_identities("renamed Bo to Robert");
     assert_eq!(person.accounts.iter().collect::<Vec<_>>(), ["github:hubot", "github:octocat", "gitlab:bo.b"]);
     let detail = || json!({ "change": change });
     let erased = "set their name at GitLab to Erased person 17; set their name at GitHub to Erased person 17";
-    assert_eq!(left(&person, "#1", detail()).unwrap().1["change"], erased);
+    assert_eq!(erase_event(&person, "#1", detail()).unwrap().1["change"], erased);
     assert_eq!(person.erase("#1", &detail(), Some(ANA)), None, "someone else has this name now");
 }
 
 #[test]
-fn addresses_that_they_had_before_are_learned_from_their_own_changes() {
+fn former_email_addresses_are_learned_from_own_changes() {
     let changes = [
         "changed the email address from b.diaz@example.com to bo@example.com",
         "changed the email address from cy@example.com to bob@example.com",
         "changed the email address from bo@old.example to b.diaz@example.com",
     ];
     let mut person = bo();
-    changes.iter().for_each(|change| person.learn_own(change));
+    changes.iter().for_each(|change| person.collect_former_identities(change));
     assert_eq!(person.emails, ["bo@example.com", "b.diaz@example.com", "bo@old.example"]);
     let expected = "changed the email address from Erased person 17 to Erased person 17";
-    assert_eq!(left(&person, "member Bo", json!({ "change": changes[2] })).unwrap().1["change"], expected);
+    assert_eq!(erase_event(&person, "member Bo", json!({ "change": changes[2] })).unwrap().1["change"], expected);
     assert_eq!(
-        left(&person, "invitation for bo@old.example", Value::Null).unwrap().0,
+        erase_event(&person, "invitation for bo@old.example", Value::Null).unwrap().0,
         "invitation for Erased person 17"
     );
 }
 
 #[test]
-fn events_about_them_no_longer_name_them_or_their_second_factors() {
+fn name_and_second_factor_names_are_erased_from_member_events() {
     for detail in [json!({ "name": "Bo" }), json!({ "factor": "passkey", "name": "Mum's phone" })] {
-        let left = |subject: &str| bo().erase(subject, &detail, Some(ANA));
-        let (subject, erased) = left("member Bo").unwrap();
+        let erase_from = |subject: &str| bo().erase(subject, &detail, Some(ANA));
+        let (subject, erased) = erase_from("member Bo").unwrap();
         assert_eq!((subject.as_str(), &erased["name"]), ("member Erased person 17", &json!("Erased person 17")));
-        assert_eq!(left("member Ana"), None);
+        assert_eq!(erase_from("member Ana"), None);
     }
 }
 
 #[test]
-fn names_that_they_had_before_are_learned_from_the_newest_to_the_oldest() {
+fn former_names_are_learned_from_newest_to_oldest() {
     let mut person = bo();
     for change in ["renamed Ana to Cy", "renamed Robert Berg to Bo; added Bo to SRE", "renamed R. Berg to Robert Berg"]
     {
-        person.learn(change);
+        person.collect_former_name(change);
     }
     assert_eq!(person.names, ["Bo", "Robert Berg", "R. Berg"]);
-    assert_eq!(person.line("gave R. Berg the role admin"), "gave Erased person 17 the role admin");
+    assert_eq!(person.redact_names("gave R. Berg the role admin"), "gave Erased person 17 the role admin");
 }
 
 #[test]
-fn an_erased_person_has_an_address_at_which_nothing_arrives() {
-    assert_eq!(bo().address(), "erased-17@erased.invalid");
-    assert!(is_erased(&bo().address()) && !is_erased("bo@example.com"));
+fn erased_person_gets_an_undeliverable_email_address() {
+    assert_eq!(bo().alias_email(), "erased-17@erased.invalid");
+    assert!(is_erased(&bo().alias_email()) && !is_erased("bo@example.com"));
 }

@@ -1,9 +1,11 @@
 //! Tests of executors and the execution state machine: retries, callbacks and time limits.
 
-use crate::cast::{approved_by, everywhere, freeze, needs};
+use crate::fixtures::{approved_by, freeze, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::event::Happening;
-use governance::execution::{Answered, CalledBack, Course, ExecutionState as S, Report, Spent};
+use governance::execution::{
+    ExecutionClosed, ExecutionProgress, ExecutionState as S, Report, ReportEffect, SendAttemptResult,
+};
 use governance::ids::ClaimId;
 use governance::policy::Scope;
 use governance::samples::{ANA, API, EU_1, PRODUCTION, directory, noon};
@@ -19,114 +21,132 @@ fn minutes(minutes: i64) -> TimeDelta {
 }
 
 /// Returns an execution that was claimed at noon, with a limit of 20 minutes.
-fn sent() -> Course {
-    Course::waiting(minutes(20)).claimed(noon())
+fn claimed_execution() -> ExecutionProgress {
+    ExecutionProgress::waiting(minutes(20)).claimed(noon())
 }
 
 /// Applies an HTTP status to the first attempt. A retry would be due in five seconds.
-fn answer(status: Option<u16>) -> Answered {
-    sent().answered(status, 1, noon(), soon())
+fn first_attempt_result(status: Option<u16>) -> SendAttemptResult {
+    claimed_execution().on_response(status, 1, noon(), retry_time())
 }
 
-fn soon() -> Timestamp {
+fn retry_time() -> Timestamp {
     noon() + TimeDelta::seconds(5)
 }
 
-fn running() -> Course {
-    match sent().called_back(Report::Running, noon() + minutes(5)).unwrap() {
-        CalledBack::Running(course) => course,
-        CalledBack::Ended(_) => panic!("expected a running execution"),
+fn running_execution() -> ExecutionProgress {
+    match claimed_execution().on_report(Report::Running, noon() + minutes(5)).unwrap() {
+        ReportEffect::Running(course) => course,
+        ReportEffect::Ended(_) => panic!("expected a running execution"),
     }
 }
 
 #[test]
-fn any_success_acknowledges_and_the_time_limit_counts_from_then() {
+fn any_2xx_status_acknowledges_and_starts_the_time_limit() {
     for status in [200, 202, 204, 299] {
-        let Answered::Acknowledged(course) = answer(Some(status)) else { panic!("{status}") };
+        let SendAttemptResult::Acknowledged(course) = first_attempt_result(Some(status)) else { panic!("{status}") };
         assert_eq!((course.state, course.deadline), (S::Acknowledged, Some(noon() + minutes(20))));
-        assert!(!course.sends(noon()));
+        assert!(!course.can_send(noon()));
     }
 }
 
 #[test]
-fn a_definite_refusal_fails_and_everything_else_is_tried_again() {
+fn permanent_4xx_status_fails_and_other_errors_are_retried() {
     for status in 300..=599 {
         let definite = (400..500).contains(&status) && ![408, 425, 429].contains(&status);
-        match answer(Some(status)) {
-            Answered::Refused(why) => {
-                assert_eq!((why.says(), definite), (format!("refused by the executor: HTTP {status}"), true))
+        match first_attempt_result(Some(status)) {
+            SendAttemptResult::Refused(why) => {
+                assert_eq!((why.message(), definite), (format!("refused by the executor: HTTP {status}"), true))
             }
-            Answered::Again(at) => assert_eq!((at, definite), (soon(), false), "{status}"),
+            SendAttemptResult::Again(at) => assert_eq!((at, definite), (retry_time(), false), "{status}"),
             other => panic!("{status}: {other:?}"),
         }
     }
-    assert_eq!(answer(None), Answered::Again(soon()), "there was no answer");
+    assert_eq!(first_attempt_result(None), SendAttemptResult::Again(retry_time()), "there was no answer");
 }
 
 #[test]
-fn no_answer_to_a_later_attempt_is_a_refusal() {
+fn status_4xx_on_a_retry_does_not_fail_the_execution() {
     // The executor might only be rejecting a duplicate of a request that it already has.
     for status in [400, 404, 409, 410, 422] {
-        assert_eq!(sent().answered(Some(status), 2, noon(), soon()), Answered::Again(soon()), "{status}");
+        assert_eq!(
+            claimed_execution().on_response(Some(status), 2, noon(), retry_time()),
+            SendAttemptResult::Again(retry_time()),
+            "{status}"
+        );
     }
 }
 
 #[test]
-fn a_wait_never_leads_past_the_deadline() {
+fn retry_is_never_scheduled_past_the_deadline() {
     let tomorrow = noon() + TimeDelta::days(1);
-    assert_eq!(sent().answered(Some(503), 1, noon(), tomorrow), Answered::Again(noon() + minutes(20)));
-}
-
-#[test]
-fn what_is_not_acknowledged_within_an_hour_or_its_limit_has_failed() {
-    let says = |limit: i64, after: i64| {
-        Course::waiting(minutes(limit)).claimed(noon()).overdue(noon() + minutes(after)).map(|why| why.says())
-    };
-    assert_eq!(says(20, 19), None);
-    assert_eq!(says(20, 20).unwrap(), "the executor did not acknowledge the request within 20 minutes");
-    assert_eq!(says(600, 59), None);
-    assert_eq!(says(600, 60).unwrap(), "the executor did not acknowledge the request within 1 hour");
-    assert!(!sent().sends(noon() + minutes(20)));
-}
-
-#[test]
-fn a_report_acknowledges_and_repeating_it_gains_no_time() {
-    let course = running();
-    assert_eq!((course.state, course.deadline), (S::Running, Some(noon() + minutes(25))));
-    assert_eq!(course.called_back(Report::Running, noon() + minutes(20)), Ok(CalledBack::Running(course)));
     assert_eq!(
-        course.overdue(noon() + minutes(25)).unwrap().says(),
+        claimed_execution().on_response(Some(503), 1, noon(), tomorrow),
+        SendAttemptResult::Again(noon() + minutes(20))
+    );
+}
+
+#[test]
+fn unacknowledged_execution_fails_after_its_limit_or_at_most_an_hour() {
+    let failure_message = |limit: i64, after: i64| {
+        ExecutionProgress::waiting(minutes(limit))
+            .claimed(noon())
+            .overdue(noon() + minutes(after))
+            .map(|why| why.message())
+    };
+    assert_eq!(failure_message(20, 19), None);
+    assert_eq!(failure_message(20, 20).unwrap(), "the executor did not acknowledge the request within 20 minutes");
+    assert_eq!(failure_message(600, 59), None);
+    assert_eq!(failure_message(600, 60).unwrap(), "the executor did not acknowledge the request within 1 hour");
+    assert!(!claimed_execution().can_send(noon() + minutes(20)));
+}
+
+#[test]
+fn running_callback_acknowledges_and_repeats_do_not_extend_the_deadline() {
+    let course = running_execution();
+    assert_eq!((course.state, course.deadline), (S::Running, Some(noon() + minutes(25))));
+    assert_eq!(course.on_report(Report::Running, noon() + minutes(20)), Ok(ReportEffect::Running(course)));
+    assert_eq!(
+        course.overdue(noon() + minutes(25)).unwrap().message(),
         "the executor reported no result within 20 minutes"
     );
 }
 
 #[test]
-fn a_result_may_come_without_a_word_before_and_is_late_after_the_limit() {
-    assert_eq!(sent().called_back(Report::Succeeded, noon()), Ok(CalledBack::Ended(true)));
-    assert_eq!(running().called_back(Report::Failed, noon() + minutes(24)), Ok(CalledBack::Ended(false)));
-    assert_eq!(running().called_back(Report::Succeeded, noon() + minutes(25)), Err(Spent));
+fn result_needs_no_earlier_callback_but_is_rejected_after_the_limit() {
+    assert_eq!(claimed_execution().on_report(Report::Succeeded, noon()), Ok(ReportEffect::Ended(true)));
+    assert_eq!(running_execution().on_report(Report::Failed, noon() + minutes(24)), Ok(ReportEffect::Ended(false)));
+    assert_eq!(running_execution().on_report(Report::Succeeded, noon() + minutes(25)), Err(ExecutionClosed));
     for state in [S::Waiting, S::Succeeded, S::Failed] {
-        assert_eq!(Course { state, ..sent() }.called_back(Report::Succeeded, noon()), Err(Spent), "{state:?}");
+        assert_eq!(
+            ExecutionProgress { state, ..claimed_execution() }.on_report(Report::Succeeded, noon()),
+            Err(ExecutionClosed),
+            "{state:?}"
+        );
     }
 }
 
 #[test]
-fn an_answer_after_a_report_changes_nothing() {
-    assert_eq!(running().answered(Some(410), 1, noon(), soon()), Answered::Late);
+fn http_response_after_a_callback_is_ignored() {
+    assert_eq!(running_execution().on_response(Some(410), 1, noon(), retry_time()), SendAttemptResult::Late);
 }
 
 #[test]
-fn a_claim_for_an_executor_names_it_and_checks_everything() {
-    let facts = everywhere([needs(1)]);
-    let of = "project api (deploy.example.com)";
-    let decision = approved_by(&facts, &[ANA]).claim_for(&facts, of, CLAIM, payload::digest(None), noon()).unwrap();
+fn claim_for_an_executor_records_the_executor_and_runs_the_claim_checks() {
+    let facts = org_facts([policy_needing(1)]);
+    let executor_name = "project api (deploy.example.com)";
+    let decision = approved_by(&facts, &[ANA])
+        .claim_for_executor(&facts, executor_name, CLAIM, payload::digest(None), noon())
+        .unwrap();
     assert_eq!(decision.answer, Ok(CLAIM));
-    let told = &decision.outcome.events()[0].happening;
-    assert_eq!(*told, Happening::RequestClaimed { claim: CLAIM, executor: Some(of.to_owned()) });
-    assert_eq!(told.sentence(), format!("sent the request to the executor of {of}"));
+    let claimed = &decision.outcome.events()[0].happening;
+    assert_eq!(*claimed, Happening::RequestClaimed { claim: CLAIM, executor: Some(executor_name.to_owned()) });
+    assert_eq!(claimed.sentence(), format!("sent the request to the executor of {executor_name}"));
     let mut frozen = facts.clone();
     freeze(&mut frozen, PRODUCTION, "Quarter end");
-    let decision = approved_by(&facts, &[ANA]).claim_for(&frozen, of, CLAIM, payload::digest(None), noon()).unwrap();
+    let decision = approved_by(&facts, &[ANA])
+        .claim_for_executor(&frozen, executor_name, CLAIM, payload::digest(None), noon())
+        .unwrap();
     assert!(matches!(decision.answer, Err(Refusal::Violations(_))));
     assert_eq!(decision.outcome.request.state.name(), StateName::Approved);
 }
@@ -137,18 +157,18 @@ fn an_executor_belongs_to_one_project_or_one_cluster() {
         let body = ExecutorBody { project: Some(project.into()), cluster: Some(cluster.into()), ..Default::default() };
         body.place(&directory()).map_err(|errors| (errors.0[0].field.clone(), errors.0[0].message.clone()))
     };
-    let no = |field: &str, says: &str| Err((field.to_owned(), says.to_owned()));
+    let field_error = |field: &str, text: &str| Err((field.to_owned(), text.to_owned()));
     assert_eq!(place("api", ""), Ok(Place::Project(API)));
     assert_eq!(place("", "eu-1"), Ok(Place::Cluster(EU_1)));
-    assert_eq!(place("", " "), no("project", "is required without a cluster"));
-    assert_eq!(place("api", "eu-1"), no("cluster", "can't be combined with a project"));
-    assert_eq!(place("nope", ""), no("project", &directory().no_project("nope")));
-    assert_eq!(place("", "nope"), no("cluster", &directory().no_cluster("nope")));
+    assert_eq!(place("", " "), field_error("project", "is required without a cluster"));
+    assert_eq!(place("api", "eu-1"), field_error("cluster", "can't be combined with a project"));
+    assert_eq!(place("nope", ""), field_error("project", &directory().project_lookup_error("nope")));
+    assert_eq!(place("", "nope"), field_error("cluster", &directory().cluster_lookup_error("nope")));
     assert_eq!(Place::Project(API).scope(), Scope::Project);
 }
 
 #[test]
-fn a_change_leaves_nothing_out_so_that_nothing_is_widened() {
+fn executor_update_requires_all_fields_to_avoid_widening_by_default() {
     let whole = json!({
         "url": "https://deploy.example.com/", "actions": ["release.deploy"], "timeLimitMinutes": 5, "enabled": false,
     });
@@ -156,7 +176,7 @@ fn a_change_leaves_nothing_out_so_that_nothing_is_widened() {
     for field in ["url", "actions", "timeLimitMinutes", "enabled"] {
         let mut part = whole.clone();
         part.as_object_mut().unwrap().remove(field);
-        let says = serde_json::from_value::<ExecutorChange>(part).unwrap_err().to_string();
-        assert!(says.contains(field), "{says}");
+        let message = serde_json::from_value::<ExecutorChange>(part).unwrap_err().to_string();
+        assert!(message.contains(field), "{message}");
     }
 }

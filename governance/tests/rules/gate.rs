@@ -1,7 +1,8 @@
 //! Tests of the gate's decision when a request is opened (docs/rules.md, section 6).
 
-use crate::cast::{
-    approvals, at, bind, change_member, codes, deactivate, everywhere, freeze, grant, kinds, needs, violations,
+use crate::fixtures::{
+    approvals, bind, change_member, deactivate, event_kinds, freeze, grant, org_facts, policy_needing, timestamp,
+    violation_codes, violations,
 };
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
@@ -14,54 +15,54 @@ use governance::samples::{
 use governance::{Action, Facts, Gate, Mode, Permission, Place, Policy, Refusal, Request, Scope, Target, Template};
 use uuid::Uuid;
 
-fn reason_needed(number: u128, name: &str) -> governance::Policy {
+fn policy_requiring_reason(number: u128, name: &str) -> governance::Policy {
     let mut policy = policy(number, name, Scope::Organization, approvals(1));
     policy.template.conditions.require_reason = true;
     policy
 }
 
-fn blocked(input: RequestInput, facts: &Facts) -> Vec<governance::Violation> {
+fn opening_violations(input: RequestInput, facts: &Facts) -> Vec<governance::Violation> {
     violations(Request::open(input, facts, noon()).unwrap_err())
 }
 
 #[test]
 fn without_a_matching_policy_a_request_is_allowed_and_approved_at_once() {
-    let outcome = Request::open(request_input(), &everywhere([]), noon()).unwrap();
+    let outcome = Request::open(request_input(), &org_facts([]), noon()).unwrap();
     assert_eq!(outcome.request.gate, Gate::Allowed);
     let lapses_at = noon() + TimeDelta::hours(24);
     assert_eq!(outcome.request.state, State::Approved { at: noon(), basis: Basis::NoPolicy, lapses_at, despite: None });
-    assert_eq!(kinds(&outcome), [EventKind::RequestOpened, EventKind::RequestApproved]);
+    assert_eq!(event_kinds(&outcome), [EventKind::RequestOpened, EventKind::RequestApproved]);
     assert_eq!(outcome.events()[1].actor, Actor::System);
 }
 
 #[test]
-fn with_a_matching_policy_it_waits_for_a_week_at_most() {
-    let outcome = Request::open(request_input(), &everywhere([needs(1)]), noon()).unwrap();
+fn with_a_matching_policy_a_request_is_pending_for_at_most_a_week() {
+    let outcome = Request::open(request_input(), &org_facts([policy_needing(1)]), noon()).unwrap();
     assert_eq!(outcome.request.gate, Gate::Pending);
     assert_eq!(outcome.request.state, State::Pending { expires_at: noon() + TimeDelta::days(7) });
-    assert_eq!(kinds(&outcome), [EventKind::RequestOpened]);
+    assert_eq!(event_kinds(&outcome), [EventKind::RequestOpened]);
     assert_eq!(outcome.events()[0].subject, "#42 release.deploy to api / production");
     assert_eq!(outcome.events()[0].happening.sentence(), "requested approval");
 }
 
 #[test]
-fn the_organization_sets_how_long_requests_and_approvals_wait() {
-    let mut facts = everywhere([needs(1)]);
+fn organization_settings_control_request_and_approval_ttls() {
+    let mut facts = org_facts([policy_needing(1)]);
     facts.settings.request_ttl = TimeDelta::hours(2);
     let outcome = Request::open(request_input(), &facts, noon()).unwrap();
     assert_eq!(outcome.request.state, State::Pending { expires_at: noon() + TimeDelta::hours(2) });
-    let mut facts = everywhere([]);
+    let mut facts = org_facts([]);
     facts.settings.approval_ttl = TimeDelta::minutes(5);
     let outcome = Request::open(request_input(), &facts, noon()).unwrap();
     assert_eq!(outcome.request.state.deadline(), Some(noon() + TimeDelta::minutes(5)));
 }
 
 #[test]
-fn the_template_is_frozen_in_the_version_of_then() {
-    let mut gate = needs(1);
+fn request_keeps_the_policy_version_it_was_opened_under() {
+    let mut gate = policy_needing(1);
     gate.version = 7;
-    let mut facts = everywhere([gate]);
-    let request = crate::cast::opened(&facts);
+    let mut facts = org_facts([gate]);
+    let request = crate::fixtures::open_request(&facts);
     facts.policies.policies[0].version = 8;
     facts.policies.policies[0].template.quorum = approvals(0);
     assert_eq!(request.matched[0].policy.version, 7);
@@ -69,15 +70,15 @@ fn the_template_is_frozen_in_the_version_of_then() {
 }
 
 #[test]
-fn opening_without_a_required_reason_is_a_violation_of_each_policy_that_wants_one() {
-    let facts = everywhere([
-        reason_needed(1, "First"),
-        reason_needed(2, "Second"),
+fn missing_reason_violates_each_policy_that_requires_one() {
+    let facts = org_facts([
+        policy_requiring_reason(1, "First"),
+        policy_requiring_reason(2, "Second"),
         policy(3, "Third", Scope::Organization, approvals(1)),
     ]);
     for reason in ["", "  \n\t ", "\u{a0}"] {
-        let found = blocked(RequestInput { reason: reason.into(), ..request_input() }, &facts);
-        assert_eq!(codes(&found), ["reason-required", "reason-required"]);
+        let found = opening_violations(RequestInput { reason: reason.into(), ..request_input() }, &facts);
+        assert_eq!(violation_codes(&found), ["reason-required", "reason-required"]);
         let names: Vec<_> = found.iter().map(|violation| violation.policy.as_deref().unwrap()).collect();
         assert_eq!(names, ["First", "Second"]);
     }
@@ -85,28 +86,28 @@ fn opening_without_a_required_reason_is_a_violation_of_each_policy_that_wants_on
 }
 
 #[test]
-fn a_reason_is_kept_without_the_space_around_it() {
+fn reason_is_trimmed() {
     let request =
-        Request::open(RequestInput { reason: "  Fix checkout \n".into(), ..request_input() }, &everywhere([]), noon())
+        Request::open(RequestInput { reason: "  Fix checkout \n".into(), ..request_input() }, &org_facts([]), noon())
             .unwrap();
     assert_eq!(request.request.reason, "Fix checkout");
 }
 
 #[test]
-fn a_policy_that_does_not_apply_or_only_observes_wants_no_reason() {
-    let mut off_hours = reason_needed(1, "Off hours");
+fn inapplicable_or_observed_policy_does_not_require_a_reason() {
+    let mut off_hours = policy_requiring_reason(1, "Off hours");
     off_hours.template.conditions.hours = Some(Hours::new(18, 9).unwrap());
-    let mut facts = everywhere([off_hours]);
-    bind(&mut facts, 9, &reason_needed(2, "Observed"), Place::Organization, Mode::Observe);
-    let silent = || RequestInput { reason: String::new(), ..request_input() };
-    assert_eq!(Request::open(silent(), &facts, noon()).unwrap().request.gate, Gate::Allowed);
-    let evening = Request::open(silent(), &facts, at("2026-01-07T18:00:00Z")).unwrap_err();
-    assert_eq!(codes(&violations(evening)), ["reason-required"]);
+    let mut facts = org_facts([off_hours]);
+    bind(&mut facts, 9, &policy_requiring_reason(2, "Observed"), Place::Organization, Mode::Observe);
+    let without_reason = || RequestInput { reason: String::new(), ..request_input() };
+    assert_eq!(Request::open(without_reason(), &facts, noon()).unwrap().request.gate, Gate::Allowed);
+    let evening = Request::open(without_reason(), &facts, timestamp("2026-01-07T18:00:00Z")).unwrap_err();
+    assert_eq!(violation_codes(&violations(evening)), ["reason-required"]);
 }
 
 #[test]
-fn a_frozen_environment_takes_no_delivery_and_no_cluster_action_that_names_it() {
-    let mut facts = everywhere([]);
+fn freeze_blocks_release_and_cluster_actions_on_the_environment() {
+    let mut facts = org_facts([]);
     grant(&mut facts, &[EL], Permission::ALL);
     freeze(&mut facts, PRODUCTION, "Quarter end");
     for action in Action::BUILT_IN {
@@ -123,7 +124,7 @@ fn a_frozen_environment_takes_no_delivery_and_no_cluster_action_that_names_it() 
             Ok(_) => assert!(free, "{action}"),
             Err(refusal) => {
                 let found = violations(refusal);
-                assert!(!free && codes(&found) == ["environment-frozen"], "{action}");
+                assert!(!free && violation_codes(&found) == ["environment-frozen"], "{action}");
                 assert_eq!(found[0].message, "production is frozen: Quarter end");
             }
         }
@@ -131,8 +132,8 @@ fn a_frozen_environment_takes_no_delivery_and_no_cluster_action_that_names_it() 
 }
 
 #[test]
-fn a_freeze_of_one_environment_leaves_the_others_and_its_cluster_free() {
-    let mut facts = everywhere([]);
+fn freeze_does_not_block_other_environments_or_the_hosting_cluster() {
+    let mut facts = org_facts([]);
     freeze(&mut facts, PRODUCTION, "");
     let staging = Target { environment: Some(STAGING), ..TO_PRODUCTION };
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
@@ -143,27 +144,27 @@ fn a_freeze_of_one_environment_leaves_the_others_and_its_cluster_free() {
 }
 
 #[test]
-fn all_violations_are_told_at_once_and_nothing_is_opened() {
-    let mut facts = everywhere([reason_needed(1, "First")]);
+fn blocked_request_reports_all_violations_at_once() {
+    let mut facts = org_facts([policy_requiring_reason(1, "First")]);
     freeze(&mut facts, PRODUCTION, "");
     let refusal = Request::open(RequestInput { reason: String::new(), ..request_input() }, &facts, noon()).unwrap_err();
     assert_eq!(refusal.to_string(), "policy violations");
-    assert_eq!(codes(&violations(refusal)), ["reason-required", "environment-frozen"]);
+    assert_eq!(violation_codes(&violations(refusal)), ["reason-required", "environment-frozen"]);
 }
 
 #[test]
-fn opening_needs_the_permission_to_open_before_anything_is_told_of_policies() {
-    let mut facts = everywhere([reason_needed(1, "First")]);
+fn open_permission_is_checked_before_policy_violations_are_revealed() {
+    let mut facts = org_facts([policy_requiring_reason(1, "First")]);
     change_member(&mut facts, EL, |member| member.roles.clear());
     let refused = Request::open(RequestInput { reason: String::new(), ..request_input() }, &facts, noon());
     assert_eq!(refused, Err(Refusal::MayNot(Permission::RequestsOpen)));
-    let mut facts = everywhere([]);
+    let mut facts = org_facts([]);
     deactivate(&mut facts, EL);
     assert_eq!(Request::open(request_input(), &facts, noon()), Err(Refusal::MayNot(Permission::RequestsOpen)));
 }
 
 #[test]
-fn what_countersign_executes_itself_needs_the_permission_to_do_it_as_well() {
+fn actions_run_by_countersign_also_need_the_actions_own_permission() {
     let table = [
         (Action::ProjectDelete, Permission::ResourcesManage),
         (Action::EnvironmentFreeze, Permission::ResourcesManage),
@@ -171,7 +172,7 @@ fn what_countersign_executes_itself_needs_the_permission_to_do_it_as_well() {
         (Action::EnvironmentPolicyUpdate, Permission::PoliciesManage),
     ];
     for (action, permission) in table {
-        let mut facts = everywhere([]);
+        let mut facts = org_facts([]);
         let refused = Request::open(RequestInput { action, ..request_input() }, &facts, noon());
         assert_eq!(refused, Err(Refusal::MayNot(permission)), "{action}");
         grant(&mut facts, &[EL], &[permission]);
@@ -180,9 +181,9 @@ fn what_countersign_executes_itself_needs_the_permission_to_do_it_as_well() {
 }
 
 #[test]
-fn starting_a_break_glass_session_needs_its_own_permission_and_no_other() {
+fn starting_break_glass_needs_only_the_initiate_permission() {
     let start = || RequestInput { action: Action::BreakGlassInitiate, target: Target::ORGANIZATION, ..request_input() };
-    let mut facts = everywhere([]);
+    let mut facts = org_facts([]);
     let missing = Err(Refusal::MayNot(Permission::BreakGlassInitiate));
     assert_eq!(Request::open(start(), &facts, noon()), missing, "requests.open is not it");
     change_member(&mut facts, EL, |member| member.roles.clear());
@@ -201,28 +202,34 @@ fn starting_a_break_glass_session_needs_its_own_permission_and_no_other() {
 #[test]
 fn the_requester_of_a_request_opened_through_a_token_is_its_owner() {
     let token = Some(TokenId(Uuid::from_u128(71)));
-    let outcome =
-        Request::open(RequestInput { token, requester: DI, ..request_input() }, &everywhere([needs(1)]), noon())
-            .unwrap();
+    let outcome = Request::open(
+        RequestInput { token, requester: DI, ..request_input() },
+        &org_facts([policy_needing(1)]),
+        noon(),
+    )
+    .unwrap();
     assert_eq!(outcome.events()[0].actor, Actor::Member { id: DI, token });
-    let refused = crate::cast::approve(outcome.request, &everywhere([needs(1)]), DI);
+    let refused = crate::fixtures::approve(outcome.request, &org_facts([policy_needing(1)]), DI);
     assert_eq!(refused, Err(Refusal::NotEligible));
 }
 
 #[test]
-fn a_resubmission_names_the_request_that_it_follows() {
+fn resubmission_references_the_original_request() {
     let before = Some((RequestId(Uuid::from_u128(300)), 41));
-    let outcome =
-        Request::open(RequestInput { resubmission_of: before, ..request_input() }, &everywhere([needs(1)]), noon())
-            .unwrap();
+    let outcome = Request::open(
+        RequestInput { resubmission_of: before, ..request_input() },
+        &org_facts([policy_needing(1)]),
+        noon(),
+    )
+    .unwrap();
     assert_eq!(outcome.request.resubmission_of, before);
     let Happening::RequestOpened { resubmission_of, .. } = &outcome.events()[0].happening else { panic!() };
     assert_eq!(*resubmission_of, Some(41));
 }
 
 #[test]
-fn the_decision_tells_of_every_policy_matched_or_not() {
-    let mut facts = everywhere([production_gate()]);
+fn decision_has_a_finding_for_every_policy_matched_or_not() {
+    let mut facts = org_facts([production_gate()]);
     bind(
         &mut facts,
         9,
@@ -231,7 +238,7 @@ fn the_decision_tells_of_every_policy_matched_or_not() {
         Mode::Enforce,
     );
     let decision = governance::gate::decide(&facts, &Actor::System, Action::ReleaseDeploy, &TO_PRODUCTION, "", noon());
-    let says: Vec<_> = decision.findings.iter().map(|finding| (finding.says.as_str(), finding.holds)).collect();
-    assert_eq!(says, [("Production Deploy Gate applies", true), ("Staging doesn't apply", false)]);
+    let summaries: Vec<_> = decision.findings.iter().map(|finding| (finding.says.as_str(), finding.holds)).collect();
+    assert_eq!(summaries, [("Production Deploy Gate applies", true), ("Staging doesn't apply", false)]);
     assert_eq!(decision.matched.len(), 1);
 }

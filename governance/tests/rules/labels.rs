@@ -1,14 +1,14 @@
 //! Tests of environment and cluster labels, and of policies that require them (docs/rules.md, sections 4 and 12).
 
-use crate::cast::{deactivate, everywhere, matched, needs_with};
+use crate::fixtures::{custom_policy, deactivate, matched_names, org_facts};
 use governance::action::Actions;
 use governance::analysis::{Change, PolicyFlaw, compare, findings};
 use governance::event::Actor;
 use governance::gate::decide;
-use governance::impact::{Reader, lockout};
+use governance::impact::{LockoutAudience, lockout};
 use governance::labels::Labels;
-use governance::policy::{RequiredLabels, WAYS_OUT};
-use governance::replay::{Difference, Past, Replay};
+use governance::policy::{RECOVERY_ACTIONS, RequiredLabels};
+use governance::replay::{Difference, PastRequest, Replay};
 use governance::samples::{
     ANA, API, BO, CY, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, facts_with, noon, policy, request_input, roster,
 };
@@ -19,33 +19,33 @@ use serde_json::{Value, json};
 const TO_STAGING: Target = Target { project: Some(API), environment: Some(STAGING), cluster: None };
 const TO_EU_1: Target = Target { project: None, environment: None, cluster: Some(EU_1) };
 
-fn required(labels: Value) -> RequiredLabels {
+fn required_labels(labels: Value) -> RequiredLabels {
     serde_json::from_value(labels).unwrap()
 }
 
 /// Returns an organization-scoped policy for targets that have these labels.
-fn gate(labels: Value) -> Policy {
-    needs_with(1, |gate| gate.template.conditions.labels = required(labels))
+fn label_policy(labels: Value) -> Policy {
+    custom_policy(1, |gate| gate.template.conditions.labels = required_labels(labels))
 }
 
-fn critical() -> Policy {
-    gate(json!({ "tier": ["critical"] }))
+fn critical_tier_policy() -> Policy {
+    label_policy(json!({ "tier": ["critical"] }))
 }
 
 /// Returns the directory with the labels of `place` replaced by `labels`.
-fn with(directory: &Directory, place: Place, labels: &[(&str, &str)]) -> Directory {
+fn relabel_directory(directory: &Directory, place: Place, labels: &[(&str, &str)]) -> Directory {
     let labels: Labels = labels.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
     directory.clone().with_labels(place, labels)
 }
 
 /// Returns the facts with the labels of `place` replaced by `labels`.
-fn labelled(mut facts: Facts, place: Place, labels: &[(&str, &str)]) -> Facts {
-    facts.directory = with(&facts.directory, place, labels);
+fn relabel_facts(mut facts: Facts, place: Place, labels: &[(&str, &str)]) -> Facts {
+    facts.directory = relabel_directory(&facts.directory, place, labels);
     facts
 }
 
 #[test]
-fn an_environment_has_the_labels_of_its_cluster_unless_it_sets_them_itself() {
+fn environment_inherits_its_cluster_labels_unless_it_overrides_them() {
     let staging_on_eu_1 = Target { cluster: Some(EU_1), ..TO_STAGING };
     for (of_cluster, of_production, target, applies) in [
         ("", "", TO_PRODUCTION, false),
@@ -57,107 +57,110 @@ fn an_environment_has_the_labels_of_its_cluster_unless_it_sets_them_itself() {
         ("critical", "", staging_on_eu_1, true),
         ("critical", "", Target::ORGANIZATION, false),
     ] {
-        let mut facts = everywhere([critical()]);
+        let mut facts = org_facts([critical_tier_policy()]);
         for (place, value) in [(Place::Cluster(EU_1), of_cluster), (Place::Environment(PRODUCTION), of_production)] {
             if !value.is_empty() {
-                facts = labelled(facts, place, &[("Tier", value)]);
+                facts = relabel_facts(facts, place, &[("Tier", value)]);
             }
         }
-        let found = !matched(&facts, Action::ManifestApply, &target).is_empty();
+        let found = !matched_names(&facts, Action::ManifestApply, &target).is_empty();
         assert_eq!(found, applies, "cluster {of_cluster:?}, production {of_production:?}, {target:?}");
     }
 }
 
 #[test]
-fn a_policy_says_which_label_is_missing() {
-    let facts = labelled(everywhere([critical()]), Place::Environment(PRODUCTION), &[("tier", "standard")]);
-    let says = |target: &Target| {
+fn finding_names_the_missing_label() {
+    let facts =
+        relabel_facts(org_facts([critical_tier_policy()]), Place::Environment(PRODUCTION), &[("tier", "standard")]);
+    let message = |target: &Target| {
         let decision = decide(&facts, &Actor::System, Action::ManifestApply, target, "because", noon());
         let missing = decision.findings[0].because.iter().find(|finding| !finding.holds).unwrap();
         missing.says.clone()
     };
-    assert_eq!(says(&TO_PRODUCTION), "needs label tier: critical; this environment has tier: standard");
-    assert_eq!(says(&TO_EU_1), "needs label tier: critical; this cluster has no label tier");
+    assert_eq!(message(&TO_PRODUCTION), "needs label tier: critical; this environment has tier: standard");
+    assert_eq!(message(&TO_EU_1), "needs label tier: critical; this cluster has no label tier");
 }
 
 #[test]
-fn labels_are_told_in_sentences() {
-    let template = gate(json!({ "tier": ["critical", "high"], "team": ["payments"] })).template;
-    let says = "where team is payments and tier is critical or high";
-    assert_eq!(template.conditions.sentence(Tz::UTC), says);
+fn label_conditions_appear_in_the_policy_sentence() {
+    let template = label_policy(json!({ "tier": ["critical", "high"], "team": ["payments"] })).template;
+    let expected = "where team is payments and tier is critical or high";
+    assert_eq!(template.conditions.sentence(Tz::UTC), expected);
     let sentence = template.sentence(&roster(), &Actions::default(), Tz::UTC);
-    assert!(sentence.starts_with(&format!("Every action {says} needs 1 approval")), "{sentence}");
+    assert!(sentence.starts_with(&format!("Every action {expected} needs 1 approval")), "{sentence}");
 }
 
 #[test]
-fn no_change_of_labels_takes_anything_guarded_out_of_a_policy() {
+fn label_change_reports_protected_targets_that_would_lose_a_policy() {
     let cluster = Place::Cluster(EU_1);
     let production = Place::Environment(PRODUCTION);
-    let guarded = labelled(everywhere([critical()]), cluster, &[("tier", "critical")]);
+    let guarded = relabel_facts(org_facts([critical_tier_policy()]), cluster, &[("tier", "critical")]);
     let lost = |facts: &Facts, after: &Directory| -> Vec<String> {
-        facts.policies.lost(&facts.directory, after).into_iter().map(|loss| loss.target).collect()
+        facts.policies.coverage_losses(&facts.directory, after).into_iter().map(|loss| loss.target).collect()
     };
     let before = &guarded.directory;
-    assert_eq!(lost(&guarded, &with(before, production, &[("tier", "standard")])), ["api / production"]);
-    assert!(lost(&guarded, &with(before, cluster, &[])).contains(&"api / production".to_owned()));
+    assert_eq!(lost(&guarded, &relabel_directory(before, production, &[("tier", "standard")])), ["api / production"]);
+    assert!(lost(&guarded, &relabel_directory(before, cluster, &[])).contains(&"api / production".to_owned()));
     let mut moved = before.environment(PRODUCTION).unwrap().clone();
     moved.cluster = None;
     assert_eq!(lost(&guarded, &before.clone().with_environment(moved)), ["api / production"]);
     // Labels can change if the policy still matches, or if the policy doesn't use them.
-    assert!(lost(&guarded, &with(before, production, &[("tier", "Critical"), ("team", "data")])).is_empty());
+    assert!(
+        lost(&guarded, &relabel_directory(before, production, &[("tier", "Critical"), ("team", "data")])).is_empty()
+    );
 
     let mut free = guarded.clone();
-    free.policies.policies[0].template.except_actions = WAYS_OUT.into();
-    assert!(lost(&free, &with(before, cluster, &[])).is_empty(), "nothing protects changes of policies");
+    free.policies.policies[0].template.except_actions = RECOVERY_ACTIONS.into();
+    assert!(lost(&free, &relabel_directory(before, cluster, &[])).is_empty(), "nothing protects changes of policies");
 }
 
 #[test]
-fn an_environment_without_a_cluster_is_guarded_on_each_that_it_can_be_aimed_at() {
-    let both = gate(json!({ "tier": ["critical"], "team": ["payments"] }));
+fn environment_without_a_cluster_is_protected_on_every_possible_cluster() {
+    let both = label_policy(json!({ "tier": ["critical"], "team": ["payments"] }));
     let staging = Place::Environment(STAGING);
-    let facts = labelled(everywhere([both]), Place::Cluster(EU_1), &[("tier", "critical")]);
-    let facts = labelled(facts, staging, &[("team", "payments")]);
-    let lost = facts.policies.lost(&facts.directory, &with(&facts.directory, staging, &[]));
+    let facts = relabel_facts(org_facts([both]), Place::Cluster(EU_1), &[("tier", "critical")]);
+    let facts = relabel_facts(facts, staging, &[("team", "payments")]);
+    let lost = facts.policies.coverage_losses(&facts.directory, &relabel_directory(&facts.directory, staging, &[]));
     assert_eq!(lost.iter().map(|loss| loss.target.as_str()).collect::<Vec<_>>(), ["api / staging on eu-1"]);
 }
 
 #[test]
-fn a_label_that_nothing_has_is_told() {
+fn label_that_no_resource_has_is_reported() {
     let found = |facts: &Facts| -> Vec<(PolicyFlaw, String, String)> {
         let found = findings(facts, noon()).into_iter();
         found.map(|finding| (finding.code, finding.says, finding.advice)).collect()
     };
-    let facts = everywhere([critical()]);
-    let says = "No environment and no cluster has the label tier: critical, so the policy applies to nothing yet.";
+    let facts = org_facts([critical_tier_policy()]);
+    let message = "No environment and no cluster has the label tier: critical, so the policy applies to nothing yet.";
     let advice = "Add the label where the policy should apply, or change its conditions.";
-    assert_eq!(found(&facts), [(PolicyFlaw::UnknownLabel, says.to_owned(), advice.to_owned())]);
-    let misspelled = labelled(facts.clone(), Place::Cluster(EU_1), &[("teir", "critical")]);
+    assert_eq!(found(&facts), [(PolicyFlaw::UnknownLabel, message.to_owned(), advice.to_owned())]);
+    let misspelled = relabel_facts(facts.clone(), Place::Cluster(EU_1), &[("teir", "critical")]);
     assert_eq!(found(&misspelled)[0].2, "Did you mean teir: critical?");
-    let known = labelled(facts, Place::Cluster(EU_1), &[("Tier", "Critical")]);
+    let known = relabel_facts(facts, Place::Cluster(EU_1), &[("Tier", "Critical")]);
     assert_eq!(found(&known), []);
 }
 
 #[test]
-fn a_policy_whose_labels_nothing_has_where_it_is_bound_is_never_active() {
-    let mut narrow = policy(1, "Gate", Scope::Environment, critical().template.quorum);
-    narrow.template.conditions = critical().template.conditions;
+fn policy_is_never_active_if_no_bound_resource_has_its_labels() {
+    let mut narrow = policy(1, "Gate", Scope::Environment, critical_tier_policy().template.quorum);
+    narrow.template.conditions = critical_tier_policy().template.conditions;
     let facts = facts_with([(narrow, Place::Environment(STAGING))]);
-    let facts = labelled(facts, Place::Environment(PRODUCTION), &[("tier", "critical")]);
+    let facts = relabel_facts(facts, Place::Environment(PRODUCTION), &[("tier", "critical")]);
     let found = findings(&facts, noon());
     assert_eq!(found.iter().map(|finding| finding.code).collect::<Vec<_>>(), [PolicyFlaw::NeverActive]);
-    let says = "No request at api / staging is for an environment or a cluster labelled tier: critical, so it never \
+    let message = "No request at api / staging is for an environment or a cluster labelled tier: critical, so it never \
                 applies there.";
-    assert_eq!(found[0].says, says);
+    assert_eq!(found[0].says, message);
 }
 
 #[test]
-fn a_policy_for_labels_is_needed_although_another_covers_all_that_has_them_now() {
-    let mut production = needs_with(1, |gate| gate.template.name = "Production".into());
+fn label_policy_is_not_shadowed_by_one_covering_only_its_current_matches() {
+    let mut production = custom_policy(1, |gate| gate.template.name = "Production".into());
     production.id = policy(2, "", Scope::Organization, production.template.quorum.clone()).id;
     production.template.conditions.environments.insert("production".into());
     let shadowed = |production: &Policy| {
-        let facts = everywhere([critical(), production.clone()]);
-        let facts = labelled(facts, Place::Environment(PRODUCTION), &[("tier", "critical")]);
+        let facts = org_facts([critical_tier_policy(), production.clone()]);
+        let facts = relabel_facts(facts, Place::Environment(PRODUCTION), &[("tier", "critical")]);
         findings(&facts, noon()).iter().any(|finding| finding.code == PolicyFlaw::Shadowed)
     };
     assert!(!shadowed(&production));
@@ -166,29 +169,32 @@ fn a_policy_for_labels_is_needed_although_another_covers_all_that_has_them_now()
 }
 
 #[test]
-fn asking_for_a_label_is_weaker_even_if_everything_has_it_now() {
-    let old = needs_with(1, |gate| gate.template.actions = [Action::ReleaseDeploy].into());
+fn adding_a_label_condition_is_weaker_even_if_all_resources_match_now() {
+    let old = custom_policy(1, |gate| gate.template.actions = [Action::ReleaseDeploy].into());
     let mut new = old.clone();
-    new.template.conditions = critical().template.conditions;
-    let facts = labelled(everywhere([]), Place::Environment(PRODUCTION), &[("tier", "critical")]);
-    let facts = labelled(facts, Place::Environment(STAGING), &[("tier", "critical")]);
+    new.template.conditions = critical_tier_policy().template.conditions;
+    let facts = relabel_facts(org_facts([]), Place::Environment(PRODUCTION), &[("tier", "critical")]);
+    let facts = relabel_facts(facts, Place::Environment(STAGING), &[("tier", "critical")]);
     let compared = |place| compare(&old.template, &new.template, &[place], &facts, noon());
     let found = compared(Place::Organization);
     assert_eq!(found.change(), Change::Weaker);
-    let says = found.weaker.unwrap().says;
-    assert!(says.contains("on any project / any environment (no tier): the old version needs 1 approval"), "{says}");
+    let message = found.weaker.unwrap().says;
+    assert!(
+        message.contains("on any project / any environment (no tier): the old version needs 1 approval"),
+        "{message}"
+    );
     assert_eq!(compared(Place::Environment(PRODUCTION)).change(), Change::Same);
-    let unlabelled = everywhere([]);
+    let unlabelled = org_facts([]);
     let found = compare(&old.template, &new.template, &[Place::Organization], &unlabelled, noon());
     assert!(found.weaker.unwrap().says.contains("on api / staging (no tier)"));
 }
 
 #[test]
-fn only_what_has_the_labels_counts_in_a_replay_and_can_lock_anyone_out() {
-    let unlabelled = everywhere([]);
-    let facts = labelled(unlabelled.clone(), Place::Environment(PRODUCTION), &[("tier", "critical")]);
+fn replay_and_lockout_consider_only_resources_with_the_labels() {
+    let unlabelled = org_facts([]);
+    let facts = relabel_facts(unlabelled.clone(), Place::Environment(PRODUCTION), &[("tier", "critical")]);
     let request = Request::open(request_input(), &unlabelled, noon()).unwrap().request;
-    let past = Past {
+    let past = PastRequest {
         id: request.id,
         action: request.action,
         target: request.target,
@@ -198,13 +204,14 @@ fn only_what_has_the_labels_counts_in_a_replay_and_can_lock_anyone_out() {
         gated: false,
         then: None,
     };
-    let difference = |facts: &Facts| Replay::new(&critical(), &[Place::Organization], facts).see(&past);
+    let difference =
+        |facts: &Facts| Replay::new(&critical_tier_policy(), &[Place::Organization], facts).add_request(&past);
     assert_eq!((difference(&unlabelled), difference(&facts)), (None, Some(Difference::NewlyGated)));
 
     // Di is the only active member, and can't approve their own requests.
     let stuck = |mut facts: Facts| {
         [ANA, BO, CY, EL].into_iter().for_each(|id| deactivate(&mut facts, id));
-        !lockout(&facts, &everywhere([critical()]).policies, Reader::Person, noon()).is_empty()
+        !lockout(&facts, &org_facts([critical_tier_policy()]).policies, LockoutAudience::Person, noon()).is_empty()
     };
     assert!(!stuck(unlabelled) && stuck(facts));
 }

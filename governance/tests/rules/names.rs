@@ -1,7 +1,7 @@
 //! Tests that name comparisons ignore case, extra spaces and Unicode normalization.
 
-use crate::cast::{approvals, everywhere};
-use governance::changes::Obstacle;
+use crate::fixtures::{approvals, org_facts};
+use governance::changes::ChangeError;
 use governance::ids::{EnvironmentId, TeamId, TemplateId};
 use governance::policy::{Change, ChangeSet, PolicyBody};
 use governance::policy_file::{BindingEntry, PolicyFile, Verb};
@@ -10,10 +10,10 @@ use governance::wire::requests::TargetBody;
 use governance::{Directory, Environment, Facts, Place, Policy, Roster, Scope, Target, Team, Template};
 use uuid::Uuid;
 
-const COMPOSED: &str = "Café gate";
-const DECOMPOSED: &str = "Cafe\u{301} gate";
+const COMPOSED_NAME: &str = "Café gate";
+const DECOMPOSED_NAME: &str = "Cafe\u{301} gate";
 /// A second environment that is also named `Café gate`.
-const TWIN: EnvironmentId = EnvironmentId(Uuid::from_u128(77));
+const SAME_NAME_ENVIRONMENT: EnvironmentId = EnvironmentId(Uuid::from_u128(77));
 
 fn environment(id: EnvironmentId, name: &str) -> Environment {
     Environment { id, project: API, name: name.into(), cluster: None, freeze: None }
@@ -24,7 +24,7 @@ fn target(project: &str, environment: &str, cluster: &str) -> TargetBody {
 }
 
 #[test]
-fn a_target_is_found_in_any_case_and_by_the_names_of_other_systems() {
+fn target_is_resolved_case_insensitively_and_by_aliases() {
     let directory = directory()
         .with_environment(environment(STAGING, "Produção"))
         .with_aliases(Place::Project(API), vec!["acme/api".into()])
@@ -42,36 +42,44 @@ fn a_target_is_found_in_any_case_and_by_the_names_of_other_systems() {
 }
 
 #[test]
-fn a_name_that_nothing_has_says_where_to_add_it() {
+fn unknown_name_error_says_where_to_add_an_alias() {
     let errors = target("acme/api", "production", "arn:aws:eks:x").resolve(&directory()).unwrap_err();
     assert_eq!(
-        errors.of("target.project"),
+        errors.message_for("target.project"),
         Some(
             "project `acme/api` not found. Check the spelling, or add it as another name of a project in Settings → Projects"
         )
     );
-    assert_eq!(errors.of("target.environment"), None, "only the project is wrong");
-    assert!(errors.of("target.cluster").unwrap().ends_with("another name of a cluster in Settings → Clusters"));
+    assert_eq!(errors.message_for("target.environment"), None, "only the project is wrong");
+    assert!(
+        errors.message_for("target.cluster").unwrap().ends_with("another name of a cluster in Settings → Clusters")
+    );
     let errors = target("api", "review/login", "").resolve(&directory()).unwrap_err();
-    assert!(errors.of("target.environment").unwrap().contains("another name of an environment in Settings → Projects"));
+    assert!(
+        errors
+            .message_for("target.environment")
+            .unwrap()
+            .contains("another name of an environment in Settings → Projects")
+    );
 }
 
 #[test]
-fn of_two_with_the_same_name_an_exact_spelling_finds_one_and_any_other_lists_both() {
-    let twins: Directory =
-        directory().with_environment(environment(PRODUCTION, COMPOSED)).with_environment(environment(TWIN, DECOMPOSED));
+fn ambiguous_name_resolves_only_by_exact_spelling_or_id() {
+    let twins: Directory = directory()
+        .with_environment(environment(PRODUCTION, COMPOSED_NAME))
+        .with_environment(environment(SAME_NAME_ENVIRONMENT, DECOMPOSED_NAME));
     let found = |text: &str| twins.find_environment(Some(API), text).map(|environment| environment.id);
-    assert_eq!((found(COMPOSED), found(DECOMPOSED)), (Some(PRODUCTION), Some(TWIN)));
-    assert_eq!(found(&TWIN.to_string()), Some(TWIN));
+    assert_eq!((found(COMPOSED_NAME), found(DECOMPOSED_NAME)), (Some(PRODUCTION), Some(SAME_NAME_ENVIRONMENT)));
+    assert_eq!(found(&SAME_NAME_ENVIRONMENT.to_string()), Some(SAME_NAME_ENVIRONMENT));
     assert_eq!(found("CAFÉ GATE"), None);
-    let says = twins.no_environment(Some(API), "CAFÉ GATE");
-    for part in ["2 environments", &PRODUCTION.to_string(), &TWIN.to_string()] {
-        assert!(says.contains(part), "{part} is missing in {says}");
+    let message = twins.environment_lookup_error(Some(API), "CAFÉ GATE");
+    for part in ["2 environments", &PRODUCTION.to_string(), &SAME_NAME_ENVIRONMENT.to_string()] {
+        assert!(message.contains(part), "{part} is missing in {message}");
     }
 }
 
 #[test]
-fn people_are_found_in_any_case_and_as_mail_programs_write_them() {
+fn members_and_teams_are_found_in_any_case_and_by_email_header_form() {
     let equipe = Team { id: DATA, name: "Équipe".into() };
     let roster = Roster::new(roster().members().cloned(), [equipe], []);
     assert_eq!(roster.find_team("e\u{301}quipe").map(|team| team.id), Some(DATA));
@@ -81,51 +89,51 @@ fn people_are_found_in_any_case_and_as_mail_programs_write_them() {
     let twin = Team { id: TeamId(Uuid::from_u128(78)), name: "E\u{301}QUIPE".into() };
     let twins = Roster::new([], roster.teams().cloned().chain([twin]), []);
     assert_eq!(twins.find_team("ÉQUIPE"), None);
-    assert!(twins.no_team("ÉQUIPE").contains("2 teams"), "{}", twins.no_team("ÉQUIPE"));
+    assert!(twins.team_lookup_error("ÉQUIPE").contains("2 teams"), "{}", twins.team_lookup_error("ÉQUIPE"));
 }
 
-fn gate(number: u128, name: &str) -> Policy {
+fn named_policy(number: u128, name: &str) -> Policy {
     policy(number, name, Scope::Organization, approvals(1))
 }
 
-fn file(facts: &Facts, names: [&str; 2]) -> PolicyFile {
-    let mut file = PolicyFile::of(facts);
+fn file_with_names(facts: &Facts, names: [&str; 2]) -> PolicyFile {
+    let mut file = PolicyFile::from_facts(facts);
     let body = file.policies[0].clone();
     file.policies = names.map(|name| PolicyBody { name: name.into(), ..body.clone() }).to_vec();
     file
 }
 
 #[test]
-fn a_policy_file_cannot_hold_two_spellings_of_one_policy_unless_there_are_two() {
-    let one = everywhere([gate(1, COMPOSED)]);
-    let errors = file(&one, [COMPOSED, DECOMPOSED]).plan(&one, noon()).unwrap_err();
-    assert!(errors.of("policies[1].name").unwrap().contains("Names must differ"), "{errors:?}");
-    let two = everywhere([gate(1, COMPOSED), gate(2, DECOMPOSED)]);
-    assert!(PolicyFile::of(&two).plan(&two, noon()).unwrap().changes.is_empty());
+fn file_cannot_have_two_spellings_of_a_name_unless_both_policies_exist() {
+    let one = org_facts([named_policy(1, COMPOSED_NAME)]);
+    let errors = file_with_names(&one, [COMPOSED_NAME, DECOMPOSED_NAME]).plan(&one, noon()).unwrap_err();
+    assert!(errors.message_for("policies[1].name").unwrap().contains("Names must differ"), "{errors:?}");
+    let two = org_facts([named_policy(1, COMPOSED_NAME), named_policy(2, DECOMPOSED_NAME)]);
+    assert!(PolicyFile::from_facts(&two).plan(&two, noon()).unwrap().changes.is_empty());
 }
 
 #[test]
-fn a_policy_file_finds_a_policy_that_is_spelled_otherwise() {
-    let facts = everywhere([gate(1, COMPOSED)]);
-    let mut file = PolicyFile::of(&facts);
-    file.policies[0].name = DECOMPOSED.into();
+fn policy_file_matches_a_policy_by_its_normalized_name() {
+    let facts = org_facts([named_policy(1, COMPOSED_NAME)]);
+    let mut file = PolicyFile::from_facts(&facts);
+    file.policies[0].name = DECOMPOSED_NAME.into();
     let plan = file.plan(&facts, noon()).unwrap();
     assert_eq!(plan.changes.iter().map(|planned| planned.change).collect::<Vec<_>>(), [Verb::Save]);
 }
 
 #[test]
-fn a_policy_cannot_take_the_name_of_another_and_one_that_has_it_can_still_be_saved() {
-    let facts = everywhere([gate(1, COMPOSED), gate(2, DECOMPOSED), gate(3, "Other")]);
-    let applied = |change: Change| ChangeSet::from(change).applied(&facts);
+fn duplicate_policy_name_is_rejected_but_existing_duplicates_can_be_saved() {
+    let facts = org_facts([named_policy(1, COMPOSED_NAME), named_policy(2, DECOMPOSED_NAME), named_policy(3, "Other")]);
+    let applied = |change: Change| ChangeSet::from(change).apply(&facts);
     let save = |number: u128, name: &str| {
-        let template = gate(number, name).template;
+        let template = named_policy(number, name).template;
         let template = Template { description: "Changed".into(), ..template };
-        Change::Save { policy: gate(number, name).id, base: 1, template }
+        Change::Save { policy: named_policy(number, name).id, base: 1, template }
     };
-    let taken = |change| matches!(applied(change), Err(Obstacle::Field("name", _)));
+    let taken = |change| matches!(applied(change), Err(ChangeError::Field("name", _)));
     let new = TemplateId(Uuid::from_u128(79));
-    assert!(taken(Change::Create { policy: new, template: gate(4, "CAFÉ  GATE").template }));
+    assert!(taken(Change::Create { policy: new, template: named_policy(4, "CAFÉ  GATE").template }));
     assert!(taken(save(3, "CAFÉ GATE")));
-    assert!(!taken(save(2, DECOMPOSED)));
+    assert!(!taken(save(2, DECOMPOSED_NAME)));
     assert!(!taken(save(3, "OTHER")));
 }

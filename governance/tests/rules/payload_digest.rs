@@ -15,7 +15,7 @@ fn the_documented_payloads_have_the_documented_digests() {
         let json: ExactJson = value("json").parse().unwrap();
         assert_eq!(json.canonical(), value("canonical"));
         let digest = Payload::Json { json, before: None }.digest();
-        assert_eq!(digest, Digest::of(value("canonical")));
+        assert_eq!(digest, Digest::compute(value("canonical")));
         assert_eq!(digest.to_string(), value("digest"));
         digests.push(digest.to_string());
     }

@@ -4,13 +4,13 @@ use governance::action::Actions;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::reminders::RemindersBody;
-use governance::preview::{Draft, Preview};
+use governance::preview::{DraftPreview, Preview};
 use governance::samples::{ANA, facts, noon, production_gate_body, roster};
 use governance::wire::studio::StudioFacts;
 use governance::zone::Tz;
 
-fn draft(body: &PolicyBody) -> Draft {
-    Draft::of(body, &roster(), &Actions::default(), Tz::UTC, noon())
+fn draft(body: &PolicyBody) -> DraftPreview {
+    DraftPreview::new(body, &roster(), &Actions::default(), Tz::UTC, noon())
 }
 
 fn preview(body: &PolicyBody) -> Preview {
@@ -18,7 +18,7 @@ fn preview(body: &PolicyBody) -> Preview {
 }
 
 #[test]
-fn the_preview_tells_who_can_approve_and_why_each_may() {
+fn preview_lists_the_approvers_and_why_each_is_eligible() {
     let named = PolicyBody {
         approvers: Some(ApproversBody {
             teams: vec!["SRE".into()],
@@ -37,10 +37,10 @@ fn the_preview_tells_who_can_approve_and_why_each_may() {
 }
 
 #[test]
-fn the_preview_tells_whether_it_can_be_satisfied_and_by_whom() {
+fn preview_shows_whether_the_quorum_can_be_satisfied_and_by_whom() {
     let possible = preview(&production_gate_body());
     assert!(possible.infeasible.is_empty());
-    assert!(possible.smallest.is_some_and(|says| says.contains("Ana")), "only Ana leads");
+    assert!(possible.smallest.is_some_and(|text| text.contains("Ana")), "only Ana leads");
     assert_eq!(possible.in_vain, ["Requests from Ana can't be approved: needs 1 more person with the role tech-lead"]);
     assert!(!possible.in_vain_for_all, "others can ask");
     let five = QuorumBody { min_approvals: 5, ..QuorumBody::default() };
@@ -53,7 +53,7 @@ fn the_preview_tells_whether_it_can_be_satisfied_and_by_whom() {
 }
 
 #[test]
-fn a_name_that_is_missing_is_a_problem_and_no_reason_to_show_nothing() {
+fn missing_name_or_scope_is_an_error_but_still_has_a_preview() {
     let unnamed = PolicyBody { name: String::new(), scope: String::new(), ..production_gate_body() };
     let draft = draft(&unnamed);
     let fields: Vec<_> = draft.problems.0.iter().map(|error| error.field.as_str()).collect();
@@ -62,7 +62,7 @@ fn a_name_that_is_missing_is_a_problem_and_no_reason_to_show_nothing() {
 }
 
 #[test]
-fn reminders_that_cannot_be_meant_are_a_problem_and_left_out_of_what_is_shown() {
+fn invalid_reminders_are_an_error_and_omitted_from_the_preview() {
     let reminders = RemindersBody { remind_after_hours: Some(4711), ..RemindersBody::default() };
     let draft = draft(&PolicyBody { reminders: Some(reminders), ..production_gate_body() });
     let fields: Vec<_> = draft.problems.0.iter().map(|error| error.field.as_str()).collect();
@@ -71,7 +71,7 @@ fn reminders_that_cannot_be_meant_are_a_problem_and_left_out_of_what_is_shown() 
 }
 
 #[test]
-fn a_quorum_that_asks_for_nothing_is_told_together_with_what_else_is_wrong() {
+fn empty_quorum_is_reported_together_with_other_errors() {
     let quorum = QuorumBody { min_approvals: 0, ..QuorumBody::default() };
     let draft = draft(&PolicyBody { name: String::new(), quorum, ..production_gate_body() });
     let fields: Vec<_> = draft.problems.0.iter().map(|error| error.field.as_str()).collect();
@@ -79,7 +79,7 @@ fn a_quorum_that_asks_for_nothing_is_told_together_with_what_else_is_wrong() {
 }
 
 #[test]
-fn a_field_that_cannot_be_read_leaves_no_preview() {
+fn incomplete_hours_leave_no_preview() {
     let conditions = ConditionsBody { start_hour: Some(18), ..ConditionsBody::default() };
     let draft = draft(&PolicyBody { conditions, ..production_gate_body() });
     assert_eq!(draft.preview, None);
@@ -87,7 +87,7 @@ fn a_field_that_cannot_be_read_leaves_no_preview() {
 }
 
 #[test]
-fn the_preview_says_when_it_applies_in_its_zone() {
+fn preview_shows_when_the_policy_applies_in_its_time_zone() {
     let conditions = ConditionsBody {
         weekdays: vec!["sat".into()],
         start_hour: Some(18),
@@ -103,20 +103,27 @@ fn the_preview_says_when_it_applies_in_its_zone() {
 }
 
 #[test]
-fn the_browser_decides_on_the_same_facts_as_the_server() {
+fn browser_and_server_compute_the_same_preview() {
     let server = facts();
-    let sent = serde_json::to_string(&StudioFacts::of(&server, noon())).unwrap();
+    let sent = serde_json::to_string(&StudioFacts::from_facts(&server, noon())).unwrap();
     let browser: StudioFacts = serde_json::from_str(&sent).unwrap();
-    let there = browser.roster();
+    let browser_roster = browser.roster();
     let body = production_gate_body();
-    let drawn = Draft::by(&browser.clocks, &body, &there, &browser.actions(), browser.zone, browser.now);
-    assert_eq!(drawn, Draft::of(&body, &server.roster, &Actions::default(), Tz::UTC, noon()));
+    let browser_draft = DraftPreview::with_clocks(
+        &browser.clocks,
+        &body,
+        &browser_roster,
+        &browser.actions(),
+        browser.zone,
+        browser.now,
+    );
+    assert_eq!(browser_draft, DraftPreview::new(&body, &server.roster, &Actions::default(), Tz::UTC, noon()));
     assert_eq!(browser.environments, ["production".to_owned(), "staging".to_owned()].into());
 }
 
 #[test]
 fn a_team_that_is_created_with_the_policy_has_its_creator_as_first_member() {
-    let facts = StudioFacts::of(&facts(), noon()).read_by(ANA);
+    let facts = StudioFacts::from_facts(&facts(), noon()).with_editor(ANA);
     let roster = facts.roster_with(&["on-call".to_owned(), "sre".to_owned()]);
     assert_eq!(roster.teams().count(), facts.roster().teams().count() + 1, "SRE is there already");
     let team = roster.find_team("on-call").unwrap().id;

@@ -7,35 +7,35 @@ use governance::policy::{PolicyBody, Template};
 use governance::samples::{production_gate_body, roster};
 use governance::zone::Tz;
 
-fn says(body: &PolicyBody) -> String {
+fn policy_sentence(body: &PolicyBody) -> String {
     body.check_for_save(&roster(), &Actions::default()).unwrap().sentence(&roster(), &Actions::default(), Tz::UTC)
 }
 
-fn texts(names: &[&str]) -> Vec<String> {
+fn to_strings(names: &[&str]) -> Vec<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
 }
 
-fn with_quorum(quorum: QuorumBody) -> String {
-    let sentence = says(&PolicyBody { quorum, ..production_gate_body() });
+fn quorum_phrase(quorum: QuorumBody) -> String {
+    let sentence = policy_sentence(&PolicyBody { quorum, ..production_gate_body() });
     sentence.strip_prefix("Deployments need ").unwrap().split(", at any time").next().unwrap().to_owned()
 }
 
-fn with_conditions(conditions: ConditionsBody) -> String {
-    says(&PolicyBody { conditions, quorum: QuorumBody::default(), ..production_gate_body() })
+fn sentence_with_conditions(conditions: ConditionsBody) -> String {
+    policy_sentence(&PolicyBody { conditions, quorum: QuorumBody::default(), ..production_gate_body() })
 }
 
 #[test]
-fn a_policy_is_one_sentence() {
+fn policy_renders_as_one_sentence() {
     let body = PolicyBody {
         quorum: QuorumBody {
             min_approvals: 2,
             min_distinct_teams: 2,
-            required_team_ids: texts(&["SRE"]),
+            required_team_ids: to_strings(&["SRE"]),
             ..QuorumBody::default()
         },
         conditions: ConditionsBody {
-            environments: texts(&["production"]),
-            weekdays: texts(&["mon", "tue", "wed", "thu", "fri"]),
+            environments: to_strings(&["production"]),
+            weekdays: to_strings(&["mon", "tue", "wed", "thu", "fri"]),
             start_hour: Some(18),
             end_hour: Some(9),
             timezone: Some("Europe/Istanbul".into()),
@@ -44,15 +44,15 @@ fn a_policy_is_one_sentence() {
         ..production_gate_body()
     };
     assert_eq!(
-        says(&body),
+        policy_sentence(&body),
         "Deployments to production need 2 approvals from 2 different teams, including 1 from SRE, on weekdays \
          18:00–09:00 (Europe/Istanbul); the requester can't approve."
     );
 }
 
 #[test]
-fn the_briefs_examples_read_as_the_brief_means_them() {
-    let sentences: Vec<String> = presets().iter().take(3).map(|preset| says(&preset.body)).collect();
+fn first_three_presets_render_as_expected() {
+    let sentences: Vec<String> = presets().iter().take(3).map(|preset| policy_sentence(&preset.body)).collect();
     assert_eq!(
         sentences,
         [
@@ -67,17 +67,17 @@ fn the_briefs_examples_read_as_the_brief_means_them() {
 }
 
 #[test]
-fn the_quorum_counts_and_names_whom_it_requires() {
+fn quorum_phrase_has_the_counts_and_required_teams_roles_and_members() {
     let quorum = |min_approvals, min_distinct_teams, teams: &[&str], roles: &[&str], users: &[&str]| {
-        with_quorum(QuorumBody {
+        quorum_phrase(QuorumBody {
             min_approvals,
             min_distinct_teams,
-            required_team_ids: texts(teams),
-            required_org_roles: texts(roles),
-            required_user_ids: texts(users),
+            required_team_ids: to_strings(teams),
+            required_org_roles: to_strings(roles),
+            required_user_ids: to_strings(users),
         })
     };
-    for (told, expected) in [
+    for (actual, expected) in [
         (quorum(1, 0, &[], &[], &[]), "1 approval"),
         (quorum(3, 2, &[], &[], &[]), "3 approvals from 2 different teams"),
         (quorum(0, 2, &[], &[], &[]), "2 approvals from 2 different teams"),
@@ -86,16 +86,17 @@ fn the_quorum_counts_and_names_whom_it_requires() {
         (quorum(0, 0, &["SRE"], &["tech-lead"], &["Ana"]), "approval from SRE, a tech-lead and Ana"),
         (quorum(2, 0, &["SRE"], &["owner"], &[]), "2 approvals, including 1 from SRE and 1 from an owner"),
     ] {
-        assert_eq!(told, expected);
+        assert_eq!(actual, expected);
     }
 }
 
 #[test]
-fn named_approvers_are_named() {
+fn sentence_lists_the_explicit_approvers() {
     let named = |users: &[&str], teams: &[&str], org_roles: &[&str]| {
-        let approvers = ApproversBody { users: texts(users), teams: texts(teams), org_roles: texts(org_roles) };
+        let approvers =
+            ApproversBody { users: to_strings(users), teams: to_strings(teams), org_roles: to_strings(org_roles) };
         let quorum = QuorumBody { min_approvals: 2, ..QuorumBody::default() };
-        let sentence = says(&PolicyBody { approvers: Some(approvers), quorum, ..production_gate_body() });
+        let sentence = policy_sentence(&PolicyBody { approvers: Some(approvers), quorum, ..production_gate_body() });
         sentence.split(", at any").next().unwrap().to_owned()
     };
     assert_eq!(named(&["Ana"], &["SRE"], &["owner"]), "Deployments need 2 approvals from SRE, an owner or Ana");
@@ -103,10 +104,10 @@ fn named_approvers_are_named() {
 }
 
 #[test]
-fn days_and_hours_are_told_as_people_say_them() {
-    let told = |weekdays: &[&str], hours: Option<(i64, i64)>, any: bool| {
-        let sentence = with_conditions(ConditionsBody {
-            weekdays: texts(weekdays),
+fn weekdays_and_hours_are_rendered_in_everyday_words() {
+    let phrase = |weekdays: &[&str], hours: Option<(i64, i64)>, any: bool| {
+        let sentence = sentence_with_conditions(ConditionsBody {
+            weekdays: to_strings(weekdays),
             start_hour: hours.map(|hours| hours.0),
             end_hour: hours.map(|hours| hours.1),
             time_match: any.then(|| "any".to_owned()),
@@ -114,36 +115,36 @@ fn days_and_hours_are_told_as_people_say_them() {
         });
         sentence.strip_prefix("Deployments need 1 approval, ").unwrap().split("; ").next().unwrap().to_owned()
     };
-    for (told, expected) in [
-        (told(&[], None, false), "at any time"),
-        (told(&["sat", "sun"], None, false), "at weekends (UTC)"),
-        (told(&["mon", "fri"], None, false), "on Mondays and Fridays (UTC)"),
-        (told(&[], Some((22, 6)), false), "daily 22:00–06:00 (UTC)"),
-        (told(&["fri"], Some((22, 6)), false), "on Fridays 22:00–06:00 (UTC)"),
-        (told(&["fri"], Some((22, 6)), true), "on Fridays and daily 22:00–06:00 (UTC)"),
+    for (phrase, expected) in [
+        (phrase(&[], None, false), "at any time"),
+        (phrase(&["sat", "sun"], None, false), "at weekends (UTC)"),
+        (phrase(&["mon", "fri"], None, false), "on Mondays and Fridays (UTC)"),
+        (phrase(&[], Some((22, 6)), false), "daily 22:00–06:00 (UTC)"),
+        (phrase(&["fri"], Some((22, 6)), false), "on Fridays 22:00–06:00 (UTC)"),
+        (phrase(&["fri"], Some((22, 6)), true), "on Fridays and daily 22:00–06:00 (UTC)"),
     ] {
-        assert_eq!(told, expected);
+        assert_eq!(phrase, expected);
     }
 }
 
 #[test]
-fn many_actions_are_counted_and_a_whole_category_is_named() {
-    let what = |actions: &[&str]| {
-        let sentence = says(&PolicyBody { actions: texts(actions), ..production_gate_body() });
+fn long_action_list_is_abbreviated_and_a_whole_category_is_named() {
+    let actions_phrase = |actions: &[&str]| {
+        let sentence = policy_sentence(&PolicyBody { actions: to_strings(actions), ..production_gate_body() });
         sentence.split(" need").next().unwrap().to_owned()
     };
-    assert_eq!(what(&["release.deploy", "rollback.execute"]), "Deployments and rollbacks");
+    assert_eq!(actions_phrase(&["release.deploy", "rollback.execute"]), "Deployments and rollbacks");
     assert_eq!(
-        what(&["release.deploy", "rollback.execute", "token.issue", "cluster.sync", "cluster.scale"]),
+        actions_phrase(&["release.deploy", "rollback.execute", "token.issue", "cluster.sync", "cluster.scale"]),
         "Deployments, rollbacks, cluster syncs and 2 other actions"
     );
     let cluster = presets()[3].body.actions.clone();
-    assert_eq!(what(&cluster.iter().map(String::as_str).collect::<Vec<_>>()), "All cluster actions");
+    assert_eq!(actions_phrase(&cluster.iter().map(String::as_str).collect::<Vec<_>>()), "All cluster actions");
 }
 
 #[test]
 fn a_policy_says_that_approvals_must_be_confirmed() {
-    let sentence = says(&PolicyBody { require_step_up: true, ..production_gate_body() });
+    let sentence = policy_sentence(&PolicyBody { require_step_up: true, ..production_gate_body() });
     assert!(sentence.ends_with("; the requester can't approve; approvers must confirm with a passkey or a code."));
 }
 
@@ -151,11 +152,15 @@ fn a_policy_says_that_approvals_must_be_confirmed() {
 fn a_policy_says_that_pipelines_must_prove_who_started_them() {
     let mut body = production_gate_body();
     body.conditions.unknown_trigger = Some("block-unproved".into());
-    assert!(says(&body).ends_with("; pipelines must prove with an ID token who started them."), "{}", says(&body));
+    assert!(
+        policy_sentence(&body).ends_with("; pipelines must prove with an ID token who started them."),
+        "{}",
+        policy_sentence(&body)
+    );
 }
 
 #[test]
-fn whoever_may_approve_their_own_request_is_told_of() {
+fn sentence_says_if_the_requester_can_approve() {
     let own: Template = PolicyBody { requester_can_approve: true, ..production_gate_body() }
         .check(&roster(), &Actions::default())
         .unwrap();

@@ -1,7 +1,9 @@
 //! Tests of several policies on one request, which never override or merge, and of observe mode (docs/rules.md, section
 //! 3).
 
-use crate::cast::{approvals, approve, approved_by, bind, everywhere, kinds, needs, only, opened, state};
+use crate::fixtures::{
+    approvals, approve, approved_by, bind, event_kinds, only_approvers, open_request, org_facts, policy_needing, state,
+};
 use governance::event::{EventKind, Happening};
 use governance::gate::Gate;
 use governance::ids::MemberId;
@@ -24,7 +26,7 @@ fn every_matched_policy_must_be_satisfied() {
 }
 
 #[test]
-fn a_laxer_policy_never_weakens_a_stricter_one_at_whatever_level_it_is_bound() {
+fn laxer_policy_never_weakens_a_stricter_one_at_any_level() {
     let levels = [Place::Organization, Place::Project(API), Place::Environment(PRODUCTION)];
     for lax_at in levels {
         for strict_at in levels {
@@ -39,12 +41,12 @@ fn a_laxer_policy_never_weakens_a_stricter_one_at_whatever_level_it_is_bound() {
 }
 
 #[test]
-fn an_approval_counts_for_every_policy_for_which_its_giver_is_eligible_and_for_no_other() {
+fn approval_counts_for_exactly_the_policies_the_approver_is_eligible_for() {
     let mut first = policy(1, "First", Scope::Organization, approvals(1));
-    first.template.approvers = only(&[ANA, BO]);
+    first.template.approvers = only_approvers(&[ANA, BO]);
     let mut second = policy(2, "Second", Scope::Organization, approvals(1));
-    second.template.approvers = only(&[BO, CY]);
-    let facts = everywhere([first, second]);
+    second.template.approvers = only_approvers(&[BO, CY]);
+    let facts = org_facts([first, second]);
     let counted = |by: &[MemberId]| {
         let verdicts = approved_by(&facts, by).verdicts(&facts.roster);
         verdicts.into_iter().map(|verdict| verdict.counted).collect::<Vec<_>>()
@@ -57,14 +59,14 @@ fn an_approval_counts_for_every_policy_for_which_its_giver_is_eligible_and_for_n
 }
 
 #[test]
-fn a_policy_that_is_only_observed_is_recorded_and_gates_nothing() {
-    let gate = needs(2);
-    let mut facts = everywhere([]);
+fn observed_policy_is_recorded_but_does_not_require_approval() {
+    let gate = policy_needing(2);
+    let mut facts = org_facts([]);
     bind(&mut facts, 9, &gate, Place::Organization, Mode::Observe);
     let outcome = Request::open(governance::samples::request_input(), &facts, noon()).unwrap();
     assert_eq!(outcome.request.gate, Gate::Allowed);
     assert!(matches!(outcome.request.state, State::Approved { basis: Basis::NoPolicy, .. }));
-    assert_eq!(kinds(&outcome), [EventKind::RequestOpened, EventKind::RequestApproved]);
+    assert_eq!(event_kinds(&outcome), [EventKind::RequestOpened, EventKind::RequestApproved]);
     let Happening::RequestOpened { policies, observed, .. } = &outcome.events()[0].happening else { panic!() };
     assert!(policies.is_empty());
     assert_eq!(observed[0].name, "Gate");
@@ -72,14 +74,14 @@ fn a_policy_that_is_only_observed_is_recorded_and_gates_nothing() {
 }
 
 #[test]
-fn a_policy_that_is_only_observed_makes_nobody_eligible_and_lets_nobody_reject() {
+fn observed_policy_makes_no_one_eligible_to_review() {
     let mut observed = policy(2, "Observed", Scope::Organization, approvals(1));
-    observed.template.approvers = only(&[CY]);
+    observed.template.approvers = only_approvers(&[CY]);
     let mut enforced = policy(1, "Enforced", Scope::Organization, approvals(1));
-    enforced.template.approvers = only(&[ANA]);
-    let mut facts = everywhere([enforced]);
+    enforced.template.approvers = only_approvers(&[ANA]);
+    let mut facts = org_facts([enforced]);
     bind(&mut facts, 9, &observed, Place::Organization, Mode::Observe);
-    let rejected = opened(&facts).review(&facts, CY, Verdict::Reject, "", noon());
+    let rejected = open_request(&facts).review(&facts, CY, Verdict::Reject, "", noon());
     assert_eq!(rejected, Err(Refusal::NotEligible));
-    assert_eq!(state(&approve(opened(&facts), &facts, ANA).unwrap().request), StateName::Approved);
+    assert_eq!(state(&approve(open_request(&facts), &facts, ANA).unwrap().request), StateName::Approved);
 }

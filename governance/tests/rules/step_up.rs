@@ -1,7 +1,7 @@
 //! Tests of step-up: confirming approvals and break-glass with a passkey or a code (docs/rules.md, sections 7 and 9).
 
-use crate::cast::{approvals, approve, approved_by, everywhere, needs, needs_with, opened, state};
-use crate::delegation::delegated;
+use crate::delegation::facts_with_delegates;
+use crate::fixtures::{approvals, approve, approved_by, custom_policy, open_request, org_facts, policy_needing, state};
 use chrono::TimeDelta;
 use governance::break_glass::Limits;
 use governance::event::{Actor, Happening};
@@ -12,11 +12,11 @@ use governance::samples::{ANA, BO, DI, noon, policy};
 use governance::{Confirmation, Factor, Facts, Mode, Policy, Refusal, Request, Scope, StateName};
 
 /// Returns a policy that needs `count` approvals, each confirmed by step-up.
-fn confirmed(count: u32) -> Policy {
-    needs_with(count, |policy| policy.template.require_step_up = true)
+fn step_up_policy(count: u32) -> Policy {
+    custom_policy(count, |policy| policy.template.require_step_up = true)
 }
 
-fn by(factor: Factor, minutes_ago: i64) -> Option<Confirmation> {
+fn confirmed_with(factor: Factor, minutes_ago: i64) -> Option<Confirmation> {
     Some(Confirmation { by: factor, at: noon() - TimeDelta::minutes(minutes_ago) })
 }
 
@@ -26,17 +26,17 @@ fn approve_with(
     by: MemberId,
     confirmation: Option<Confirmation>,
 ) -> Result<Outcome, Refusal> {
-    request.review_knowing(facts, by, Verdict::Approve, "", None, confirmation, noon())
+    request.review_with_options(facts, by, Verdict::Approve, "", None, confirmation, noon())
 }
 
 #[test]
-fn an_approval_needs_a_passkey_or_a_code_of_the_last_five_minutes() {
-    let facts = everywhere([confirmed(1)]);
-    let request = || opened(&facts);
+fn approval_needs_a_passkey_or_code_from_the_last_five_minutes() {
+    let facts = org_facts([step_up_policy(1)]);
+    let request = || open_request(&facts);
     assert_eq!(approve_with(request(), &facts, ANA, None), Err(Refusal::StepUpRequired));
-    assert_eq!(approve_with(request(), &facts, ANA, by(Factor::Code, 6)), Err(Refusal::StepUpRequired));
+    assert_eq!(approve_with(request(), &facts, ANA, confirmed_with(Factor::Code, 6)), Err(Refusal::StepUpRequired));
     for factor in [Factor::Passkey, Factor::Code] {
-        let approved = approve_with(request(), &facts, ANA, by(factor, 5)).unwrap();
+        let approved = approve_with(request(), &facts, ANA, confirmed_with(factor, 5)).unwrap();
         assert_eq!(
             (state(&approved.request), approved.request.reviews[0].confirmed),
             (StateName::Approved, Some(factor))
@@ -45,62 +45,70 @@ fn an_approval_needs_a_passkey_or_a_code_of_the_last_five_minutes() {
 }
 
 #[test]
-fn the_event_says_what_confirmed_an_approval() {
-    let says = |facts: &Facts| {
-        let approved = approve_with(opened(facts), facts, ANA, by(Factor::Passkey, 0)).unwrap();
+fn approval_event_names_the_confirming_factor() {
+    let sentence_for = |facts: &Facts| {
+        let approved = approve_with(open_request(facts), facts, ANA, confirmed_with(Factor::Passkey, 0)).unwrap();
         approved.events()[0].happening.sentence()
     };
-    assert_eq!(says(&everywhere([confirmed(1)])), "approved, confirmed with a passkey");
-    assert_eq!(says(&everywhere([needs(1)])), "approved", "no policy requires it");
+    assert_eq!(sentence_for(&org_facts([step_up_policy(1)])), "approved, confirmed with a passkey");
+    assert_eq!(sentence_for(&org_facts([policy_needing(1)])), "approved", "no policy requires it");
 }
 
 #[test]
 fn rejecting_needs_no_confirmation() {
-    let facts = everywhere([confirmed(1)]);
-    let rejected = opened(&facts).review_knowing(&facts, ANA, Verdict::Reject, "", None, None, noon()).unwrap();
+    let facts = org_facts([step_up_policy(1)]);
+    let rejected =
+        open_request(&facts).review_with_options(&facts, ANA, Verdict::Reject, "", None, None, noon()).unwrap();
     assert_eq!(state(&rejected.request), StateName::Rejected);
 }
 
 #[test]
-fn an_approval_for_someone_else_is_confirmed_by_the_delegate_who_gives_it() {
-    let required = |required| delegated(|policy| policy.template.require_step_up = required, &[(ANA, BO)]);
+fn delegated_approval_is_confirmed_by_the_delegate() {
+    let required = |required| facts_with_delegates(|policy| policy.template.require_step_up = required, &[(ANA, BO)]);
     let unconfirmed = || Err(Refusal::StepUpRequired);
     let cases = [
-        ("in their own name", true, BO, by(Factor::Code, 0), Ok("approved, confirmed with a code")),
-        ("with a code", true, ANA, by(Factor::Code, 0), Ok("approved for Ana, confirmed with a code")),
-        ("with a passkey", true, ANA, by(Factor::Passkey, 5), Ok("approved for Ana, confirmed with a passkey")),
+        ("in their own name", true, BO, confirmed_with(Factor::Code, 0), Ok("approved, confirmed with a code")),
+        ("with a code", true, ANA, confirmed_with(Factor::Code, 0), Ok("approved for Ana, confirmed with a code")),
+        (
+            "with a passkey",
+            true,
+            ANA,
+            confirmed_with(Factor::Passkey, 5),
+            Ok("approved for Ana, confirmed with a passkey"),
+        ),
         ("not at all", true, ANA, None, unconfirmed()),
-        ("too long ago", true, ANA, by(Factor::Code, 6), unconfirmed()),
-        ("where no policy requires it", false, ANA, by(Factor::Code, 0), Ok("approved for Ana")),
+        ("too long ago", true, ANA, confirmed_with(Factor::Code, 6), unconfirmed()),
+        ("where no policy requires it", false, ANA, confirmed_with(Factor::Code, 0), Ok("approved for Ana")),
     ];
     for (case, is_required, of, confirmation, expected) in cases {
         let (facts, name) = (required(is_required), Approval { of, by: BO });
-        let came = opened(&facts).review_knowing(&facts, name, Verdict::Approve, "", None, confirmation, noon());
-        let says = came.map(|outcome| outcome.events()[0].happening.sentence());
-        assert_eq!(says, expected.map(str::to_owned), "{case}");
+        let result =
+            open_request(&facts).review_with_options(&facts, name, Verdict::Approve, "", None, confirmation, noon());
+        let sentence = result.map(|outcome| outcome.events()[0].happening.sentence());
+        assert_eq!(sentence, expected.map(str::to_owned), "{case}");
     }
 }
 
 #[test]
-fn one_policy_that_requires_it_is_enough_unless_it_is_in_test_mode() {
+fn one_enforced_policy_that_requires_step_up_is_enough() {
     let plain = policy(2, "Plain", Scope::Organization, approvals(1));
-    let mut facts = everywhere([plain, confirmed(1)]);
-    assert_eq!(approve_with(opened(&facts), &facts, ANA, None), Err(Refusal::StepUpRequired));
+    let mut facts = org_facts([plain, step_up_policy(1)]);
+    assert_eq!(approve_with(open_request(&facts), &facts, ANA, None), Err(Refusal::StepUpRequired));
     facts.policies.bindings[1].mode = Mode::Observe;
-    assert!(approve_with(opened(&facts), &facts, ANA, None).is_ok());
+    assert!(approve_with(open_request(&facts), &facts, ANA, None).is_ok());
 }
 
 #[test]
-fn who_may_not_approve_hears_that_first() {
-    let facts = everywhere([confirmed(2)]);
+fn eligibility_refusals_come_before_the_step_up_refusal() {
+    let facts = org_facts([step_up_policy(2)]);
     let request = approved_by(&facts, &[ANA]);
     assert_eq!(approve_with(request.clone(), &facts, request.requester, None), Err(Refusal::NotEligible));
     assert_eq!(approve_with(request, &facts, ANA, None), Err(Refusal::AlreadyReviewed));
 }
 
 #[test]
-fn approvals_end_where_a_newer_version_requires_them_to_be_confirmed() {
-    let facts = everywhere([needs(2)]);
+fn unconfirmed_approvals_are_dropped_if_a_newer_version_requires_step_up() {
+    let facts = org_facts([policy_needing(2)]);
     let request = approved_by(&facts, &[ANA]);
     let mut later = facts.clone();
     let gate = &mut later.policies.policies[0];
@@ -119,19 +127,19 @@ fn approvals_end_where_a_newer_version_requires_them_to_be_confirmed() {
 }
 
 #[test]
-fn the_start_of_a_session_is_confirmed_where_the_organization_requires_it() {
+fn starting_a_session_needs_step_up_if_the_organization_requires_it() {
     let free = Limits::default();
     assert_eq!(free.check_step_up(None, noon()), Ok(()));
     let strict = Limits { require_step_up: true, ..free };
     assert_eq!(strict.check_step_up(None, noon()), Err(Refusal::StepUpRequired));
-    assert_eq!(strict.check_step_up(by(Factor::Code, 6), noon()), Err(Refusal::StepUpRequired));
-    assert_eq!(strict.check_step_up(by(Factor::Code, 1), noon()), Ok(()));
+    assert_eq!(strict.check_step_up(confirmed_with(Factor::Code, 6), noon()), Err(Refusal::StepUpRequired));
+    assert_eq!(strict.check_step_up(confirmed_with(Factor::Code, 1), noon()), Ok(()));
 }
 
 #[test]
-fn a_device_without_a_name_of_its_own_is_named_once() {
-    let says = |factor, name: &str| Happening::FactorAdded { factor, name: name.to_owned() }.sentence();
-    assert_eq!(says(Factor::Code, "Phone"), "added the authenticator app Phone");
-    assert_eq!(says(Factor::Code, "Authenticator app"), "added an authenticator app");
-    assert_eq!(says(Factor::Passkey, "Passkey"), "added a passkey");
+fn factor_added_sentence_does_not_repeat_a_default_device_name() {
+    let sentence_for = |factor, name: &str| Happening::FactorAdded { factor, name: name.to_owned() }.sentence();
+    assert_eq!(sentence_for(Factor::Code, "Phone"), "added the authenticator app Phone");
+    assert_eq!(sentence_for(Factor::Code, "Authenticator app"), "added an authenticator app");
+    assert_eq!(sentence_for(Factor::Passkey, "Passkey"), "added a passkey");
 }

@@ -1,6 +1,8 @@
 //! Tests of superseding a request with a newer one that has the same action and target.
 
-use crate::cast::{approvals, approve, approved_by, everywhere, grant, kinds, needs, opened, state};
+use crate::fixtures::{
+    approvals, approve, approved_by, event_kinds, grant, open_request, org_facts, policy_needing, state,
+};
 use chrono::TimeDelta;
 use governance::action::Definition;
 use governance::event::{Actor, EventKind, Happening};
@@ -13,44 +15,49 @@ use governance::{Action, Facts, Permission, Refusal, Request, Superseding, Targe
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-const NEWER: RequestId = RequestId(Uuid::from_u128(302));
+const NEWER_REQUEST_ID: RequestId = RequestId(Uuid::from_u128(302));
 const CLAIM: ClaimId = ClaimId(Uuid::from_u128(81));
 
 /// Returns Bo's request #45, which has the same action and target as El's.
-fn newer(facts: &Facts) -> Request {
-    Request::open(RequestInput { id: NEWER, number: 45, requester: BO, ..request_input() }, facts, noon())
+fn newer_request(facts: &Facts) -> Request {
+    Request::open(RequestInput { id: NEWER_REQUEST_ID, number: 45, requester: BO, ..request_input() }, facts, noon())
         .unwrap()
         .request
 }
 
 /// Returns El's request, marked as superseded by #45.
-fn superseded(facts: &Facts) -> Request {
-    Request { superseded_by: Some((NEWER, 45)), ..opened(facts) }
+fn superseded_request(facts: &Facts) -> Request {
+    Request { superseded_by: Some((NEWER_REQUEST_ID, 45)), ..open_request(facts) }
 }
 
 /// Reviews the request as Ana, who acknowledges the newer request with the number `newer`.
-fn knowing(request: Request, facts: &Facts, verdict: Verdict, newer: Option<u64>) -> Result<Request, Refusal> {
-    request.review_knowing(facts, ANA, verdict, "", newer, None, noon()).map(|outcome| outcome.request)
+fn review_acknowledging(
+    request: Request,
+    facts: &Facts,
+    verdict: Verdict,
+    newer: Option<u64>,
+) -> Result<Request, Refusal> {
+    request.review_with_options(facts, ANA, verdict, "", newer, None, noon()).map(|outcome| outcome.request)
 }
 
-fn aimed(action: Action, target: Target) -> Option<String> {
-    Request { target, ..for_action(action, opened(&everywhere([needs(1)]))) }.aim()
+fn superseding_key(action: Action, target: Target) -> Option<String> {
+    Request { target, ..with_action(action, open_request(&org_facts([policy_needing(1)]))) }.supersede_key()
 }
 
-fn for_action(action: Action, request: Request) -> Request {
-    Request { action, definition: Definition::of_built_in(action).unwrap().clone().into(), ..request }
+fn with_action(action: Action, request: Request) -> Request {
+    Request { action, definition: Definition::for_built_in(action).unwrap().clone().into(), ..request }
 }
 
 #[test]
-fn requests_with_the_same_action_and_target_ask_for_the_same() {
+fn requests_with_the_same_action_and_target_share_a_superseding_key() {
     let to = |environment| Target { project: Some(API), environment: Some(environment), cluster: None };
-    let deploy = aimed(Action::ReleaseDeploy, to(PRODUCTION));
-    assert_eq!(deploy, aimed(Action::ReleaseDeploy, to(PRODUCTION)));
+    let deploy = superseding_key(Action::ReleaseDeploy, to(PRODUCTION));
+    assert_eq!(deploy, superseding_key(Action::ReleaseDeploy, to(PRODUCTION)));
     let others = [
-        aimed(Action::RollbackExecute, to(PRODUCTION)),
-        aimed(Action::ReleaseDeploy, to(STAGING)),
-        aimed(Action::ReleaseDeploy, Target { cluster: Some(EU_1), ..to(PRODUCTION) }),
-        aimed(Action::ReleaseDeploy, Target { environment: None, ..to(PRODUCTION) }),
+        superseding_key(Action::RollbackExecute, to(PRODUCTION)),
+        superseding_key(Action::ReleaseDeploy, to(STAGING)),
+        superseding_key(Action::ReleaseDeploy, Target { cluster: Some(EU_1), ..to(PRODUCTION) }),
+        superseding_key(Action::ReleaseDeploy, Target { environment: None, ..to(PRODUCTION) }),
     ];
     for other in others {
         assert!(other.is_some() && other != deploy, "{other:?}");
@@ -58,10 +65,10 @@ fn requests_with_the_same_action_and_target_ask_for_the_same() {
 }
 
 #[test]
-fn what_is_named_by_a_payload_alone_cannot_be_compared() {
+fn actions_identified_only_by_their_payload_have_no_superseding_key() {
     let left_out: BTreeSet<&str> = Action::BUILT_IN
         .iter()
-        .filter(|action| aimed(**action, Target::ORGANIZATION).is_none())
+        .filter(|action| superseding_key(**action, Target::ORGANIZATION).is_none())
         .map(Action::key)
         .collect();
     let expected = [
@@ -79,9 +86,9 @@ fn what_is_named_by_a_payload_alone_cannot_be_compared() {
 }
 
 #[test]
-fn a_newer_request_supersedes_a_pending_one_as_long_as_it_stands() {
-    let facts = everywhere([needs(1)]);
-    let (older, newer) = (opened(&facts), newer(&facts));
+fn pending_request_is_superseded_only_by_a_live_newer_request() {
+    let facts = org_facts([policy_needing(1)]);
+    let (older, newer) = (open_request(&facts), newer_request(&facts));
     assert!(newer.supersedes(&older, noon()));
     assert!(!older.supersedes(&newer, noon()), "not the other way round");
     assert!(!older.supersedes(&older, noon()), "nor itself");
@@ -107,94 +114,97 @@ fn a_newer_request_supersedes_a_pending_one_as_long_as_it_stands() {
 }
 
 #[test]
-fn the_older_request_is_marked_or_cancelled_as_the_organization_wants_it() {
-    let mut facts = everywhere([needs(1)]);
-    let newer = newer(&facts);
-    let marked = opened(&facts).give_way(&newer, &facts, noon()).unwrap();
-    assert_eq!(kinds(&marked), [EventKind::RequestSuperseded]);
-    assert_eq!(marked.request, superseded(&facts), "it keeps waiting");
+fn older_request_is_marked_or_cancelled_depending_on_the_setting() {
+    let mut facts = org_facts([policy_needing(1)]);
+    let newer = newer_request(&facts);
+    let marked = open_request(&facts).supersede_by(&newer, &facts, noon()).unwrap();
+    assert_eq!(event_kinds(&marked), [EventKind::RequestSuperseded]);
+    assert_eq!(marked.request, superseded_request(&facts), "it keeps waiting");
     let event = &marked.events()[0];
     assert!(event.prominent());
     assert_eq!(event.actor, Actor::member(BO));
     assert_eq!(event.happening.sentence(), "opened #45, a newer request that replaces this one");
 
     facts.settings.superseding = Superseding::Cancel;
-    let cancelled = opened(&facts).give_way(&newer, &facts, noon()).unwrap();
-    assert_eq!(kinds(&cancelled), [EventKind::RequestSuperseded, EventKind::RequestCancelled]);
+    let cancelled = open_request(&facts).supersede_by(&newer, &facts, noon()).unwrap();
+    assert_eq!(event_kinds(&cancelled), [EventKind::RequestSuperseded, EventKind::RequestCancelled]);
     assert_eq!(cancelled.request.state, State::Cancelled { at: noon(), by: BO });
     assert_eq!(cancelled.events()[1].happening, Happening::RequestCancelled { comment: "Superseded by #45".into() });
 
-    assert_eq!(newer.give_way(&opened(&facts), &facts, noon()), None, "an older one takes nobody's place");
+    assert_eq!(newer.supersede_by(&open_request(&facts), &facts, noon()), None, "an older one takes nobody's place");
 }
 
 #[test]
-fn approving_a_superseded_request_asks_for_the_number_of_the_newest() {
-    let facts = everywhere([needs(1)]);
-    let asked = Refusal::Superseded { by: 45, id: NEWER };
-    let approves = |newer| knowing(superseded(&facts), &facts, Verdict::Approve, newer);
-    assert_eq!(approves(None), Err(asked.clone()));
-    assert_eq!(approves(Some(43)), Err(asked.clone()), "of one that is newer no more");
+fn approving_a_superseded_request_requires_the_newest_request_number() {
+    let facts = org_facts([policy_needing(1)]);
+    let refusal = Refusal::Superseded { by: 45, id: NEWER_REQUEST_ID };
+    let approves = |newer| review_acknowledging(superseded_request(&facts), &facts, Verdict::Approve, newer);
+    assert_eq!(approves(None), Err(refusal.clone()));
+    assert_eq!(approves(Some(43)), Err(refusal.clone()), "of one that is newer no more");
     assert_eq!(state(&approves(Some(45)).unwrap()), governance::StateName::Approved);
-    assert_eq!(asked.to_string(), "a newer request replaces this one: #45. To approve this one anyway, confirm it");
+    assert_eq!(refusal.to_string(), "a newer request replaces this one: #45. To approve this one anyway, confirm it");
     assert!(
-        knowing(opened(&facts), &facts, Verdict::Approve, Some(45)).is_ok(),
+        review_acknowledging(open_request(&facts), &facts, Verdict::Approve, Some(45)).is_ok(),
         "nothing is asked where nothing is newer"
     );
 }
 
 #[test]
-fn rejecting_a_superseded_request_never_asks() {
-    let facts = everywhere([needs(1)]);
-    let rejected = knowing(superseded(&facts), &facts, Verdict::Reject, None).unwrap();
+fn rejecting_a_superseded_request_needs_no_confirmation() {
+    let facts = org_facts([policy_needing(1)]);
+    let rejected = review_acknowledging(superseded_request(&facts), &facts, Verdict::Reject, None).unwrap();
     assert_eq!(rejected.state, State::Rejected { at: noon(), by: ANA });
 }
 
 #[test]
-fn the_other_refusals_come_first() {
-    let facts = everywhere([needs(2)]);
+fn other_refusals_come_before_the_superseded_refusal() {
+    let facts = org_facts([policy_needing(2)]);
     let review = |request: Request, by, now| request.review(&facts, by, Verdict::Approve, "", now).map(|_| ());
-    let cancelled = superseded(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
+    let cancelled = superseded_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(review(cancelled, ANA, noon()), Err(Refusal::RequestNotFound));
-    assert_eq!(review(superseded(&facts), EL, noon()), Err(Refusal::NotEligible));
-    let once = approve(opened(&facts), &facts, ANA).unwrap().request;
+    assert_eq!(review(superseded_request(&facts), EL, noon()), Err(Refusal::NotEligible));
+    let once = approve(open_request(&facts), &facts, ANA).unwrap().request;
     assert_eq!(
-        review(Request { superseded_by: Some((NEWER, 45)), ..once }, ANA, noon()),
+        review(Request { superseded_by: Some((NEWER_REQUEST_ID, 45)), ..once }, ANA, noon()),
         Err(Refusal::AlreadyReviewed)
     );
     let late = noon() + TimeDelta::days(7);
-    assert_eq!(review(superseded(&facts), ANA, late), Err(Refusal::Closed(governance::StateName::Expired)));
+    assert_eq!(review(superseded_request(&facts), ANA, late), Err(Refusal::Closed(governance::StateName::Expired)));
 }
 
 #[test]
-fn countersign_itself_approves_no_superseded_request() {
+fn membership_change_does_not_auto_approve_a_superseded_request() {
     let quorum = Quorum { required_team_ids: [governance::samples::SRE].into(), ..approvals(1) };
-    let mut facts = everywhere([governance::samples::policy(1, "Gate", governance::Scope::Organization, quorum)]);
-    let waiting = approve(opened(&facts), &facts, CY).unwrap().request;
-    crate::cast::change_member(&mut facts, CY, |member| {
+    let mut facts = org_facts([governance::samples::policy(1, "Gate", governance::Scope::Organization, quorum)]);
+    let waiting = approve(open_request(&facts), &facts, CY).unwrap().request;
+    crate::fixtures::change_member(&mut facts, CY, |member| {
         member.teams.insert(governance::samples::SRE);
     });
-    let superseded = Request { superseded_by: Some((NEWER, 45)), ..waiting.clone() };
+    let superseded = Request { superseded_by: Some((NEWER_REQUEST_ID, 45)), ..waiting.clone() };
     assert_eq!(superseded.clone().reconsider(&facts, noon()), None);
     assert!(waiting.reconsider(&facts, noon()).is_some(), "it does where nothing is newer");
-    assert!(knowing(superseded, &facts, Verdict::Approve, Some(45)).unwrap().state != opened(&facts).state);
+    assert!(
+        review_acknowledging(superseded, &facts, Verdict::Approve, Some(45)).unwrap().state
+            != open_request(&facts).state
+    );
 }
 
 #[test]
-fn what_was_approved_before_can_still_be_claimed() {
-    let facts = everywhere([needs(1)]);
+fn approved_request_can_still_be_claimed() {
+    let facts = org_facts([policy_needing(1)]);
     let approved = approved_by(&facts, &[ANA]);
     let decision = approved.claim(&facts, Actor::member(EL), CLAIM, payload::digest(None), noon()).unwrap();
     assert_eq!(decision.answer, Ok(CLAIM));
 }
 
 #[test]
-fn an_approval_from_before_a_newer_run_is_claimed_only_where_somebody_allows_it() {
-    let facts = everywhere([needs(1)]);
-    let ran = |newer, request| Request { ran_since: Some((NEWER, newer)), ..request };
+fn claim_after_a_newer_request_ran_must_be_allowed_explicitly() {
+    let facts = org_facts([policy_needing(1)]);
+    let ran = |newer, request| Request { ran_since: Some((NEWER_REQUEST_ID, newer)), ..request };
     let claim = |request: Request| {
-        let foreseen = request.claim_violations(&facts, noon());
+        let predicted = request.claim_violations(&facts, noon());
         let decision = request.claim(&facts, Actor::member(EL), CLAIM, payload::digest(None), noon()).unwrap();
-        assert_eq!(decision.answer, if foreseen.is_empty() { Ok(CLAIM) } else { Err(Refusal::Violations(foreseen)) });
+        assert_eq!(decision.answer, if predicted.is_empty() { Ok(CLAIM) } else { Err(Refusal::Violations(predicted)) });
         decision.answer
     };
     let older = ran(45, approved_by(&facts, &[ANA]));
@@ -204,31 +214,35 @@ fn an_approval_from_before_a_newer_run_is_claimed_only_where_somebody_allows_it(
     assert_eq!(by_bo, Err(Refusal::MayNot(Permission::RequestsManage)), "who cannot claim it cannot allow it");
 
     let allowed = older.allow_older(&facts, Actor::member(EL), noon()).unwrap().unwrap();
-    assert_eq!(kinds(&allowed), [EventKind::OlderAllowed]);
+    assert_eq!(event_kinds(&allowed), [EventKind::OlderAllowed]);
     assert_eq!(claim(allowed.request.clone()), Ok(CLAIM));
     assert_eq!(allowed.request.clone().allow_older(&facts, Actor::member(EL), noon()), Ok(None), "once is enough");
     assert!(claim(ran(46, allowed.request)).is_err(), "until yet another one runs");
 }
 
 #[test]
-fn only_approvals_by_people_go_out_of_date() {
-    let gated = everywhere([needs(1)]);
-    assert_eq!(approved_by(&gated, &[ANA]).current_since(), Some(noon()));
-    assert_eq!(opened(&gated).current_since(), None, "it is pending");
-    assert_eq!(opened(&everywhere([])).current_since(), None, "no policy gates it");
-    let command = for_action(Action::CommandExecute, approved_by(&gated, &[ANA]));
-    assert_eq!(command.current_since(), None, "two commands are two things");
-    let rollback = for_action(Action::RollbackExecute, approved_by(&gated, &[ANA]));
-    assert_ne!(rollback.aim(), approved_by(&gated, &[ANA]).aim(), "no release stands in the way of a rollback");
+fn only_approvals_by_people_can_become_outdated() {
+    let gated = org_facts([policy_needing(1)]);
+    assert_eq!(approved_by(&gated, &[ANA]).outdatable_since(), Some(noon()));
+    assert_eq!(open_request(&gated).outdatable_since(), None, "it is pending");
+    assert_eq!(open_request(&org_facts([])).outdatable_since(), None, "no policy gates it");
+    let command = with_action(Action::CommandExecute, approved_by(&gated, &[ANA]));
+    assert_eq!(command.outdatable_since(), None, "two commands are two things");
+    let rollback = with_action(Action::RollbackExecute, approved_by(&gated, &[ANA]));
+    assert_ne!(
+        rollback.supersede_key(),
+        approved_by(&gated, &[ANA]).supersede_key(),
+        "no release stands in the way of a rollback"
+    );
 }
 
 #[test]
-fn the_doors_name_the_newer_request_while_the_older_is_pending() {
-    let mut facts = everywhere([needs(1)]);
+fn view_names_the_newer_request_only_while_the_older_is_pending() {
+    let mut facts = org_facts([policy_needing(1)]);
     grant(&mut facts, &[DI], &[Permission::RequestsManage]);
     let viewer = Viewer { member: ANA, token: false };
-    let seen = |request: &Request| RequestView::of(request, None, &facts, viewer, "", noon()).superseded_by;
-    assert_eq!(seen(&superseded(&facts)).map(|newer| newer.number), Some(45));
-    let approved = knowing(superseded(&facts), &facts, Verdict::Approve, Some(45)).unwrap();
-    assert_eq!(seen(&approved), None);
+    let newer_in_view = |request: &Request| RequestView::new(request, None, &facts, viewer, "", noon()).superseded_by;
+    assert_eq!(newer_in_view(&superseded_request(&facts)).map(|newer| newer.number), Some(45));
+    let approved = review_acknowledging(superseded_request(&facts), &facts, Verdict::Approve, Some(45)).unwrap();
+    assert_eq!(newer_in_view(&approved), None);
 }

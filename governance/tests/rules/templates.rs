@@ -3,12 +3,12 @@
 use governance::action::Actions;
 use governance::analysis::{Change, compare};
 use governance::ids::OrgRoleId;
+use governance::policy::describe::changes;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
 use governance::policy::presets::presets;
 use governance::policy::reminders::RemindersBody;
-use governance::policy::words::changes;
-use governance::policy::{Approvers, PolicyBody, Scope, TimeMatch, WAYS_OUT};
+use governance::policy::{Approvers, PolicyBody, RECOVERY_ACTIONS, Scope, TimeMatch};
 use governance::samples::{
     ANA, BO, PRODUCTION, SRE, TECH_LEAD, facts, noon, production_gate, production_gate_body, roster,
 };
@@ -17,20 +17,20 @@ use governance::{Action, FieldErrors, OrgRole, Place, Roster, Template};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-fn fields(errors: &FieldErrors) -> Vec<&str> {
+fn error_fields(errors: &FieldErrors) -> Vec<&str> {
     errors.0.iter().map(|error| error.field.as_str()).collect()
 }
 
-fn with_conditions(conditions: ConditionsBody) -> Result<Template, FieldErrors> {
+fn validate_conditions(conditions: ConditionsBody) -> Result<Template, FieldErrors> {
     PolicyBody { conditions, ..production_gate_body() }.check_for_save(&roster(), &Actions::default())
 }
 
-fn with_quorum(quorum: QuorumBody) -> Result<Template, FieldErrors> {
+fn validate_quorum(quorum: QuorumBody) -> Result<Template, FieldErrors> {
     PolicyBody { quorum, ..production_gate_body() }.check_for_save(&roster(), &Actions::default())
 }
 
 #[test]
-fn the_briefs_example_is_read_as_it_is_written() {
+fn production_gate_example_is_parsed_as_written() {
     let template = production_gate_body().check_for_save(&roster(), &Actions::default()).unwrap();
     assert_eq!(template.quorum, production_gate().template.quorum);
     assert_eq!(template.scope, Scope::Environment);
@@ -62,9 +62,9 @@ fn an_unknown_field_is_refused_at_every_depth() {
 }
 
 #[test]
-fn a_quorum_that_asks_for_nothing_is_refused_at_save() {
+fn empty_quorum_is_refused_on_save() {
     let nothing = QuorumBody { min_approvals: 0, ..QuorumBody::default() };
-    assert_eq!(fields(&with_quorum(nothing.clone()).unwrap_err()), ["quorum.minApprovals"]);
+    assert_eq!(error_fields(&validate_quorum(nothing.clone()).unwrap_err()), ["quorum.minApprovals"]);
     let anything = [
         QuorumBody { min_approvals: 1, ..nothing.clone() },
         QuorumBody { min_distinct_teams: 1, ..nothing.clone() },
@@ -73,22 +73,26 @@ fn a_quorum_that_asks_for_nothing_is_refused_at_save() {
         QuorumBody { required_org_roles: vec!["tech-lead".into()], ..nothing },
     ];
     for quorum in anything {
-        assert!(with_quorum(quorum.clone()).is_ok(), "{quorum:?}");
+        assert!(validate_quorum(quorum.clone()).is_ok(), "{quorum:?}");
     }
 }
 
 #[test]
-fn counts_are_whole_numbers_in_reason() {
+fn out_of_range_counts_are_refused() {
     for count in [-1, 1001, i64::MAX, i64::MIN] {
         let quorum = QuorumBody { min_approvals: count, min_distinct_teams: count, ..QuorumBody::default() };
-        assert_eq!(fields(&with_quorum(quorum).unwrap_err()), ["quorum.minApprovals", "quorum.minDistinctTeams"]);
+        assert_eq!(
+            error_fields(&validate_quorum(quorum).unwrap_err()),
+            ["quorum.minApprovals", "quorum.minDistinctTeams"]
+        );
     }
 }
 
 #[test]
-fn hours_come_in_pairs_differ_and_are_hours() {
-    let hours =
-        |start_hour, end_hour| with_conditions(ConditionsBody { start_hour, end_hour, ..ConditionsBody::default() });
+fn start_and_end_hour_must_both_be_set_distinct_and_in_range() {
+    let hours = |start_hour, end_hour| {
+        validate_conditions(ConditionsBody { start_hour, end_hour, ..ConditionsBody::default() })
+    };
     let refused = [
         ((Some(9), None), "conditions.endHour"),
         ((None, Some(9)), "conditions.startHour"),
@@ -100,7 +104,7 @@ fn hours_come_in_pairs_differ_and_are_hours() {
         ((Some(256), Some(9)), "conditions.startHour"),
     ];
     for ((start, end), field) in refused {
-        assert_eq!(fields(&hours(start, end).unwrap_err()), [field], "{start:?} {end:?}");
+        assert_eq!(error_fields(&hours(start, end).unwrap_err()), [field], "{start:?} {end:?}");
     }
     for (start, end) in [(18, 9), (0, 24), (18, 0), (23, 24)] {
         assert!(hours(Some(start), Some(end)).is_ok(), "{start} {end}");
@@ -108,11 +112,11 @@ fn hours_come_in_pairs_differ_and_are_hours() {
 }
 
 #[test]
-fn a_bad_zone_is_refused_and_never_turns_into_utc() {
+fn invalid_time_zone_is_refused_instead_of_defaulting_to_utc() {
     let zone =
-        |text: &str| with_conditions(ConditionsBody { timezone: Some(text.into()), ..ConditionsBody::default() });
+        |text: &str| validate_conditions(ConditionsBody { timezone: Some(text.into()), ..ConditionsBody::default() });
     for bad in ["Europe/Atlantis", "CEST?", "+03:00"] {
-        assert_eq!(fields(&zone(bad).unwrap_err()), ["conditions.timezone"], "{bad}");
+        assert_eq!(error_fields(&zone(bad).unwrap_err()), ["conditions.timezone"], "{bad}");
     }
     assert_eq!(zone("Europe/Istanbul").unwrap().conditions.timezone, Some(Tz::Europe__Istanbul));
     assert_eq!(zone(" europe/istanbul ").unwrap().conditions.timezone, Some(Tz::Europe__Istanbul));
@@ -120,29 +124,29 @@ fn a_bad_zone_is_refused_and_never_turns_into_utc() {
 }
 
 #[test]
-fn weekdays_and_time_match_are_known_words() {
+fn weekdays_and_time_match_accept_only_known_values() {
     let weekdays = vec!["Mon".into(), "FRIDAY".into(), "Mon".into()];
-    let template = with_conditions(ConditionsBody { weekdays, ..ConditionsBody::default() }).unwrap();
+    let template = validate_conditions(ConditionsBody { weekdays, ..ConditionsBody::default() }).unwrap();
     assert_eq!(template.conditions.weekdays.len(), 2);
     let bad = ConditionsBody {
         weekdays: vec!["fryday".into()],
         time_match: Some("some".into()),
         ..ConditionsBody::default()
     };
-    assert_eq!(fields(&with_conditions(bad).unwrap_err()), ["conditions.weekdays", "conditions.timeMatch"]);
+    assert_eq!(error_fields(&validate_conditions(bad).unwrap_err()), ["conditions.weekdays", "conditions.timeMatch"]);
     let any = ConditionsBody { time_match: Some("any".into()), ..ConditionsBody::default() };
-    assert_eq!(with_conditions(any).unwrap().conditions.time_match, TimeMatch::Any);
+    assert_eq!(validate_conditions(any).unwrap().conditions.time_match, TimeMatch::Any);
 }
 
 #[test]
 fn conditions_name_at_most_50_environments_of_at_most_63_characters() {
     let named = |names: Vec<String>| {
-        with_conditions(ConditionsBody { environments: names, ..ConditionsBody::default() })
+        validate_conditions(ConditionsBody { environments: names, ..ConditionsBody::default() })
             .map(|template| template.conditions.environments.len())
             .map_err(|errors| errors.0.into_iter().map(|error| (error.field, error.message)).collect::<Vec<_>>())
     };
     let many = |count: usize| (0..count).map(|number| format!("environment-{number}")).collect::<Vec<_>>();
-    let refused = |says: &str| Err(vec![("conditions.environments".to_owned(), says.to_owned())]);
+    let refused = |message: &str| Err(vec![("conditions.environments".to_owned(), message.to_owned())]);
     assert_eq!(named(many(50)), Ok(50));
     assert_eq!(named(many(51)), refused("must be at most 50 names"));
     assert_eq!(named(vec!["é".repeat(63)]), Ok(1));
@@ -150,7 +154,7 @@ fn conditions_name_at_most_50_environments_of_at_most_63_characters() {
 }
 
 #[test]
-fn members_teams_and_roles_are_found_by_id_name_or_address_and_nothing_is_guessed() {
+fn approvers_resolve_by_id_name_or_email_and_unknown_ones_are_refused() {
     let approvers = |users: &[&str], teams: &[&str], org_roles: &[&str]| {
         let all = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect();
         let body = ApproversBody { users: all(users), teams: all(teams), org_roles: all(org_roles) };
@@ -164,11 +168,11 @@ fn members_teams_and_roles_are_found_by_id_name_or_address_and_nothing_is_guesse
     };
     assert_eq!(found.unwrap().approvers, Some(expected));
     let errors = approvers(&["nobody"], &["nothing"], &[""]).unwrap_err();
-    assert_eq!(fields(&errors), ["approvers.users", "approvers.teams", "approvers.orgRoles"]);
+    assert_eq!(error_fields(&errors), ["approvers.users", "approvers.teams", "approvers.orgRoles"]);
 }
 
 #[test]
-fn every_error_is_told_at_once() {
+fn all_validation_errors_are_reported_at_once() {
     let body = PolicyBody {
         name: " ".into(),
         scope: "galaxy".into(),
@@ -179,21 +183,21 @@ fn every_error_is_told_at_once() {
     };
     let errors = body.check_for_save(&roster(), &Actions::default()).unwrap_err();
     assert_eq!(
-        fields(&errors),
+        error_fields(&errors),
         ["name", "scope", "actions", "quorum.requiredTeamIds", "conditions.environments", "conditions.endHour"]
     );
 }
 
 #[test]
-fn a_text_that_a_database_cannot_hold_is_refused() {
+fn text_with_a_nul_character_is_refused() {
     let body = PolicyBody { description: "a\0b".into(), ..production_gate_body() };
-    assert_eq!(fields(&body.check_for_save(&roster(), &Actions::default()).unwrap_err()), ["description"]);
+    assert_eq!(error_fields(&body.check_for_save(&roster(), &Actions::default()).unwrap_err()), ["description"]);
     let body = PolicyBody { name: "a\0b".into(), ..production_gate_body() };
-    assert_eq!(fields(&body.check_for_save(&roster(), &Actions::default()).unwrap_err()), ["name"]);
+    assert_eq!(error_fields(&body.check_for_save(&roster(), &Actions::default()).unwrap_err()), ["name"]);
 }
 
 #[test]
-fn a_saved_template_opens_in_the_editor_as_it_is_and_saves_the_same() {
+fn template_round_trips_through_the_editor_body() {
     let body = PolicyBody {
         approvers: Some(ApproversBody { users: vec!["Ana".into()], teams: vec![], org_roles: vec!["owner".into()] }),
         conditions: ConditionsBody {
@@ -218,12 +222,12 @@ fn a_saved_template_opens_in_the_editor_as_it_is_and_saves_the_same() {
         ..production_gate_body()
     };
     let template = body.check_for_save(&roster(), &Actions::default()).unwrap();
-    let again = PolicyBody::of(&template, &roster());
+    let again = PolicyBody::from_template(&template, &roster());
     assert_eq!(again.check_for_save(&roster(), &Actions::default()).unwrap(), template);
 }
 
 #[test]
-fn every_action_can_leave_some_out_and_named_actions_cannot() {
+fn except_actions_is_valid_only_without_an_action_list() {
     let check = |actions: &[&str], except: &[&str]| {
         let [actions, except_actions] = [actions, except].map(|keys| keys.iter().map(|key| (*key).into()).collect());
         PolicyBody { actions, except_actions, ..production_gate_body() }.check_for_save(&roster(), &Actions::default())
@@ -231,42 +235,45 @@ fn every_action_can_leave_some_out_and_named_actions_cannot() {
     let template = check(&[], &["break_glass.initiate", "Environment.Policy_Update"]).unwrap();
     let left_out: Vec<_> = Action::BUILT_IN.into_iter().filter(|action| !template.protects(*action)).collect();
     assert_eq!(left_out, [Action::EnvironmentPolicyUpdate, Action::BreakGlassInitiate]);
-    assert_eq!(PolicyBody::of(&template, &roster()).check_for_save(&roster(), &Actions::default()).unwrap(), template);
+    assert_eq!(
+        PolicyBody::from_template(&template, &roster()).check_for_save(&roster(), &Actions::default()).unwrap(),
+        template
+    );
 
-    let said = |checked: Result<Template, FieldErrors>| checked.unwrap_err().0.remove(0);
-    let both = said(check(&["release.deploy"], &["break_glass.initiate"]));
+    let first_error = |checked: Result<Template, FieldErrors>| checked.unwrap_err().0.remove(0);
+    let both = first_error(check(&["release.deploy"], &["break_glass.initiate"]));
     assert_eq!(both.field, "exceptActions");
     assert_eq!(both.message, "can't be combined with actions. Remove one of them");
     let all: Vec<&str> = Action::BUILT_IN.iter().map(Action::key).collect();
-    assert_eq!(said(check(&[], &all)).field, "exceptActions");
-    assert_eq!(said(check(&[], &["break-glass"])).field, "exceptActions");
+    assert_eq!(first_error(check(&[], &all)).field, "exceptActions");
+    assert_eq!(first_error(check(&[], &["break-glass"])).field, "exceptActions");
 }
 
 #[test]
-fn a_template_stored_without_exceptions_protects_every_action_and_is_written_as_before() {
+fn template_without_exceptions_omits_the_field_and_protects_all_actions() {
     let template = Template { actions: BTreeSet::new(), ..production_gate().template };
     let stored = serde_json::to_value(&template).unwrap();
     assert_eq!(stored.get("exceptActions"), None);
     let read: Template = serde_json::from_value(stored).unwrap();
     assert!(Action::BUILT_IN.into_iter().all(|action| read.protects(action)));
-    let body = serde_json::to_value(PolicyBody::of(&read, &roster())).unwrap();
+    let body = serde_json::to_value(PolicyBody::from_template(&read, &roster())).unwrap();
     assert_eq!(body.get("exceptActions"), None);
 }
 
 #[test]
-fn leaving_an_action_out_makes_a_policy_weaker() {
+fn excluding_an_action_makes_a_policy_weaker() {
     let facts = facts();
     let old = Template { actions: BTreeSet::new(), ..production_gate().template };
-    let new = Template { except_actions: WAYS_OUT.into(), ..old.clone() };
+    let new = Template { except_actions: RECOVERY_ACTIONS.into(), ..old.clone() };
     let place = [Place::Environment(PRODUCTION)];
     assert_eq!(compare(&old, &new, &place, &facts, noon()).change(), Change::Weaker);
-    let told = changes(&old, &new, &roster(), &Actions::default()).remove(0);
-    assert_eq!((told.field.as_str(), told.was.as_str()), ("Actions", "Every action"));
-    assert_eq!(told.is, "Every action except starting break-glass and changing policies");
+    let field_change = changes(&old, &new, &roster(), &Actions::default()).remove(0);
+    assert_eq!((field_change.field.as_str(), field_change.was.as_str()), ("Actions", "Every action"));
+    assert_eq!(field_change.is, "Every action except starting break-glass and changing policies");
 }
 
 #[test]
-fn the_presets_are_the_briefs_three_examples_and_two_more_and_can_be_saved() {
+fn all_five_presets_are_valid() {
     // Every organization has the built-in admin role, but the sample roster lacks it.
     let roster = roster();
     let admin = OrgRole {

@@ -1,12 +1,12 @@
 //! Tests of finding the start of a local day, and of formatting durations.
 
-use crate::cast::at;
+use crate::fixtures::timestamp;
 use chrono::TimeDelta;
 use governance::time::{duration_in_words, length_in_words, start_of_day};
 use governance::zone::Tz;
 
 #[test]
-fn a_local_day_begins_at_midnight_or_with_the_first_minute_that_there_is() {
+fn local_day_starts_at_midnight_or_at_its_first_valid_minute() {
     for (day, zone, start) in [
         ("2026-03-29", Tz::UTC, "2026-03-29T00:00:00Z"),
         ("2026-03-29", Tz::Europe__Berlin, "2026-03-28T23:00:00Z"),
@@ -18,13 +18,13 @@ fn a_local_day_begins_at_midnight_or_with_the_first_minute_that_there_is() {
         // The whole day is skipped, so the result is the start of the next day.
         ("2011-12-30", Tz::Pacific__Apia, "2011-12-30T10:00:00Z"),
     ] {
-        assert_eq!(start_of_day(day.parse().unwrap(), zone), at(start), "{day} in {zone}");
+        assert_eq!(start_of_day(day.parse().unwrap(), zone), timestamp(start), "{day} in {zone}");
     }
 }
 
 #[test]
-fn a_length_is_told_in_two_units_at_most_and_never_shorter_than_it_is() {
-    for (seconds, says) in [
+fn length_is_formatted_in_at_most_two_units_and_rounded_up() {
+    for (seconds, expected) in [
         (-5, "1 minute"),
         (0, "1 minute"),
         (60, "1 minute"),
@@ -37,13 +37,13 @@ fn a_length_is_told_in_two_units_at_most_and_never_shorter_than_it_is() {
         (3 * 24 * 3600, "3 days"),
         (47 * 3600 + 3599, "2 days"),
     ] {
-        assert_eq!(length_in_words(TimeDelta::seconds(seconds)), says, "{seconds}");
+        assert_eq!(length_in_words(TimeDelta::seconds(seconds)), expected, "{seconds}");
     }
 }
 
 #[test]
-fn what_took_less_than_ten_minutes_is_told_to_the_second() {
-    for (seconds, says) in [
+fn duration_under_ten_minutes_is_formatted_to_the_second() {
+    for (seconds, expected) in [
         (-5, "less than a second"),
         (0, "less than a second"),
         (1, "1 second"),
@@ -54,6 +54,6 @@ fn what_took_less_than_ten_minutes_is_told_to_the_second() {
         (601, "11 minutes"),
         (3600, "1 hour"),
     ] {
-        assert_eq!(duration_in_words(TimeDelta::seconds(seconds)), says, "{seconds}");
+        assert_eq!(duration_in_words(TimeDelta::seconds(seconds)), expected, "{seconds}");
     }
 }

@@ -8,10 +8,10 @@ pub use session::SessionBrief;
 
 use governance::Timestamp;
 use governance::action::{Action, Risk};
-use governance::evaluation::Need;
+use governance::evaluation::GroupedNeed;
 use governance::facts::Facts;
 use governance::ids::RequestId;
-use governance::markdown::{plain, words};
+use governance::markdown::{plain, strip_markdown};
 use governance::payload::Payload;
 use governance::request::{Request, StateName, Verdict};
 use governance::time::length_in_words;
@@ -19,7 +19,7 @@ use governance::zone::Tz;
 
 /// A summary of a request at one point in time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Brief {
+pub struct RequestBrief {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
@@ -43,24 +43,24 @@ pub struct Brief {
     /// Whether break-glass bypassed the approvals.
     pub bypassed: bool,
     /// The approvals that enforced policies still need. Empty unless the request is pending.
-    pub missing: Vec<Need>,
+    pub missing: Vec<GroupedNeed>,
     /// The approvers' names, in the order of their approvals.
     pub approved_by: Vec<String>,
     /// The rejecting reviewer's comment, with Markdown stripped. Empty if there is none.
-    pub rejection: String,
+    pub rejection_comment: String,
     /// The request's deadline, if it has one.
     pub ends_at: Option<Timestamp>,
     /// The URL of the request's page.
     pub url: String,
 }
 
-impl Brief {
+impl RequestBrief {
     /// Summarizes a request as of `now`. `payload` is optional unless [`PayloadBrief::is_required_for`] the action.
     /// `token` is the name of the API token that opened the request. `base_url` has no trailing slash.
     ///
     /// Can be slow, because it compares the payload with the current version and checks whether policy changes weaken a
     /// policy.
-    pub fn of(
+    pub fn new(
         request: &Request,
         payload: Option<&Payload>,
         token: Option<String>,
@@ -70,14 +70,13 @@ impl Brief {
     ) -> Self {
         let roster = &facts.roster;
         let state = request.state_at(now);
-        let of = |verdict: Verdict| request.reviews.iter().filter(move |review| review.verdict == verdict);
-        let rejection = of(Verdict::Reject).next().map(|review| words(&review.comment));
+        let reviews_with = |verdict: Verdict| request.reviews.iter().filter(move |review| review.verdict == verdict);
+        let rejection = reviews_with(Verdict::Reject).next().map(|review| strip_markdown(&review.comment));
         let verdicts = if state == StateName::Pending { request.verdicts(roster) } else { Vec::new() };
-        let needs = request
-            .enforced()
-            .zip(&verdicts)
-            .map(|(matched, verdict)| (matched.policy.template.name.as_str(), verdict.needs(&matched.policy, roster)));
-        let payload = payload.and_then(|payload| PayloadBrief::of(request, payload, facts, now));
+        let needs = request.enforced().zip(&verdicts).map(|(matched, verdict)| {
+            (matched.policy.template.name.as_str(), verdict.describe_missing(&matched.policy, roster))
+        });
+        let payload = payload.and_then(|payload| PayloadBrief::from_payload(request, payload, facts, now));
         let target = match &payload {
             Some(PayloadBrief::Session(session)) => session.scope.clone(),
             _ => request.target_name.clone(),
@@ -99,9 +98,9 @@ impl Brief {
             reason: plain(&request.reason),
             state,
             bypassed: request.session.is_some(),
-            missing: Need::all(needs),
-            approved_by: of(Verdict::Approve).map(|review| review.name().in_words(roster)).collect(),
-            rejection: rejection.unwrap_or_default(),
+            missing: GroupedNeed::from_policies(needs),
+            approved_by: reviews_with(Verdict::Approve).map(|review| review.attribution().describe(roster)).collect(),
+            rejection_comment: rejection.unwrap_or_default(),
             ends_at: request.state.deadline().filter(|_| !state.is_final()),
             url: format!("{base_url}/approvals/{}", request.id),
         }
@@ -112,12 +111,12 @@ impl Brief {
         format!("{} {}", self.verb, self.target)
     }
 
-    pub fn asks_for_session(&self) -> bool {
+    pub fn is_break_glass_request(&self) -> bool {
         matches!(self.payload, Some(PayloadBrief::Session(_)))
     }
 
     /// Names the requester and any token: "El", "El, through the API token ci".
-    pub fn who(&self) -> String {
+    pub fn requester_label(&self) -> String {
         match &self.token {
             Some(token) => t!(brief.requester_with_token, requester = self.requester, token),
             None => self.requester.clone(),
@@ -125,7 +124,7 @@ impl Brief {
     }
 
     /// Returns the state as a phrase that follows the request's number: "is approved", "has failed".
-    pub const fn fate(&self) -> &'static str {
+    pub const fn state_phrase(&self) -> &'static str {
         match self.state {
             StateName::Approved if self.bypassed => t!(brief.bypassed),
             state => state.phrase(),
@@ -135,11 +134,11 @@ impl Brief {
     /// Formats the time until the deadline: "3 hours 20 minutes, until 7 January 2026, 15:20 UTC".
     pub fn time_left(&self, now: Timestamp, zone: Tz) -> Option<String> {
         let ends = self.ends_at.filter(|ends| *ends > now)?;
-        Some(t!(brief.time_left, duration = length_in_words(ends - now), when = instant_in_words(ends, zone)))
+        Some(t!(brief.time_left, duration = length_in_words(ends - now), when = format_timestamp(ends, zone)))
     }
 }
 
 /// Formats a timestamp in a time zone: "7 January 2026, 15:20 CET".
-pub fn instant_in_words(at: Timestamp, zone: Tz) -> String {
+pub fn format_timestamp(at: Timestamp, zone: Tz) -> String {
     at.with_timezone(&zone).format("%-d %B %Y, %H:%M %Z").to_string()
 }

@@ -3,8 +3,8 @@
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::action::Action;
-use governance::difference::telling_changes;
-use governance::evaluation::Looks;
+use governance::difference::summarize_changes;
+use governance::evaluation::SearchBudget;
 use governance::facts::Facts;
 use governance::payload::Payload;
 use governance::policy_file::Planned;
@@ -14,10 +14,10 @@ use governance::wire::break_glass::SessionPayload;
 
 /// The search budget for comparing one request's policy changes. Small, because many messages are composed while others
 /// wait.
-const GLANCE: usize = 40_000;
+const COMPARISON_BUDGET: usize = 40_000;
 
 /// The number of differences to list for a payload that Countersign doesn't run itself.
-const TELLING: usize = 5;
+const MAX_DIFFERENCES: usize = 5;
 
 /// A summary of a payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,29 +45,30 @@ pub struct RequestedSession {
 impl PayloadBrief {
     /// Returns whether a summary needs the payload regardless of its size. Countersign runs these actions itself, and
     /// the action and target alone don't describe them.
-    pub const fn needed_for(action: Action) -> bool {
+    pub const fn is_required_for(action: Action) -> bool {
         matches!(action, Action::BreakGlassInitiate | Action::EnvironmentPolicyUpdate)
     }
 
     /// Summarizes the payload as of `now`. Returns `None` if there is nothing to list.
-    pub(super) fn of(request: &Request, payload: &Payload, facts: &Facts, now: Timestamp) -> Option<Self> {
+    pub(super) fn from_payload(request: &Request, payload: &Payload, facts: &Facts, now: Timestamp) -> Option<Self> {
         if let Some(session) = SessionPayload::read(request.action, payload) {
-            return Some(Self::Session(RequestedSession::of(session)));
+            return Some(Self::Session(RequestedSession::from_payload(session)));
         }
-        if !Self::needed_for(request.action) {
-            let lines = telling_changes(payload, TELLING);
+        if !Self::is_required_for(request.action) {
+            let lines = summarize_changes(payload, MAX_DIFFERENCES);
             return (!lines.is_empty()).then_some(Self::Difference(lines));
         }
-        let set = request.asked_changes(payload, now)?;
-        let lines: Vec<String> = set.planned_within(facts, now, Looks::new(GLANCE)).iter().map(Planned::line).collect();
+        let set = request.requested_changes(payload, now)?;
+        let lines: Vec<String> =
+            set.planned_within(facts, now, SearchBudget::new(COMPARISON_BUDGET)).iter().map(Planned::line).collect();
         (!lines.is_empty()).then_some(Self::Changes(lines))
     }
 }
 
 impl RequestedSession {
-    fn of(SessionPayload { actions, scope, minutes, tokens }: SessionPayload) -> Self {
+    fn from_payload(SessionPayload { actions, scope, minutes, tokens }: SessionPayload) -> Self {
         let actions = actions.iter().map(|action| action.key());
-        let scope = scope.iter().map(|place| place.in_words());
+        let scope = scope.iter().map(|place| place.describe());
         Self {
             actions: actions.collect::<Vec<_>>().join(", "),
             scope: scope.collect::<Vec<_>>().join(", "),
@@ -78,7 +79,7 @@ impl RequestedSession {
 
     /// Describes the session: "release.deploy at environment api / production for 30 minutes, also through the API
     /// token ci".
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let Self { actions, scope, length, tokens } = self;
         let tokens = match tokens.as_slice() {
             [] => String::new(),

@@ -1,6 +1,6 @@
 //! Summarizes a break-glass session for emails and chat messages.
 
-use super::instant_in_words;
+use super::format_timestamp;
 use governance::Timestamp;
 use governance::break_glass::Session;
 use governance::event::EventKind;
@@ -22,13 +22,13 @@ pub struct SessionBrief {
 }
 
 impl SessionBrief {
-    pub fn of(session: &Session, roster: &Roster, directory: &Directory) -> Self {
-        let places = session.grant.scope.iter().map(|place| place.in_words(directory));
+    pub fn new(session: &Session, roster: &Roster, directory: &Directory) -> Self {
+        let places = session.grant.scope.iter().map(|place| place.describe(directory));
         Self {
             holder: roster.member_name(session.holder).to_owned(),
             scope: places.collect::<Vec<_>>().join(", "),
             started_at: session.started_at,
-            until: session.until(),
+            until: session.end_time(),
         }
     }
 
@@ -53,12 +53,12 @@ impl SessionBrief {
     }
 
     /// Returns the session's fields as label and value pairs.
-    pub fn facts(&self, zone: Tz) -> [(&'static str, String); 4] {
+    pub fn details(&self, zone: Tz) -> [(&'static str, String); 4] {
         [
             (t!(brief.started_by), self.holder.clone()),
             (t!(brief.covers), self.scope.clone()),
-            (t!(brief.from), instant_in_words(self.started_at, zone)),
-            (t!(brief.until), instant_in_words(self.until, zone)),
+            (t!(brief.from), format_timestamp(self.started_at, zone)),
+            (t!(brief.until), format_timestamp(self.until, zone)),
         ]
     }
 }

@@ -6,14 +6,14 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 
 /// With backoff, the attempts span about a day.
-pub const MOST_ATTEMPTS: u32 = 29;
+pub const MAX_ATTEMPTS: u32 = 29;
 
-const FIRST_WAIT: TimeDelta = TimeDelta::seconds(30);
-const LONGEST_WAIT: TimeDelta = TimeDelta::hours(1);
+const INITIAL_RETRY_DELAY: TimeDelta = TimeDelta::seconds(30);
+const MAX_RETRY_DELAY: TimeDelta = TimeDelta::hours(1);
 
 /// The outcome of one attempt to send an email.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum SmtpOutcome {
     /// The mail server accepted the email.
     Sent,
     /// A permanent rejection, such as for an unknown address. Holds the reason, as a sentence without a full stop.
@@ -22,31 +22,33 @@ pub enum Outcome {
     Failed(String),
 }
 
-impl Outcome {
+impl SmtpOutcome {
     pub fn error(&self) -> Option<&str> {
         match self {
             Self::Sent => None,
-            Self::Refused(says) | Self::Failed(says) => Some(says),
+            Self::Refused(reason) | Self::Failed(reason) => Some(reason),
         }
     }
 
     /// Decides whether and when to retry. `attempts` includes this attempt. `random` must be uniformly distributed.
-    pub fn next(&self, attempts: u32, now: Timestamp, random: u64) -> Next {
+    pub fn next_step(&self, attempts: u32, now: Timestamp, random: u64) -> NextMailStep {
         match self {
-            Self::Sent => Next::Done,
-            Self::Refused(_) => Next::GiveUp,
-            Self::Failed(_) if attempts >= MOST_ATTEMPTS => Next::GiveUp,
-            Self::Failed(_) => Next::Again(now + back_off(FIRST_WAIT, LONGEST_WAIT, attempts, random)),
+            Self::Sent => NextMailStep::Done,
+            Self::Refused(_) => NextMailStep::GiveUp,
+            Self::Failed(_) if attempts >= MAX_ATTEMPTS => NextMailStep::GiveUp,
+            Self::Failed(_) => {
+                NextMailStep::RetryAt(now + back_off(INITIAL_RETRY_DELAY, MAX_RETRY_DELAY, attempts, random))
+            }
         }
     }
 }
 
 /// The step that follows an attempt to send an email.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Next {
+pub enum NextMailStep {
     Done,
     /// Retry at this time or later.
-    Again(Timestamp),
+    RetryAt(Timestamp),
     /// Stop retrying. The email can still be resent manually.
     GiveUp,
 }
@@ -57,10 +59,10 @@ mod tests {
     use governance::samples::noon;
 
     #[test]
-    fn a_mail_is_tried_for_about_a_day_and_given_up() {
-        let failed = Outcome::Failed("the connection failed".to_owned());
-        let waits = (1..MOST_ATTEMPTS).map(|attempts| match failed.next(attempts, noon(), 20) {
-            Next::Again(at) => at - noon(),
+    fn email_is_retried_for_about_a_day_and_then_given_up() {
+        let failed = SmtpOutcome::Failed("the connection failed".to_owned());
+        let waits = (1..MAX_ATTEMPTS).map(|attempts| match failed.next_step(attempts, noon(), 20) {
+            NextMailStep::RetryAt(at) => at - noon(),
             other => panic!("{other:?}"),
         });
         let waits: Vec<_> = waits.collect();
@@ -68,13 +70,16 @@ mod tests {
         assert!(waits.iter().all(|wait| *wait <= TimeDelta::hours(1)));
         let total = waits.into_iter().sum::<TimeDelta>();
         assert!(total > TimeDelta::hours(21) && total < TimeDelta::hours(26), "{total}");
-        assert_eq!(failed.next(MOST_ATTEMPTS, noon(), 20), Next::GiveUp);
+        assert_eq!(failed.next_step(MAX_ATTEMPTS, noon(), 20), NextMailStep::GiveUp);
     }
 
     #[test]
-    fn what_the_mail_server_will_never_take_is_given_up_at_once() {
-        let refused = Outcome::Refused("550 no such user".to_owned());
-        assert_eq!((refused.next(1, noon(), 7), refused.error()), (Next::GiveUp, Some("550 no such user")));
-        assert_eq!((Outcome::Sent.next(1, noon(), 7), Outcome::Sent.error()), (Next::Done, None));
+    fn permanent_rejection_is_not_retried() {
+        let refused = SmtpOutcome::Refused("550 no such user".to_owned());
+        assert_eq!(
+            (refused.next_step(1, noon(), 7), refused.error()),
+            (NextMailStep::GiveUp, Some("550 no such user"))
+        );
+        assert_eq!((SmtpOutcome::Sent.next_step(1, noon(), 7), SmtpOutcome::Sent.error()), (NextMailStep::Done, None));
     }
 }

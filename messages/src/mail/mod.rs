@@ -16,13 +16,16 @@
 //! - If more than [`MAX_SINGLE_MAILS`] of a member's emails are due at once, they become one digest.
 //! - An alert is always sent at once and on its own. It can't be turned off, and it ignores quiet hours.
 
-mod answer;
 mod attempts;
-mod letter;
-mod occasion;
+mod email;
 mod plan;
+mod purpose;
+mod rejection;
 
-pub use attempts::{MOST_ATTEMPTS, Next, Outcome};
-pub use letter::{AccountNews, AlertNews, Letter, News, Post, Tidings, account_letter, letter};
-pub use occasion::Occasion;
-pub use plan::{Due, Plan, Reader, SETTLES, SETTLES_MOST, SINGLE_MOST, plan};
+pub use attempts::{MAX_ATTEMPTS, NextMailStep, SmtpOutcome};
+pub use email::{
+    AccountEmail, AlertEmail, EmailContext, MemberEmail, NotificationEmail, RenderedEmail, render_account_email,
+    render_email,
+};
+pub use plan::{DEBOUNCE_DELAY, DueMail, MAX_DEBOUNCE_DELAY, MAX_SINGLE_MAILS, MailPlan, RecipientState, plan_mails};
+pub use purpose::MailPurpose;

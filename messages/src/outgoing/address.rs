@@ -11,39 +11,39 @@ use std::str::FromStr;
 
 /// A network that the configuration allows: `10.0.0.0/8`, `fd00::/8`, or a single address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Network(IpNet);
+pub struct AllowedNetwork(IpNet);
 
-impl Network {
+impl AllowedNetwork {
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.contains(&address)
     }
 }
 
-impl fmt::Display for Network {
+impl fmt::Display for AllowedNetwork {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum BadNetwork {
+pub enum ParseNetworkError {
     #[error("{}", t!(webhooks.network_unreadable, value = .0))]
-    Unreadable(String),
+    Malformed(String),
     /// The address has host bits set, so it could mean either one address or the whole network.
     #[error("{}", t!(webhooks.network_has_host_bits, value = .0, bits = .1.0.prefix_len(), network = .1))]
-    HostBits(String, Network),
+    HostBits(String, AllowedNetwork),
 }
 
-impl FromStr for Network {
-    type Err = BadNetwork;
-    fn from_str(text: &str) -> Result<Self, BadNetwork> {
+impl FromStr for AllowedNetwork {
+    type Err = ParseNetworkError;
+    fn from_str(text: &str) -> Result<Self, ParseNetworkError> {
         let text = text.trim();
         if let Ok(address) = text.parse::<IpAddr>() {
             return Ok(Self(address.into()));
         }
-        let network: IpNet = text.parse().map_err(|_| BadNetwork::Unreadable(text.to_owned()))?;
+        let network: IpNet = text.parse().map_err(|_| ParseNetworkError::Malformed(text.to_owned()))?;
         if network != network.trunc() {
-            return Err(BadNetwork::HostBits(text.to_owned(), Self(network.trunc())));
+            return Err(ParseNetworkError::HostBits(text.to_owned(), Self(network.trunc())));
         }
         Ok(Self(network))
     }
@@ -52,7 +52,7 @@ impl FromStr for Network {
 /// An address that webhooks aren't allowed to call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(webhooks.address_blocked, address, reason = because))]
-pub struct Forbidden {
+pub struct ForbiddenAddress {
     pub address: IpAddr,
     /// The reason for the block, which names the kind of address, such as loopback.
     pub because: &'static str,
@@ -60,48 +60,48 @@ pub struct Forbidden {
 
 /// Checks that an address is allowed. Call this for each address that a host name resolves to. If an IPv6 address
 /// embeds IPv4 addresses, those must be allowed too.
-pub fn may_call(address: IpAddr, allow: &[Network]) -> Result<(), Forbidden> {
+pub fn check_address(address: IpAddr, allow: &[AllowedNetwork]) -> Result<(), ForbiddenAddress> {
     if allow.iter().any(|network| network.contains(address)) {
         return Ok(());
     }
     let because = match address {
-        IpAddr::V4(v4) => special_v4(v4),
+        IpAddr::V4(v4) => blocked_reason_v4(v4),
         IpAddr::V6(v6) => {
-            let carried = carried(v6);
-            if let Some(bad) = carried.iter().find_map(|v4| may_call((*v4).into(), allow).err()) {
-                return Err(Forbidden { address, because: bad.because });
+            let carried = embedded_ipv4(v6);
+            if let Some(error) = carried.iter().find_map(|v4| check_address((*v4).into(), allow).err()) {
+                return Err(ForbiddenAddress { address, because: error.because });
             }
-            if carried.is_empty() { special_v6(v6) } else { None }
+            if carried.is_empty() { blocked_reason_v6(v6) } else { None }
         }
     };
-    because.map_or(Ok(()), |because| Err(Forbidden { address, because }))
+    because.map_or(Ok(()), |because| Err(ForbiddenAddress { address, because }))
 }
 
-const fn v4(a: u8, b: u8, c: u8, d: u8, prefix: u8) -> Ipv4Net {
+const fn v4_net(a: u8, b: u8, c: u8, d: u8, prefix: u8) -> Ipv4Net {
     Ipv4Net::new_assert(Ipv4Addr::new(a, b, c, d), prefix)
 }
 
 /// The IANA IPv4 Special-Purpose Address Registry, plus Azure's platform address, which is only reachable inside Azure.
 /// The first match wins.
 const SPECIAL_V4: [(Ipv4Net, &str); 18] = [
-    (v4(0, 0, 0, 0, 32), t!(webhooks.unspecified)),
-    (v4(0, 0, 0, 0, 8), t!(webhooks.this_network)),
-    (v4(10, 0, 0, 0, 8), PRIVATE),
-    (v4(100, 64, 0, 0, 10), t!(webhooks.shared_network)),
-    (v4(127, 0, 0, 0, 8), LOOPBACK),
-    (v4(168, 63, 129, 16, 32), t!(webhooks.cloud_platform)),
-    (v4(169, 254, 0, 0, 16), LINK_LOCAL),
-    (v4(172, 16, 0, 0, 12), PRIVATE),
-    (v4(192, 0, 0, 0, 24), t!(webhooks.reserved_for_protocols)),
-    (v4(192, 0, 2, 0, 24), DOCUMENTATION),
-    (v4(192, 88, 99, 0, 24), t!(webhooks.relay)),
-    (v4(192, 168, 0, 0, 16), PRIVATE),
-    (v4(198, 18, 0, 0, 15), BENCHMARKS),
-    (v4(198, 51, 100, 0, 24), DOCUMENTATION),
-    (v4(203, 0, 113, 0, 24), DOCUMENTATION),
-    (v4(224, 0, 0, 0, 4), MULTICAST),
-    (v4(255, 255, 255, 255, 32), t!(webhooks.broadcast)),
-    (v4(240, 0, 0, 0, 4), RESERVED),
+    (v4_net(0, 0, 0, 0, 32), t!(webhooks.unspecified)),
+    (v4_net(0, 0, 0, 0, 8), t!(webhooks.this_network)),
+    (v4_net(10, 0, 0, 0, 8), PRIVATE),
+    (v4_net(100, 64, 0, 0, 10), t!(webhooks.shared_network)),
+    (v4_net(127, 0, 0, 0, 8), LOOPBACK),
+    (v4_net(168, 63, 129, 16, 32), t!(webhooks.cloud_platform)),
+    (v4_net(169, 254, 0, 0, 16), LINK_LOCAL),
+    (v4_net(172, 16, 0, 0, 12), PRIVATE),
+    (v4_net(192, 0, 0, 0, 24), t!(webhooks.reserved_for_protocols)),
+    (v4_net(192, 0, 2, 0, 24), DOCUMENTATION),
+    (v4_net(192, 88, 99, 0, 24), t!(webhooks.relay)),
+    (v4_net(192, 168, 0, 0, 16), PRIVATE),
+    (v4_net(198, 18, 0, 0, 15), BENCHMARKS),
+    (v4_net(198, 51, 100, 0, 24), DOCUMENTATION),
+    (v4_net(203, 0, 113, 0, 24), DOCUMENTATION),
+    (v4_net(224, 0, 0, 0, 4), MULTICAST),
+    (v4_net(255, 255, 255, 255, 32), t!(webhooks.broadcast)),
+    (v4_net(240, 0, 0, 0, 4), RESERVED),
 ];
 
 const PRIVATE: &str = t!(webhooks.private_network);
@@ -112,11 +112,11 @@ const BENCHMARKS: &str = t!(webhooks.reserved_for_benchmarks);
 const MULTICAST: &str = t!(webhooks.multicast);
 const RESERVED: &str = t!(webhooks.reserved);
 
-fn special_v4(address: Ipv4Addr) -> Option<&'static str> {
-    SPECIAL_V4.iter().find(|(network, _)| network.contains(&address)).map(|(_, because)| *because)
+fn blocked_reason_v4(address: Ipv4Addr) -> Option<&'static str> {
+    SPECIAL_V4.iter().find(|(network, _)| network.contains(&address)).map(|(_, reason)| *reason)
 }
 
-const fn v6(a: u16, b: u16, c: u16, d: u16, prefix: u8) -> Ipv6Net {
+const fn v6_net(a: u16, b: u16, c: u16, d: u16, prefix: u8) -> Ipv6Net {
     Ipv6Net::new_assert(Ipv6Addr::new(a, b, c, d, 0, 0, 0, 0), prefix)
 }
 
@@ -126,30 +126,30 @@ const SPECIAL_V6: [(Ipv6Net, &str); 14] = [
     (Ipv6Net::new_assert(Ipv6Addr::UNSPECIFIED, 128), t!(webhooks.unspecified)),
     (Ipv6Net::new_assert(Ipv6Addr::LOCALHOST, 128), LOOPBACK),
     // Each network chooses the position of the embedded IPv4 address (RFC 8215), so the whole range is blocked.
-    (v6(0x64, 0xff9b, 1, 0, 48), t!(webhooks.translated)),
-    (v6(0x100, 0, 0, 0, 64), t!(webhooks.discard)),
-    (v6(0x2001, 2, 0, 0, 48), BENCHMARKS),
-    (v6(0x2001, 0x10, 0, 0, 28), t!(webhooks.orchid)),
-    (v6(0x2001, 0x20, 0, 0, 28), t!(webhooks.orchid)),
-    (v6(0x2001, 0xdb8, 0, 0, 32), DOCUMENTATION),
-    (v6(0x2001, 0, 0, 0, 23), t!(webhooks.reserved_for_ipv6_protocols)),
-    (v6(0x3fff, 0, 0, 0, 20), DOCUMENTATION),
-    (v6(0xfc00, 0, 0, 0, 7), t!(webhooks.unique_local)),
-    (v6(0xfe80, 0, 0, 0, 10), LINK_LOCAL),
-    (v6(0xfec0, 0, 0, 0, 10), t!(webhooks.site_local)),
-    (v6(0xff00, 0, 0, 0, 8), MULTICAST),
+    (v6_net(0x64, 0xff9b, 1, 0, 48), t!(webhooks.translated)),
+    (v6_net(0x100, 0, 0, 0, 64), t!(webhooks.discard)),
+    (v6_net(0x2001, 2, 0, 0, 48), BENCHMARKS),
+    (v6_net(0x2001, 0x10, 0, 0, 28), t!(webhooks.orchid)),
+    (v6_net(0x2001, 0x20, 0, 0, 28), t!(webhooks.orchid)),
+    (v6_net(0x2001, 0xdb8, 0, 0, 32), DOCUMENTATION),
+    (v6_net(0x2001, 0, 0, 0, 23), t!(webhooks.reserved_for_ipv6_protocols)),
+    (v6_net(0x3fff, 0, 0, 0, 20), DOCUMENTATION),
+    (v6_net(0xfc00, 0, 0, 0, 7), t!(webhooks.unique_local)),
+    (v6_net(0xfe80, 0, 0, 0, 10), LINK_LOCAL),
+    (v6_net(0xfec0, 0, 0, 0, 10), t!(webhooks.site_local)),
+    (v6_net(0xff00, 0, 0, 0, 8), MULTICAST),
 ];
 
 /// The range that IANA allocates for global unicast (RFC 4291 §2.4).
-const GLOBAL_UNICAST: Ipv6Net = v6(0x2000, 0, 0, 0, 3);
+const GLOBAL_UNICAST: Ipv6Net = v6_net(0x2000, 0, 0, 0, 3);
 
-fn special_v6(address: Ipv6Addr) -> Option<&'static str> {
-    let special = SPECIAL_V6.iter().find(|(network, _)| network.contains(&address)).map(|(_, because)| *because);
+fn blocked_reason_v6(address: Ipv6Addr) -> Option<&'static str> {
+    let special = SPECIAL_V6.iter().find(|(network, _)| network.contains(&address)).map(|(_, reason)| *reason);
     special.or_else(|| (!GLOBAL_UNICAST.contains(&address)).then_some(RESERVED))
 }
 
 /// Returns the embedded IPv4 addresses that packets for this address are forwarded to.
-fn carried(address: Ipv6Addr) -> Vec<Ipv4Addr> {
+fn embedded_ipv4(address: Ipv6Addr) -> Vec<Ipv4Addr> {
     let v4 = |high: u16, low: u16| Ipv4Addr::from((u32::from(high) << 16) | u32::from(low));
     match address.segments() {
         // `::` and `::1` aren't IPv4-compatible addresses.

@@ -2,7 +2,7 @@
 //! `approvalclosed`). Every update in the draft is a decision, so other events of a pending request use Countersign's
 //! own types.
 
-use super::cloud_event::{Approval, page};
+use super::cloud_event::{ApprovalStep, page_url};
 use governance::event::{EventKind, Happening};
 use governance::policy::Scope;
 use governance::request::Verdict;
@@ -36,10 +36,10 @@ impl CdEventsVersion {
     }
 
     /// Returns whether this version sends the event kind as a CDEvents approval event.
-    pub(super) const fn tells(self, kind: EventKind) -> bool {
-        match (self, Approval::of(kind)) {
+    pub(super) const fn is_approval_event(self, kind: EventKind) -> bool {
+        match (self, ApprovalStep::from_kind(kind)) {
             (_, None) => false,
-            (Self::V06, Some(Approval::Updated)) => {
+            (Self::V06, Some(ApprovalStep::Updated)) => {
                 matches!(kind, EventKind::RequestReviewed | EventKind::RequestEscalated)
             }
             (_, Some(_)) => true,
@@ -48,18 +48,18 @@ impl CdEventsVersion {
 }
 
 /// Builds the draft's `subject.content` for an approval event.
-pub(super) fn content(approval: Approval, event: &EventView, public_url: &str) -> Value {
+pub(super) fn subject_content(approval: ApprovalStep, event: &EventView, public_url: &str) -> Value {
     let mut content = json!({
-        "approvalDetailsUrl": page(event, public_url).unwrap_or_else(|| public_url.to_owned()),
-        "resourceTargetUrl": target(event, public_url),
+        "approvalDetailsUrl": page_url(event, public_url).unwrap_or_else(|| public_url.to_owned()),
+        "resourceTargetUrl": target_url(event, public_url),
     });
-    if approval == Approval::Created {
-        content["requestor"] = json!(urn(event));
+    if approval == ApprovalStep::Created {
+        content["requestor"] = json!(actor_urn(event));
         return content;
     }
-    content["responder"] = json!(urn(event));
+    content["responder"] = json!(actor_urn(event));
     content["decision"] = json!(decision(approval, event));
-    if let Approval::Closed(status) = approval {
+    if let ApprovalStep::Closed(status) = approval {
         content["status"] = json!(status);
     }
     content
@@ -67,9 +67,9 @@ pub(super) fn content(approval: Approval, event: &EventView, public_url: &str) -
 
 /// Returns the draft's `decision` value. The draft requires one even if no one decided, so cancelled and expired
 /// requests are `deferred`.
-fn decision(approval: Approval, event: &EventView) -> &'static str {
+fn decision(approval: ApprovalStep, event: &EventView) -> &'static str {
     match (approval, event.happening()) {
-        (Approval::Closed(status @ ("approved" | "rejected")), _) => status,
+        (ApprovalStep::Closed(status @ ("approved" | "rejected")), _) => status,
         (_, Some(Happening::RequestReviewed { verdict: Verdict::Approve, .. })) => "approved",
         (_, Some(Happening::RequestReviewed { verdict: Verdict::Reject, .. })) => "rejected",
         (_, Some(Happening::RequestEscalated { .. })) => "escalated",
@@ -78,7 +78,7 @@ fn decision(approval: Approval, event: &EventView) -> &'static str {
 }
 
 /// Returns the actor's URN: a member, or Countersign itself.
-fn urn(event: &EventView) -> String {
+fn actor_urn(event: &EventView) -> String {
     match &event.actor {
         Some(actor) => format!("urn:countersign:member:{}", actor.id),
         None => "urn:countersign:system".to_owned(),
@@ -86,14 +86,14 @@ fn urn(event: &EventView) -> String {
 }
 
 /// Returns the URL of the target's settings page.
-fn target(event: &EventView, public_url: &str) -> String {
+fn target_url(event: &EventView, public_url: &str) -> String {
     let kind = event.resource.map_or(Scope::Organization, |resource| resource.kind);
-    let kinds = match kind {
+    let segment = match kind {
         Scope::Organization => return format!("{public_url}/settings/organization"),
         Scope::Project => "projects",
         Scope::Environment => "environments",
         Scope::Cluster => "clusters",
     };
     let id = event.resource.map(|resource| resource.id).unwrap_or_default();
-    format!("{public_url}/settings/{kinds}/{id}")
+    format!("{public_url}/settings/{segment}/{id}")
 }

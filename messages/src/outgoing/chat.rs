@@ -32,7 +32,7 @@ impl Chat {
 
     /// Resolves [`Auto`](Self::Auto) to a specific app. Rocket.Chat's URLs end in `/hooks/ID/TOKEN`, and Mattermost's
     /// in `/hooks/ID`.
-    pub fn at(self, endpoint: &Endpoint) -> Self {
+    pub fn resolve(self, endpoint: &Endpoint) -> Self {
         if self != Self::Auto {
             return self;
         }
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_address_tells_the_program_unless_it_is_chosen() {
+    fn chat_app_is_detected_from_the_url_unless_set() {
         for (url, chat) in [
             ("https://hooks.slack.com/services/T012/B345/aBcDeF", Chat::Slack),
             ("https://chat.example.com/hooks/k1yb4c7xwbgz3q", Chat::Slack),
@@ -57,8 +57,8 @@ mod tests {
             ("https://example.com/chat/hooks/64f0c2/Zk3q9Y", Chat::RocketChat),
         ] {
             let endpoint = url.parse().unwrap();
-            assert_eq!(Chat::Auto.at(&endpoint), chat, "{url}");
-            assert_eq!(Chat::RocketChat.at(&endpoint), Chat::RocketChat);
+            assert_eq!(Chat::Auto.resolve(&endpoint), chat, "{url}");
+            assert_eq!(Chat::RocketChat.resolve(&endpoint), Chat::RocketChat);
         }
     }
 }

@@ -24,17 +24,17 @@ pub const TEST_TYPE: &str = "dev.countersign.webhook.test";
 
 /// The CDEvents lifecycle step of an approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Approval {
+pub(super) enum ApprovalStep {
     Created,
     Updated,
     /// Holds the outcome, such as "approved".
     Closed(&'static str),
 }
 
-impl Approval {
+impl ApprovalStep {
     /// Returns `None` if the event kind isn't about an approval. The match is exhaustive, so every new kind must be
     /// classified.
-    pub(super) const fn of(kind: EventKind) -> Option<Self> {
+    pub(super) const fn from_kind(kind: EventKind) -> Option<Self> {
         use EventKind as K;
         match kind {
             K::RequestOpened => Some(Self::Created),
@@ -138,7 +138,7 @@ impl Approval {
         }
     }
 
-    const fn word(self) -> &'static str {
+    const fn key(self) -> &'static str {
         match self {
             Self::Created => "created",
             Self::Updated => "updated",
@@ -149,8 +149,8 @@ impl Approval {
 
 /// Returns the CloudEvents type for an event kind. `kind` is `None` for an event that can't be parsed.
 pub fn event_type(kind: Option<EventKind>, version: CdEventsVersion) -> String {
-    match kind.map(|kind| (kind, Approval::of(kind).filter(|_| version.tells(kind)))) {
-        Some((_, Some(approval))) => format!("dev.cdevents.approval.{}.0.1.0", approval.word()),
+    match kind.map(|kind| (kind, ApprovalStep::from_kind(kind).filter(|_| version.is_approval_event(kind)))) {
+        Some((_, Some(approval))) => format!("dev.cdevents.approval.{}.0.1.0", approval.key()),
         Some((kind, None)) => format!("dev.countersign.{}", kind.key()),
         None => "dev.countersign.unreadable".to_owned(),
     }
@@ -163,27 +163,27 @@ pub fn cloud_event(
     public_url: &str,
     version: CdEventsVersion,
 ) -> Value {
-    let source = source(organization, public_url);
+    let source = source_url(organization, public_url);
     let kind = event_type(event.kind, version);
-    let mut told = json!(event);
-    told["organization"] = json!(organization);
-    if let Some(url) = page(event, public_url) {
-        told["url"] = json!(url);
+    let mut event_json = json!(event);
+    event_json["organization"] = json!(organization);
+    if let Some(url) = page_url(event, public_url) {
+        event_json["url"] = json!(url);
     }
     let subject = event.request.as_ref().map(|request| request.id.to_string());
     let subject = subject.or_else(|| event.session.as_ref().map(|session| session.id.to_string()));
     let subject = subject.unwrap_or_else(|| event.subject.clone());
-    let approval = event.kind.filter(|kind| version.tells(*kind)).and_then(Approval::of);
+    let approval = event.kind.filter(|kind| version.is_approval_event(*kind)).and_then(ApprovalStep::from_kind);
     let data = match (approval, version) {
-        (None, _) => told,
+        (None, _) => event_json,
         (Some(approval), CdEventsVersion::V06) => json!({
             "context": {
                 "specversion": version.key(), "id": event.id, "source": source, "type": kind, "timestamp": event.at,
             },
             "subject": {
-                "id": subject, "source": source, "content": cdevents::content(approval, event, public_url),
+                "id": subject, "source": source, "content": cdevents::subject_content(approval, event, public_url),
             },
-            "customData": told,
+            "customData": event_json,
             "customDataContentType": "application/json",
         }),
         (Some(approval), CdEventsVersion::V04) => json!({
@@ -191,9 +191,9 @@ pub fn cloud_event(
                 "version": version.key(), "id": event.id, "source": source, "type": kind, "timestamp": event.at,
             },
             "subject": {
-                "id": subject, "source": source, "type": "approval", "content": content(approval, event, public_url),
+                "id": subject, "source": source, "type": "approval", "content": subject_content(approval, event, public_url),
             },
-            "customData": told,
+            "customData": event_json,
             "customDataContentType": "application/json",
         }),
     };
@@ -209,7 +209,7 @@ pub fn test_event(
     public_url: &str,
 ) -> Value {
     let data = json!({ "organization": organization, "sentence": t!(webhooks.test_sentence) });
-    envelope(json!(id), &source(organization, public_url), TEST_TYPE, webhook, at, data)
+    envelope(json!(id), &source_url(organization, public_url), TEST_TYPE, webhook, at, data)
 }
 
 /// Wraps `data` in a CloudEvents 1.0 envelope (JSON format §3).
@@ -227,26 +227,26 @@ pub(super) fn envelope(id: Value, source: &str, kind: &str, subject: &str, at: T
 }
 
 /// Returns the CloudEvents `source` of an organization. Together with an event's `id`, it's globally unique.
-pub(super) fn source(organization: &OrganizationRef, public_url: &str) -> String {
+pub(super) fn source_url(organization: &OrganizationRef, public_url: &str) -> String {
     format!("{public_url}/organizations/{}", organization.id)
 }
 
 /// Returns the URL of the event's request or break-glass session.
-pub(crate) fn page(event: &EventView, public_url: &str) -> Option<String> {
+pub(crate) fn page_url(event: &EventView, public_url: &str) -> Option<String> {
     let request = event.request.as_ref().map(|request| format!("{public_url}/approvals/{}", request.id));
     request.or_else(|| event.session.as_ref().map(|session| format!("{public_url}/break-glass/{}", session.id)))
 }
 
 /// Builds `subject.content` for CDEvents 0.4.1, with the field names of its ticket events.
-fn content(approval: Approval, event: &EventView, public_url: &str) -> Value {
-    let who = event.who();
+fn subject_content(approval: ApprovalStep, event: &EventView, public_url: &str) -> Value {
+    let actor = event.actor_name();
     let mut content = json!({ "summary": event.subject });
-    if let Some(url) = page(event, public_url) {
+    if let Some(url) = page_url(event, public_url) {
         content["uri"] = json!(url);
     }
-    let by = if approval == Approval::Created { "creator" } else { "updatedBy" };
-    content[by] = json!(who);
-    if let Approval::Closed(resolution) = approval {
+    let actor_field = if approval == ApprovalStep::Created { "creator" } else { "updatedBy" };
+    content[actor_field] = json!(actor);
+    if let ApprovalStep::Closed(resolution) = approval {
         content["resolution"] = json!(resolution);
     }
     content

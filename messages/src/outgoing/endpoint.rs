@@ -1,14 +1,14 @@
 //! Parses and validates webhook URLs.
 
-use super::address::{Network, may_call};
-use super::attempts::Fault;
+use super::address::{AllowedNetwork, check_address};
+use super::attempts::TransportError;
 use governance::fields::FieldErrors;
 use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
 use url::{Host, Url};
 
-const LONGEST: usize = 2_000;
+const MAX_URL_CHARS: usize = 2_000;
 
 /// A webhook's URL: `https://`, or `http://` to a network that the configuration allows. It has no user name, password
 /// or fragment, and at most 2,000 characters.
@@ -16,48 +16,48 @@ const LONGEST: usize = 2_000;
 pub struct Endpoint(Url);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum BadEndpoint {
+pub enum ParseEndpointError {
     #[error("{}", t!(webhooks.url_missing))]
     Missing,
     #[error("{}", t!(webhooks.url_unreadable))]
-    Unreadable,
+    Malformed,
     #[error("{}", t!(webhooks.url_not_https))]
-    Scheme,
+    UnsupportedScheme,
     #[error("{}", t!(webhooks.url_has_credentials))]
-    UserInfo,
+    HasCredentials,
     #[error("{}", t!(webhooks.url_has_fragment))]
-    Fragment,
-    #[error("{}", t!(webhooks.url_too_long, max = LONGEST))]
-    Long,
+    HasFragment,
+    #[error("{}", t!(webhooks.url_too_long, max = MAX_URL_CHARS))]
+    TooLong,
 }
 
 impl FromStr for Endpoint {
-    type Err = BadEndpoint;
-    fn from_str(text: &str) -> Result<Self, BadEndpoint> {
+    type Err = ParseEndpointError;
+    fn from_str(text: &str) -> Result<Self, ParseEndpointError> {
         let text = text.trim();
         if text.is_empty() {
-            return Err(BadEndpoint::Missing);
+            return Err(ParseEndpointError::Missing);
         }
         // Check before parsing, because the parser would process oversized input and silently drop line breaks.
-        if text.len() > LONGEST {
-            return Err(BadEndpoint::Long);
+        if text.len() > MAX_URL_CHARS {
+            return Err(ParseEndpointError::TooLong);
         }
         if text.contains(|c: char| c.is_whitespace() || c.is_control()) {
-            return Err(BadEndpoint::Unreadable);
+            return Err(ParseEndpointError::Malformed);
         }
-        let url = Url::parse(text).map_err(|_| BadEndpoint::Unreadable)?;
+        let url = Url::parse(text).map_err(|_| ParseEndpointError::Malformed)?;
         if !matches!(url.scheme(), "https" | "http") {
-            return Err(BadEndpoint::Scheme);
+            return Err(ParseEndpointError::UnsupportedScheme);
         }
         if !url.username().is_empty() || url.password().is_some() {
-            return Err(BadEndpoint::UserInfo);
+            return Err(ParseEndpointError::HasCredentials);
         }
         if url.fragment().is_some() {
-            return Err(BadEndpoint::Fragment);
+            return Err(ParseEndpointError::HasFragment);
         }
         // Normalization can make the URL longer.
-        if url.as_str().len() > LONGEST {
-            return Err(BadEndpoint::Long);
+        if url.as_str().len() > MAX_URL_CHARS {
+            return Err(ParseEndpointError::TooLong);
         }
         Ok(Self(url))
     }
@@ -67,24 +67,31 @@ impl Endpoint {
     /// Validates a URL from user input, and reports errors under `field`. Accepts `http://` only if the configuration
     /// allows at least one network. An IP address must be allowed. A host name is checked later, when it's resolved for
     /// a call.
-    pub fn check(field: &str, text: &str, allow: &[Network]) -> Result<Self, FieldErrors> {
-        let endpoint: Self = text.parse().map_err(|bad: BadEndpoint| FieldErrors::one(field, bad.to_string()))?;
+    pub fn validate(field: &str, text: &str, allow: &[AllowedNetwork]) -> Result<Self, FieldErrors> {
+        let endpoint: Self =
+            text.parse().map_err(|error: ParseEndpointError| FieldErrors::one(field, error.to_string()))?;
         if !endpoint.is_https() && allow.is_empty() {
-            return Err(FieldErrors::one(field, BadEndpoint::Scheme.to_string()));
+            return Err(FieldErrors::one(field, ParseEndpointError::UnsupportedScheme.to_string()));
         }
-        if let Some(address) = endpoint.address() {
-            endpoint.callable(&[address], allow).map_err(|fault| FieldErrors::one(field, fault.to_string()))?;
+        if let Some(address) = endpoint.ip_address() {
+            endpoint
+                .allowed_addresses(&[address], allow)
+                .map_err(|fault| FieldErrors::one(field, fault.to_string()))?;
         }
         Ok(endpoint)
     }
 
     /// Filters the host's resolved addresses to the allowed ones. The caller must connect to one of them without
     /// resolving the name again. If none is allowed, fails with the error for the first address.
-    pub fn callable(&self, resolved: &[IpAddr], allow: &[Network]) -> Result<Vec<IpAddr>, Fault> {
+    pub fn allowed_addresses(
+        &self,
+        resolved: &[IpAddr],
+        allow: &[AllowedNetwork],
+    ) -> Result<Vec<IpAddr>, TransportError> {
         let allowed = |address: IpAddr| allow.iter().any(|network| network.contains(address.to_canonical()));
-        let check = |address: IpAddr| -> Result<IpAddr, Fault> {
-            may_call(address, allow)?;
-            if self.is_https() || allowed(address) { Ok(address) } else { Err(Fault::Unencrypted(address)) }
+        let check = |address: IpAddr| -> Result<IpAddr, TransportError> {
+            check_address(address, allow)?;
+            if self.is_https() || allowed(address) { Ok(address) } else { Err(TransportError::Unencrypted(address)) }
         };
         let mut refused = None;
         let mut callable = Vec::new();
@@ -95,7 +102,7 @@ impl Endpoint {
             }
         }
         if callable.is_empty() {
-            return Err(refused.unwrap_or_else(|| Fault::Unresolved(self.host().to_owned())));
+            return Err(refused.unwrap_or_else(|| TransportError::Unresolved(self.host().to_owned())));
         }
         Ok(callable)
     }
@@ -110,7 +117,7 @@ impl Endpoint {
     }
 
     /// Returns the IP address if the host is one, or `None` for a name.
-    pub fn address(&self) -> Option<IpAddr> {
+    pub fn ip_address(&self) -> Option<IpAddr> {
         match self.0.host()? {
             Host::Ipv4(address) => Some(address.into()),
             Host::Ipv6(address) => Some(address.into()),
@@ -127,8 +134,8 @@ impl Endpoint {
     pub fn masked(&self) -> String {
         let host = &self.0[..url::Position::BeforePath];
         let rest = &self.0[url::Position::BeforePath..];
-        let shown = if rest.len() > 16 { rest.get(rest.len() - 4..).unwrap_or_default() } else { "" };
-        format!("{host}/…{shown}")
+        let suffix = if rest.len() > 16 { rest.get(rest.len() - 4..).unwrap_or_default() } else { "" };
+        format!("{host}/…{suffix}")
     }
 
     /// Returns the full, normalized URL.
@@ -147,7 +154,7 @@ impl fmt::Display for Endpoint {
 mod tests {
     use super::*;
 
-    fn allow(networks: &[&str]) -> Vec<Network> {
+    fn parse_networks(networks: &[&str]) -> Vec<AllowedNetwork> {
         networks.iter().map(|network| network.parse().unwrap()).collect()
     }
 
@@ -155,16 +162,16 @@ mod tests {
         addresses.iter().map(|address| address.parse().unwrap()).collect()
     }
 
-    fn checked(text: &str, networks: &[&str]) -> Result<String, String> {
-        match Endpoint::check("url", text, &allow(networks)) {
+    fn validate_url(text: &str, networks: &[&str]) -> Result<String, String> {
+        match Endpoint::validate("url", text, &parse_networks(networks)) {
             Ok(endpoint) => Ok(endpoint.to_string()),
-            Err(errors) => Err(errors.of("url").unwrap().to_owned()),
+            Err(errors) => Err(errors.message_for("url").unwrap().to_owned()),
         }
     }
 
     #[test]
-    fn an_address_is_kept_in_one_form() {
-        for (text, kept) in [
+    fn url_is_normalized() {
+        for (text, normalized) in [
             ("https://hooks.example.com", "https://hooks.example.com/"),
             (" https://Hooks.Example.com:443/a?b=c ", "https://hooks.example.com/a?b=c"),
             ("https://hooks.example.com:8443/ä", "https://hooks.example.com:8443/%C3%A4"),
@@ -172,16 +179,16 @@ mod tests {
             ("https://1.1.1.1/", "https://1.1.1.1/"),
             ("https://[2606:4700:4700::1111]/", "https://[2606:4700:4700::1111]/"),
         ] {
-            assert_eq!(checked(text, &[]).as_deref(), Ok(kept));
-            assert_eq!(kept.parse::<Endpoint>().unwrap().as_str(), kept, "and reads back");
+            assert_eq!(validate_url(text, &[]).as_deref(), Ok(normalized));
+            assert_eq!(normalized.parse::<Endpoint>().unwrap().as_str(), normalized, "and reads back");
         }
     }
 
     #[test]
-    fn what_cannot_be_called_is_refused_with_what_is_allowed() {
+    fn invalid_url_is_rejected_with_a_helpful_message() {
         let long = format!("https://hooks.example.com/{}", "a".repeat(1975));
-        let longer_when_kept = format!("https://hooks.example.com/{}", "ä".repeat(500));
-        for (text, says) in [
+        let long_after_encoding = format!("https://hooks.example.com/{}", "ä".repeat(500));
+        for (text, message) in [
             ("", "is required"),
             ("  ", "is required"),
             ("hooks.example.com", "must be a URL such as https://hooks.example.com/countersign"),
@@ -198,15 +205,15 @@ mod tests {
             ("https://:secret@hooks.example.com/", "must not contain a user name or a password"),
             ("https://hooks.example.com/#part", "must not have a fragment (`#` and what follows)"),
             (&long, "must be at most 2000 characters"),
-            (&longer_when_kept, "must be at most 2000 characters"),
+            (&long_after_encoding, "must be at most 2000 characters"),
         ] {
-            assert_eq!(checked(text, &[]), Err(says.to_owned()), "{text}");
+            assert_eq!(validate_url(text, &[]), Err(message.to_owned()), "{text}");
         }
-        assert!(checked(&long[..2000], &[]).is_ok());
+        assert!(validate_url(&long[..2000], &[]).is_ok());
     }
 
     #[test]
-    fn an_ip_address_in_whatever_spelling_must_be_one_that_may_be_called() {
+    fn blocked_ip_address_is_rejected_in_every_notation() {
         for text in [
             "https://127.0.0.1/",
             "https://127.1/",
@@ -216,36 +223,40 @@ mod tests {
             "https://%31%32%37.0.0.1/",
             "https://１２７.０.０.１/",
         ] {
-            let says = "127.0.0.1 can't be called: it is a loopback address";
-            assert_eq!(checked(text, &[]), Err(says.to_owned()), "{text}");
-            assert_eq!(checked(text, &["127.0.0.0/8"]).as_deref(), Ok("https://127.0.0.1/"), "{text}");
+            let message = "127.0.0.1 can't be called: it is a loopback address";
+            assert_eq!(validate_url(text, &[]), Err(message.to_owned()), "{text}");
+            assert_eq!(validate_url(text, &["127.0.0.0/8"]).as_deref(), Ok("https://127.0.0.1/"), "{text}");
         }
-        let says = "::ffff:169.254.169.254 can't be called: it is a link-local address";
-        assert_eq!(checked("https://[::ffff:169.254.169.254]/", &[]), Err(says.to_owned()));
+        let message = "::ffff:169.254.169.254 can't be called: it is a link-local address";
+        assert_eq!(validate_url("https://[::ffff:169.254.169.254]/", &[]), Err(message.to_owned()));
     }
 
     #[test]
-    fn http_is_for_networks_that_the_configuration_allows() {
-        assert_eq!(checked("http://10.1.2.3:8080/", &["10.0.0.0/8"]).as_deref(), Ok("http://10.1.2.3:8080/"));
-        assert_eq!(checked("http://hooks.internal/", &["10.0.0.0/8"]).as_deref(), Ok("http://hooks.internal/"));
-        let says = "1.1.1.1 can't be called with http://: the server's configuration doesn't allow it";
-        assert_eq!(checked("http://1.1.1.1/", &["10.0.0.0/8"]), Err(says.to_owned()));
+    fn http_requires_an_allowed_network() {
+        assert_eq!(validate_url("http://10.1.2.3:8080/", &["10.0.0.0/8"]).as_deref(), Ok("http://10.1.2.3:8080/"));
+        assert_eq!(validate_url("http://hooks.internal/", &["10.0.0.0/8"]).as_deref(), Ok("http://hooks.internal/"));
+        let message = "1.1.1.1 can't be called with http://: the server's configuration doesn't allow it";
+        assert_eq!(validate_url("http://1.1.1.1/", &["10.0.0.0/8"]), Err(message.to_owned()));
         let named: Endpoint = "http://hooks.internal/".parse().unwrap();
-        let networks = allow(&["10.0.0.0/8"]);
-        assert_eq!(named.callable(&ips(&["1.1.1.1", "10.0.0.1"]), &networks), Ok(ips(&["10.0.0.1"])));
-        assert_eq!(named.callable(&ips(&["::ffff:10.0.0.1"]), &networks), Ok(ips(&["::ffff:10.0.0.1"])));
-        assert_eq!(named.callable(&ips(&["1.1.1.1"]), &networks), Err(Fault::Unencrypted(ips(&["1.1.1.1"])[0])));
+        let networks = parse_networks(&["10.0.0.0/8"]);
+        assert_eq!(named.allowed_addresses(&ips(&["1.1.1.1", "10.0.0.1"]), &networks), Ok(ips(&["10.0.0.1"])));
+        assert_eq!(named.allowed_addresses(&ips(&["::ffff:10.0.0.1"]), &networks), Ok(ips(&["::ffff:10.0.0.1"])));
+        assert_eq!(
+            named.allowed_addresses(&ips(&["1.1.1.1"]), &networks),
+            Err(TransportError::Unencrypted(ips(&["1.1.1.1"])[0]))
+        );
     }
 
     #[test]
-    fn of_the_addresses_of_a_name_only_those_that_may_be_called_are() {
+    fn resolved_addresses_are_filtered_to_allowed_ones() {
         let named: Endpoint = "https://hooks.example.com/".parse().unwrap();
-        let callable = |addresses: &[&str], networks: &[&str]| named.callable(&ips(addresses), &allow(networks));
+        let callable =
+            |addresses: &[&str], networks: &[&str]| named.allowed_addresses(&ips(addresses), &parse_networks(networks));
         assert_eq!(callable(&["1.1.1.1", "127.0.0.1", "2606:4700::1"], &[]), Ok(ips(&["1.1.1.1", "2606:4700::1"])));
         assert_eq!(callable(&["127.0.0.1"], &["127.0.0.1"]), Ok(ips(&["127.0.0.1"])));
-        let says = |addresses: &[&str]| callable(addresses, &[]).unwrap_err().to_string();
-        assert_eq!(says(&["127.0.0.1", "10.0.0.1"]), "127.0.0.1 can't be called: it is a loopback address");
-        assert_eq!(says(&[]), "can't resolve hooks.example.com");
+        let error_for = |addresses: &[&str]| callable(addresses, &[]).unwrap_err().to_string();
+        assert_eq!(error_for(&["127.0.0.1", "10.0.0.1"]), "127.0.0.1 can't be called: it is a loopback address");
+        assert_eq!(error_for(&[]), "can't resolve hooks.example.com");
     }
 
     #[test]
@@ -258,10 +269,10 @@ mod tests {
     }
 
     #[test]
-    fn an_endpoint_tells_where_to_connect() {
+    fn endpoint_exposes_host_port_ip_address_and_scheme() {
         let parts = |text: &str| {
             let endpoint: Endpoint = text.parse().unwrap();
-            (endpoint.host().to_owned(), endpoint.port(), endpoint.address(), endpoint.is_https())
+            (endpoint.host().to_owned(), endpoint.port(), endpoint.ip_address(), endpoint.is_https())
         };
         assert_eq!(parts("https://hooks.example.com/a"), ("hooks.example.com".to_owned(), 443, None, true));
         assert_eq!(parts("http://a.b:81/"), ("a.b".to_owned(), 81, None, false));

@@ -1,6 +1,6 @@
 //! Builds the CloudEvents 1.0 JSON body that hands an approved request to its executor.
 
-use super::cloud_event::{envelope, source};
+use super::cloud_event::{envelope, source_url};
 use governance::Timestamp;
 use governance::ids::{ClaimId, ExecutionId};
 use governance::payload::Payload;
@@ -19,15 +19,15 @@ pub const EXECUTION_TYPE: &str = "dev.countersign.execution.requested";
 
 /// The data that an executor receives with a request.
 #[derive(Clone, Copy, Debug)]
-pub struct Handover<'a> {
+pub struct ExecutionHandover<'a> {
     /// Stays the same across attempts.
     pub id: ExecutionId,
     pub request: &'a Request,
     pub payload: Option<&'a Payload>,
     pub claim: ClaimId,
-    pub at: Timestamp,
+    pub claimed_at: Timestamp,
     /// The URL for the executor's reports. Anyone who knows it can report.
-    pub callback: &'a str,
+    pub callback_url: &'a str,
     /// The callback works at least until this time. The time limit only starts at the acknowledgement, which comes
     /// later.
     pub callback_until: Timestamp,
@@ -37,14 +37,15 @@ pub struct Handover<'a> {
 /// Returns the exact text that is signed and sent. `public_url` is the server's public URL, without a trailing slash.
 /// Serialization doesn't fail in practice.
 pub fn execution_event(
-    handover: &Handover<'_>,
+    handover: &ExecutionHandover<'_>,
     organization: &OrganizationRef,
     directory: &Directory,
     roster: &Roster,
     public_url: &str,
 ) -> serde_json::Result<String> {
-    let Handover { id, request, payload, claim, at, .. } = *handover;
-    let target = TargetView { name: request.target_name.clone(), ..TargetView::of(&request.target, directory) };
+    let ExecutionHandover { id, request, payload, claim, claimed_at: at, .. } = *handover;
+    let target =
+        TargetView { name: request.target_name.clone(), ..TargetView::from_target(&request.target, directory) };
     let data = json!({
         "organization": organization,
         "request": {
@@ -57,11 +58,11 @@ pub fn execution_event(
         "payloadDigest": request.digest,
         "claimId": claim,
         "timeLimitMinutes": handover.limit_minutes,
-        "callback": { "url": handover.callback, "expiresAt": handover.callback_until },
+        "callback": { "url": handover.callback_url, "expiresAt": handover.callback_until },
     });
-    let (source, subject) = (source(organization, public_url), request.id.to_string());
-    let mut body = fields(envelope(json!(id), &source, EXECUTION_TYPE, &subject, at, Value::Null))?;
-    let mut data = fields(data)?;
+    let (source, subject) = (source_url(organization, public_url), request.id.to_string());
+    let mut body = raw_fields(envelope(json!(id), &source, EXECUTION_TYPE, &subject, at, Value::Null))?;
+    let mut data = raw_fields(data)?;
     // Send the approved digest for the executor to compare. Older requests were digested with rounded numbers.
     let payload = payload.map(|payload| WholePayload { digest: request.digest, ..payload.clone().into() });
     data.insert("payload".to_owned(), to_raw_value(&payload)?);
@@ -70,6 +71,6 @@ pub fn execution_event(
 }
 
 /// Splits an object into raw JSON fields, because a [`Value`] would round the numbers in a payload.
-fn fields(object: Value) -> serde_json::Result<BTreeMap<String, Box<RawValue>>> {
+fn raw_fields(object: Value) -> serde_json::Result<BTreeMap<String, Box<RawValue>>> {
     serde_json::from_value(object)
 }

@@ -1,6 +1,6 @@
 //! Validates an executor's settings.
 
-use super::{Endpoint, Network};
+use super::{AllowedNetwork, Endpoint};
 use governance::action::{Action, Actions, Executor};
 use governance::execution::LIMIT_MINUTES;
 use governance::fields::FieldErrors;
@@ -21,9 +21,10 @@ pub struct ExecutorSettings {
 impl ExecutorSettings {
     /// Validates the input. `known` are the organization's actions, and `allow` are the networks that the configuration
     /// allows executors to call.
-    pub fn check(change: &ExecutorChange, known: &Actions, allow: &[Network]) -> Result<Self, FieldErrors> {
+    pub fn validate(change: &ExecutorChange, known: &Actions, allow: &[AllowedNetwork]) -> Result<Self, FieldErrors> {
         let mut errors = FieldErrors::default();
-        let endpoint = Endpoint::check("url", &change.url, allow).map_err(|found| errors.0.extend(found.0)).ok();
+        let endpoint =
+            Endpoint::validate("url", &change.url, allow).map_err(|url_errors| errors.0.extend(url_errors.0)).ok();
         let mut actions = BTreeSet::new();
         for text in &change.actions {
             match known.find(text) {
@@ -35,8 +36,8 @@ impl ExecutorSettings {
             }
         }
         if !LIMIT_MINUTES.contains(&change.time_limit_minutes) {
-            let (least, most) = (LIMIT_MINUTES.start(), LIMIT_MINUTES.end());
-            errors.add("timeLimitMinutes", t!(webhooks.time_limit_range, min = least, max = most));
+            let (shortest, longest) = (LIMIT_MINUTES.start(), LIMIT_MINUTES.end());
+            errors.add("timeLimitMinutes", t!(webhooks.time_limit_range, min = shortest, max = longest));
         }
         let (limit_minutes, enabled) = (change.time_limit_minutes, change.enabled);
         match endpoint {

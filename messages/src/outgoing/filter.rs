@@ -6,53 +6,53 @@ use serde::{Deserialize, Serialize};
 
 /// A pattern that matches event kinds. Patterns sort in the order of [`EventKind::ALL`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Pattern {
+enum EventPattern {
     /// `*`: every event.
     All,
     /// `request.approved`, or `request.*`. For a wildcard, `first` is the first kind in that category.
-    Kinds { first: EventKind, all_of_noun: bool },
+    Kinds { first: EventKind, is_wildcard: bool },
 }
 
 /// The events that a webhook subscribes to. Has at least one pattern, sorted, with no duplicates or redundant patterns.
 /// Wildcards also match kinds that are added later.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<String>", into = "Vec<String>")]
-pub struct EventFilter(Vec<Pattern>);
+pub struct EventFilter(Vec<EventPattern>);
 
 impl EventFilter {
     /// Parses patterns such as `*`, `request.*` and `request.approved`. Fails if the list is empty or a pattern is
     /// unknown, and reports errors under `field`.
     pub fn parse<T: AsRef<str>>(field: &str, patterns: &[T]) -> Result<Self, FieldErrors> {
         let mut errors = FieldErrors::default();
-        let mut found = Vec::new();
+        let mut parsed = Vec::new();
         for text in patterns.iter().map(|text| text.as_ref().trim()) {
-            match Pattern::read(text) {
-                Some(pattern) => found.push(pattern),
+            match EventPattern::parse(text) {
+                Some(pattern) => parsed.push(pattern),
                 None => errors.add(field, t!(webhooks.unknown_event, event = text)),
             }
         }
         if patterns.is_empty() {
             errors.add(field, t!(webhooks.no_events));
         }
-        let narrow: Vec<Pattern> = found.clone();
-        found.retain(|one| !narrow.iter().any(|other| other != one && other.covers(*one)));
-        found.sort_unstable();
-        found.dedup();
-        errors.or(Self(found))
+        let unfiltered: Vec<EventPattern> = parsed.clone();
+        parsed.retain(|candidate| !unfiltered.iter().any(|other| other != candidate && other.covers(*candidate)));
+        parsed.sort_unstable();
+        parsed.dedup();
+        errors.or(Self(parsed))
     }
 
     /// Returns a filter that matches every event.
     pub fn all() -> Self {
-        Self(vec![Pattern::All])
+        Self(vec![EventPattern::All])
     }
 
-    pub fn wants(&self, kind: EventKind) -> bool {
-        self.0.iter().any(|pattern| pattern.wants(kind))
+    pub fn matches(&self, kind: EventKind) -> bool {
+        self.0.iter().any(|pattern| pattern.matches(kind))
     }
 
     /// Returns the patterns as strings.
     pub fn patterns(&self) -> Vec<String> {
-        self.0.iter().map(|pattern| pattern.text()).collect()
+        self.0.iter().map(|pattern| pattern.to_text()).collect()
     }
 }
 
@@ -70,23 +70,23 @@ impl From<EventFilter> for Vec<String> {
     }
 }
 
-impl Pattern {
-    fn read(text: &str) -> Option<Self> {
+impl EventPattern {
+    fn parse(text: &str) -> Option<Self> {
         if text == "*" {
             return Some(Self::All);
         }
-        if let Some(noun) = text.strip_suffix(".*") {
-            let first = EventKind::ALL.iter().copied().find(|kind| noun_of(*kind) == noun)?;
-            return Some(Self::Kinds { first, all_of_noun: true });
+        if let Some(prefix) = text.strip_suffix(".*") {
+            let first = EventKind::ALL.iter().copied().find(|kind| category_of(*kind) == prefix)?;
+            return Some(Self::Kinds { first, is_wildcard: true });
         }
-        text.parse().ok().map(|first| Self::Kinds { first, all_of_noun: false })
+        text.parse().ok().map(|first| Self::Kinds { first, is_wildcard: false })
     }
 
-    fn wants(self, kind: EventKind) -> bool {
+    fn matches(self, kind: EventKind) -> bool {
         match self {
             Self::All => true,
-            Self::Kinds { first, all_of_noun: true } => noun_of(first) == noun_of(kind),
-            Self::Kinds { first, all_of_noun: false } => first == kind,
+            Self::Kinds { first, is_wildcard: true } => category_of(first) == category_of(kind),
+            Self::Kinds { first, is_wildcard: false } => first == kind,
         }
     }
 
@@ -94,32 +94,32 @@ impl Pattern {
     fn covers(self, other: Self) -> bool {
         match other {
             Self::All => self == Self::All,
-            Self::Kinds { first, all_of_noun: false } => self.wants(first),
-            Self::Kinds { first, all_of_noun: true } => {
-                !matches!(self, Self::Kinds { all_of_noun: false, .. }) && self.wants(first)
+            Self::Kinds { first, is_wildcard: false } => self.matches(first),
+            Self::Kinds { first, is_wildcard: true } => {
+                !matches!(self, Self::Kinds { is_wildcard: false, .. }) && self.matches(first)
             }
         }
     }
 
-    fn text(self) -> String {
+    fn to_text(self) -> String {
         match self {
             Self::All => "*".to_owned(),
-            Self::Kinds { first, all_of_noun: true } => format!("{}.*", noun_of(first)),
-            Self::Kinds { first, all_of_noun: false } => first.key().to_owned(),
+            Self::Kinds { first, is_wildcard: true } => format!("{}.*", category_of(first)),
+            Self::Kinds { first, is_wildcard: false } => first.key().to_owned(),
         }
     }
 }
 
 /// Returns the part of a kind's key before the dot, such as `request`.
-fn noun_of(kind: EventKind) -> &'static str {
-    kind.key().split_once('.').map_or(kind.key(), |(noun, _)| noun)
+fn category_of(kind: EventKind) -> &'static str {
+    kind.key().split_once('.').map_or(kind.key(), |(category, _)| category)
 }
 
 /// Returns the categories of all kinds (`request`, `break_glass`), in the order of [`EventKind::ALL`].
-pub fn nouns() -> Vec<&'static str> {
-    let mut nouns: Vec<_> = EventKind::ALL.iter().map(|kind| noun_of(*kind)).collect();
-    nouns.dedup();
-    nouns
+pub fn event_categories() -> Vec<&'static str> {
+    let mut categories: Vec<_> = EventKind::ALL.iter().map(|kind| category_of(*kind)).collect();
+    categories.dedup();
+    categories
 }
 
 #[cfg(test)]
@@ -132,16 +132,16 @@ mod tests {
     }
 
     #[test]
-    fn a_filter_wants_what_its_patterns_say_and_nothing_else() {
-        let wanted = |patterns: &[&str], kinds: &[EventKind]| {
+    fn filter_matches_exactly_its_patterns() {
+        let assert_matched = |patterns: &[&str], kinds: &[EventKind]| {
             let filter = filter(patterns);
-            let found: Vec<_> = K::ALL.iter().copied().filter(|kind| filter.wants(*kind)).collect();
+            let found: Vec<_> = K::ALL.iter().copied().filter(|kind| filter.matches(*kind)).collect();
             assert_eq!(found, kinds, "{patterns:?}");
         };
-        wanted(&["*"], K::ALL);
-        wanted(&["request.approved"], &[K::RequestApproved]);
-        wanted(&["token.*"], &[K::TokenIssued, K::TokenRotated, K::TokenRevoked]);
-        wanted(
+        assert_matched(&["*"], K::ALL);
+        assert_matched(&["request.approved"], &[K::RequestApproved]);
+        assert_matched(&["token.*"], &[K::TokenIssued, K::TokenRotated, K::TokenRevoked]);
+        assert_matched(
             &["org_role.deleted", "token.*"],
             &[K::OrgRoleDeleted, K::TokenIssued, K::TokenRotated, K::TokenRevoked],
         );
@@ -149,30 +149,33 @@ mod tests {
     }
 
     #[test]
-    fn a_noun_wants_every_kind_that_begins_with_it() {
+    fn wildcard_matches_every_kind_in_its_category() {
         for kind in K::ALL {
-            let (noun, _) = kind.key().split_once('.').unwrap();
-            let filter = filter(&[&format!("{noun}.*")]);
-            assert!(filter.wants(*kind), "{}", kind.key());
-            let others = K::ALL.iter().filter(|other| !other.key().starts_with(&format!("{noun}.")));
-            assert_eq!(others.filter(|other| filter.wants(**other)).count(), 0, "{noun}");
+            let (category, _) = kind.key().split_once('.').unwrap();
+            let filter = filter(&[&format!("{category}.*")]);
+            assert!(filter.matches(*kind), "{}", kind.key());
+            let others = K::ALL.iter().filter(|other| !other.key().starts_with(&format!("{category}.")));
+            assert_eq!(others.filter(|other| filter.matches(**other)).count(), 0, "{category}");
         }
     }
 
     #[test]
-    fn patterns_are_kept_in_one_order_without_doubles_and_without_what_others_cover() {
-        let kept = |patterns: &[&str]| filter(patterns).patterns();
+    fn patterns_are_sorted_and_redundant_ones_removed() {
+        let normalize = |patterns: &[&str]| filter(patterns).patterns();
         assert_eq!(
-            kept(&["team.*", " request.approved ", "request.opened"]),
+            normalize(&["team.*", " request.approved ", "request.opened"]),
             ["request.opened", "request.approved", "team.*"]
         );
-        assert_eq!(kept(&["request.approved", "request.approved"]), ["request.approved"]);
-        assert_eq!(kept(&["request.opened", "request.*", "request.*", "team.created"]), ["request.*", "team.created"]);
-        assert_eq!(kept(&["team.*", "*", "request.opened"]), ["*"]);
+        assert_eq!(normalize(&["request.approved", "request.approved"]), ["request.approved"]);
+        assert_eq!(
+            normalize(&["request.opened", "request.*", "request.*", "team.created"]),
+            ["request.*", "team.created"]
+        );
+        assert_eq!(normalize(&["team.*", "*", "request.opened"]), ["*"]);
     }
 
     #[test]
-    fn each_unknown_pattern_is_named() {
+    fn each_unknown_pattern_is_reported() {
         let errors = EventFilter::parse("events", &["request.aproved", "request.opened", "nope.*", "re*"]).unwrap_err();
         let messages: Vec<_> = errors.0.iter().map(|error| (error.field.as_str(), error.message.as_str())).collect();
         assert_eq!(
@@ -188,7 +191,7 @@ mod tests {
         }
         let none: [&str; 0] = [];
         let errors = EventFilter::parse("events", &none).unwrap_err();
-        assert_eq!(errors.of("events"), Some("needs at least one event. Use `*` for all events"));
+        assert_eq!(errors.message_for("events"), Some("needs at least one event. Use `*` for all events"));
     }
 
     #[test]
@@ -201,8 +204,8 @@ mod tests {
     }
 
     #[test]
-    fn the_nouns_are_offered_once_each() {
-        let nouns = nouns();
+    fn each_category_is_listed_once() {
+        let nouns = event_categories();
         assert_eq!(nouns[..3], ["request", "break_glass", "policy"]);
         assert!(nouns.contains(&"webhook"));
         let distinct: std::collections::BTreeSet<_> = nouns.iter().collect();

@@ -36,16 +36,19 @@ mod pause;
 mod secret;
 pub mod slack;
 
-pub use address::{BadNetwork, Forbidden, Network, may_call};
-pub use attempts::{DEAD_MOST, Fault, MOST_ATTEMPTS, Next, Outcome, RESPONSE_MOST, disabled_by_dead, excerpt};
+pub use address::{AllowedNetwork, ForbiddenAddress, ParseNetworkError, check_address};
+pub use attempts::{
+    DeliveryOutcome, MAX_ATTEMPTS, MAX_DEAD_DELIVERIES, MAX_RESPONSE_BYTES, NextDeliveryStep, TransportError,
+    auto_disable_reason, response_excerpt,
+};
 pub use cdevents::CdEventsVersion;
 pub use chat::Chat;
 pub use cloud_event::{TEST_TYPE, cloud_event, event_type, test_event};
-pub use endpoint::{BadEndpoint, Endpoint};
-pub use execution_event::{EXECUTION_TYPE, Handover, execution_event};
+pub use endpoint::{Endpoint, ParseEndpointError};
+pub use execution_event::{EXECUTION_TYPE, ExecutionHandover, execution_event};
 pub use executor::ExecutorSettings;
-pub use filter::{EventFilter, nouns};
-pub use secret::{BadSecret, BadSignature, Message, WebhookSecret};
+pub use filter::{EventFilter, event_categories};
+pub use secret::{ParseSecretError, WebhookMessage, WebhookSecret, WebhookSignatureError};
 
 use serde::{Deserialize, Serialize};
 

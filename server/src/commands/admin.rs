@@ -4,22 +4,22 @@ use service::accounts::providers::{self, login_link};
 use service::accounts::{factors, organizations, recovery, setup};
 use service::policies;
 
-use super::{Failure, database, explain};
+use super::{CommandError, database, to_command_error};
 use crate::config::Config;
 
 /// Prints a new one-time setup link, and invalidates older links. Fails if the installation is already set up.
-pub async fn setup_link(config: &Config) -> Result<(), Failure> {
-    database::with(config, async |system| {
-        println!("{}", setup::link(system).await.map_err(explain)?);
+pub async fn print_setup_link(config: &Config) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        println!("{}", setup::link(system).await.map_err(to_command_error)?);
         Ok(())
     })
     .await
 }
 
 /// Creates an organization, and prints sign-in instructions for its owner.
-pub async fn organization(config: &Config, name: &str, owner: &str) -> Result<(), Failure> {
-    database::with(config, async |system| {
-        println!("{}", organizations::create(system, name, owner).await.map_err(explain)?);
+pub async fn create_organization(config: &Config, name: &str, owner: &str) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        println!("{}", organizations::create(system, name, owner).await.map_err(to_command_error)?);
         Ok(())
     })
     .await
@@ -27,27 +27,27 @@ pub async fn organization(config: &Config, name: &str, owner: &str) -> Result<()
 
 /// Prints a one-time password reset link, such as for an owner that no one else can help. Fails if passwords are turned
 /// off.
-pub async fn password_link(config: &Config, email: &str) -> Result<(), Failure> {
-    database::with(config, async |system| {
-        println!("{}", recovery::link_by_administrator(system, email).await.map_err(explain)?.url);
+pub async fn print_password_link(config: &Config, email: &str) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        println!("{}", recovery::link_by_administrator(system, email).await.map_err(to_command_error)?.url);
         Ok(())
     })
     .await
 }
 
 /// Prints a one-time login link for an active owner, and invalidates older links.
-pub async fn login_link(config: &Config, email: &str) -> Result<(), Failure> {
-    database::with(config, async |system| {
-        println!("{}", login_link::create(system, email).await.map_err(explain)?);
+pub async fn print_login_link(config: &Config, email: &str) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        println!("{}", login_link::create(system, email).await.map_err(to_command_error)?);
         Ok(())
     })
     .await
 }
 
 /// Unlinks a user's single sign-on accounts. Fails if none is linked.
-pub async fn unlink_providers(config: &Config, email: &str) -> Result<(), Failure> {
-    database::with(config, async |system| {
-        providers::unlink(system, email).await.map_err(explain)?;
+pub async fn unlink_providers(config: &Config, email: &str) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        providers::unlink(system, email).await.map_err(to_command_error)?;
         println!("{}", t!(commands.providers_unlinked, email));
         Ok(())
     })
@@ -56,10 +56,10 @@ pub async fn unlink_providers(config: &Config, email: &str) -> Result<(), Failur
 
 /// Unbinds a policy without approval, and prints the resources it was bound to. If `policy` is `None`, lists the
 /// policies that lock someone out.
-pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<&str>) -> Result<(), Failure> {
-    database::with(config, async |system| {
+pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<&str>) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
         let Some(policy) = policy else {
-            let locking = policies::locking(system, organization).await.map_err(explain)?;
+            let locking = policies::find_locking_policies(system, organization).await.map_err(to_command_error)?;
             if locking.is_empty() {
                 println!("{}", t!(commands.no_one_locked_out));
             }
@@ -68,7 +68,7 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
             }
             return Ok(());
         };
-        match policies::release(system, organization, policy).await.map_err(explain)?.as_slice() {
+        match policies::force_unbind(system, organization, policy).await.map_err(to_command_error)?.as_slice() {
             [] => println!("{}", t!(commands.not_bound, policy)),
             places => println!("{}", t!(commands.unbound, policy, targets = places.join(", "))),
         }
@@ -78,9 +78,9 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
 }
 
 /// Removes all second factors of a user who lost them.
-pub async fn remove_factors(config: &Config, email: &str) -> Result<(), Failure> {
-    database::with(config, async |system| {
-        match factors::remove_all(system, email).await.map_err(explain)? {
+pub async fn remove_factors(config: &Config, email: &str) -> Result<(), CommandError> {
+    database::with_system(config, async |system| {
+        match factors::remove_all(system, email).await.map_err(to_command_error)? {
             0 => println!("{}", t!(commands.no_second_factor, email)),
             count => println!("{}", t!(commands.factors_removed, email, count)),
         }

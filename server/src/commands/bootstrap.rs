@@ -6,43 +6,43 @@ use secrecy::SecretString;
 use service::System;
 use service::accounts::{bootstrap as accounts, setup};
 
-use super::{Failure, explain};
-use crate::config::Bootstrap;
+use super::{CommandError, to_command_error};
+use crate::config::BootstrapConfig;
 
 /// Creates the first organization and its owner from the configuration, unless the installation is already set up.
 /// Returns a one-time setup link if the configuration names neither, and fails if it names only one.
-pub async fn bootstrap(system: &System, wanted: &Bootstrap) -> Result<Option<String>, Failure> {
-    if !setup::needed(system).await.map_err(explain)? {
+pub async fn bootstrap(system: &System, config: &BootstrapConfig) -> Result<Option<String>, CommandError> {
+    if !setup::needed(system).await.map_err(to_command_error)? {
         return Ok(None);
     }
-    match (&wanted.bootstrap_organization, &wanted.bootstrap_email) {
+    match (&config.bootstrap_organization, &config.bootstrap_email) {
         (Some(organization), Some(email)) => {
-            let asked = accounts::Bootstrap {
+            let input = accounts::Bootstrap {
                 organization: organization.clone(),
                 email: email.clone(),
-                password: password(wanted)?,
-                token: wanted.bootstrap_token.clone(),
+                password: read_password(config)?,
+                token: config.bootstrap_token.clone(),
             };
-            if accounts::bootstrap(system, asked)
+            if accounts::bootstrap(system, input)
                 .await
-                .map_err(|error| t!(commands.bootstrap_failed, error = explain(error)))?
+                .map_err(|error| t!(commands.bootstrap_failed, error = to_command_error(error)))?
             {
                 tracing::info!("created the first organization from the configuration");
             }
             Ok(None)
         }
-        (None, None) => Ok(Some(setup::link(system).await.map_err(explain)?)),
+        (None, None) => Ok(Some(setup::link(system).await.map_err(to_command_error)?)),
         _ => Err(t!(commands.bootstrap_incomplete).into()),
     }
 }
 
-fn password(wanted: &Bootstrap) -> Result<Option<SecretString>, Failure> {
-    match &wanted.bootstrap_password_file {
+fn read_password(config: &BootstrapConfig) -> Result<Option<SecretString>, CommandError> {
+    match &config.bootstrap_password_file {
         Some(path) => {
             let text =
                 fs::read_to_string(path).map_err(|error| t!(commands.cannot_read, path = path.display(), error))?;
             Ok(Some(text.trim_end_matches(['\r', '\n']).into()))
         }
-        None => Ok(wanted.bootstrap_password.clone()),
+        None => Ok(config.bootstrap_password.clone()),
     }
 }

@@ -8,16 +8,16 @@ use std::sync::Arc;
 
 use governance::audit::SigningKey;
 use sea_orm_migration::sea_orm::sqlx::sqlite::SqliteConnectOptions;
-use service::audit::Keyless;
+use service::audit::SigningKeyUnavailable;
 use service::clock::SystemClock;
 use service::store::Store;
 use service::{System, audit};
 
-use super::{Failure, explain, upgrade};
+use super::{CommandError, to_command_error, upgrade};
 use crate::config::Config;
 
 /// Returns the file of a SQLite database, or `None` for PostgreSQL and in-memory databases.
-pub fn file(url: &str) -> Option<PathBuf> {
+pub fn sqlite_path(url: &str) -> Option<PathBuf> {
     let path = url.strip_prefix("sqlite:")?;
     let path = path.strip_prefix("//").unwrap_or(path).split('?').next().unwrap_or_default();
     if path.is_empty() || path == ":memory:" {
@@ -29,7 +29,7 @@ pub fn file(url: &str) -> Option<PathBuf> {
     Some(options.get_filename().to_owned())
 }
 
-pub fn address(file: &Path) -> String {
+pub fn sqlite_url(file: &Path) -> String {
     format!("sqlite://{}", file.display().to_string().replace('%', "%25").replace('?', "%3F"))
 }
 
@@ -37,20 +37,20 @@ pub fn address(file: &Path) -> String {
 ///
 /// The first call generates the key that signs the audit log, unless the settings name a key file. An unavailable key
 /// is logged as an error, but doesn't stop the command.
-pub async fn open(config: &Config) -> Result<System, Failure> {
-    make_file(&config.database_url)?;
+pub async fn open(config: &Config) -> Result<System, CommandError> {
+    ensure_file_exists(&config.database_url)?;
     upgrade::run(config).await?;
     let store = connect(&config.database_url).await?;
     let system = System::new(store, Arc::new(SystemClock), &config.public_url());
     let mut system = system.with_egress(config.webhook_networks.clone());
-    if let Some(a_minute) = NonZeroU32::new(config.token_requests_per_minute) {
-        system = system.with_token_rate(a_minute);
+    if let Some(per_minute) = NonZeroU32::new(config.token_requests_per_minute) {
+        system = system.with_token_rate(per_minute);
     }
     if config.single_sign_on.disable_passwords {
         system = system.without_passwords();
     }
     if let Some(file) = &config.audit_key_file {
-        system = match audit_key(file) {
+        system = match read_audit_key(file) {
             Ok(key) => system.with_audit_key(key),
             Err(why) => {
                 tracing::error!(file = %file.display(), why, "can't use the file with the audit key");
@@ -59,7 +59,7 @@ pub async fn open(config: &Config) -> Result<System, Failure> {
             }
         };
     }
-    if let Err(Keyless(why)) = audit::signer(&system).await.map_err(explain)? {
+    if let Err(SigningKeyUnavailable(why)) = audit::try_signing_key(&system).await.map_err(to_command_error)? {
         tracing::error!(why, "the audit log isn't signed until its key is back");
     }
     Ok(system)
@@ -67,47 +67,50 @@ pub async fn open(config: &Config) -> Result<System, Failure> {
 
 /// Opens the database, runs `work`, and closes the database. Closing makes SQLite move all data into the main file, so
 /// that people can copy it.
-pub async fn with(config: &Config, work: impl AsyncFnOnce(&System) -> Result<(), Failure>) -> Result<(), Failure> {
+pub async fn with_system(
+    config: &Config,
+    work: impl AsyncFnOnce(&System) -> Result<(), CommandError>,
+) -> Result<(), CommandError> {
     let system = open(config).await?;
-    let done = work(&system).await;
-    system.store.close().await.map_err(explain)?;
-    done
+    let result = work(&system).await;
+    system.store.close().await.map_err(to_command_error)?;
+    result
 }
 
-fn audit_key(file: &Path) -> Result<SigningKey, String> {
+fn read_audit_key(file: &Path) -> Result<SigningKey, String> {
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
     audit::read_key(&text.into()).map_err(|_| t!(commands.key_digits).to_owned())
 }
 
 /// Connects to an existing database, without migrating it.
-pub async fn connect(url: &str) -> Result<Store, Failure> {
-    Store::connect(url).await.map_err(|error| t!(commands.cannot_open_database, error = explain(error)).into())
+pub async fn connect(url: &str) -> Result<Store, CommandError> {
+    Store::connect(url).await.map_err(|error| t!(commands.cannot_open_database, error = to_command_error(error)).into())
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hold {
+pub enum DatabaseLockMode {
     /// Used by servers, which can run side by side.
     Shared,
     /// Used by commands that replace or copy the database.
-    Alone,
+    Exclusive,
 }
 
 /// Locks a SQLite database until the returned file is dropped. Fails immediately if another process holds a conflicting
 /// lock. Returns `None` for PostgreSQL, which needs no lock.
-pub fn hold(url: &str, how: Hold) -> Result<Option<File>, Failure> {
-    let Some(database) = file(url) else { return Ok(None) };
-    make_folder(url)?;
-    let path = beside(&database, ".lock");
-    let lock = open_file(&path)?;
-    let held = match how {
-        Hold::Shared => lock.try_lock_shared(),
-        Hold::Alone => lock.try_lock(),
+pub fn acquire_lock(url: &str, mode: DatabaseLockMode) -> Result<Option<File>, CommandError> {
+    let Some(database) = sqlite_path(url) else { return Ok(None) };
+    ensure_folder_exists(url)?;
+    let path = append_suffix(&database, ".lock");
+    let lock = open_private_file(&path)?;
+    let result = match mode {
+        DatabaseLockMode::Shared => lock.try_lock_shared(),
+        DatabaseLockMode::Exclusive => lock.try_lock(),
     };
-    match held {
+    match result {
         Ok(()) => Ok(Some(lock)),
-        Err(TryLockError::WouldBlock) => Err(match how {
-            Hold::Shared => t!(commands.being_restored, path = database.display()),
-            Hold::Alone => t!(commands.in_use, path = database.display()),
+        Err(TryLockError::WouldBlock) => Err(match mode {
+            DatabaseLockMode::Shared => t!(commands.being_restored, path = database.display()),
+            DatabaseLockMode::Exclusive => t!(commands.in_use, path = database.display()),
         }
         .into()),
         Err(TryLockError::Error(error)) => Err(t!(commands.cannot_lock, path = path.display(), error).into()),
@@ -116,43 +119,43 @@ pub fn hold(url: &str, how: Hold) -> Result<Option<File>, Failure> {
 
 /// Opens a file without truncating it, or creates it. Only the owner can read a new file, because it will contain all
 /// data. SQLite gives its journal files the same permissions.
-pub fn open_file(path: &Path) -> Result<File, Failure> {
+pub fn open_private_file(path: &Path) -> Result<File, CommandError> {
     let file = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path);
     file.map_err(|error| t!(commands.cannot_open, path = path.display(), error).into())
 }
 
 /// Creates a missing SQLite file and its folder. An empty file is a valid empty database.
-pub fn make_file(url: &str) -> Result<(), Failure> {
-    make_folder(url)?;
-    let Some(path) = file(url) else { return Ok(()) };
-    open_file(&path).map(drop)
+pub fn ensure_file_exists(url: &str) -> Result<(), CommandError> {
+    ensure_folder_exists(url)?;
+    let Some(path) = sqlite_path(url) else { return Ok(()) };
+    open_private_file(&path).map(drop)
 }
 
-fn make_folder(url: &str) -> Result<(), Failure> {
-    let Some(folder) = file(url).and_then(|path| path.parent().map(Path::to_owned)) else { return Ok(()) };
+fn ensure_folder_exists(url: &str) -> Result<(), CommandError> {
+    let Some(folder) = sqlite_path(url).and_then(|path| path.parent().map(Path::to_owned)) else { return Ok(()) };
     let created = DirBuilder::new().recursive(true).mode(0o700).create(&folder);
     created.map_err(|error| t!(commands.cannot_create, path = folder.display(), error).into())
 }
 
-pub fn beside(path: &Path, suffix: &str) -> PathBuf {
+pub fn append_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut path = path.as_os_str().to_owned();
     path.push(suffix);
     path.into()
 }
 
 /// Removes a SQLite database and its journal files.
-pub fn remove(database: &Path) -> Result<(), Failure> {
+pub fn remove(database: &Path) -> Result<(), CommandError> {
     remove_journal(database)?;
-    remove_file(database)
+    remove_if_exists(database)
 }
 
 /// Removes the `-wal` and `-shm` files, which would corrupt another database at the same path.
-pub fn remove_journal(database: &Path) -> Result<(), Failure> {
-    remove_file(&beside(database, "-wal"))?;
-    remove_file(&beside(database, "-shm"))
+pub fn remove_journal(database: &Path) -> Result<(), CommandError> {
+    remove_if_exists(&append_suffix(database, "-wal"))?;
+    remove_if_exists(&append_suffix(database, "-shm"))
 }
 
-fn remove_file(path: &Path) -> Result<(), Failure> {
+fn remove_if_exists(path: &Path) -> Result<(), CommandError> {
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
             Err(t!(commands.cannot_remove, path = path.display(), error).into())
@@ -167,35 +170,35 @@ mod tests {
     use std::os::unix::fs::MetadataExt;
 
     #[test]
-    fn a_sqlite_address_names_its_file() {
-        assert_eq!(file("sqlite://data/countersign.db"), Some("data/countersign.db".into()));
-        assert_eq!(file("sqlite:///var/lib/c.db?mode=rwc"), Some("/var/lib/c.db".into()));
-        assert_eq!(file("sqlite://my%20data/c.db"), Some("my data/c.db".into()));
-        assert_eq!(file("sqlite::memory:"), None);
-        assert_eq!(file("postgres://localhost/c"), None);
+    fn sqlite_url_resolves_to_its_file_path() {
+        assert_eq!(sqlite_path("sqlite://data/countersign.db"), Some("data/countersign.db".into()));
+        assert_eq!(sqlite_path("sqlite:///var/lib/c.db?mode=rwc"), Some("/var/lib/c.db".into()));
+        assert_eq!(sqlite_path("sqlite://my%20data/c.db"), Some("my data/c.db".into()));
+        assert_eq!(sqlite_path("sqlite::memory:"), None);
+        assert_eq!(sqlite_path("postgres://localhost/c"), None);
         for path in ["data/c.db", "/var/100%20 sure?/c.db"] {
-            assert_eq!(file(&address(path.as_ref())), Some(path.into()));
+            assert_eq!(sqlite_path(&sqlite_url(path.as_ref())), Some(path.into()));
         }
     }
 
     #[test]
-    fn a_new_database_and_its_folder_are_for_their_owner_alone() {
+    fn only_owner_can_access_new_database_and_folder() {
         let folder = tempfile::tempdir().unwrap();
         let url = format!("sqlite://{}/data/c.db", folder.path().display());
-        make_file(&url).unwrap();
+        ensure_file_exists(&url).unwrap();
         let mode = |path: &str| folder.path().join(path).metadata().unwrap().mode() & 0o777;
         assert_eq!((mode("data"), mode("data/c.db")), (0o700, 0o600));
     }
 
     #[test]
-    fn servers_share_a_database_and_a_restore_wants_it_alone() {
+    fn shared_and_exclusive_locks_conflict() {
         let folder = tempfile::tempdir().unwrap();
         let url = format!("sqlite://{}/c.db", folder.path().display());
-        let first = hold(&url, Hold::Shared).unwrap();
-        let second = hold(&url, Hold::Shared).unwrap();
-        assert!(hold(&url, Hold::Alone).unwrap_err().to_string().contains("Stop it first"));
+        let first = acquire_lock(&url, DatabaseLockMode::Shared).unwrap();
+        let second = acquire_lock(&url, DatabaseLockMode::Shared).unwrap();
+        assert!(acquire_lock(&url, DatabaseLockMode::Exclusive).unwrap_err().to_string().contains("Stop it first"));
         drop((first, second));
-        let _alone = hold(&url, Hold::Alone).unwrap();
-        assert!(hold(&url, Hold::Shared).is_err());
+        let _exclusive = acquire_lock(&url, DatabaseLockMode::Exclusive).unwrap();
+        assert!(acquire_lock(&url, DatabaseLockMode::Shared).is_err());
     }
 }

@@ -6,34 +6,35 @@ use std::path::Path;
 use service::accounts::attempts::LoginLimits;
 use service::store::demo::is_demo;
 
-use super::database::{self, Hold};
-use super::{Failure, explain, serve};
-use crate::config::{Config, DATABASE_URL};
+use super::database::{self, DatabaseLockMode};
+use super::{CommandError, serve, to_command_error};
+use crate::config::{Config, DEFAULT_DATABASE_URL};
 use crate::demo;
 use crate::state::AppState;
 
 /// Recreates the demo organization in the file `database`, and serves it.
-pub async fn run(mut config: Config, database: &Path) -> Result<(), Failure> {
-    only_here(&config)?;
-    own_database(&config, database)?;
+pub async fn run(mut config: Config, database: &Path) -> Result<(), CommandError> {
+    require_loopback(&config)?;
+    reject_custom_database_url(&config, database)?;
     let listener = serve::listen(&mut config).await?;
-    config.database_url = database::address(database);
+    config.database_url = database::sqlite_url(database);
     // The demo has no identity provider. Its users log in with the passwords that it prints.
     config.single_sign_on.disable_passwords = false;
-    let alone = database::hold(&config.database_url, Hold::Alone)?;
-    only_a_demo(database).await?;
+    let exclusive_lock = database::acquire_lock(&config.database_url, DatabaseLockMode::Exclusive)?;
+    require_demo_database(database).await?;
     database::remove(database)?;
     // Raise the login limits, because automated tests log in often.
-    let often = NonZeroU32::new(10_000).unwrap_or(NonZeroU32::MAX);
-    let system = database::open(&config).await?.with_login_limits(LoginLimits { account: often, address: often });
-    let seeded = demo::seed(&system).await.map_err(explain)?;
-    drop(alone);
-    let _held = database::hold(&config.database_url, Hold::Shared)?;
-    let note = seeded.note();
-    serve::serve(listener, AppState::new(config, system).with_demo(seeded.logins), Some(note)).await
+    let high_limit = NonZeroU32::new(10_000).unwrap_or(NonZeroU32::MAX);
+    let system =
+        database::open(&config).await?.with_login_limits(LoginLimits { account: high_limit, address: high_limit });
+    let seeded = demo::seed(&system).await.map_err(to_command_error)?;
+    drop(exclusive_lock);
+    let _shared_lock = database::acquire_lock(&config.database_url, DatabaseLockMode::Shared)?;
+    let note = seeded.banner();
+    serve::serve(listener, AppState::new(config, system).with_demo_logins(seeded.logins), Some(note)).await
 }
 
-fn only_here(config: &Config) -> Result<(), Failure> {
+fn require_loopback(config: &Config) -> Result<(), CommandError> {
     let metrics = config.metrics_listen.into_iter();
     match std::iter::once(config.listen).chain(metrics).find(|address| !address.ip().is_loopback()) {
         Some(address) => Err(t!(commands.demo_loopback_only, address).into()),
@@ -42,8 +43,8 @@ fn only_here(config: &Config) -> Result<(), Failure> {
 }
 
 /// Rejects a custom `DATABASE_URL`, so that operators never lose their real database or wonder which one is served.
-fn own_database(config: &Config, database: &Path) -> Result<(), Failure> {
-    if [DATABASE_URL, &database::address(database)].contains(&config.database_url.as_str()) {
+fn reject_custom_database_url(config: &Config, database: &Path) -> Result<(), CommandError> {
+    if [DEFAULT_DATABASE_URL, &database::sqlite_url(database)].contains(&config.database_url.as_str()) {
         return Ok(());
     }
     Err(t!(commands.demo_own_database).into())
@@ -51,15 +52,15 @@ fn own_database(config: &Config, database: &Path) -> Result<(), Failure> {
 
 /// Fails unless the database is missing, empty or an earlier demo, because it's about to be erased. A demo is
 /// recognized by the email domain of its users.
-async fn only_a_demo(database: &Path) -> Result<(), Failure> {
+async fn require_demo_database(database: &Path) -> Result<(), CommandError> {
     if std::fs::metadata(database).map_or(0, |file| file.len()) == 0 {
         return Ok(());
     }
     let refusal = || t!(commands.not_a_demo, path = database.display());
-    let store = database::connect(&database::address(database)).await.map_err(|_| refusal())?;
+    let store = database::connect(&database::sqlite_url(database)).await.map_err(|_| refusal())?;
     let tx = store.read().await.map_err(|_| refusal())?;
     let is_demo = is_demo(&tx, demo::DOMAIN).await;
     drop(tx);
-    store.close().await.map_err(explain)?;
+    store.close().await.map_err(to_command_error)?;
     if is_demo { Ok(()) } else { Err(refusal().into()) }
 }

@@ -11,31 +11,33 @@ mod restore;
 mod serve;
 mod upgrade;
 
-use crate::config::{Admin, Audit, Cli, Command};
+use crate::config::{AdminCommand, AuditCommand, Cli, Command};
 use crate::logging;
 
 pub use bootstrap::bootstrap;
 
 /// A subcommand's error, with a message for the operator.
-pub type Failure = Box<dyn std::error::Error + Send + Sync>;
+pub type CommandError = Box<dyn std::error::Error + Send + Sync>;
 
 /// Runs the selected subcommand to completion.
-pub async fn run(cli: Cli) -> Result<(), Failure> {
+pub async fn run(cli: Cli) -> Result<(), CommandError> {
     let config = cli.config;
     logging::start(config.log);
     match cli.command.unwrap_or(Command::Serve) {
         Command::Serve => serve::run(config).await,
-        Command::Migrate => database::with(&config, async |_| Ok(())).await,
-        Command::Admin(Admin::SetupLink) => admin::setup_link(&config).await,
-        Command::Admin(Admin::Organization { name, owner }) => admin::organization(&config, &name, &owner).await,
-        Command::Admin(Admin::PasswordLink { email }) => admin::password_link(&config, &email).await,
-        Command::Admin(Admin::LoginLink { email }) => admin::login_link(&config, &email).await,
-        Command::Admin(Admin::UnlinkProviders { email }) => admin::unlink_providers(&config, &email).await,
-        Command::Admin(Admin::Unbind { policy, organization }) => {
+        Command::Migrate => database::with_system(&config, async |_| Ok(())).await,
+        Command::Admin(AdminCommand::SetupLink) => admin::print_setup_link(&config).await,
+        Command::Admin(AdminCommand::Organization { name, owner }) => {
+            admin::create_organization(&config, &name, &owner).await
+        }
+        Command::Admin(AdminCommand::PasswordLink { email }) => admin::print_password_link(&config, &email).await,
+        Command::Admin(AdminCommand::LoginLink { email }) => admin::print_login_link(&config, &email).await,
+        Command::Admin(AdminCommand::UnlinkProviders { email }) => admin::unlink_providers(&config, &email).await,
+        Command::Admin(AdminCommand::Unbind { policy, organization }) => {
             admin::unbind(&config, organization.as_deref(), policy.as_deref()).await
         }
-        Command::Admin(Admin::RemoveFactors { email }) => admin::remove_factors(&config, &email).await,
-        Command::Audit(Audit::Key) => audit::key(&config).await,
+        Command::Admin(AdminCommand::RemoveFactors { email }) => admin::remove_factors(&config, &email).await,
+        Command::Audit(AuditCommand::Key) => audit::print_public_key(&config).await,
         Command::Backup { file } => backup::run(&config, &file).await,
         Command::Restore { file, force } => restore::run(&config, &file, force).await,
         Command::Copy { to } => copy::run(&config, &to).await,
@@ -44,7 +46,7 @@ pub async fn run(cli: Cli) -> Result<(), Failure> {
 }
 
 /// Converts a service error for the terminal. Includes internal causes, which operators can see but web users can't.
-pub fn explain(error: service::Error) -> Failure {
+pub fn to_command_error(error: service::Error) -> CommandError {
     match &error {
         service::Error::Invalid(errors) => {
             let lines = errors.0.iter().map(|error| format!("{} {}", error.field, error.message));

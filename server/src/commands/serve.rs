@@ -7,35 +7,35 @@ use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
-use super::database::{self, Hold};
-use super::{Failure, bootstrap};
+use super::database::{self, DatabaseLockMode};
+use super::{CommandError, bootstrap};
 use crate::config::Config;
-use crate::mail::Mailing;
-use crate::outgoing::Sender;
+use crate::mail::Mailer;
+use crate::outgoing::HttpSender;
 use crate::public_url::PublicUrl;
 use crate::router::router;
-use crate::single_sign_on::SignOn;
+use crate::single_sign_on::SignOnProviders;
 use crate::state::AppState;
 use crate::{metrics, site, workers};
 
 /// How long requests in flight can take after the shutdown signal.
-const GRACE: Duration = Duration::from_secs(20);
+const REQUEST_DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long shutdown then waits for the workers to stop, and again for the database to close.
-const LAST_ROUND: Duration = Duration::from_secs(5);
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Serves until SIGTERM or Ctrl-C.
-pub async fn run(mut config: Config) -> Result<(), Failure> {
+pub async fn run(mut config: Config) -> Result<(), CommandError> {
     let listener = listen(&mut config).await?;
-    let _held = database::hold(&config.database_url, Hold::Shared)?;
-    let sign_on = SignOn::of(&config).map_err(|error| error.to_string())?;
-    let system = sign_on.known_to(database::open(&config).await?);
+    let _lock = database::acquire_lock(&config.database_url, DatabaseLockMode::Shared)?;
+    let sign_on = SignOnProviders::from_config(&config).map_err(|error| error.to_string())?;
+    let system = sign_on.register_with(database::open(&config).await?);
     let setup = bootstrap(&system, &config.bootstrap).await?;
     let note = setup.map(|address| t!(commands.setup_link, link = address));
     serve(listener, AppState::new(config, system).with_sign_on(sign_on), note).await
 }
 
 /// Binds the listen address, and stores the port that was assigned in `config`.
-pub async fn listen(config: &mut Config) -> Result<TcpListener, Failure> {
+pub async fn listen(config: &mut Config) -> Result<TcpListener, CommandError> {
     let listener = TcpListener::bind(config.listen)
         .await
         .map_err(|error| t!(commands.cannot_listen, address = config.listen, error))?;
@@ -44,23 +44,23 @@ pub async fn listen(config: &mut Config) -> Result<TcpListener, Failure> {
 }
 
 /// Serves on `listener` until shutdown. Prints `note` before the line with the server's URL.
-pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<String>) -> Result<(), Failure> {
-    let mailing = Mailing::of(&state.config).map_err(|error| error.to_string())?;
-    let sender = Sender::with_proxies(state.system.egress(), state.config.webhook_proxies()?);
+pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<String>) -> Result<(), CommandError> {
+    let mailing = Mailer::from_config(&state.config).map_err(|error| error.to_string())?;
+    let sender = HttpSender::with_proxies(state.system.egress(), state.config.webhook_proxies()?);
     if let Some(mailing) = &mailing {
         state.system = state.system.with_mail(&mailing.from.to_string());
     }
     if let Some(warning) = state.config.public_url.as_ref().and_then(PublicUrl::warning) {
         tracing::warn!("{warning}");
     }
-    if let Some(warning) = site::warning(&state.config) {
+    if let Some(warning) = site::startup_warning(&state.config) {
         tracing::warn!("{warning}");
     }
-    let closing = state.closing.clone();
+    let closing = state.shutdown.clone();
     let store = state.system.store.clone();
-    close_on_signal(closing.clone())?;
+    shut_down_on_signal(closing.clone())?;
     let address = state.config.public_url();
-    measure(&state).await?;
+    start_metrics_server(&state).await?;
     let workers = workers::start(&state.system, sender, mailing, state.config.payload_exports.clone(), &closing);
 
     let service = router(state).into_make_service_with_connect_info::<SocketAddr>();
@@ -72,13 +72,13 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
     println!("{}", t!(commands.listening, address));
 
     tokio::select! {
-        ended = server.into_future() => ended?,
-        () = grace_over(closing) => tracing::warn!("aborted requests that were still in flight at shutdown"),
+        result = server.into_future() => result?,
+        () = wait_for_drain_timeout(closing) => tracing::warn!("aborted requests that were still in flight at shutdown"),
     }
     // Each worker stops after its current round. A worker that hangs is abandoned.
-    let _ = tokio::time::timeout(LAST_ROUND, workers.join_all()).await;
+    let _ = tokio::time::timeout(CLEANUP_TIMEOUT, workers.join_all()).await;
     // Closing makes SQLite move all data into the main file, so that people can copy it.
-    match tokio::time::timeout(LAST_ROUND, store.close()).await {
+    match tokio::time::timeout(CLEANUP_TIMEOUT, store.close()).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::warn!(%error, "failed to close the database"),
         Err(_) => tracing::warn!("failed to close the database: it's still in use"),
@@ -88,23 +88,23 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
 }
 
 /// Serves Prometheus metrics on a separate address, if one is configured.
-async fn measure(state: &AppState) -> Result<(), Failure> {
+async fn start_metrics_server(state: &AppState) -> Result<(), CommandError> {
     let Some(address) = state.config.metrics_listen else { return Ok(()) };
     let listener =
         TcpListener::bind(address).await.map_err(|error| t!(commands.cannot_listen_for_metrics, address, error))?;
     tracing::info!(address = %listener.local_addr()?, "metrics");
     let server = axum::serve(listener, metrics::router(state.metrics.clone()))
-        .with_graceful_shutdown(state.closing.clone().cancelled_owned());
+        .with_graceful_shutdown(state.shutdown.clone().cancelled_owned());
     tokio::spawn(server.into_future());
     Ok(())
 }
 
-async fn grace_over(closing: CancellationToken) {
+async fn wait_for_drain_timeout(closing: CancellationToken) {
     closing.cancelled().await;
-    tokio::time::sleep(GRACE).await;
+    tokio::time::sleep(REQUEST_DRAIN_TIMEOUT).await;
 }
 
-fn close_on_signal(closing: CancellationToken) -> std::io::Result<()> {
+fn shut_down_on_signal(closing: CancellationToken) -> std::io::Result<()> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     tokio::spawn(async move {

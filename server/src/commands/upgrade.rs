@@ -6,79 +6,79 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use super::database::{self, beside};
-use super::{Failure, backup};
+use super::database::{self, append_suffix};
+use super::{CommandError, backup};
 use crate::config::Config;
 
 /// Migrates the database, which must exist. Nothing is migrated if the backup or a migration fails.
-pub async fn run(config: &Config) -> Result<(), Failure> {
+pub async fn run(config: &Config) -> Result<(), CommandError> {
     let url = &config.database_url;
-    let mut turn = None;
-    if let Some(database) = database::file(url).filter(|_| !config.skip_migration_backup)
-        && migration::is_outdated(url).await.map_err(not_migrated)?
+    let mut upgrade_lock = None;
+    if let Some(database) = database::sqlite_path(url).filter(|_| !config.skip_migration_backup)
+        && migration::is_outdated(url).await.map_err(migration_error)?
     {
-        turn = Some(back_up(url, &database).await.map_err(not_copied)?);
+        upgrade_lock = Some(back_up(url, &database).await.map_err(backup_error)?);
     }
-    let migrated = migration::up(url).await.map_err(not_migrated);
-    drop(turn);
-    migrated
+    let result = migration::up(url).await.map_err(migration_error);
+    drop(upgrade_lock);
+    result
 }
 
-fn not_migrated(why: impl Display) -> Failure {
+fn migration_error(why: impl Display) -> CommandError {
     t!(commands.cannot_update, why).into()
 }
 
-fn not_copied(why: impl Display) -> Failure {
+fn backup_error(why: impl Display) -> CommandError {
     t!(commands.cannot_back_up_first, why).into()
 }
 
 /// Backs up an outdated database next to its file, and returns the upgrade lock. Hold the lock until the migration is
 /// done, so that processes that start at the same time don't make another backup.
-async fn back_up(url: &str, database: &Path) -> Result<File, Failure> {
-    let turn = take_turn(database).await?;
+async fn back_up(url: &str, database: &Path) -> Result<File, CommandError> {
+    let upgrade_lock = acquire_upgrade_lock(database).await?;
     if migration::is_outdated(url).await? {
-        let written = beside(database, ".unfinished");
+        let temp_path = append_suffix(database, ".unfinished");
         // Remove the leftover of an interrupted backup.
-        database::remove(&written)?;
-        backup::write(url, &written).await?;
-        let backup = keep(&written, database)?;
+        database::remove(&temp_path)?;
+        backup::write_backup(url, &temp_path).await?;
+        let backup = finalize_backup(&temp_path, database)?;
         tracing::info!(file = %backup.display(), "backed up the database before updating it");
     }
-    Ok(turn)
+    Ok(upgrade_lock)
 }
 
-async fn take_turn(database: &Path) -> Result<File, Failure> {
-    let path = beside(database, ".upgrade.lock");
-    let lock = database::open_file(&path)?;
+async fn acquire_upgrade_lock(database: &Path) -> Result<File, CommandError> {
+    let path = append_suffix(database, ".upgrade.lock");
+    let lock = database::open_private_file(&path)?;
     let locked = tokio::task::spawn_blocking(move || lock.lock().map(|()| lock)).await?;
     locked.map_err(|error| t!(commands.cannot_lock, path = path.display(), error).into())
 }
 
 /// Renames the backup after this release, without overwriting earlier backups. Reuses an identical earlier backup,
 /// because a server whose upgrade fails is often restarted many times.
-fn keep(written: &Path, database: &Path) -> Result<PathBuf, Failure> {
+fn finalize_backup(temp_path: &Path, database: &Path) -> Result<PathBuf, CommandError> {
     let release = format!(".before-{}", env!("CARGO_PKG_VERSION"));
-    let mut backup = beside(database, &format!("{release}.bak"));
+    let mut backup = append_suffix(database, &format!("{release}.bak"));
     let mut number = 1;
     while backup.try_exists()? {
-        if is_same(written, &backup)? {
-            fs::remove_file(written)?;
+        if has_same_contents(temp_path, &backup)? {
+            fs::remove_file(temp_path)?;
             return Ok(backup);
         }
         number += 1;
-        backup = beside(database, &format!("{release}-{number}.bak"));
+        backup = append_suffix(database, &format!("{release}-{number}.bak"));
     }
-    fs::rename(written, &backup)?;
+    fs::rename(temp_path, &backup)?;
     Ok(backup)
 }
 
-fn is_same(one: &Path, other: &Path) -> io::Result<bool> {
-    let (one, other) = (File::open(one)?, File::open(other)?);
-    if one.metadata()?.len() != other.metadata()?.len() {
+fn has_same_contents(left: &Path, right: &Path) -> io::Result<bool> {
+    let (left, right) = (File::open(left)?, File::open(right)?);
+    if left.metadata()?.len() != right.metadata()?.len() {
         return Ok(false);
     }
-    for (one, other) in BufReader::new(one).bytes().zip(BufReader::new(other).bytes()) {
-        if one? != other? {
+    for (left, right) in BufReader::new(left).bytes().zip(BufReader::new(right).bytes()) {
+        if left? != right? {
             return Ok(false);
         }
     }

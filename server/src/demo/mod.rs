@@ -6,10 +6,10 @@
 mod calendar;
 mod payloads;
 mod people;
-mod play;
 mod policies;
 mod resources;
-mod stories;
+mod scenario;
+mod scenarios;
 
 pub use people::DOMAIN;
 
@@ -20,25 +20,25 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::wire::notifications::{AlertsReadBody, ReadBody};
 use service::accounts::password::Hashing;
-use service::clock::SetClock;
-use service::page::Seek;
+use service::clock::ManualClock;
+use service::page::PageRequest;
 use service::{Error, System, notifications};
 
-use calendar::Calendar;
-use play::World;
+use calendar::DemoCalendar;
+use scenario::SeedContext;
 
 /// The credentials of a newly seeded demo organization.
 #[derive(Debug)]
-pub struct Demo {
+pub struct DemoCredentials {
     /// The accounts that the login page offers.
     pub logins: DemoLogins,
     /// An API token for trying the REST API and the CLI.
     pub token: String,
 }
 
-impl Demo {
+impl DemoCredentials {
     /// Formats the credentials for the terminal.
-    pub fn note(&self) -> String {
+    pub fn banner(&self) -> String {
         let widest = self.logins.0.iter().map(|login| login.email.len()).max().unwrap_or_default();
         let lines = self.logins.0.iter().map(|login| {
             format!(
@@ -58,31 +58,31 @@ impl Demo {
 }
 
 /// Seeds the demo organization. Fails if the database isn't empty.
-pub async fn seed(system: &System) -> Result<Demo, Error> {
-    let calendar = Calendar::of(system.now());
-    let clock = SetClock::at(calendar.workday(26, 9, 30));
+pub async fn seed(system: &System) -> Result<DemoCredentials, Error> {
+    let calendar = DemoCalendar::new(system.now());
+    let clock = ManualClock::at(calendar.workday(26, 9, 30));
     // The demo passwords are public, so strong hashing would only waste time.
     let past = System::new(system.store.clone(), Arc::new(clock.clone()), system.base_url())
         .with_hashing(Hashing::for_tests());
-    let mut world = World::new(past, clock);
-    let logins = people::join(&mut world).await?;
+    let mut world = SeedContext::new(past, clock);
+    let logins = people::create_organization(&mut world).await?;
     resources::create(&mut world).await?;
-    policies::bind(&mut world).await?;
+    policies::create_and_bind(&mut world).await?;
     let token = people::issue_token(&mut world).await?;
-    play::play(&mut world, stories::all(&calendar)).await?;
-    read(&world, system.now() - TimeDelta::days(1)).await?;
-    Ok(Demo { logins, token })
+    scenario::run_scenarios(&mut world, scenarios::all(&calendar)).await?;
+    mark_all_read(&world, system.now() - TimeDelta::days(1)).await?;
+    Ok(DemoCredentials { logins, token })
 }
 
 /// Marks every member's notifications and alerts up to `until` as read.
-async fn read(world: &World, until: Timestamp) -> Result<(), Error> {
+async fn mark_all_read(world: &SeedContext, until: Timestamp) -> Result<(), Error> {
     let body = ReadBody { all: true, until: Some(until), ..ReadBody::default() };
     for person in world.people.values() {
         notifications::mark_read(&world.system, person, &body).await?;
-        let alerts = notifications::list_alerts(&world.system, person, true, &Seek::first()).await?.items;
+        let alerts = notifications::list_alerts(&world.system, person, true, &PageRequest::first()).await?.items;
         if let Some(alert) = alerts.iter().find(|alert| alert.event.at <= until) {
             let body = AlertsReadBody { until: Some(alert.event.sequence), ..AlertsReadBody::default() };
-            notifications::read_alerts(&world.system, person, &body).await?;
+            notifications::mark_alerts_read(&world.system, person, &body).await?;
         }
     }
     Ok(())

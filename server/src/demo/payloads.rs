@@ -5,12 +5,12 @@ use serde_json::{Value, json};
 
 /// Builds a payload that changes the image version of a Kubernetes deployment.
 pub fn image(app: &str, before: &str, after: &str) -> PayloadBody {
-    yaml(&deployment(app, before, 4), &deployment(app, after, 4))
+    yaml_change(&deployment_manifest(app, before, 4), &deployment_manifest(app, after, 4))
 }
 
 /// Builds a payload that changes the replica count of a Kubernetes deployment.
 pub fn replicas(app: &str, image: &str, before: u32, after: u32) -> PayloadBody {
-    yaml(&deployment(app, image, before), &deployment(app, image, after))
+    yaml_change(&deployment_manifest(app, image, before), &deployment_manifest(app, image, after))
 }
 
 /// Builds a payload for a new manifest, which has no previous version.
@@ -42,11 +42,11 @@ pub fn command(line: &str) -> PayloadBody {
     }
 }
 
-fn yaml(before: &str, after: &str) -> PayloadBody {
+fn yaml_change(before: &str, after: &str) -> PayloadBody {
     PayloadBody { before: Some(before.into()), ..manifest(after) }
 }
 
-fn deployment(app: &str, version: &str, replicas: u32) -> String {
+fn deployment_manifest(app: &str, version: &str, replicas: u32) -> String {
     format!(
         "apiVersion: apps/v1
 kind: Deployment

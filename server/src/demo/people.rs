@@ -9,21 +9,21 @@ use service::accounts::{invitations, login, organizations, setup};
 use service::directory::{org_roles, teams};
 use service::{Error, tokens};
 
-use super::play::World;
+use super::scenario::SeedContext;
 
 /// The domain of all demo email addresses.
 pub const DOMAIN: &str = "northwind.example";
 
 const PASSWORD: &str = "northwind-demo";
 
-struct Person {
+struct DemoPerson {
     /// The key that scenarios use for this person, and the local part of the email address.
     key: &'static str,
     name: &'static str,
     roles: &'static [&'static str],
     teams: &'static [&'static str],
     /// The description on the login page. If `None`, the page doesn't list this person.
-    offered: Option<&'static str>,
+    login_label: Option<&'static str>,
 }
 
 const fn person(
@@ -31,13 +31,13 @@ const fn person(
     name: &'static str,
     roles: &'static [&'static str],
     teams: &'static [&'static str],
-    offered: Option<&'static str>,
-) -> Person {
-    Person { key, name, roles, teams, offered }
+    login_label: Option<&'static str>,
+) -> DemoPerson {
+    DemoPerson { key, name, roles, teams, login_label }
 }
 
 #[rustfmt::skip]
-const PEOPLE: [Person; 12] = [
+const PEOPLE: [DemoPerson; 12] = [
     person("olivia", "Olivia Hart", &["owner"], &["security"], Some("Owner, security")),
     person("marcus", "Marcus Lindqvist", &["admin"], &["platform"], Some("Administrator, platform")),
     person("priya", "Priya Raman", &["tech-lead", "incident-commander"], &["SRE"], Some("Tech lead and incident commander, SRE")),
@@ -62,7 +62,7 @@ const ROLES: [(&str, &[&str]); 3] = [
 const TEAMS: [&str; 4] = ["SRE", "platform", "security", "payments"];
 
 /// Creates the organization with its org roles, teams and members. Returns the logins for the login page.
-pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
+pub async fn create_organization(world: &mut SeedContext) -> Result<DemoLogins, Error> {
     let owner = &PEOPLE[0];
     let link = setup::link(&world.system).await?;
     let body = SetupBody {
@@ -72,7 +72,7 @@ pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
         password: PASSWORD.to_owned(),
         timezone: Some(Tz::Europe__Istanbul.name().to_owned()),
     };
-    let signed_in = setup::complete(&world.system, secret(&link), body).await?;
+    let signed_in = setup::complete(&world.system, link_secret(&link), body).await?;
     let olivia = login::caller(&world.system, signed_in.login, None).await?;
     world.people.insert(owner.key, olivia.clone());
 
@@ -81,8 +81,9 @@ pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
         org_roles::create(&world.system, &olivia, OrgRoleBody { name: name.to_owned(), permissions }, None).await?;
     }
     for name in TEAMS {
-        let first = if owner.teams.contains(&name) { vec![email(owner)] } else { Vec::new() };
-        teams::create(&world.system, &olivia, TeamBody { name: name.to_owned(), members: first }, None).await?;
+        let initial_members = if owner.teams.contains(&name) { vec![email(owner)] } else { Vec::new() };
+        teams::create(&world.system, &olivia, TeamBody { name: name.to_owned(), members: initial_members }, None)
+            .await?;
     }
     for person in &PEOPLE[1..] {
         world.clock.advance(TimeDelta::minutes(7));
@@ -94,23 +95,23 @@ pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
         let invited = invitations::create(&world.system, &olivia, invitation, None).await?;
         world.clock.advance(TimeDelta::minutes(4));
         let body = AcceptBody { name: person.name.to_owned(), password: PASSWORD.to_owned() };
-        let signed_in = invitations::accept(&world.system, secret(&invited.url), body).await?;
+        let signed_in = invitations::accept(&world.system, link_secret(&invited.url), body).await?;
         world.people.insert(person.key, login::caller(&world.system, signed_in.login, None).await?);
     }
     // Give the owner a second organization, so that visitors can try the organization switcher.
     let created = organizations::create(&world.system, "Northwind Labs", &email(owner)).await?;
     let link = created.split_whitespace().find(|word| word.contains("/invitations/")).unwrap_or_default();
     let body = AcceptBody { name: owner.name.to_owned(), password: PASSWORD.to_owned() };
-    invitations::accept(&world.system, secret(link), body).await?;
+    invitations::accept(&world.system, link_secret(link), body).await?;
     let offered = PEOPLE.iter().filter_map(|person| {
-        let role = person.offered?.to_owned();
+        let role = person.login_label?.to_owned();
         Some(DemoLogin { email: email(person), password: PASSWORD.to_owned(), role })
     });
     Ok(DemoLogins(offered.collect()))
 }
 
 /// Issues the API token of the demo's pipeline. Visitors can use it too.
-pub async fn issue_token(world: &mut World) -> Result<String, Error> {
+pub async fn issue_token(world: &mut SeedContext) -> Result<String, Error> {
     let scopes = ["requests.open", "requests.read", "requests.claim"].map(str::to_owned).to_vec();
     let body = TokenBody { name: "ci-pipeline".to_owned(), scopes, expires_in_days: Some(365) };
     let issued = tokens::issue(&world.system, world.person("marcus")?, body, None).await?;
@@ -118,11 +119,11 @@ pub async fn issue_token(world: &mut World) -> Result<String, Error> {
     Ok(issued.secret)
 }
 
-fn email(person: &Person) -> String {
+fn email(person: &DemoPerson) -> String {
     format!("{}@{DOMAIN}", person.key)
 }
 
 /// Returns the secret at the end of a one-time link.
-fn secret(url: &str) -> &str {
+fn link_secret(url: &str) -> &str {
     url.rsplit('/').next().unwrap_or_default()
 }

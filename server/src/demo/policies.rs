@@ -9,23 +9,23 @@ use governance::policy_file::{BindingEntry, PolicyFile};
 use service::Error;
 use service::policies::files::{self, ApplyOptions};
 
-use super::play::World;
+use super::scenario::SeedContext;
 
-const WHY: &str = "Roll-out of the new change policy";
+const CHANGE_REASON: &str = "Roll-out of the new change policy";
 
 /// Creates and binds all policies in one operation. If they were applied one by one, the later policies would require
 /// approval under the earlier ones.
-pub async fn bind(world: &mut World) -> Result<(), Error> {
+pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let olivia = world.person("olivia")?.clone();
     let mut policies: Vec<PolicyBody> = presets().into_iter().take(3).map(|preset| preset.body).collect();
-    policies.extend([commands(), trial()]);
-    let file = PolicyFile { actions: None, policies, bindings: places() };
-    let options = ApplyOptions { reason: WHY.to_owned(), ..ApplyOptions::default() };
+    policies.extend([cluster_command_policy(), trial_policy()]);
+    let file = PolicyFile { actions: None, policies, bindings: binding_entries() };
+    let options = ApplyOptions { reason: CHANGE_REASON.to_owned(), ..ApplyOptions::default() };
     world.clock.advance(TimeDelta::minutes(3));
     files::apply(&world.system, &olivia, &file, &options, None).await.map(drop)
 }
 
-fn commands() -> PolicyBody {
+fn cluster_command_policy() -> PolicyBody {
     PolicyBody {
         name: "Cluster Command Policy".to_owned(),
         description: "Commands, raw manifests and deletions on a cluster need a tech lead and someone from SRE."
@@ -51,7 +51,7 @@ fn commands() -> PolicyBody {
     }
 }
 
-fn trial() -> PolicyBody {
+fn trial_policy() -> PolicyBody {
     PolicyBody {
         name: "Two-Team Review (trial)".to_owned(),
         description: "Requires approval from two teams. In test mode until the end of the quarter.".to_owned(),
@@ -68,7 +68,7 @@ fn trial() -> PolicyBody {
     }
 }
 
-fn places() -> Vec<BindingEntry> {
+fn binding_entries() -> Vec<BindingEntry> {
     let policy = |name: &str| BindingEntry { policy: name.to_owned(), ..BindingEntry::default() };
     let gate = |environment: &str| BindingEntry {
         environment: Some(environment.to_owned()),

@@ -6,7 +6,7 @@ use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
 use service::Error;
 use service::directory::{clusters, environments, projects};
 
-use super::play::World;
+use super::scenario::SeedContext;
 
 /// The slug, name and environment of each cluster.
 const CLUSTERS: [(&str, &str, &str); 2] = [("eu-1", "Frankfurt", "production"), ("us-1", "Virginia", "production")];
@@ -16,7 +16,7 @@ const PROJECTS: [(&str, &str, &str); 3] =
     [("api", "Public API", "eu-1"), ("checkout", "Checkout", "eu-1"), ("data-pipeline", "Data pipeline", "us-1")];
 
 /// Creates clusters, projects and their environments.
-pub async fn create(world: &mut World) -> Result<(), Error> {
+pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
     let marcus = world.person("marcus")?.clone();
     for (slug, name, environment) in CLUSTERS {
         world.clock.advance(TimeDelta::minutes(2));

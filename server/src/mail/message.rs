@@ -4,13 +4,13 @@ use governance::Timestamp;
 use lettre::message::header::{ContentType, Header, HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MultiPart, SinglePart};
 use lettre::{Address, Message};
-use messages::mail::Letter;
+use messages::mail::RenderedEmail;
 use service::outbox::OutgoingMail;
 
 /// Builds an RFC 5322 message. The `Message-ID` is the same for every attempt. All emails to a member about one request
 /// reply to the same id, so that mail clients thread them.
-pub fn message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Message, String> {
-    let Letter { subject, text, html, thread, unsubscribe } = &mail.letter;
+pub fn build_message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Message, String> {
+    let RenderedEmail { subject, text, html, thread, unsubscribe } = &mail.letter;
     let address = mail.to_address.parse::<Address>().map_err(|error| format!("{}: {error}", mail.to_address))?;
     let domain = from.email.domain();
     let mut builder = Message::builder()
@@ -29,10 +29,10 @@ pub fn message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Mes
         builder = builder.header(ListUnsubscribe(format!("<{url}>")));
     }
     let part = |kind: ContentType, body: &str| SinglePart::builder().header(kind).body(body.to_owned());
-    let both = MultiPart::alternative()
+    let alternatives = MultiPart::alternative()
         .singlepart(part(ContentType::TEXT_PLAIN, text))
         .singlepart(part(ContentType::TEXT_HTML, html));
-    builder.multipart(both).map_err(|error| error.to_string())
+    builder.multipart(alternatives).map_err(|error| error.to_string())
 }
 
 /// The header with the unsubscribe link (RFC 2369).

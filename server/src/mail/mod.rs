@@ -8,5 +8,5 @@ mod relay;
 mod settings;
 mod transport;
 
-pub use settings::{BadMail, Mailing};
-pub use transport::Transport;
+pub use settings::{MailConfigError, Mailer};
+pub use transport::MailTransport;

@@ -8,19 +8,19 @@ use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::transport::smtp::{Error, SMTP_PORT, SUBMISSION_PORT, SUBMISSIONS_PORT};
-use messages::mail::Outcome;
+use messages::mail::SmtpOutcome;
 use reqwest::Url;
 use secrecy::{ExposeSecret, SecretString};
 
 use crate::tls;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
-const GOODBYE: Duration = Duration::from_secs(5);
+const QUIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The connection settings for an SMTP server. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Relay {
+pub struct SmtpRelay {
     host: String,
     port: u16,
     tls: Tls,
@@ -28,11 +28,11 @@ pub struct Relay {
     greeting: ClientId,
 }
 
-impl Relay {
+impl SmtpRelay {
     /// Parses `smtps://` (implicit TLS) or `smtp://` (STARTTLS with `?tls=required` or `?tls=opportunistic`).
     /// `password` overrides the password in the URL, and a path (`/NAME`) overrides `greeting`. Errors never include
     /// the URL, which can contain a password.
-    pub fn of(url: &str, password: Option<&SecretString>, greeting: ClientId) -> Result<Self, String> {
+    pub fn from_url(url: &str, password: Option<&SecretString>, greeting: ClientId) -> Result<Self, String> {
         // Ignore the error if the crypto provider is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let url = Url::parse(url).map_err(|error| error.to_string())?;
@@ -40,9 +40,9 @@ impl Relay {
         if host.is_empty() {
             return Err(t!(settings.mail_url_without_host).to_owned());
         }
-        let parameters = || TlsParameters::new(host.clone()).map_err(|error| in_words(&error));
-        let wanted = url.query_pairs().find(|(name, _)| name == "tls").map(|(_, value)| value.into_owned());
-        let (tls, port) = match (url.scheme(), wanted.as_deref()) {
+        let parameters = || TlsParameters::new(host.clone()).map_err(|error| describe_error(&error));
+        let tls_mode = url.query_pairs().find(|(name, _)| name == "tls").map(|(_, value)| value.into_owned());
+        let (tls, port) = match (url.scheme(), tls_mode.as_deref()) {
             ("smtps", _) => (Tls::Wrapper(parameters()?), SUBMISSIONS_PORT),
             ("smtp", None) => (Tls::None, SMTP_PORT),
             ("smtp", Some("required")) => (Tls::Required(parameters()?), SUBMISSION_PORT),
@@ -50,53 +50,53 @@ impl Relay {
             ("smtp", Some(_)) => return Err(t!(settings.mail_url_tls).to_owned()),
             _ => return Err(t!(settings.mail_url_scheme).to_owned()),
         };
-        let user = decoded(url.username());
+        let user = percent_decode(url.username());
         if password.is_some() && user.is_empty() {
             return Err(t!(settings.mail_url_without_user).to_owned());
         }
         let password = password.map(|password| password.expose_secret().to_owned());
-        let password = password.or_else(|| url.password().map(decoded));
-        let named = url.path().trim_matches('/');
+        let password = password.or_else(|| url.password().map(percent_decode));
+        let name_in_url = url.path().trim_matches('/');
         Ok(Self {
             port: url.port().unwrap_or(port),
             tls,
             credentials: password.map(|password| Credentials::new(user, password)),
-            greeting: if named.is_empty() { greeting } else { ClientId::Domain(named.to_owned()) },
+            greeting: if name_in_url.is_empty() { greeting } else { ClientId::Domain(name_in_url.to_owned()) },
             host,
         })
     }
 
     /// Makes one attempt to send an email.
-    pub async fn send(&self, envelope: &Envelope, mail: &[u8]) -> Outcome {
+    pub async fn send(&self, envelope: &Envelope, mail: &[u8]) -> SmtpOutcome {
         let mut connection = match self.connect().await {
             Ok(connection) => connection,
             // The server hasn't seen the email yet, so this error isn't a rejection of the email.
-            Err(error) => return Outcome::Failed(in_words(&error)),
+            Err(error) => return SmtpOutcome::Failed(describe_error(&error)),
         };
         match connection.send(envelope, mail).await {
             Ok(_) => {
                 // The server has accepted the email, even if `QUIT` fails.
-                tokio::spawn(async move { tokio::time::timeout(GOODBYE, connection.quit()).await.is_ok() });
-                Outcome::Sent
+                tokio::spawn(async move { tokio::time::timeout(QUIT_TIMEOUT, connection.quit()).await.is_ok() });
+                SmtpOutcome::Sent
             }
             Err(error) => match (error.status(), error.source()) {
                 (Some(code), Some(text)) if error.is_permanent() => {
-                    Outcome::of_refusal(code.into(), &text.to_string(), in_words(&error))
+                    SmtpOutcome::from_smtp_rejection(code.into(), &text.to_string(), describe_error(&error))
                 }
-                _ => Outcome::Failed(in_words(&error)),
+                _ => SmtpOutcome::Failed(describe_error(&error)),
             },
         }
     }
 
     /// Connects, sends `EHLO`, starts TLS and authenticates.
     async fn connect(&self) -> Result<AsyncSmtpConnection, Error> {
-        let from_the_start = match &self.tls {
+        let implicit_tls = match &self.tls {
             Tls::Wrapper(parameters) => Some(parameters.clone()),
             Tls::None | Tls::Opportunistic(_) | Tls::Required(_) => None,
         };
         let address = (self.host.as_str(), self.port);
         let connecting =
-            AsyncSmtpConnection::connect_tokio1(address, Some(PATIENCE), &self.greeting, from_the_start, None);
+            AsyncSmtpConnection::connect_tokio1(address, Some(CONNECT_TIMEOUT), &self.greeting, implicit_tls, None);
         let mut connection = connecting.await?;
         match &self.tls {
             Tls::Required(parameters) => connection.starttls(parameters.clone(), &self.greeting).await?,
@@ -112,16 +112,16 @@ impl Relay {
     }
 }
 
-fn decoded(text: &str) -> String {
+fn percent_decode(text: &str) -> String {
     // Escape the characters that the form parser would treat as syntax.
     let text = text.replace('+', "%2B").replace('&', "%26").replace('=', "%3D");
     form_urlencoded::parse(text.as_bytes()).map(|(name, _)| name.into_owned()).collect()
 }
 
 /// Describes the TLS problem, the server's response, or the root cause, as a sentence without a final period.
-fn in_words(error: &Error) -> String {
-    if let Some(bad) = tls::cause(error) {
-        return t!(email.tls_failed, why = tls::in_words(bad));
+fn describe_error(error: &Error) -> String {
+    if let Some(tls_error) = tls::find_tls_error(error) {
+        return t!(email.tls_failed, why = tls::describe_error(tls_error));
     }
     if let (Some(code), Some(text)) = (error.status(), error.source()) {
         return t!(email.refused, code, text);

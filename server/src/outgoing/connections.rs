@@ -6,34 +6,34 @@ use std::str::FromStr;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use messages::outgoing::{Endpoint, Fault, Network};
+use messages::outgoing::{AllowedNetwork, Endpoint, TransportError};
 use reqwest::{Client, ClientBuilder, Method, Proxy, RequestBuilder, Url, header, redirect};
 
 use super::Proxies;
-use super::names::{Names, resolve};
+use super::resolver::{FilteringResolver, resolve};
 use crate::tls;
 
 /// How long an idle connection stays in the pool. Many servers close connections after 5 seconds, and a request that is
 /// sent at that moment is lost.
-const IDLE: Duration = Duration::from_secs(2);
+const POOL_IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long a DNS lookup can take before resolution is left to the proxy. In a closed network, DNS might never respond.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// An HTTP client that enforces the allowed networks and the proxy settings. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Connections {
-    direct: Clients,
-    proxied: Clients,
-    allow: Arc<[Network]>,
+pub struct EgressClient {
+    direct: SchemeClients,
+    proxied: SchemeClients,
+    allowed_networks: Arc<[AllowedNetwork]>,
     proxies: Proxies,
-    unresolved: Unresolved,
+    unresolved_policy: UnresolvedHostPolicy,
 }
 
 /// Whether a request can go to the proxy when its host doesn't resolve locally, so that its IP addresses can't be
 /// checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unresolved {
+pub enum UnresolvedHostPolicy {
     Refuse,
     AllowHttps,
     Allow,
@@ -41,74 +41,78 @@ pub enum Unresolved {
 
 /// One client per scheme. Each is built on first use, so that a server that can't set up TLS still starts.
 #[derive(Clone, Debug)]
-struct Clients {
+struct SchemeClients {
     https: Arc<LazyClient>,
     http: Arc<LazyClient>,
 }
 
 /// A client that is built on first use. Building can fail, such as on a machine without CA certificates.
-type LazyClient = LazyLock<Result<Client, Fault>, Box<dyn FnOnce() -> Result<Client, Fault> + Send>>;
+type LazyClient = LazyLock<Result<Client, TransportError>, Box<dyn FnOnce() -> Result<Client, TransportError> + Send>>;
 
-impl Clients {
+impl SchemeClients {
     /// The second argument of `configure` is true for the HTTPS client. Neither client follows redirects.
     fn new(configure: impl Fn(ClientBuilder, bool) -> reqwest::Result<ClientBuilder> + Clone + Send + 'static) -> Self {
-        let lazily = |is_https| {
+        let lazy_client = |is_https| {
             let configure = configure.clone();
             Arc::new(LazyClient::new(Box::new(move || {
                 // Ignore the error if the crypto provider is already installed.
                 let _ = rustls::crypto::ring::default_provider().install_default();
                 let client = Client::builder().user_agent(concat!("Countersign/", env!("CARGO_PKG_VERSION")));
-                let client =
-                    client.redirect(redirect::Policy::none()).no_proxy().referer(false).pool_idle_timeout(IDLE);
-                configure(client, is_https).and_then(ClientBuilder::build).map_err(|error| fault(&error))
+                let client = client
+                    .redirect(redirect::Policy::none())
+                    .no_proxy()
+                    .referer(false)
+                    .pool_idle_timeout(POOL_IDLE_TIMEOUT);
+                configure(client, is_https).and_then(ClientBuilder::build).map_err(|error| classify_error(&error))
             })))
         };
-        Self { https: lazily(true), http: lazily(false) }
+        Self { https: lazy_client(true), http: lazy_client(false) }
     }
 
-    fn get(&self, endpoint: &Endpoint) -> Result<&Client, Fault> {
+    fn get(&self, endpoint: &Endpoint) -> Result<&Client, TransportError> {
         let client = if endpoint.is_https() { &self.https } else { &self.http };
-        client.as_ref().as_ref().map_err(Fault::clone)
+        client.as_ref().as_ref().map_err(TransportError::clone)
     }
 }
 
-impl Connections {
+impl EgressClient {
     /// Creates a client that can reach the public internet and the networks in `allow`.
-    pub fn new(allow: &[Network], proxies: Proxies, unresolved: Unresolved) -> Self {
-        let allow: Arc<[Network]> = allow.into();
+    pub fn new(allow: &[AllowedNetwork], proxies: Proxies, unresolved: UnresolvedHostPolicy) -> Self {
+        let allow: Arc<[AllowedNetwork]> = allow.into();
         let (networks, by_scheme) = (allow.clone(), proxies.clone());
-        let direct = Clients::new(move |client, is_https| {
-            let names = Names { scheme: if is_https { "https" } else { "http" }, allow: networks.clone() };
+        let direct = SchemeClients::new(move |client, is_https| {
+            let names = FilteringResolver { scheme: if is_https { "https" } else { "http" }, allow: networks.clone() };
             Ok(client.dns_resolver(Arc::new(names)))
         });
-        let proxied = Clients::new(move |client, is_https| {
+        let proxied = SchemeClients::new(move |client, is_https| {
             by_scheme
                 .for_scheme(is_https)
                 .into_iter()
                 .try_fold(client, |client, url| Ok(client.proxy(Proxy::all(url.clone())?)))
         });
-        Self { direct, proxied, allow, proxies, unresolved }
+        Self { direct, proxied, allowed_networks: allow, proxies, unresolved_policy: unresolved }
     }
 
     /// Starts building a request. Fails if the URL is invalid or its destination isn't allowed.
-    pub async fn request(&self, method: Method, url: &str) -> Result<RequestBuilder, Fault> {
-        let endpoint = Endpoint::from_str(url).map_err(|bad| Fault::Connection(bad.to_string()))?;
-        if let Some(address) = endpoint.address() {
+    pub async fn request(&self, method: Method, url: &str) -> Result<RequestBuilder, TransportError> {
+        let endpoint =
+            Endpoint::from_str(url).map_err(|parse_error| TransportError::Connection(parse_error.to_string()))?;
+        if let Some(address) = endpoint.ip_address() {
             // Check an IP literal here, because it never passes through the resolver.
-            endpoint.callable(&[address], &self.allow)?;
+            endpoint.allowed_addresses(&[address], &self.allowed_networks)?;
         }
         if !self.proxies.intercepts(&endpoint) {
             return Ok(self.direct.get(&endpoint)?.request(method, url));
         }
         let client = self.proxied.get(&endpoint)?;
-        match self.check_name(&endpoint).await? {
+        match self.check_host_addresses(&endpoint).await? {
             // The proxy resolves the host again, and could get a different IP address. With TLS, that address needs a
             // certificate for the host before it receives the request. Without TLS, give the proxy the address that was
             // checked.
             Some(address) if !endpoint.is_https() => {
-                let mut url = Url::parse(url).map_err(|error| Fault::Connection(error.to_string()))?;
+                let mut url = Url::parse(url).map_err(|error| TransportError::Connection(error.to_string()))?;
                 let host = url.authority().to_owned();
-                url.set_ip_host(address).map_err(|()| Fault::Unresolved(host.clone()))?;
+                url.set_ip_host(address).map_err(|()| TransportError::Unresolved(host.clone()))?;
                 Ok(client.request(method, url).header(header::HOST, host))
             }
             _ => Ok(client.request(method, url)),
@@ -116,53 +120,55 @@ impl Connections {
     }
 
     /// Converts the error of a request to `url`. Mentions the proxy if connecting through it failed.
-    pub fn fault(&self, url: &str, error: &reqwest::Error) -> Fault {
+    pub fn convert_error(&self, url: &str, error: &reqwest::Error) -> TransportError {
         let is_proxied = Endpoint::from_str(url).is_ok_and(|endpoint| self.proxies.intercepts(&endpoint));
-        match fault(error) {
-            Fault::Connection(why) if is_proxied && error.is_connect() => Fault::Connection(t!(problems.at_proxy, why)),
+        match classify_error(error) {
+            TransportError::Connection(why) if is_proxied && error.is_connect() => {
+                TransportError::Connection(t!(problems.at_proxy, why))
+            }
             other => other,
         }
     }
 
     /// Checks every IP address of the host, because the proxy can choose any of them. Returns the first, or `None` for
     /// an IP literal or a host that is left to the proxy to resolve.
-    async fn check_name(&self, endpoint: &Endpoint) -> Result<Option<IpAddr>, Fault> {
-        if endpoint.address().is_some() {
+    async fn check_host_addresses(&self, endpoint: &Endpoint) -> Result<Option<IpAddr>, TransportError> {
+        if endpoint.ip_address().is_some() {
             return Ok(None);
         }
-        let is_left_to_proxy = match self.unresolved {
-            Unresolved::Refuse => false,
-            Unresolved::AllowHttps => endpoint.is_https(),
-            Unresolved::Allow => true,
+        let is_left_to_proxy = match self.unresolved_policy {
+            UnresolvedHostPolicy::Refuse => false,
+            UnresolvedHostPolicy::AllowHttps => endpoint.is_https(),
+            UnresolvedHostPolicy::Allow => true,
         };
-        let found = if is_left_to_proxy {
+        let addresses = if is_left_to_proxy {
             tokio::time::timeout(LOOKUP_TIMEOUT, resolve(endpoint.host())).await.unwrap_or_default()
         } else {
             resolve(endpoint.host()).await
         };
-        if found.is_empty() && !is_left_to_proxy {
-            return Err(Fault::Unresolved(endpoint.host().to_owned()));
+        if addresses.is_empty() && !is_left_to_proxy {
+            return Err(TransportError::Unresolved(endpoint.host().to_owned()));
         }
-        for address in &found {
-            endpoint.callable(&[*address], &self.allow)?;
+        for address in &addresses {
+            endpoint.allowed_addresses(&[*address], &self.allowed_networks)?;
         }
-        Ok(found.first().copied())
+        Ok(addresses.first().copied())
     }
 }
 
 /// Extracts the TLS problem, the resolver's refusal, or the root cause from a request error.
-fn fault(error: &reqwest::Error) -> Fault {
-    if let Some(bad) = tls::cause(error) {
-        return Fault::Tls(tls::in_words(bad));
+fn classify_error(error: &reqwest::Error) -> TransportError {
+    if let Some(tls_error) = tls::find_tls_error(error) {
+        return TransportError::Tls(tls::describe_error(tls_error));
     }
     let mut cause = error.source();
     let mut innermost = error.to_string();
     while let Some(inner) = cause {
-        if let Some(fault) = inner.downcast_ref::<Fault>() {
+        if let Some(fault) = inner.downcast_ref::<TransportError>() {
             return fault.clone();
         }
         innermost = inner.to_string();
         cause = inner.source();
     }
-    Fault::Connection(innermost)
+    TransportError::Connection(innermost)
 }

@@ -4,9 +4,9 @@
 //! `service::outbox` stores the queue and the results.
 
 pub mod connections;
-mod names;
 mod proxy;
+mod resolver;
 mod sender;
 
 pub use proxy::Proxies;
-pub use sender::Sender;
+pub use sender::HttpSender;

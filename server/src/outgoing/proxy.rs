@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn exceptions_are_domains_networks_or_everything() {
+    fn no_proxy_list_accepts_domains_networks_and_wildcard() {
         let intercepts = |except: &str, url: &str| {
             Proxies::for_all("proxy.example:3128", except).unwrap().intercepts(&url.parse().unwrap())
         };
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_address_is_no_proxy_and_a_wrong_one_is_refused() {
+    fn empty_url_disables_proxy_and_invalid_url_is_rejected() {
         assert!(!Proxies::for_all(" ", "").unwrap().intercepts(&"https://hooks.example/".parse().unwrap()));
         for wrong in ["socks5://proxy.example", "http://", "proxy.example:port"] {
             assert!(Proxies::for_all(wrong, "").is_err(), "{wrong}");

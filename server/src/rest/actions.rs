@@ -11,7 +11,7 @@ use service::{System, actions};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created};
+use super::common::{Paging, created};
 use super::extract::{Authenticated, Id, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -33,7 +33,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<ActionView>>, Problem> {
-    paging.cut(ActionView::all(&actions::known(&system, &caller).await?), |action| action.key)
+    paging.paginate(ActionView::all(&actions::list(&system, &caller).await?), |action| action.key)
 }
 
 /// Define an action

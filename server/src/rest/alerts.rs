@@ -9,7 +9,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::seek;
+use super::common::parse_pagination;
 use super::extract::{Authenticated, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -43,7 +43,7 @@ async fn list_alerts(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<AlertView>>, Problem> {
-    let seek = seek(filter.after, filter.limit)?;
+    let seek = parse_pagination(filter.after, filter.limit)?;
     Ok(Json(notifications::list_alerts(&system, &caller, filter.unread, &seek).await?))
 }
 
@@ -57,5 +57,5 @@ async fn read_alerts(
     Authenticated(caller): Authenticated,
     Json(body): Json<AlertsReadBody>,
 ) -> Result<Json<Unread>, Problem> {
-    Ok(Json(notifications::read_alerts(&system, &caller, &body).await?))
+    Ok(Json(notifications::mark_alerts_read(&system, &caller, &body).await?))
 }

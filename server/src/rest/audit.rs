@@ -19,7 +19,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-use super::answers::{seek, word};
+use super::common::{parse_enum_param, parse_pagination};
 use super::extract::{Authenticated, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -65,10 +65,10 @@ macro_rules! filtered {
         }
 
         impl $name {
-            fn filter(&self) -> Result<audit::Filter, FieldErrors> {
-                Ok(audit::Filter {
+            fn filter(&self) -> Result<audit::AuditFilter, FieldErrors> {
+                Ok(audit::AuditFilter {
                     actor: self.actor.clone(),
-                    kinds: kinds(self.kind.as_deref().unwrap_or_default())?,
+                    kinds: parse_event_kinds(self.kind.as_deref().unwrap_or_default())?,
                     project: self.project.clone(),
                     environment: self.environment.clone(),
                     cluster: self.cluster.clone(),
@@ -86,7 +86,7 @@ macro_rules! filtered {
 
 filtered! {
     /// Query parameters for listing audit events.
-    Listed {
+    EventListQuery {
         /// The `next` cursor from the previous page.
         after: Option<String>,
         /// Items per page: 1 to 200. Defaults to 50.
@@ -96,7 +96,7 @@ filtered! {
 
 filtered! {
     /// Query parameters for exporting audit events. All filters are optional.
-    Exported {
+    EventExportQuery {
         /// The file format: `csv` or `jsonl`. Defaults to `csv`.
         #[param(pattern = "^(csv|jsonl)$")]
         format: Option<String>,
@@ -112,15 +112,15 @@ filtered! {
 /// Sorted by sequence number, newest first. With `from` or `until`, sorted by event time, latest first. With `q`, each
 /// page searches a limited number of events, so it can have fewer items than `limit`, or none, and still have a `next`.
 /// An unknown name in a filter matches nothing. Use ids to filter by deleted resources. Needs `audit.read`.
-#[utoipa::path(get, path = "/audit-events", tag = "Audit", params(Listed),
+#[utoipa::path(get, path = "/audit-events", tag = "Audit", params(EventListQuery),
     responses((status = 200, description = "One page of events", body = Page<EventView>)))]
 async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(query): Query<Listed>,
+    Query(query): Query<EventListQuery>,
 ) -> Result<Json<Page<EventView>>, Problem> {
     let filter = query.filter()?;
-    let seek = seek(query.after, query.limit)?;
+    let seek = parse_pagination(query.after, query.limit)?;
     Ok(Json(audit::list(&system, &caller, &filter, &seek).await?))
 }
 
@@ -135,16 +135,17 @@ async fn list(
 /// `jsonl` is for `countersign audit verify`, or for your own verifier. It contains each event with its position in the
 /// hash chain, hashes of the events that are filtered out, and signed checkpoints. Returns 409 with the reason if the
 /// signing key is lost, or if the log was never intact. Needs `audit.read`.
-#[utoipa::path(get, path = "/audit-events/export", tag = "Audit", params(Exported),
+#[utoipa::path(get, path = "/audit-events/export", tag = "Audit", params(EventExportQuery),
     responses((status = 200, description = "The file", content_type = "text/csv", body = String)))]
 async fn download(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(query): Query<Exported>,
+    Query(query): Query<EventExportQuery>,
 ) -> Result<Response, Problem> {
-    let format = word("format", query.format.as_deref(), &Format::ALL.map(Format::word))?.unwrap_or(Format::Csv);
+    let format =
+        parse_enum_param("format", query.format.as_deref(), &Format::ALL.map(Format::key))?.unwrap_or(Format::Csv);
     if query.bom && format != Format::Csv {
-        return Err(Problem::field("bom", t!(problems.only_for_csv)));
+        return Err(Problem::invalid_field("bom", t!(problems.only_for_csv)));
     }
     let export = export::begin(&system, &caller, &query.filter()?, format).await?;
     let headers = [
@@ -152,22 +153,22 @@ async fn download(
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", export.file_name)),
         (CACHE_CONTROL, "no-store".to_owned()),
     ];
-    let mark = query.bom.then(|| Bytes::from_static("\u{feff}".as_bytes()));
-    Ok((headers, body(mark, export)).into_response())
+    let byte_order_mark = query.bom.then(|| Bytes::from_static("\u{feff}".as_bytes()));
+    Ok((headers, stream_export(byte_order_mark, export)).into_response())
 }
 
 /// Streams `prefix` and then the export. An error aborts the response, so that no one mistakes a partial file for a
 /// complete one.
-fn body(start: Option<Bytes>, export: Export) -> Body {
+fn stream_export(prefix: Option<Bytes>, export: Export) -> Body {
     let events = stream::try_unfold(export, async |mut export: Export| {
         let bytes =
             export.next().await.inspect_err(|error| tracing::error!(%error, "failed to stream an audit export"))?;
         Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
     });
-    Body::from_stream(stream::iter(start.map(Ok)).chain(events))
+    Body::from_stream(stream::iter(prefix.map(Ok)).chain(events))
 }
 
-fn kinds(text: &str) -> Result<Vec<EventKind>, FieldErrors> {
-    let given = text.split(',').map(str::trim).filter(|kind| !kind.is_empty());
-    given.map(|kind| kind.parse().map_err(|()| FieldErrors::one("kind", t!(problems.kind_not_found, kind)))).collect()
+fn parse_event_kinds(text: &str) -> Result<Vec<EventKind>, FieldErrors> {
+    let names = text.split(',').map(str::trim).filter(|kind| !kind.is_empty());
+    names.map(|kind| kind.parse().map_err(|()| FieldErrors::one("kind", t!(problems.kind_not_found, kind)))).collect()
 }

@@ -16,7 +16,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-use super::answers::{Paging, created, gated};
+use super::common::{Paging, created, gated_response};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
@@ -95,9 +95,9 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<BindingView>>, Problem> {
-    let wanted = bindings::Filter { policy: filter.policy.map(TemplateId), resource: filter.resource };
-    let items = bindings::list(&system, &caller, &wanted).await?;
-    Paging { after: filter.after, limit: filter.limit }.cut(items, |binding| binding.id.0)
+    let criteria = bindings::BindingFilter { policy: filter.policy.map(TemplateId), resource: filter.resource };
+    let items = bindings::list(&system, &caller, &criteria).await?;
+    Paging { after: filter.after, limit: filter.limit }.paginate(items, |binding| binding.id.0)
 }
 
 /// Bind a policy
@@ -113,14 +113,14 @@ async fn bind(
     key: IdempotencyKey,
     Json(body): Json<Binding>,
 ) -> Result<Response, Problem> {
-    let key = key.of("policy-bindings", &body)?;
+    let key = key.for_body("policy-bindings", &body)?;
     let Binding { policy, organization, project, environment, cluster, mode, reason, confirm } = body;
     let body = BindBody { policy, organization, project, environment, cluster, mode };
     match bindings::bind(&system, &caller, &body, ChangeReason::new(reason, confirm), key.as_ref()).await? {
         (id, Gated::Done { .. }) => {
             Ok(created(&format!("/policy-bindings/{id}"), bindings::show(&system, &caller, id).await?))
         }
-        (_, pending) => Ok(gated(pending)),
+        (_, pending) => Ok(gated_response(pending)),
     }
 }
 
@@ -151,7 +151,7 @@ async fn set_mode(
     let ModeChange { mode, reason, confirm } = body;
     match bindings::set_mode(&system, &caller, id, mode, ChangeReason::new(reason, confirm)).await? {
         Gated::Done { .. } => Ok(Json(bindings::show(&system, &caller, id).await?).into_response()),
-        pending @ Gated::Pending { .. } => Ok(gated(pending)),
+        pending @ Gated::Pending { .. } => Ok(gated_response(pending)),
     }
 }
 
@@ -168,5 +168,5 @@ async fn unbind(
     Id(id): Id<BindingId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(gated(bindings::unbind(&system, &caller, id, &query.reason).await?))
+    Ok(gated_response(bindings::unbind(&system, &caller, id, &query.reason).await?))
 }

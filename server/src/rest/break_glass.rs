@@ -19,8 +19,8 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{BASE, created, seek, word};
-use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Optional, Query};
+use super::common::{BASE_PATH, created, parse_enum_param, parse_pagination};
+use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson, Query};
 use super::problem::Problem;
 use crate::state::AppState;
 
@@ -68,9 +68,9 @@ macro_rules! filtered {
         }
 
         impl $name {
-            fn filter(&self) -> Result<break_glass::Filter, FieldErrors> {
-                let sessions = word("status", self.status.as_deref(), &SessionFilter::NAMED.map(SessionFilter::word))?;
-                Ok(break_glass::Filter {
+            fn filter(&self) -> Result<break_glass::BreakGlassFilter, FieldErrors> {
+                let sessions = parse_enum_param("status", self.status.as_deref(), &SessionFilter::NAMED.map(SessionFilter::key))?;
+                Ok(break_glass::BreakGlassFilter {
                     sessions: sessions.unwrap_or_default(),
                     holder: self.holder.clone(),
                     project: self.project.clone(),
@@ -87,7 +87,7 @@ macro_rules! filtered {
 
 filtered! {
     /// Query parameters for listing sessions.
-    Listed {
+    SessionListQuery {
         /// The `next` cursor from the previous page.
         after: Option<String>,
         /// Items per page: 1 to 200. Defaults to 50.
@@ -97,7 +97,7 @@ filtered! {
 
 filtered! {
     /// Query parameters for exporting sessions. All filters are optional.
-    Exported {
+    SessionExportQuery {
         /// Start with a byte order mark, which Excel needs to read UTF-8.
         #[serde(default)]
         #[param(required = false)]
@@ -110,15 +110,15 @@ filtered! {
 /// Sorted newest first. Every member can see all sessions. With `q`, `project`, `environment` or `cluster`, each page
 /// searches up to 2,000 sessions, so it can have fewer items than `limit`, or none, and still have a `next`. An unknown
 /// name in a filter matches nothing.
-#[utoipa::path(get, path = "/break-glass-sessions", tag = "Break-glass", params(Listed),
+#[utoipa::path(get, path = "/break-glass-sessions", tag = "Break-glass", params(SessionListQuery),
     responses((status = 200, description = "One page of sessions", body = Page<SessionView>)))]
 async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(query): Query<Listed>,
+    Query(query): Query<SessionListQuery>,
 ) -> Result<Json<Page<SessionView>>, Problem> {
     let filter = query.filter()?;
-    let seek = seek(query.after, query.limit)?;
+    let seek = parse_pagination(query.after, query.limit)?;
     Ok(Json(break_glass::find(&system, &caller, &filter, &seek).await?))
 }
 
@@ -126,12 +126,12 @@ async fn list(
 ///
 /// Returns all matching sessions as a CSV file (RFC 4180, UTF-8, with a header), in the same order as the list. Cells
 /// that a spreadsheet would read as a formula start with an apostrophe. Every member can export sessions.
-#[utoipa::path(get, path = "/break-glass-sessions/export", tag = "Break-glass", params(Exported),
+#[utoipa::path(get, path = "/break-glass-sessions/export", tag = "Break-glass", params(SessionExportQuery),
     responses((status = 200, description = "The file", content_type = "text/csv", body = String)))]
 async fn download(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(query): Query<Exported>,
+    Query(query): Query<SessionExportQuery>,
 ) -> Result<Response, Problem> {
     let export = export::begin(&system, &caller, query.filter()?).await?;
     let headers = [
@@ -139,13 +139,13 @@ async fn download(
         (header::CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", export.file_name)),
         (header::CACHE_CONTROL, "no-store".to_owned()),
     ];
-    let mark = query.bom.then(|| Bytes::from_static("\u{feff}".as_bytes()));
-    Ok((headers, body(mark, export)).into_response())
+    let byte_order_mark = query.bom.then(|| Bytes::from_static("\u{feff}".as_bytes()));
+    Ok((headers, stream_export(byte_order_mark, export)).into_response())
 }
 
 /// Streams `prefix` and then the export. An error aborts the response, so that no one mistakes a partial file for a
 /// complete one.
-fn body(start: Option<Bytes>, export: Export) -> Body {
+fn stream_export(prefix: Option<Bytes>, export: Export) -> Body {
     let rows = stream::try_unfold(export, async |mut export: Export| {
         let bytes = export
             .next()
@@ -153,7 +153,7 @@ fn body(start: Option<Bytes>, export: Export) -> Body {
             .inspect_err(|error| tracing::error!(%error, "failed to stream a break-glass export"))?;
         Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
     });
-    Body::from_stream(stream::iter(start.map(Ok)).chain(rows))
+    Body::from_stream(stream::iter(prefix.map(Ok)).chain(rows))
 }
 
 /// Start a break-glass session
@@ -171,12 +171,12 @@ async fn start(
     key: IdempotencyKey,
     Json(body): Json<StartBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("break-glass-sessions", &body)?;
+    let key = key.for_body("break-glass-sessions", &body)?;
     let started = break_glass::start(&system, &caller, &body, key.as_ref()).await?;
     Ok(match &started {
         Started::Active { session } => created(&format!("/break-glass-sessions/{}", session.id), &started),
         Started::Pending { request, .. } => {
-            let location = format!("{BASE}/requests/{request}");
+            let location = format!("{BASE_PATH}/requests/{request}");
             (StatusCode::ACCEPTED, [(header::LOCATION, location)], Json(started)).into_response()
         }
     })
@@ -203,7 +203,7 @@ async fn revoke(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<BreakGlassSessionId>,
-    Optional(body): Optional<RevokeBody>,
+    OptionalJson(body): OptionalJson<RevokeBody>,
 ) -> Result<Json<SessionView>, Problem> {
     Ok(Json(break_glass::revoke(&system, &caller, id, &body).await?))
 }

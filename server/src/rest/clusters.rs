@@ -11,7 +11,7 @@ use service::directory::clusters;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created};
+use super::common::{Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -30,7 +30,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<ClusterView>>, Problem> {
-    paging.cut(clusters::list(&system, &caller).await?, |cluster| cluster.id)
+    paging.paginate(clusters::list(&system, &caller).await?, |cluster| cluster.id)
 }
 
 /// Create a cluster
@@ -44,7 +44,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<ClusterBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("clusters", &body)?;
+    let key = key.for_body("clusters", &body)?;
     let cluster = clusters::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/clusters/{}", cluster.id), cluster))
 }

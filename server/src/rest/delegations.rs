@@ -10,7 +10,7 @@ use service::{System, delegations};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created};
+use super::common::{Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -30,7 +30,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<DelegationView>>, Problem> {
-    paging.cut(delegations::list(&system, &caller).await?, |delegation| delegation.id)
+    paging.paginate(delegations::list(&system, &caller).await?, |delegation| delegation.id)
 }
 
 /// Let someone approve for you
@@ -45,7 +45,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<DelegationBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("delegations", &body)?;
+    let key = key.for_body("delegations", &body)?;
     let delegation = delegations::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/delegations/{}", delegation.id), delegation))
 }

@@ -13,8 +13,8 @@ use service::requests::gated;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{self, Paging, created};
-use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Optional, Query};
+use super::common::{self, Paging, created};
+use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson, Query};
 use super::problem::Problem;
 use super::reason::{ReasonBody, ReasonQuery};
 use crate::state::AppState;
@@ -36,7 +36,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<EnvironmentView>>, Problem> {
-    paging.cut(environments::list(&system, &caller).await?, |environment| environment.id)
+    paging.paginate(environments::list(&system, &caller).await?, |environment| environment.id)
 }
 
 /// Create an environment
@@ -50,7 +50,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<EnvironmentBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("environments", &body)?;
+    let key = key.for_body("environments", &body)?;
     let environment = environments::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/environments/{}", environment.id), environment))
 }
@@ -107,9 +107,9 @@ async fn freeze(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<EnvironmentId>,
-    Optional(body): Optional<ReasonBody>,
+    OptionalJson(body): OptionalJson<ReasonBody>,
 ) -> Result<Response, Problem> {
-    Ok(answers::gated(gated::freeze(&system, &caller, id, &body.reason).await?))
+    Ok(common::gated_response(gated::freeze(&system, &caller, id, &body.reason).await?))
 }
 
 /// Unfreeze an environment
@@ -124,5 +124,5 @@ async fn unfreeze(
     Id(id): Id<EnvironmentId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(answers::gated(gated::unfreeze(&system, &caller, id, &query.reason).await?))
+    Ok(common::gated_response(gated::unfreeze(&system, &caller, id, &query.reason).await?))
 }

@@ -15,14 +15,14 @@ use service::{System, executors};
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created};
+use super::common::{Paging, created};
 use super::extract::{
-    Authenticated, BodyLimit, Id, IdempotencyHeader, IdempotencyKey, Json, JsonWithLog, Optional, Query,
+    Authenticated, BodyLimit, Id, IdempotencyHeader, IdempotencyKey, Json, JsonWithLog, OptionalJson, Query,
 };
 use super::problem::{Details, Problem};
 use crate::state::AppState;
 
-const SHOWN: u64 = 200;
+const MAX_LISTED_EXECUTIONS: u64 = 200;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default()
@@ -43,7 +43,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<ExecutorView>>, Problem> {
-    paging.cut(executors::list(&system, &caller).await?, |executor| executor.id.0)
+    paging.paginate(executors::list(&system, &caller).await?, |executor| executor.id.0)
 }
 
 /// Create an executor
@@ -65,9 +65,9 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<ExecutorBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("executors", &body)?;
-    let made = executors::create(&system, &caller, body, key.as_ref()).await?;
-    Ok(created(&format!("/executors/{}", made.executor.id), made))
+    let key = key.for_body("executors", &body)?;
+    let new_executor = executors::create(&system, &caller, body, key.as_ref()).await?;
+    Ok(created(&format!("/executors/{}", new_executor.executor.id), new_executor))
 }
 
 /// Show an executor
@@ -123,7 +123,7 @@ async fn rotate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<ExecutorId>,
-    Optional(body): Optional<RotateBody>,
+    OptionalJson(body): OptionalJson<RotateBody>,
 ) -> Result<Json<SecretRotated>, Problem> {
     Ok(Json(executors::rotate(&system, &caller, id, &body).await?))
 }
@@ -139,7 +139,7 @@ async fn list_executions(
     Id(id): Id<ExecutorId>,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<ExecutionRow>>, Problem> {
-    paging.cut(executors::executions(&system, &caller, id, SHOWN).await?, |row| row.execution.id.0)
+    paging.paginate(executors::executions(&system, &caller, id, MAX_LISTED_EXECUTIONS).await?, |row| row.execution.id.0)
 }
 
 /// Report on an execution

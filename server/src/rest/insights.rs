@@ -11,13 +11,13 @@ use governance::wire::insights::{DecidedView, InsightsView};
 use serde::Deserialize;
 use service::System;
 use service::audit::export::Format;
-use service::insights::{self, Part, RequestFilter};
+use service::insights::{self, RequestFilter, RequestSegment};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-use super::answers::{seek, word};
+use super::common::{parse_enum_param, parse_pagination};
 use super::extract::{Authenticated, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -30,7 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-struct Wanted {
+struct InsightsQuery {
     /// `week` (7 days), `month` (4 weeks) or `quarter` (13 weeks). Defaults to `month`.
     #[param(pattern = "^(week|month|quarter)$")]
     period: Option<String>,
@@ -44,7 +44,7 @@ struct Wanted {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-struct Exported {
+struct InsightsExportQuery {
     /// `week` (7 days), `month` (4 weeks) or `quarter` (13 weeks). Defaults to `month`.
     #[param(pattern = "^(week|month|quarter)$")]
     period: Option<String>,
@@ -96,8 +96,8 @@ struct Filter {
     limit: Option<u64>,
 }
 
-fn period(text: Option<&str>) -> Result<Period, Problem> {
-    Ok(word("period", text, &Period::ALL.map(Period::word))?.unwrap_or_default())
+fn parse_period(text: Option<&str>) -> Result<Period, Problem> {
+    Ok(parse_enum_param("period", text, &Period::ALL.map(Period::word))?.unwrap_or_default())
 }
 
 /// Show insights
@@ -105,14 +105,14 @@ fn period(text: Option<&str>) -> Result<Period, Problem> {
 /// Returns wait times for reviews (median and 90th percentile, accurate to 3%), pending requests, patterns that deserve
 /// attention, and break-glass usage. Days are in the organization's time zone. New decisions are included within
 /// seconds. Needs `audit.read`.
-#[utoipa::path(get, path = "/insights", tag = "Insights", params(Wanted),
+#[utoipa::path(get, path = "/insights", tag = "Insights", params(InsightsQuery),
     responses((status = 200, description = "The insights", body = InsightsView)))]
 async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(wanted): Query<Wanted>,
+    Query(wanted): Query<InsightsQuery>,
 ) -> Result<Json<InsightsView>, Problem> {
-    let period = period(wanted.period.as_deref())?;
+    let period = parse_period(wanted.period.as_deref())?;
     Ok(Json(insights::show(&system, &caller, period, wanted.until).await?))
 }
 
@@ -120,15 +120,15 @@ async fn show(
 ///
 /// Returns wait times by day or week, policy, team and project, as a CSV file (RFC 4180, UTF-8, with a header). Cells
 /// that a spreadsheet would read as a formula start with an apostrophe. Needs `audit.read`.
-#[utoipa::path(get, path = "/insights/export", tag = "Insights", params(Exported),
+#[utoipa::path(get, path = "/insights/export", tag = "Insights", params(InsightsExportQuery),
     responses((status = 200, description = "The file", content_type = "text/csv", body = String)))]
 async fn download(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(wanted): Query<Exported>,
+    Query(wanted): Query<InsightsExportQuery>,
 ) -> Result<Response, Problem> {
-    let period = period(wanted.period.as_deref())?;
-    let table = insights::table(&system, &caller, period, wanted.until).await?;
+    let period = parse_period(wanted.period.as_deref())?;
+    let table = insights::export_csv(&system, &caller, period, wanted.until).await?;
     let headers = [
         (CONTENT_TYPE, Format::Csv.media_type().to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", table.file_name)),
@@ -152,26 +152,32 @@ async fn list(
 ) -> Result<Json<Page<DecidedView>>, Problem> {
     let pair = match (filter.requester, filter.approver) {
         (Some(requester), Some(approver)) => {
-            Some(Part::Pair { requester: requester.into(), approver: approver.into() })
+            Some(RequestSegment::Pair { requester: requester.into(), approver: approver.into() })
         }
-        (Some(_), None) => return Err(Problem::field("approver", t!(problems.required_with, other = "requester"))),
-        (None, Some(_)) => return Err(Problem::field("requester", t!(problems.required_with, other = "approver"))),
+        (Some(_), None) => {
+            return Err(Problem::invalid_field("approver", t!(problems.required_with, other = "requester")));
+        }
+        (None, Some(_)) => {
+            return Err(Problem::invalid_field("requester", t!(problems.required_with, other = "approver")));
+        }
         (None, None) => None,
     };
     let parts = [
-        ("policy", filter.policy.map(|id| Part::Policy(id.into()))),
-        ("team", filter.team.map(|id| Part::Team(id.into()))),
-        ("project", filter.project.map(|id| Part::Project(id.into()))),
-        ("quickApprover", filter.quick_approver.map(|id| Part::QuickApprover(id.into()))),
+        ("policy", filter.policy.map(|id| RequestSegment::Policy(id.into()))),
+        ("team", filter.team.map(|id| RequestSegment::Team(id.into()))),
+        ("project", filter.project.map(|id| RequestSegment::Project(id.into()))),
+        ("quickApprover", filter.quick_approver.map(|id| RequestSegment::QuickApprover(id.into()))),
         ("requester", pair),
-        ("expired", filter.expired.then_some(Part::Expired)),
+        ("expired", filter.expired.then_some(RequestSegment::Expired)),
     ];
-    let mut given = parts.into_iter().filter_map(|(field, part)| Some((field, part?)));
-    let part = match (given.next(), given.next()) {
-        (Some((field, _)), Some((other, _))) => return Err(Problem::field(field, t!(problems.not_combined, other))),
+    let mut selected = parts.into_iter().filter_map(|(field, part)| Some((field, part?)));
+    let part = match (selected.next(), selected.next()) {
+        (Some((field, _)), Some((other, _))) => {
+            return Err(Problem::invalid_field(field, t!(problems.not_combined, other)));
+        }
         (first, _) => first.map(|(_, part)| part),
     };
-    let wanted = RequestFilter { from: filter.from, until: filter.until, part, at_least: filter.at_least };
-    let seek = seek(filter.after, filter.limit)?;
-    Ok(Json(insights::requests(&system, &caller, &wanted, &seek).await?))
+    let criteria = RequestFilter { from: filter.from, until: filter.until, part, at_least: filter.at_least };
+    let seek = parse_pagination(filter.after, filter.limit)?;
+    Ok(Json(insights::requests(&system, &caller, &criteria, &seek).await?))
 }

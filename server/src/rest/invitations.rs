@@ -13,7 +13,7 @@ use service::accounts::invitations;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created};
+use super::common::{Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::session::Session;
@@ -33,7 +33,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<InvitationView>>, Problem> {
-    paging.cut(invitations::list(&system, &caller).await?, |invitation| invitation.id)
+    paging.paginate(invitations::list(&system, &caller).await?, |invitation| invitation.id)
 }
 
 /// Invite someone
@@ -49,7 +49,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<InvitationBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("invitations", &body)?;
+    let key = key.for_body("invitations", &body)?;
     let invited = invitations::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/invitations/{}", invited.invitation.id), invited))
 }
@@ -91,6 +91,6 @@ async fn accept(
 ) -> Result<Response, Problem> {
     let signed_in = invitations::accept(&system, &secret, body).await?;
     visit.sign_in(signed_in).await?;
-    super::session::finish(&visit, None).await?;
-    Ok(created("/session", Session::of(&system, &visit.caller().await?).await?))
+    super::session::verify_second_factor(&visit, None).await?;
+    Ok(created("/session", Session::for_caller(&system, &visit.caller().await?).await?))
 }

@@ -15,7 +15,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Confirm, Paging, seek};
+use super::common::{Confirm, Paging, parse_pagination};
 use super::extract::{Authenticated, Id, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -54,7 +54,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<MemberView>>, Problem> {
-    let seek = seek(filter.after, filter.limit)?;
+    let seek = parse_pagination(filter.after, filter.limit)?;
     Ok(Json(members::list(&system, &caller, filter.q.as_deref(), &seek).await?))
 }
 
@@ -128,7 +128,7 @@ async fn list_duplicates(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<MemberView>>, Problem> {
-    paging.cut(duplicates::list(&system, &caller).await?, |member| member.id)
+    paging.paginate(duplicates::list(&system, &caller).await?, |member| member.id)
 }
 
 /// Keep a duplicate instead of the other member
@@ -144,7 +144,7 @@ async fn keep(
     Id(id): Id<MemberId>,
     Query(Confirm { confirm }): Query<Confirm>,
 ) -> Result<Json<MemberView>, Problem> {
-    Ok(Json(duplicates::keep(&system, &caller, id, confirm).await?))
+    Ok(Json(duplicates::make_primary(&system, &caller, id, confirm).await?))
 }
 
 /// Mark a duplicate as a separate person

@@ -6,12 +6,12 @@
 
 mod actions;
 mod alerts;
-mod answers;
 mod audit;
 mod audit_chain;
 mod bindings;
 mod break_glass;
 mod clusters;
+mod common;
 mod delegations;
 mod docs;
 mod environments;
@@ -53,7 +53,7 @@ use problem::{Problem, kinds};
 
 /// Collects all endpoints, for both the router and the OpenAPI document.
 fn operations() -> OpenApiRouter<AppState> {
-    OpenApiRouter::with_openapi(openapi::head())
+    OpenApiRouter::with_openapi(openapi::base_document())
         .merge(requests::routes())
         .merge(policies::routes())
         .merge(versions::routes())
@@ -96,7 +96,7 @@ pub fn router() -> Router<AppState> {
         .route("/docs.js", get(docs::script))
         .fallback(no_such_route)
         .method_not_allowed_fallback(method_not_allowed)
-        .layer(CatchPanicLayer::custom(problem::panicked))
+        .layer(CatchPanicLayer::custom(problem::panic_response))
         .layer(from_fn(problem::with_request_id))
 }
 

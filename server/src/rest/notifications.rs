@@ -10,7 +10,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::seek;
+use super::common::parse_pagination;
 use super::extract::{Authenticated, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -45,7 +45,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<NotificationView>>, Problem> {
-    let seek = seek(filter.after, filter.limit)?;
+    let seek = parse_pagination(filter.after, filter.limit)?;
     Ok(Json(notifications::list(&system, &caller, filter.unread, &seek).await?))
 }
 

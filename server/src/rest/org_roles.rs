@@ -11,7 +11,7 @@ use service::directory::org_roles;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Confirm, Paging, created};
+use super::common::{Confirm, Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -30,7 +30,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<OrgRoleView>>, Problem> {
-    paging.cut(org_roles::list(&system, &caller).await?, |role| role.id)
+    paging.paginate(org_roles::list(&system, &caller).await?, |role| role.id)
 }
 
 /// Create an org role
@@ -44,7 +44,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<OrgRoleBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("org-roles", &body)?;
+    let key = key.for_body("org-roles", &body)?;
     let role = org_roles::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/org-roles/{}", role.id), role))
 }

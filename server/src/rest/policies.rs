@@ -12,7 +12,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{created, gated, seek};
+use super::common::{created, gated_response, parse_pagination};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
@@ -51,7 +51,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<PolicyView>>, Problem> {
-    let seek = seek(filter.after, filter.limit)?;
+    let seek = parse_pagination(filter.after, filter.limit)?;
     Ok(Json(policies::list(&system, &caller, filter.archived, &seek).await?))
 }
 
@@ -66,7 +66,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<PolicyBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("approval-policies", &body)?;
+    let key = key.for_body("approval-policies", &body)?;
     let policy = policies::create(&system, &caller, &body, key.as_ref()).await?;
     Ok(created(&format!("/approval-policies/{}", policy.id), policy))
 }
@@ -93,7 +93,7 @@ async fn versions(
     Id(id): Id<TemplateId>,
     Query(paging): Query<Versions>,
 ) -> Result<Json<Page<VersionView>>, Problem> {
-    let seek = seek(paging.after.map(|version| version.to_string()), paging.limit)?;
+    let seek = parse_pagination(paging.after.map(|version| version.to_string()), paging.limit)?;
     Ok(Json(policies::versions(&system, &caller, id, &seek).await?))
 }
 
@@ -125,7 +125,7 @@ async fn save(
 ) -> Result<Response, Problem> {
     let saved = policies::save(&system, &caller, id, &body).await?;
     match saved.outcome {
-        Some(pending @ Gated::Pending { .. }) => Ok(gated(pending)),
+        Some(pending @ Gated::Pending { .. }) => Ok(gated_response(pending)),
         _ => Ok(created(&format!("/approval-policies/{id}"), saved.policy)),
     }
 }
@@ -145,5 +145,5 @@ async fn archive(
     Id(id): Id<TemplateId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(gated(policies::archive(&system, &caller, id, &query.reason).await?))
+    Ok(gated_response(policies::archive(&system, &caller, id, &query.reason).await?))
 }

@@ -12,7 +12,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::gated;
+use super::common::gated_response;
 use super::extract::{Authenticated, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -25,7 +25,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 #[derive(Debug, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-struct How {
+struct ApplyQuery {
     /// Archives policies that aren't in the file. Without `prune`, such policies cause a 409 and nothing changes.
     #[serde(default)]
     #[param(required = false)]
@@ -74,18 +74,18 @@ async fn plan(
 /// Updates the organization to match the file: creates and updates policies, archives policies that aren't in the file,
 /// and replaces all bindings. The update is atomic. Needs `policies.manage`, and `requests.open` if bindings or bound
 /// policies change. If any change requires approval, all changes wait for approval in one request.
-#[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(How, IdempotencyHeader), responses(
+#[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(ApplyQuery, IdempotencyHeader), responses(
     (status = 200, description = "Policies and bindings match the file", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
 async fn apply(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(options): Query<How>,
+    Query(options): Query<ApplyQuery>,
     key: IdempotencyKey,
     Json(file): Json<PolicyFile>,
 ) -> Result<Response, Problem> {
-    let key = key.of("policy-set", &(&options, &file))?;
-    let How { prune, base, reason, confirm: confirmed } = options;
+    let key = key.for_body("policy-set", &(&options, &file))?;
+    let ApplyQuery { prune, base, reason, confirm: confirmed } = options;
     let options = ApplyOptions { prune, base, reason, confirmed };
-    Ok(gated(files::apply(&system, &caller, &file, &options, key.as_ref()).await?))
+    Ok(gated_response(files::apply(&system, &caller, &file, &options, key.as_ref()).await?))
 }

@@ -12,7 +12,7 @@ use service::requests::gated::delete_project;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created, gated};
+use super::common::{Paging, created, gated_response};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use super::reason::ReasonQuery;
@@ -32,7 +32,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<ProjectView>>, Problem> {
-    paging.cut(projects::list(&system, &caller).await?, |project| project.id)
+    paging.paginate(projects::list(&system, &caller).await?, |project| project.id)
 }
 
 /// Create a project
@@ -46,7 +46,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<ProjectBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("projects", &body)?;
+    let key = key.for_body("projects", &body)?;
     let project = projects::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/projects/{}", project.id), project))
 }
@@ -90,5 +90,5 @@ async fn delete(
     Id(id): Id<ProjectId>,
     Query(query): Query<ReasonQuery>,
 ) -> Result<Response, Problem> {
-    Ok(gated(delete_project(&system, &caller, id, &query.reason).await?))
+    Ok(gated_response(delete_project(&system, &caller, id, &query.reason).await?))
 }

@@ -28,7 +28,7 @@ async fn of_policy(
     Id(id): Id<TemplateId>,
     Json(body): Json<ReplayBody>,
 ) -> Result<Json<ReplayView>, Problem> {
-    Ok(Json(replay::of_policy(&system, &caller, id, &body).await?))
+    Ok(Json(replay::replay_policy(&system, &caller, id, &body).await?))
 }
 
 /// Replay a new policy
@@ -42,5 +42,5 @@ async fn of_draft(
     Authenticated(caller): Authenticated,
     Json(body): Json<DraftReplayBody>,
 ) -> Result<Json<ReplayView>, Problem> {
-    Ok(Json(replay::of_draft(&system, &caller, &body).await?))
+    Ok(Json(replay::replay_draft(&system, &caller, &body).await?))
 }

@@ -18,7 +18,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-use super::answers::{Paging, created};
+use super::common::{Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::{Details, Problem};
 use crate::state::AppState;
@@ -44,7 +44,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<ServiceAccountView>>, Problem> {
-    paging.cut(service_accounts::list(&system, &caller).await?, |account| account.id)
+    paging.paginate(service_accounts::list(&system, &caller).await?, |account| account.id)
 }
 
 /// Create a service account
@@ -59,7 +59,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<ServiceAccountBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("service-accounts", &body)?;
+    let key = key.for_body("service-accounts", &body)?;
     let account = service_accounts::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/service-accounts/{}", account.id), account))
 }
@@ -111,7 +111,7 @@ async fn issue(
     key: IdempotencyKey,
     Json(body): Json<AccountTokenBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("account-tokens", &(id, &body))?;
+    let key = key.for_body("account-tokens", &(id, &body))?;
     let issued = service_accounts::issue(&system, &caller, id, body, key.as_ref()).await?;
     Ok(created(&format!("/tokens/{}", issued.token.id), issued))
 }
@@ -130,7 +130,7 @@ async fn trust(
     key: IdempotencyKey,
     Json(body): Json<NewPipelineBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("account-pipelines", &(id, &body))?;
+    let key = key.for_body("account-pipelines", &(id, &body))?;
     let token = service_accounts::trust_pipeline(&system, &caller, id, body, key.as_ref()).await?;
     Ok(created(&format!("/tokens/{}", token.id), token))
 }
@@ -146,7 +146,7 @@ async fn list_ids(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<CodeHostIdView>>, Problem> {
-    paging.cut(code_host_ids::list(&system, &caller).await?, |stored| stored.id)
+    paging.paginate(code_host_ids::list(&system, &caller).await?, |stored| stored.id)
 }
 
 /// Reset the id pinned to a name

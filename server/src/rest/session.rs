@@ -1,6 +1,6 @@
 //! REST endpoints under `/session`: login, logout, identity confirmation, job tokens and the current user.
 
-use app::session::{Given, Visit};
+use app::session::{SecondFactorInput, Visit};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
@@ -11,16 +11,16 @@ use governance::wire::service_accounts::{PipelineSession, PipelineSessionBody};
 use governance::{Confirmation, Permission, Refusal, Timestamp};
 use serde::{Deserialize, Serialize};
 use service::accounts::{SignedIn, login};
-use service::service_accounts::job::{self, Wanted};
+use service::service_accounts::job::{self, RequestedServiceAccount};
 use service::{Caller, Error, System, access, directory};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::created;
+use super::common::created;
 use super::extract::{Authenticated, Json};
 use super::problem::Problem;
-use crate::id_tokens::IdTokens;
+use crate::id_tokens::JobTokenVerifier;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
@@ -71,10 +71,10 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub(super) async fn of(system: &System, caller: &Caller) -> Result<Self, Error> {
+    pub(super) async fn for_caller(system: &System, caller: &Caller) -> Result<Self, Error> {
         // Any member can see the organization's name, even with a token that has no read scope.
-        let owner = Caller { token: None, ..caller.clone() };
-        let organization = directory::organization::show(system, &owner).await?;
+        let without_token = Caller { token: None, ..caller.clone() };
+        let organization = directory::organization::show(system, &without_token).await?;
         Ok(Self {
             member: Ref::new(caller.member.0, &caller.name),
             organization: OrganizationRef {
@@ -99,26 +99,28 @@ async fn sign_in(
     visit: Visit,
     Json(body): Json<Credentials>,
 ) -> Result<Response, Problem> {
-    let mut signed_in = login::login(&system, &body.email, &body.password.into(), visit.address()).await?;
-    if let Some(wanted) = body.organization {
-        let held = login::memberships(&system, signed_in.login).await?.into_iter().map(|held| held.organization);
-        let chosen =
-            held.into_iter().find(|held| governance::names::same(&held.slug, &wanted) || held.id.to_string() == wanted);
-        let none = || Error::field("organization", t!(problems.not_a_member));
-        signed_in = SignedIn { organization: chosen.ok_or_else(none)?.id, ..signed_in };
+    let mut signed_in = login::login(&system, &body.email, &body.password.into(), visit.client_ip()).await?;
+    if let Some(slug_or_id) = body.organization {
+        let candidate =
+            login::memberships(&system, signed_in.login).await?.into_iter().map(|candidate| candidate.organization);
+        let chosen = candidate.into_iter().find(|candidate| {
+            governance::names::same(&candidate.slug, &slug_or_id) || candidate.id.to_string() == slug_or_id
+        });
+        let not_a_member = || Error::field("organization", t!(problems.not_a_member));
+        signed_in = SignedIn { organization: chosen.ok_or_else(not_a_member)?.id, ..signed_in };
     }
     visit.sign_in(signed_in).await?;
-    finish(&visit, body.code.as_deref()).await?;
-    Ok(created("/session", Session::of(&system, &visit.caller().await?).await?))
+    verify_second_factor(&visit, body.code.as_deref()).await?;
+    Ok(created("/session", Session::for_caller(&system, &visit.caller().await?).await?))
 }
 
 /// Verifies the second-factor `code` if the login that just started requires one.
-pub(super) async fn finish(visit: &Visit, code: Option<&str>) -> Result<(), Error> {
-    if visit.second_step().await?.is_none() {
+pub(super) async fn verify_second_factor(visit: &Visit, code: Option<&str>) -> Result<(), Error> {
+    if visit.pending_login().await?.is_none() {
         return Ok(());
     }
     let code = code.ok_or(Refusal::StepUpRequired)?;
-    visit.finish_second_step(Given { code, passkey: "" }).await
+    visit.finish_second_step(SecondFactorInput { code, passkey: "" }).await
 }
 
 /// Confirm your identity
@@ -132,9 +134,9 @@ async fn confirm(
     Authenticated(caller): Authenticated,
     Json(body): Json<ConfirmationBody>,
 ) -> Result<Json<ConfirmationView>, Problem> {
-    caller.in_person(t!(problems.confirm_approvals))?;
-    let confirmation = visit.confirm(Given { code: &body.code, passkey: "" }).await?;
-    Ok(Json(ConfirmationView { until: confirmation.at + Confirmation::LASTS }))
+    caller.require_in_person(t!(problems.confirm_approvals))?;
+    let confirmation = visit.confirm(SecondFactorInput { code: &body.code, passkey: "" }).await?;
+    Ok(Json(ConfirmationView { until: confirmation.at + Confirmation::TTL }))
 }
 
 /// Get an API token for a job
@@ -147,21 +149,25 @@ async fn confirm(
     responses((status = 201, description = "The API token", body = PipelineSession)))]
 async fn sign_in_job(
     State(system): State<System>,
-    State(id_tokens): State<IdTokens>,
+    State(id_tokens): State<JobTokenVerifier>,
     visit: Visit,
     Json(body): Json<PipelineSessionBody>,
 ) -> Result<Response, Problem> {
     let exchanged = async {
         let (mut claims, until) = id_tokens.verify(&system, &body.id_token).await?;
         claims.triggered_by = body.triggered_by;
-        let wanted =
-            Wanted { organization: body.organization.as_deref(), service_account: body.service_account.as_deref() };
-        Ok::<_, Problem>(job::sign_in(&system, &claims, until, wanted).await?)
+        let selector = RequestedServiceAccount {
+            organization: body.organization.as_deref(),
+            service_account: body.service_account.as_deref(),
+        };
+        Ok::<_, Problem>(job::sign_in(&system, &claims, until, selector).await?)
     };
     // Rate-limit only failures, because valid jobs can share an IP address with a job that keeps failing.
     match exchanged.await {
         Ok(session) => Ok(created("/session", session)),
-        Err(problem) => Err(job::attempt(&system, visit.address()).map_or_else(Problem::from, |()| problem)),
+        Err(problem) => {
+            Err(job::count_failed_attempt(&system, visit.client_ip()).map_or_else(Problem::from, |()| problem))
+        }
     }
 }
 
@@ -169,7 +175,7 @@ async fn sign_in_job(
 #[utoipa::path(get, path = "/session", tag = "Session",
     responses((status = 200, description = "Your user", body = Session)))]
 async fn show(State(system): State<System>, Authenticated(caller): Authenticated) -> Result<Json<Session>, Problem> {
-    Ok(Json(Session::of(&system, &caller).await?))
+    Ok(Json(Session::for_caller(&system, &caller).await?))
 }
 
 /// Log out

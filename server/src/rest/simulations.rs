@@ -9,11 +9,11 @@ use utoipa_axum::routes;
 
 use super::extract::{Authenticated, BodyLimit, Json};
 use super::problem::Problem;
-use crate::router::MAX_BODY;
+use crate::router::MAX_PAYLOAD_BODY_BYTES;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(simulate).layer(Extension(BodyLimit(MAX_BODY))))
+    OpenApiRouter::default().routes(routes!(simulate).layer(Extension(BodyLimit(MAX_PAYLOAD_BODY_BYTES))))
 }
 
 /// Simulate a request

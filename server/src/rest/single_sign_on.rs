@@ -10,7 +10,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::Confirm;
+use super::common::Confirm;
 use super::extract::{Authenticated, Json, Query};
 use super::problem::{Details, Problem};
 use crate::state::AppState;

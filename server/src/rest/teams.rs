@@ -11,7 +11,7 @@ use service::directory::teams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Confirm, Paging, created};
+use super::common::{Confirm, Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -30,7 +30,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<TeamView>>, Problem> {
-    paging.cut(teams::list(&system, &caller).await?, |team| team.id)
+    paging.paginate(teams::list(&system, &caller).await?, |team| team.id)
 }
 
 /// Create a team
@@ -44,7 +44,7 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<TeamBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("teams", &body)?;
+    let key = key.for_body("teams", &body)?;
     let team = teams::create(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/teams/{}", team.id), team))
 }

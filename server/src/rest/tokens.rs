@@ -10,8 +10,8 @@ use service::{System, tokens};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created};
-use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Optional, Query};
+use super::common::{Paging, created};
+use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson, Query};
 use super::problem::{Details, Problem};
 use crate::state::AppState;
 
@@ -29,7 +29,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<TokenView>>, Problem> {
-    paging.cut(tokens::list(&system, &caller).await?, |token| token.id)
+    paging.paginate(tokens::list(&system, &caller).await?, |token| token.id)
 }
 
 /// Issue a token
@@ -49,7 +49,7 @@ async fn issue(
     key: IdempotencyKey,
     Json(body): Json<TokenBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("tokens", &body)?;
+    let key = key.for_body("tokens", &body)?;
     let issued = tokens::issue(&system, &caller, body, key.as_ref()).await?;
     Ok(created(&format!("/tokens/{}", issued.token.id), issued))
 }
@@ -72,9 +72,9 @@ async fn rotate(
     Authenticated(caller): Authenticated,
     Id(id): Id<TokenId>,
     key: IdempotencyKey,
-    Optional(body): Optional<RotateTokenBody>,
+    OptionalJson(body): OptionalJson<RotateTokenBody>,
 ) -> Result<Json<TokenIssued>, Problem> {
-    let key = key.of("token-secrets", &(id, &body))?;
+    let key = key.for_body("token-secrets", &(id, &body))?;
     Ok(Json(tokens::rotate(&system, &caller, id, body, key.as_ref()).await?))
 }
 

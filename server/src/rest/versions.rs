@@ -14,8 +14,8 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{created, gated};
-use super::extract::{Authenticated, Id, IdAndNumber, Json, Optional, Query};
+use super::common::{created, gated_response};
+use super::extract::{Authenticated, Id, IdAndNumber, Json, OptionalJson, Query};
 use super::problem::Problem;
 use super::reason::RestoreBody;
 use crate::state::AppState;
@@ -73,11 +73,11 @@ async fn restore(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     IdAndNumber(id, number): IdAndNumber<TemplateId>,
-    Optional(body): Optional<RestoreBody>,
+    OptionalJson(body): OptionalJson<RestoreBody>,
 ) -> Result<Response, Problem> {
     let saved = policies::restore(&system, &caller, id, number, ChangeReason::new(body.reason, body.confirm)).await?;
     match saved.outcome {
-        Some(pending @ Gated::Pending { .. }) => Ok(gated(pending)),
+        Some(pending @ Gated::Pending { .. }) => Ok(gated_response(pending)),
         _ => Ok(created(&format!("/approval-policies/{id}"), saved.policy)),
     }
 }
@@ -86,7 +86,7 @@ async fn restore(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
-struct Pair {
+struct VersionPairQuery {
     /// The old version. Defaults to the one before the new version.
     from: Option<u32>,
     /// The new version. Defaults to the current one.
@@ -96,13 +96,13 @@ struct Pair {
 /// Compare two versions of a policy
 ///
 /// Shows which fields differ, and whether the new version is weaker or stronger where it applies, with an example.
-#[utoipa::path(get, path = "/approval-policies/{id}/comparison", tag = "Approval policies", params(Pair),
+#[utoipa::path(get, path = "/approval-policies/{id}/comparison", tag = "Approval policies", params(VersionPairQuery),
     responses((status = 200, description = "The differences", body = ComparisonView)))]
 async fn compare(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<TemplateId>,
-    Query(pair): Query<Pair>,
+    Query(pair): Query<VersionPairQuery>,
 ) -> Result<Json<ComparisonView>, Problem> {
     Ok(Json(policies::compare(&system, &caller, id, pair.from, pair.to).await?))
 }

@@ -15,8 +15,8 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Paging, created, seek, word};
-use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Optional, Query};
+use super::common::{Paging, created, parse_enum_param, parse_pagination};
+use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson, Query};
 use super::problem::{Details, Problem};
 use crate::state::AppState;
 
@@ -42,7 +42,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<WebhookView>>, Problem> {
-    paging.cut(webhooks::list(&system, &caller).await?, |webhook| webhook.id.0)
+    paging.paginate(webhooks::list(&system, &caller).await?, |webhook| webhook.id.0)
 }
 
 /// Create a webhook
@@ -65,9 +65,9 @@ async fn create(
     key: IdempotencyKey,
     Json(body): Json<WebhookBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of("webhooks", &body)?;
-    let made = webhooks::create(&system, &caller, body, key.as_ref()).await?;
-    Ok(created(&format!("/webhooks/{}", made.webhook.id), made))
+    let key = key.for_body("webhooks", &body)?;
+    let new_webhook = webhooks::create(&system, &caller, body, key.as_ref()).await?;
+    Ok(created(&format!("/webhooks/{}", new_webhook.webhook.id), new_webhook))
 }
 
 /// Show a webhook
@@ -123,7 +123,7 @@ async fn rotate(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<WebhookId>,
-    Optional(body): Optional<RotateBody>,
+    OptionalJson(body): OptionalJson<RotateBody>,
 ) -> Result<Json<SecretRotated>, Problem> {
     Ok(Json(webhooks::rotate(&system, &caller, id, &body).await?))
 }
@@ -167,8 +167,8 @@ async fn list_deliveries(
     Id(id): Id<WebhookId>,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<DeliveryView>>, Problem> {
-    let state = word("state", filter.state.as_deref(), &DeliveryState::ALL.map(DeliveryState::key))?;
-    let seek = seek(filter.after, filter.limit)?;
+    let state = parse_enum_param("state", filter.state.as_deref(), &DeliveryState::ALL.map(DeliveryState::key))?;
+    let seek = parse_pagination(filter.after, filter.limit)?;
     Ok(Json(webhooks::deliveries(&system, &caller, id, state, &seek).await?))
 }
 

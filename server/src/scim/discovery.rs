@@ -6,35 +6,39 @@ use axum::routing::get;
 use serde_json::{Value, json};
 use service::Error;
 
-use super::exchange::{Answer, Call, Failure};
-use super::query::LARGEST_PAGE;
-use super::schema::{Attribute, GROUP, Kind, Schema, USER};
+use super::protocol::{ScimContext, ScimError, ScimResponse};
+use super::query::MAX_PAGE_SIZE;
+use super::schema::{Attribute, AttributeKind, GROUP, ResourceSchema, USER};
 use crate::state::AppState;
 
 pub fn routes() -> Router<AppState> {
     Router::new()
-        .route("/ServiceProviderConfig", get(features))
-        .merge(listed("/ResourceTypes", t!(scim.resource_type), resource_type))
-        .merge(listed("/Schemas", t!(scim.schema), schema))
+        .route("/ServiceProviderConfig", get(service_provider_config))
+        .merge(description_routes("/ResourceTypes", t!(scim.resource_type), describe_resource_type))
+        .merge(description_routes("/Schemas", t!(scim.schema), describe_schema))
 }
 
 /// Builds the routes that list the user and group descriptions at `path`, and return one of them by id.
-fn listed(path: &str, what: &'static str, describe: fn(&Schema, &str) -> Value) -> Router<AppState> {
-    let both = move |call: &Call| [describe(&USER, &call.base), describe(&GROUP, &call.base)];
-    let all = move |call: Call| async move { Answer::list(&both(&call), 2, 1) };
-    let one = move |call: Call, Path(id): Path<String>| async move {
-        let found = both(&call).into_iter().find(|one| one["id"] == id);
-        found.map(Answer).ok_or_else(|| Failure::from(Error::NotFound(what)))
+fn description_routes(
+    path: &str,
+    not_found_label: &'static str,
+    describe: fn(&ResourceSchema, &str) -> Value,
+) -> Router<AppState> {
+    let both = move |context: &ScimContext| [describe(&USER, &context.base_url), describe(&GROUP, &context.base_url)];
+    let all = move |context: ScimContext| async move { ScimResponse::list(&both(&context), 2, 1) };
+    let one = move |context: ScimContext, Path(id): Path<String>| async move {
+        let found = both(&context).into_iter().find(|one| one["id"] == id);
+        found.map(ScimResponse).ok_or_else(|| ScimError::from(Error::NotFound(not_found_label)))
     };
     Router::new().route(path, get(all)).route(&format!("{path}/{{id}}"), get(one))
 }
 
-async fn features(call: Call) -> Answer {
-    Answer(json!({
+async fn service_provider_config(context: ScimContext) -> ScimResponse {
+    ScimResponse(json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:ServiceProviderConfig"],
-        "documentationUri": format!("{}/docs/scim", call.system.base_url()),
+        "documentationUri": format!("{}/docs/scim", context.system.base_url()),
         "patch": { "supported": true },
-        "filter": { "supported": true, "maxResults": LARGEST_PAGE },
+        "filter": { "supported": true, "maxResults": MAX_PAGE_SIZE },
         "bulk": { "supported": false, "maxOperations": 0, "maxPayloadSize": 0 },
         "changePassword": { "supported": false },
         "sort": { "supported": false },
@@ -44,56 +48,56 @@ async fn features(call: Call) -> Answer {
             "name": "Bearer token",
             "description": "The SCIM token from Settings → Single sign-on.",
         }],
-        "meta": { "resourceType": "ServiceProviderConfig", "location": format!("{}/ServiceProviderConfig", call.base) },
+        "meta": { "resourceType": "ServiceProviderConfig", "location": format!("{}/ServiceProviderConfig", context.base_url) },
     }))
 }
 
-fn resource_type(of: &Schema, base: &str) -> Value {
+fn describe_resource_type(resource_schema: &ResourceSchema, base_url: &str) -> Value {
     json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:ResourceType"],
-        "id": of.name,
-        "name": of.name,
-        "description": of.description,
-        "endpoint": of.endpoint,
-        "schema": of.id,
-        "meta": { "resourceType": "ResourceType", "location": format!("{base}/ResourceTypes/{}", of.name) },
+        "id": resource_schema.name,
+        "name": resource_schema.name,
+        "description": resource_schema.description,
+        "endpoint": resource_schema.endpoint,
+        "schema": resource_schema.id,
+        "meta": { "resourceType": "ResourceType", "location": format!("{base_url}/ResourceTypes/{}", resource_schema.name) },
     })
 }
 
-fn schema(of: &Schema, base: &str) -> Value {
-    let mut attributes: Value = of.attributes.iter().map(attribute).collect();
+fn describe_schema(resource_schema: &ResourceSchema, base_url: &str) -> Value {
+    let mut attributes: Value = resource_schema.attributes.iter().map(describe_attribute).collect();
     attributes[0]["uniqueness"] = "server".into();
     json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:Schema"],
-        "id": of.id,
-        "name": of.name,
-        "description": of.description,
+        "id": resource_schema.id,
+        "name": resource_schema.name,
+        "description": resource_schema.description,
         "attributes": attributes,
-        "meta": { "resourceType": "Schema", "location": format!("{base}/Schemas/{}", of.id) },
+        "meta": { "resourceType": "Schema", "location": format!("{base_url}/Schemas/{}", resource_schema.id) },
     })
 }
 
-fn attribute(of: &Attribute) -> Value {
+fn describe_attribute(definition: &Attribute) -> Value {
     let mut described = json!({
-        "name": of.name,
-        "description": of.description,
-        "multiValued": matches!(of.kind, Kind::List(_)),
-        "required": of.required,
-        "caseExact": matches!(of.kind, Kind::Id | Kind::Reference),
+        "name": definition.name,
+        "description": definition.description,
+        "multiValued": matches!(definition.kind, AttributeKind::List(_)),
+        "required": definition.required,
+        "caseExact": matches!(definition.kind, AttributeKind::Id | AttributeKind::Reference),
         "mutability": "readWrite",
         "returned": "default",
         "uniqueness": "none",
     });
-    described["type"] = Value::from(match of.kind {
-        Kind::Text | Kind::Id => "string",
-        Kind::Time => "dateTime",
-        Kind::Boolean => "boolean",
-        Kind::Reference => {
+    described["type"] = Value::from(match definition.kind {
+        AttributeKind::Text | AttributeKind::Id => "string",
+        AttributeKind::Time => "dateTime",
+        AttributeKind::Boolean => "boolean",
+        AttributeKind::Reference => {
             described["referenceTypes"] = json!([USER.name]);
             "reference"
         }
-        Kind::Object(parts) | Kind::List(parts) => {
-            described["subAttributes"] = parts.iter().map(attribute).collect();
+        AttributeKind::Object(parts) | AttributeKind::List(parts) => {
+            described["subAttributes"] = parts.iter().map(describe_attribute).collect();
             "complex"
         }
     });

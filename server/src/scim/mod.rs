@@ -5,9 +5,9 @@
 //! in `service::accounts::providers::scim`.
 
 mod discovery;
-mod exchange;
 mod filter;
 mod patch;
+mod protocol;
 mod query;
 mod resources;
 mod routes;
@@ -20,20 +20,20 @@ use governance::scim::{Group, User};
 pub use service::accounts::providers::scim::PATH;
 
 use crate::state::AppState;
-use exchange::Failure;
+use protocol::ScimError;
 
 /// Builds the router to mount at [`PATH`].
 pub fn router() -> Router<AppState> {
-    let unsupported = async || Failure::new(StatusCode::NOT_IMPLEMENTED, t!(scim.unsupported_url));
+    let unsupported = async || ScimError::new(StatusCode::NOT_IMPLEMENTED, t!(scim.unsupported_url));
     Router::new()
-        .merge(routes::of::<User>())
-        .merge(routes::of::<Group>())
+        .merge(routes::for_resource::<User>())
+        .merge(routes::for_resource::<Group>())
         .route("/.search", post(routes::search_all))
         .merge(discovery::routes())
         .route("/Bulk", post(unsupported))
         .route("/Me", any(unsupported))
-        .fallback(async || Failure::new(StatusCode::NOT_FOUND, t!(scim.unknown_url)))
+        .fallback(async || ScimError::new(StatusCode::NOT_FOUND, t!(scim.unknown_url)))
         .method_not_allowed_fallback(async |method: Method| {
-            Failure::new(StatusCode::METHOD_NOT_ALLOWED, t!(scim.method_unsupported, method))
+            ScimError::new(StatusCode::METHOD_NOT_ALLOWED, t!(scim.method_unsupported, method))
         })
 }

@@ -7,9 +7,9 @@ mod failure;
 mod provider;
 mod settings;
 
-pub use failure::Failure;
-pub use provider::{Answer, Identified, Prompt, Provider, Question};
-pub use settings::{BadSignOn, ProviderSettings};
+pub use failure::SignOnError;
+pub use provider::{AuthorizationRequest, AuthorizationResponse, LoginPrompt, OidcProvider, VerifiedIdentity};
+pub use settings::{ProviderSettings, SignOnConfigError};
 
 use std::sync::Arc;
 
@@ -18,42 +18,42 @@ use service::accounts::providers;
 
 use crate::config::Config;
 use crate::outgoing::Proxies;
-use crate::outgoing::connections::{Connections, Unresolved};
+use crate::outgoing::connections::{EgressClient, UnresolvedHostPolicy};
 
 /// The configured OpenID Connect providers. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub struct SignOn {
-    providers: Arc<[Provider]>,
+pub struct SignOnProviders {
+    providers: Arc<[OidcProvider]>,
 }
 
-impl SignOn {
-    pub fn of(config: &Config) -> Result<Self, BadSignOn> {
+impl SignOnProviders {
+    pub fn from_config(config: &Config) -> Result<Self, SignOnConfigError> {
         let settings = &config.single_sign_on;
-        let providers = settings::providers(settings)?;
+        let providers = settings::load_providers(settings)?;
         if settings.disable_passwords && providers.is_empty() {
-            return Err(BadSignOn::NoWayIn);
+            return Err(SignOnConfigError::NoLoginMethod);
         }
-        let connections = Connections::new(&settings.oidc_networks, Proxies::from_env(), Unresolved::Allow);
-        let providers = providers.into_iter().map(|provider| Provider::new(provider, connections.clone()));
+        let connections = EgressClient::new(&settings.oidc_networks, Proxies::from_env(), UnresolvedHostPolicy::Allow);
+        let providers = providers.into_iter().map(|provider| OidcProvider::new(provider, connections.clone()));
         Ok(Self { providers: providers.collect() })
     }
 
     /// Returns `system` with the provider descriptions that service operations need.
     #[must_use]
-    pub fn known_to(&self, system: System) -> System {
-        system.with_providers(self.providers.iter().map(Provider::described).collect())
+    pub fn register_with(&self, system: System) -> System {
+        system.with_providers(self.providers.iter().map(OidcProvider::describe).collect())
     }
 
     /// Finds a provider by the key in its login URL, such as "okta".
-    pub fn named(&self, key: &str) -> Option<&Provider> {
+    pub fn find_by_key(&self, key: &str) -> Option<&OidcProvider> {
         self.find(|provider| provider.key() == key)
     }
 
-    pub fn with_issuer(&self, issuer: &str) -> Option<&Provider> {
+    pub fn find_by_issuer(&self, issuer: &str) -> Option<&OidcProvider> {
         self.find(|provider| provider.issuer == issuer)
     }
 
-    fn find(&self, wanted: impl Fn(&providers::Provider) -> bool) -> Option<&Provider> {
-        self.providers.iter().find(|provider| wanted(&provider.described()))
+    fn find(&self, predicate: impl Fn(&providers::Provider) -> bool) -> Option<&OidcProvider> {
+        self.providers.iter().find(|provider| predicate(&provider.describe()))
     }
 }

@@ -1,7 +1,7 @@
 //! Handlers for the forms in the page layout that log out and switch to another organization.
 
-use app::Refused;
-use app::form::Flash;
+use app::AppError;
+use app::form::SessionFlash;
 use app::session::Visit;
 use axum::Form;
 use axum::extract::State;
@@ -16,31 +16,31 @@ use crate::state::AppState;
 /// Handles `POST /logout` by ending the session, if there is one. After single sign-on, the login page then offers to
 /// log out at the provider too.
 pub async fn log_out(State(state): State<AppState>, visit: Visit, session: Session) -> Redirect {
-    let farewell = single_sign_on::farewell(&state, &session).await;
+    let farewell = single_sign_on::provider_logout_link(&state, &session).await;
     if let Err(error) = visit.sign_out().await {
         error.log("failed to end a session");
     }
     if farewell.is_some() {
-        flash::put(&session, &Flash { farewell, ..Flash::default() }).await;
+        flash::put(&session, &SessionFlash { farewell, ..SessionFlash::default() }).await;
     }
     Redirect::to("/login")
 }
 
 /// The form in the organization menu.
 #[derive(Deserialize)]
-pub struct Choice {
+pub struct SwitchOrganizationForm {
     organization: OrganizationId,
 }
 
 /// Handles `POST /organization` by switching to another of the user's organizations. Redirects to the home page,
 /// because the current page belongs to the previous organization.
-pub async fn switch_organization(visit: Visit, session: Session, Form(choice): Form<Choice>) -> Redirect {
-    if let Err(error) = visit.switch_organization(choice.organization).await {
-        let refused = Refused::from(error);
+pub async fn switch_organization(visit: Visit, session: Session, Form(form): Form<SwitchOrganizationForm>) -> Redirect {
+    if let Err(error) = visit.switch_organization(form.organization).await {
+        let refused = AppError::from(error);
         if refused.status == 401 {
             return Redirect::to("/login");
         }
-        flash::put(&session, &Flash { notice: Some(refused.message), ..Flash::default() }).await;
+        flash::put(&session, &SessionFlash { notice: Some(refused.message), ..SessionFlash::default() }).await;
     }
     Redirect::to("/")
 }

@@ -8,7 +8,7 @@ use axum::response::Response;
 
 use crate::config::Config;
 
-const ALWAYS: [(HeaderName, &str); 6] = [
+const SECURITY_HEADERS: [(HeaderName, &str); 6] = [
     // Pages set their own policy. Other responses don't need to load anything.
     (header::CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'"),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
@@ -19,9 +19,9 @@ const ALWAYS: [(HeaderName, &str); 6] = [
 ];
 
 /// Adds the security headers, except for any that the handler already set.
-pub async fn secure<B>(State(config): State<Arc<Config>>, mut response: Response<B>) -> Response<B> {
+pub async fn add_security_headers<B>(State(config): State<Arc<Config>>, mut response: Response<B>) -> Response<B> {
     let https = config.is_https().then_some((header::STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
-    for (name, value) in ALWAYS.into_iter().chain(https) {
+    for (name, value) in SECURITY_HEADERS.into_iter().chain(https) {
         response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }
     response

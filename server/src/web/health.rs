@@ -10,43 +10,47 @@ use service::store::Store;
 use crate::state::AppState;
 
 /// Handles `GET /healthz`. Any response shows that the process is alive.
-pub async fn alive() -> &'static str {
+pub async fn liveness() -> &'static str {
     "ok\n"
 }
 
 /// Handles `GET /readyz` within one second. Returns 200 if the database responds, has free space and has no pending
 /// migrations. Returns 503 otherwise, and during shutdown.
-pub async fn ready(State(state): State<AppState>) -> (StatusCode, &'static str) {
-    if state.closing.is_cancelled() {
+pub async fn readiness(State(state): State<AppState>) -> (StatusCode, &'static str) {
+    if state.shutdown.is_cancelled() {
         return (StatusCode::SERVICE_UNAVAILABLE, "closing\n");
     }
-    match tokio::time::timeout(PATIENCE, look(&state.system.store)).await {
+    match tokio::time::timeout(DATABASE_CHECK_TIMEOUT, check_database(&state.system.store)).await {
         Ok(Ok(())) => (StatusCode::OK, "ready\n"),
         Ok(Err(why)) => (StatusCode::SERVICE_UNAVAILABLE, why),
-        Err(_) => (StatusCode::SERVICE_UNAVAILABLE, AWAY),
+        Err(_) => (StatusCode::SERVICE_UNAVAILABLE, DATABASE_UNREACHABLE_MESSAGE),
     }
 }
 
-const PATIENCE: Duration = Duration::from_millis(900);
+const DATABASE_CHECK_TIMEOUT: Duration = Duration::from_millis(900);
 
-const AWAY: &str = "the database does not answer\n";
+const DATABASE_UNREACHABLE_MESSAGE: &str = "the database does not answer\n";
 
 /// Checks that the database is reachable, migrated and not full. The error is the body of the 503 response.
-async fn look(store: &Store) -> Result<(), &'static str> {
-    let away = |error: service::Error| {
+async fn check_database(store: &Store) -> Result<(), &'static str> {
+    let log_unreachable = |error: service::Error| {
         error.log("failed the readiness check");
-        AWAY
+        DATABASE_UNREACHABLE_MESSAGE
     };
-    let tx = store.read().await.map_err(away)?;
-    match migration::pending(&*tx).await {
+    let tx = store.read().await.map_err(log_unreachable)?;
+    match migration::pending_count(&*tx).await {
         Ok(0) => {}
         Ok(_) => return Err("the database is not up to date\n"),
         Err(error) => {
             tracing::error!(%error, "failed to read the migrations");
             let is_outage = matches!(Error::from(error), Error::Unavailable(_));
-            return Err(if is_outage { AWAY } else { "the database's migrations cannot be read\n" });
+            return Err(if is_outage {
+                DATABASE_UNREACHABLE_MESSAGE
+            } else {
+                "the database's migrations cannot be read\n"
+            });
         }
     }
     drop(tx);
-    if store.has_room().await.map_err(away)? { Ok(()) } else { Err("the disk of the database is full\n") }
+    if store.has_room().await.map_err(log_unreachable)? { Ok(()) } else { Err("the disk of the database is full\n") }
 }

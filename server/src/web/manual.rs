@@ -1,6 +1,6 @@
 //! Serves the files that the manual's pages link to: images, and example configuration files (recipes).
 
-use app::manual::{FILES, File};
+use app::manual::{FILES, ManualAsset};
 use axum::Router;
 use axum::http::header;
 use axum::routing::get;
@@ -8,15 +8,15 @@ use axum::routing::get;
 use crate::state::AppState;
 
 /// Builds a router with a route for each file.
-pub fn files() -> Router<AppState> {
+pub fn file_routes() -> Router<AppState> {
     FILES.iter().fold(Router::new(), |router, file| {
         // Use `no-cache`, so that no one copies an outdated recipe after an upgrade.
-        let headers = [(header::CONTENT_TYPE, kind(file)), (header::CACHE_CONTROL, "no-cache")];
+        let headers = [(header::CONTENT_TYPE, content_type(file)), (header::CACHE_CONTROL, "no-cache")];
         router.route(&file.address(), get(move || async move { (headers, file.bytes) }))
     })
 }
 
 /// Recipes are served as plain text regardless of their extension, so that browsers display them.
-fn kind(file: &File) -> &'static str {
+fn content_type(file: &ManualAsset) -> &'static str {
     if file.path.ends_with(".png") { "image/png" } else { "text/plain; charset=utf-8" }
 }

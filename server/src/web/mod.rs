@@ -1,7 +1,7 @@
 //! Handlers and middleware for browsers: pages, forms and static files.
 
 pub mod account;
-pub mod base;
+pub mod base_path;
 pub mod files;
 mod flash;
 pub mod forms;

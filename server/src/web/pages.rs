@@ -2,8 +2,8 @@
 
 use std::any::Any;
 
-use app::form::Flash;
-use app::kit::script::PREFETCH_WASM;
+use app::form::SessionFlash;
+use app::kit::script::PREFETCH_WASM_SCRIPT;
 use app::session::{DemoLogins, Visit};
 use axum::body::{Body, to_bytes};
 use axum::extract::State;
@@ -18,24 +18,24 @@ use crate::site;
 use crate::state::AppState;
 
 /// The header that `public/live.js` sends when it refetches an open page.
-const LIVE: HeaderName = HeaderName::from_static("x-live");
+const LIVE_REFRESH_HEADER: HeaderName = HeaderName::from_static("x-live");
 
 /// Handles `GET` for every page, including the 404 page.
-pub async fn show(
+pub async fn serve_page(
     State(state): State<AppState>,
     visit: Visit,
     session: Session,
     cookies: Cookies,
     request: Request<Body>,
 ) -> Response {
-    if let Some(address) = without_empty(request.uri()) {
-        return Redirect::to(&address).into_response();
+    if let Some(url) = strip_empty_params(request.uri()) {
+        return Redirect::to(&url).into_response();
     }
-    if !request.headers().contains_key(LIVE) {
-        unsent::give_back(&visit, &session, request.uri().path()).await;
+    if !request.headers().contains_key(LIVE_REFRESH_HEADER) {
+        unsent::restore_forms(&visit, &session, request.uri().path()).await;
     }
     let visit = visit.for_one_page();
-    unsent::note_reader(&visit, &cookies, &state.config).await;
+    unsent::remember_user(&visit, &cookies, &state.config).await;
     let options = state.options.clone();
     let provide = move || {
         provide_context(visit.clone());
@@ -45,19 +45,19 @@ pub async fn show(
 }
 
 /// Pages with filters in the query string. Other pages keep empty parameters, because their position can matter.
-const FILTERED: [&str; 4] = ["/approvals", "/audit", "/break-glass", "/settings/members"];
+const PAGES_WITH_FILTERS: [&str; 4] = ["/approvals", "/audit", "/break-glass", "/settings/members"];
 
 /// Returns the URL of a filtered page without its empty parameters, or `None` if it has none. Filter forms submit their
 /// empty fields too, which would clutter shared links.
-fn without_empty(uri: &Uri) -> Option<String> {
-    let query = uri.query().filter(|_| FILTERED.contains(&uri.path()))?;
-    let kept = query.split('&').filter(|part| part.split_once('=').is_none_or(|(_, value)| !value.is_empty()));
-    let kept = kept.collect::<Vec<_>>().join("&");
-    if kept == query {
+fn strip_empty_params(uri: &Uri) -> Option<String> {
+    let query = uri.query().filter(|_| PAGES_WITH_FILTERS.contains(&uri.path()))?;
+    let remaining = query.split('&').filter(|part| part.split_once('=').is_none_or(|(_, value)| !value.is_empty()));
+    let remaining = remaining.collect::<Vec<_>>().join("&");
+    if remaining == query {
         return None;
     }
     let path = uri.path();
-    Some(if kept.is_empty() { path.to_owned() } else { format!("{path}?{kept}") })
+    Some(if remaining.is_empty() { path.to_owned() } else { format!("{path}?{remaining}") })
 }
 
 /// Renders a complete document, with the flash, the user's settings and the values from `provide` in its context.
@@ -69,23 +69,27 @@ pub async fn render<V: IntoView + 'static>(
     document: impl Fn() -> V + Clone + Send + Sync + 'static,
 ) -> Response {
     // A live refresh doesn't show the flash, so leave it in the session for the next full page load.
-    let flash = if request.headers().contains_key(LIVE) { Flash::default() } else { flash::take(session).await };
-    let theme = theme::chosen(cookies);
-    let shortcuts = shortcuts::chosen(cookies);
+    let flash = if request.headers().contains_key(LIVE_REFRESH_HEADER) {
+        SessionFlash::default()
+    } else {
+        flash::take(session).await
+    };
+    let theme = theme::from_cookies(cookies);
+    let shortcuts = shortcuts::from_cookies(cookies);
     let context = move || {
-        provide_context::<Flash>(flash.clone());
+        provide_context::<SessionFlash>(flash.clone());
         provide_context(theme);
         provide_context(shortcuts);
         provide();
     };
     let render = leptos_axum::render_app_async_with_context(context, document);
-    let mut response = without_idle_scripts(render(request).await).await;
+    let mut response = remove_unneeded_scripts(render(request).await).await;
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-cache"));
     response
 }
 
 /// Builds the response for a handler that panicked. The panic message is logged, never shown.
-pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
+pub fn panic_response(panic: Box<dyn Any + Send>) -> Response {
     let said = panic
         .downcast_ref::<String>()
         .map(String::as_str)
@@ -96,15 +100,15 @@ pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
 }
 
 /// Removes the hydration scripts if the page has no islands or the build has no wasm. Such a page works without them.
-async fn without_idle_scripts(response: Response) -> Response {
+async fn remove_unneeded_scripts(response: Response) -> Response {
     let (mut parts, body) = response.into_parts();
     let Ok(bytes) = to_bytes(body, usize::MAX).await else {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
     let Ok(html) = str::from_utf8(&bytes) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
-    let reacts = site::has_wasm() && html.contains("<leptos-island");
-    let prefetches = site::has_wasm() && html.contains(PREFETCH_WASM);
-    let html = if reacts { with_hydration_timeout(html) } else { strip_scripts(html, prefetches) };
+    let needs_hydration = site::has_wasm() && html.contains("<leptos-island");
+    let prefetches = site::has_wasm() && html.contains(PREFETCH_WASM_SCRIPT);
+    let html = if needs_hydration { with_hydration_timeout(html) } else { strip_scripts(html, prefetches) };
     parts.headers.remove(header::CONTENT_LENGTH);
     Response::from_parts(parts, Body::from(html))
 }
@@ -139,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_without_islands_keeps_the_links_to_the_wasm_only_to_prefetch_it() {
+    fn strip_scripts_keeps_wasm_links_only_for_prefetching() {
         let links = r#"<link rel="modulepreload" href="/pkg/a.js"><link rel="preload" href="/pkg/a.wasm">"#;
         let page = |head: &str| format!("<html><head>{head}</head></html>");
         let rendered = page(&format!(r#"{links}<script type="module">start()</script>"#));
@@ -148,8 +152,8 @@ mod tests {
     }
 
     #[test]
-    fn an_address_loses_what_is_empty_and_keeps_the_rest_as_it_stands() {
-        for (given, kept) in [
+    fn empty_filter_params_are_stripped_and_others_are_unchanged() {
+        for (input, expected) in [
             ("/audit?q=&actor=&kind=request.opened&from=", Some("/audit?kind=request.opened")),
             ("/audit?q=&actor=", Some("/audit")),
             ("/audit?q=a%26b+c&x=1=", None),
@@ -159,7 +163,7 @@ mod tests {
             ("/simulator?by=&verdict=approve&by=Ben&verdict=reject", None),
             ("//evil.example/audit?q=", None),
         ] {
-            assert_eq!(without_empty(&given.parse().unwrap()).as_deref(), kept, "{given}");
+            assert_eq!(strip_empty_params(&input.parse().unwrap()).as_deref(), expected, "{input}");
         }
     }
 }

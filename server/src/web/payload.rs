@@ -1,8 +1,8 @@
 //! Downloads a request's complete payload as a file.
 
-use app::components::payload::Turn;
+use app::components::payload::RenderPermit;
 use app::session::Visit;
-use app::{Refused, page};
+use app::{AppError, page};
 use axum::extract::{OriginalUri, Path, Query};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
@@ -13,7 +13,7 @@ use service::{Error, requests};
 
 /// Query parameters that select the version of the payload to download.
 #[derive(Deserialize)]
-pub struct Which {
+pub struct PayloadDownloadQuery {
     /// Set to `before` to download the previous version that the payload replaces.
     side: Option<String>,
 }
@@ -24,11 +24,11 @@ pub struct Which {
 pub async fn download(
     visit: Visit,
     Path(id): Path<String>,
-    Query(which): Query<Which>,
-    OriginalUri(address): OriginalUri,
+    Query(query): Query<PayloadDownloadQuery>,
+    OriginalUri(uri): OriginalUri,
 ) -> Response {
-    let before = which.side.as_deref() == Some("before");
-    match file(&visit, &id, before).await {
+    let before = query.side.as_deref() == Some("before");
+    match load_file(&visit, &id, before).await {
         Ok((name, bytes)) => {
             let headers = [
                 (header::CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
@@ -40,8 +40,8 @@ pub async fn download(
         }
         Err(refused) => {
             if refused.status == 401 {
-                let back = address.path_and_query().map_or("/", |back| page::local(back.as_str()));
-                return Redirect::to(&page::login_address(back)).into_response();
+                let back = uri.path_and_query().map_or("/", |back| page::safe_redirect_path(back.as_str()));
+                return Redirect::to(&page::login_url(back)).into_response();
             }
             let status = StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
             (status, format!("{}\n", refused.message)).into_response()
@@ -50,24 +50,24 @@ pub async fn download(
 }
 
 /// Returns the download's file name and contents.
-async fn file(visit: &Visit, id: &str, before: bool) -> Result<(String, Vec<u8>), Refused> {
+async fn load_file(visit: &Visit, id: &str, before: bool) -> Result<(String, Vec<u8>), AppError> {
     let caller = visit.caller().await?;
     let id: RequestId = id.parse().map_err(|_| Error::NotFound(t!(problems.request)))?;
     let large = requests::has_large_payload(visit.system(), &caller, id).await?;
-    let turn = Turn::wait(large).await?;
+    let permit = RenderPermit::acquire(large).await?;
     let (number, payload) = requests::payload(visit.system(), &caller, id).await?;
     let payload = payload.ok_or(Error::NotFound(t!(problems.payload)))?;
     // Canonicalizing a large JSON payload is slow, so run it on another thread.
     let bytes = move || {
         let bytes = if before { payload.before_bytes() } else { Some(payload.bytes()) };
-        bytes.map(|bytes| (ending(&payload), bytes.into_owned()))
+        bytes.map(|bytes| (file_extension(&payload), bytes.into_owned()))
     };
-    let (ending, bytes) = turn.work(bytes).await?.ok_or(Error::NotFound(t!(problems.payload)))?;
-    let which = if before { "-before" } else { "" };
-    Ok((format!("request-{number}{which}.{ending}"), bytes))
+    let (ending, bytes) = permit.run(bytes).await?.ok_or(Error::NotFound(t!(problems.payload)))?;
+    let suffix = if before { "-before" } else { "" };
+    Ok((format!("request-{number}{suffix}.{ending}"), bytes))
 }
 
-fn ending(payload: &Payload) -> &'static str {
+fn file_extension(payload: &Payload) -> &'static str {
     let kind = payload.media_type().split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
     match kind.rsplit(['/', '+', '-']).next().unwrap_or_default() {
         "json" => "json",

@@ -1,7 +1,7 @@
 //! The theme setting (light, dark or system), stored in a cookie so that the first paint uses the right theme.
 
 use app::components::shell::Theme;
-use app::page::local;
+use app::page::safe_redirect_path;
 use axum::Form;
 use axum::response::Redirect;
 use serde::Deserialize;
@@ -9,25 +9,26 @@ use tower_cookies::cookie::SameSite;
 use tower_cookies::cookie::time::Duration;
 use tower_cookies::{Cookie, Cookies};
 
-const NAME: &str = "theme";
+const COOKIE_NAME: &str = "theme";
 
 /// The form of the theme switcher.
 #[derive(Deserialize)]
-pub struct Choice {
+pub struct ThemeForm {
     theme: String,
     #[serde(default)]
     return_to: String,
 }
 
 /// Handles `POST /theme` by saving the setting and redirecting back. Unknown values select the system theme.
-pub async fn choose(cookies: Cookies, Form(choice): Form<Choice>) -> Redirect {
-    let theme = Theme::from_key(&choice.theme);
-    let lasts = if theme == Theme::System { Duration::ZERO } else { Duration::days(365) };
-    let cookie = Cookie::build((NAME, theme.key())).path("/").same_site(SameSite::Lax).http_only(true).max_age(lasts);
+pub async fn save_setting(cookies: Cookies, Form(form): Form<ThemeForm>) -> Redirect {
+    let theme = Theme::from_key(&form.theme);
+    let max_age = if theme == Theme::System { Duration::ZERO } else { Duration::days(365) };
+    let cookie =
+        Cookie::build((COOKIE_NAME, theme.key())).path("/").same_site(SameSite::Lax).http_only(true).max_age(max_age);
     cookies.add(cookie.into());
-    Redirect::to(local(&choice.return_to))
+    Redirect::to(safe_redirect_path(&form.return_to))
 }
 
-pub fn chosen(cookies: &Cookies) -> Theme {
-    cookies.get(NAME).map(|cookie| Theme::from_key(cookie.value())).unwrap_or_default()
+pub fn from_cookies(cookies: &Cookies) -> Theme {
+    cookies.get(COOKIE_NAME).map(|cookie| Theme::from_key(cookie.value())).unwrap_or_default()
 }

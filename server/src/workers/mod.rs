@@ -15,8 +15,8 @@ use tokio::time::{Instant, MissedTickBehavior, interval_at};
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
-use crate::mail::Mailing;
-use crate::outgoing::Sender;
+use crate::mail::Mailer;
+use crate::outgoing::HttpSender;
 use outbox::Transport;
 
 const SECOND: u64 = 1;
@@ -29,54 +29,59 @@ const RELAY_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// exported to the folder `exports` before they are removed.
 pub fn start(
     system: &System,
-    sender: Sender,
-    mailing: Option<Mailing>,
+    sender: HttpSender,
+    mailing: Option<Mailer>,
     exports: Option<PathBuf>,
-    closing: &CancellationToken,
+    shutdown: &CancellationToken,
 ) -> JoinSet<()> {
-    let mut jobs = Jobs { tasks: JoinSet::new(), system: system.clone(), closing: closing.clone() };
+    let mut jobs = Jobs { tasks: JoinSet::new(), system: system.clone(), shutdown: shutdown.clone() };
 
-    jobs.timer("upkeep", 5 * SECOND, async |system| requests::upkeep::run(&system).await);
-    jobs.timer("notifications", SECOND, async |system| notifications::late::run(&system).await);
-    jobs.timer("audit", MINUTE, async |system| audit::upkeep::run(&system).await);
-    jobs.timer("insights", 5 * SECOND, async |system| insights::upkeep::run(&system).await);
-    jobs.timer("sessions", HOUR, async |system| sessions::delete_expired(&system).await);
-    jobs.timer("erasure", MINUTE, async |system| erasure::run(&system).await);
-    jobs.timer("connections", 10 * SECOND, async |system| system.store.close_spare_connections().await);
-    jobs.timer("retention", HOUR, move |system| {
+    jobs.spawn_timer("upkeep", 5 * SECOND, async |system| requests::upkeep::run(&system).await);
+    jobs.spawn_timer("notifications", SECOND, async |system| notifications::late::run(&system).await);
+    jobs.spawn_timer("audit", MINUTE, async |system| audit::upkeep::run(&system).await);
+    jobs.spawn_timer("insights", 5 * SECOND, async |system| insights::upkeep::run(&system).await);
+    jobs.spawn_timer("sessions", HOUR, async |system| sessions::delete_expired(&system).await);
+    jobs.spawn_timer("erasure", MINUTE, async |system| erasure::run(&system).await);
+    jobs.spawn_timer("connections", 10 * SECOND, async |system| system.store.close_spare_connections().await);
+    jobs.spawn_timer("retention", HOUR, move |system| {
         let exports = exports.clone();
         async move { retention::run(&system, exports.as_deref()).await }
     });
 
-    jobs.outbox(Webhooks, Some(&sender));
-    jobs.outbox(Executions, Some(&sender));
-    jobs.outbox(AccountMails, mailing.as_ref());
-    jobs.outbox(Mails::Urgent, mailing.as_ref());
-    jobs.outbox(Mails::Ordinary, mailing.as_ref());
+    jobs.spawn_outbox(Webhooks, Some(&sender));
+    jobs.spawn_outbox(Executions, Some(&sender));
+    jobs.spawn_outbox(AccountMails, mailing.as_ref());
+    jobs.spawn_outbox(Mails::Urgent, mailing.as_ref());
+    jobs.spawn_outbox(Mails::Ordinary, mailing.as_ref());
 
-    let Jobs { mut tasks, system, closing } = jobs;
-    tasks.spawn(async move { closing.run_until_cancelled(relay(&system)).await.unwrap_or_default() });
+    let Jobs { mut tasks, system, shutdown } = jobs;
+    tasks.spawn(async move { shutdown.run_until_cancelled(run_relay(&system)).await.unwrap_or_default() });
     tasks
 }
 
 struct Jobs {
     tasks: JoinSet<()>,
     system: System,
-    closing: CancellationToken,
+    shutdown: CancellationToken,
 }
 
 impl Jobs {
-    fn timer<T, F>(&mut self, name: &'static str, seconds: u64, round: impl Fn(System) -> F + Send + 'static)
-    where
+    fn spawn_timer<T, F>(
+        &mut self,
+        name: &'static str,
+        period_seconds: u64,
+        round: impl Fn(System) -> F + Send + 'static,
+    ) where
         F: Future<Output = Result<T, Error>> + Send,
     {
-        let (system, closing, period) = (self.system.clone(), self.closing.clone(), Duration::from_secs(seconds));
+        let (system, shutdown, period) =
+            (self.system.clone(), self.shutdown.clone(), Duration::from_secs(period_seconds));
         // Stagger the first round, so that processes that start together don't run at the same time.
         let offset = period.mul_f64(f64::from(std::process::id() % 100) / 100.0);
         let mut rounds = interval_at(Instant::now() + offset, period);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let run = async move {
-            while closing.run_until_cancelled(rounds.tick()).await.is_some() {
+            while shutdown.run_until_cancelled(rounds.tick()).await.is_some() {
                 if let Err(error) = round(system.clone()).await {
                     error.log("failed to run a job. The next round retries");
                 }
@@ -86,17 +91,21 @@ impl Jobs {
     }
 
     /// Spawns the outbox's purge timer and its send loop. Without a transport, only the purge timer runs.
-    fn outbox<O: Outbox>(&mut self, outbox: O, transport: Option<&impl Transport<O::Message, Attempt = O::Attempt>>) {
-        self.timer(O::NAME, 5 * MINUTE, move |system| async move { outbox.purge(&system).await });
+    fn spawn_outbox<O: Outbox>(
+        &mut self,
+        outbox: O,
+        transport: Option<&impl Transport<O::Message, Attempt = O::Attempt>>,
+    ) {
+        self.spawn_timer(O::NAME, 5 * MINUTE, move |system| async move { outbox.purge(&system).await });
         if let Some(transport) = transport {
-            self.tasks.spawn(outbox::run(outbox, transport.clone(), self.system.clone(), self.closing.clone()));
+            self.tasks.spawn(outbox::run(outbox, transport.clone(), self.system.clone(), self.shutdown.clone()));
         }
     }
 }
 
 /// Listens for the changes that other processes make in the same database.
 #[tracing::instrument(name = "job", level = "error", skip_all, fields(name = "relay"))]
-async fn relay(system: &System) {
+async fn run_relay(system: &System) {
     loop {
         if let Err(error) = live::relay(system).await {
             error.log("lost contact with other processes. Until it's back, open pages poll for changes");

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
 /// A call that takes longer than this keeps running, but no longer counts toward [`Limits::max_active`].
-const STALLED_AFTER: Duration = Duration::from_secs(3);
+const STALL_THRESHOLD: Duration = Duration::from_secs(3);
 
 /// Sends messages of type `M` over some protocol.
 pub trait Transport<M>: Clone + Send + Sync + 'static {
@@ -26,7 +26,7 @@ pub trait Transport<M>: Clone + Send + Sync + 'static {
 /// Messages are leased only when a call can start, so no lease expires while waiting in a queue. Messages that were
 /// leased together are sent one after another.
 #[tracing::instrument(name = "job", level = "error", skip_all, fields(name = O::NAME))]
-pub async fn run<O, T>(outbox: O, transport: T, system: System, closing: CancellationToken)
+pub async fn run<O, T>(outbox: O, transport: T, system: System, shutdown: CancellationToken)
 where
     O: Outbox,
     T: Transport<O::Message, Attempt = O::Attempt>,
@@ -43,7 +43,7 @@ where
         |rest: &mut std::vec::IntoIter<O::Message>| rest.find(|message| !O::is_late(message, system.now()));
     loop {
         tokio::select! {
-            () = closing.cancelled() => break,
+            () = shutdown.cancelled() => break,
             Some(done) = tasks.join_next_with_id() => {
                 // A task that panicked frees its slot, too.
                 if let Some((receiver, mut rest)) = in_flight.remove(done.map_or_else(|error| error.id(), |(task, ())| task))
@@ -60,7 +60,7 @@ where
             }
         }
         for (receiver, due) in std::mem::take(&mut backlog) {
-            if closing.is_cancelled() || !in_flight.has_room_for(&receiver) {
+            if shutdown.is_cancelled() || !in_flight.has_room_for(&receiver) {
                 backlog.push((receiver, due));
                 continue;
             }
@@ -111,7 +111,7 @@ impl<R: Clone + Ord, M> InFlight<R, M> {
 
     fn has_room_for(&self, receiver: &R) -> bool {
         let now = Instant::now();
-        let active = || self.calls.values().filter(|(.., started)| now - *started < STALLED_AFTER).count();
+        let active = || self.calls.values().filter(|(.., started)| now - *started < STALL_THRESHOLD).count();
         !self.is_busy(receiver) && self.calls.len() < self.limits.max_in_flight && active() < self.limits.max_active
     }
 

@@ -4,26 +4,26 @@ use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
 use std::path::Path;
 
-use service::retention::{self, Outdated};
+use service::retention::{self, ExpiredPayloads};
 use service::{Error, System};
 
 /// The file in the export folder that a server locks while it writes exports.
-const LOCK: &str = ".countersign-payloads.lock";
+const LOCK_FILE_NAME: &str = ".countersign-payloads.lock";
 
 /// Removes all outdated payloads. With an export folder, a batch is removed only after its export is on disk. Fails if
 /// the export can't be written, or if there is no key to sign it.
 pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
-    if retention::outdated(system).await?.is_none() {
+    if retention::next_expired_batch(system).await?.is_none() {
         return Ok(());
     }
     // Another server that shares the folder could otherwise overwrite an export whose payloads are already removed.
-    let _turn = match exports.map(take_turn).transpose()? {
+    let _lock = match exports.map(try_lock_folder).transpose()? {
         Some(None) => return Ok(()),
-        turn => turn,
+        lock => lock,
     };
-    while let Some(outdated) = retention::outdated(system).await? {
+    while let Some(outdated) = retention::next_expired_batch(system).await? {
         if let Some(folder) = exports {
-            export(system, &outdated, folder).await?;
+            write_export(system, &outdated, folder).await?;
         }
         retention::remove(system, &outdated).await?;
     }
@@ -31,9 +31,9 @@ pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
 }
 
 /// Locks the folder until the returned file is dropped. Returns `None` if another server holds the lock.
-fn take_turn(folder: &Path) -> Result<Option<File>, Error> {
+fn try_lock_folder(folder: &Path) -> Result<Option<File>, Error> {
     let failed = |error: io::Error| Error::internal(format!("{}: {error}", folder.display()));
-    let lock = private(&folder.join(LOCK)).map_err(failed)?;
+    let lock = create_private_file(&folder.join(LOCK_FILE_NAME)).map_err(failed)?;
     match lock.try_lock() {
         Ok(()) => Ok(Some(lock)),
         Err(TryLockError::WouldBlock) => Ok(None),
@@ -42,11 +42,11 @@ fn take_turn(folder: &Path) -> Result<Option<File>, Error> {
 }
 
 /// Writes an export to a temporary file, and renames the file once it's complete.
-async fn export(system: &System, outdated: &Outdated, folder: &Path) -> Result<(), Error> {
+async fn write_export(system: &System, outdated: &ExpiredPayloads, folder: &Path) -> Result<(), Error> {
     let file = folder.join(outdated.file_name());
     let part = file.with_extension("part");
     let failed = |error: io::Error| Error::internal(format!("{}: {error}", file.display()));
-    let mut out = private(&part).map_err(failed)?;
+    let mut out = create_private_file(&part).map_err(failed)?;
     let mut lines = outdated.export();
     while let Some(line) = lines.next(system).await? {
         out.write_all(line.as_bytes()).map_err(failed)?;
@@ -58,22 +58,22 @@ async fn export(system: &System, outdated: &Outdated, folder: &Path) -> Result<(
 }
 
 /// Creates or truncates a file that only its owner can read.
-fn private(path: &Path) -> io::Result<File> {
+fn create_private_file(path: &Path) -> io::Result<File> {
     use std::os::unix::fs::OpenOptionsExt;
     File::options().write(true).create(true).truncate(true).mode(0o600).open(path)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::take_turn;
+    use super::try_lock_folder;
 
     #[test]
-    fn one_server_at_a_time_writes_to_a_folder() {
+    fn only_one_server_can_lock_the_export_folder() {
         let folder = tempfile::tempdir().unwrap();
-        let first = take_turn(folder.path()).unwrap();
+        let first = try_lock_folder(folder.path()).unwrap();
         assert!(first.is_some());
-        assert!(take_turn(folder.path()).unwrap().is_none());
+        assert!(try_lock_folder(folder.path()).unwrap().is_none());
         drop(first);
-        assert!(take_turn(folder.path()).unwrap().is_some());
+        assert!(try_lock_folder(folder.path()).unwrap().is_some());
     }
 }

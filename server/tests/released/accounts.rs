@@ -4,24 +4,24 @@ use axum_test::TestServer;
 use chrono::TimeDelta;
 use governance::Factor;
 use serde_json::{Value, json};
-use service::accounts::factors::{self, Answer};
+use service::accounts::factors::{self, FactorResponse};
 use service::accounts::providers::{self, Identity};
 use service::accounts::{SignedIn, login};
 
-use super::data::{RELEASES, all, opened_with};
+use super::data::{RELEASES, list_all, open_release_with};
 use crate::single_sign_on::log_in;
 use crate::single_sign_on::provider::Provider;
 use crate::site::Site;
-use crate::site::codes::code;
+use crate::site::codes::totp_code;
 use crate::site::passkey::Passkey;
 
 /// The provider of the release's SCIM connection. It's never called.
 const ISSUER: &str = "http://127.0.0.1:36589";
 
-async fn opened() -> (Site, TestServer) {
+async fn open_release_2_with_accounts() -> (Site, TestServer) {
     let provider = ["--oidc-issuer", ISSUER, "--oidc-client-id", "id", "--oidc-client-secret", "secret"];
     let flags = [&provider[..], &["--public-url", "https://countersign.example"]].concat();
-    let (site, owner, _) = opened_with(&RELEASES[1], include_str!("2/accounts.sql"), &flags).await;
+    let (site, owner, _) = open_release_with(&RELEASES[1], include_str!("2/accounts.sql"), &flags).await;
     (site, owner)
 }
 
@@ -32,11 +32,11 @@ async fn log_in_with_provider(site: &Site, subject: &str) -> SignedIn {
 
 #[tokio::test]
 async fn passkeys_apps_and_linked_accounts_still_log_in_and_confirm() {
-    let (site, _) = opened().await;
+    let (site, _) = open_release_2_with_accounts().await;
     let (system, here) = (&site.system, std::net::Ipv4Addr::LOCALHOST.into());
     let marcus = log_in_with_provider(&site, "marcus").await.login;
     assert_eq!(login::caller(system, marcus, None).await.unwrap().name, "Marcus Lindqvist");
-    assert!(factors::own(system, marcus).await.unwrap().factors.iter().all(|own| own.can_confirm));
+    assert!(factors::list(system, marcus).await.unwrap().factors.iter().all(|own| own.can_confirm));
 
     let keys: [&[u8]; 3] = [
         include_bytes!("2/passkeys/es256.der"),
@@ -45,15 +45,15 @@ async fn passkeys_apps_and_linked_accounts_still_log_in_and_confirm() {
     ];
     for mut passkey in keys.map(Passkey::from_pkcs8) {
         passkey.owner = Some(marcus);
-        let (signed_in, _) = factors::log_in(system, ("one", &passkey.signed("one")), here).await.unwrap();
-        let answer = Answer::Passkey { challenge: "two", signed: &passkey.signed("two") };
+        let (signed_in, _) = factors::log_in(system, ("one", &passkey.assertion_response("one")), here).await.unwrap();
+        let answer = FactorResponse::Passkey { challenge: "two", signed: &passkey.assertion_response("two") };
         let confirmed = factors::confirm(system, marcus, answer).await.unwrap();
         assert_eq!((signed_in.login, confirmed.by), (marcus, Factor::Passkey));
     }
 
     let next_code = || {
         site.clock.advance(TimeDelta::seconds(30));
-        code("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", system.now())
+        totp_code("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", system.now())
     };
     let browser = site.browser();
     let login = json!({ "email": "marcus@northwind.example", "password": "northwind-demo", "code": next_code() });
@@ -67,7 +67,7 @@ async fn a_linked_account_still_logs_in_and_confirms_with_a_fresh_login() {
     let client = ["--oidc-name", "Okta", "--oidc-client-id", "countersign", "--oidc-client-secret", "secret"];
     let flags = [&client[..], &["--oidc-issuer", &provider.issuer, "--oidc-networks", "127.0.0.0/8"]].concat();
     let rows = include_str!("2/accounts.sql").replace(ISSUER, &provider.issuer);
-    let (site, ..) = opened_with(&RELEASES[1], &rows, &flags).await;
+    let (site, ..) = open_release_with(&RELEASES[1], &rows, &flags).await;
     let browser = site.browser();
     for (auth_time, is_confirmed) in [(Value::Null, false), (json!(site.system.now().timestamp()), true)] {
         let lena = |claims: &mut Value| {
@@ -80,21 +80,21 @@ async fn a_linked_account_still_logs_in_and_confirms_with_a_fresh_login() {
     }
 }
 
-async fn duplicates(owner: &TestServer) -> Vec<Value> {
-    all(owner, "/duplicate-members").await.iter().map(|member| member["email"].clone()).collect()
+async fn duplicate_emails(owner: &TestServer) -> Vec<Value> {
+    list_all(owner, "/duplicate-members").await.iter().map(|member| member["email"].clone()).collect()
 }
 
-async fn path_of(owner: &TestServer, name: &str) -> String {
-    let members = all(owner, "/members").await;
+async fn member_path(owner: &TestServer, name: &str) -> String {
+    let members = list_all(owner, "/members").await;
     let member = members.iter().find(|member| member["email"] == format!("{name}@northwind.example")).unwrap();
     format!("/api/v1/members/{}", member["id"].as_str().unwrap())
 }
 
 #[tokio::test]
-async fn people_who_are_two_members_are_listed_and_count_once() {
-    let (site, owner) = opened().await;
+async fn duplicate_members_are_listed_and_count_once() {
+    let (site, owner) = open_release_2_with_accounts().await;
     // Lena's first member was deactivated manually, so her second one counts. Daniel left, so his second one doesn't.
-    assert_eq!(duplicates(&owner).await, ["aiko.new@northwind.example", "daniel.new@northwind.example"]);
+    assert_eq!(duplicate_emails(&owner).await, ["aiko.new@northwind.example", "daniel.new@northwind.example"]);
     owner.get("/settings/members").await.assert_text_contains("2 members are the same person as another");
 
     for (subject, counts) in [("aiko", false), ("daniel", false), ("lena", true)] {
@@ -104,15 +104,15 @@ async fn people_who_are_two_members_are_listed_and_count_once() {
         assert_eq!(roster.duplicate_of(caller.member).is_none(), counts, "{subject}");
     }
 
-    let daniel = format!("{}/keep", path_of(&owner, "daniel.new").await);
+    let daniel = format!("{}/keep", member_path(&owner, "daniel.new").await);
     owner.post(&daniel).await.assert_status_conflict();
     let erasure = json!({ "memberName": "Daniel Okafor", "reason": "They asked for it" });
-    let refused = owner.post(&format!("{}/erasure", path_of(&owner, "daniel").await)).json(&erasure).await;
+    let refused = owner.post(&format!("{}/erasure", member_path(&owner, "daniel").await)).json(&erasure).await;
     refused.assert_text_contains("daniel.new@northwind.example is the same person");
     // Deactivating a member manually also deactivates their duplicate.
-    let (path, left) = (path_of(&owner, "aiko").await, json!({ "active": false }));
+    let (path, left) = (member_path(&owner, "aiko").await, json!({ "active": false }));
     if let Some(confirm) = owner.patch(&path).json(&left).await.json::<Value>()["confirm"].as_str() {
         owner.patch(&path).add_query_param("confirm", confirm).json(&left).await.assert_status_ok();
     }
-    assert_eq!(duplicates(&owner).await, ["daniel.new@northwind.example"]);
+    assert_eq!(duplicate_emails(&owner).await, ["daniel.new@northwind.example"]);
 }

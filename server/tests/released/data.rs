@@ -1,7 +1,7 @@
 //! Databases and exports of earlier releases.
 
 use crate::site::database::Database;
-use crate::site::{Site, sign_in, site_over, value};
+use crate::site::{Site, sign_in, site_with_database, value};
 use axum::http::{StatusCode, header};
 use axum_test::TestServer;
 use chrono::TimeDelta;
@@ -10,79 +10,88 @@ use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 
 /// A release's fixture folder and the expected contents of its databases.
-pub(super) struct Release {
+pub(super) struct ReleaseFixture {
     folder: &'static str,
     /// The offset from the test clock's start to a few hours after the databases were created.
-    later: TimeDelta,
-    sqlite: Contents,
-    postgres: Contents,
+    clock_offset: TimeDelta,
+    sqlite: DatabaseContents,
+    postgres: DatabaseContents,
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Contents {
+pub(super) struct DatabaseContents {
     /// An owner's email and password.
     owner: (&'static str, &'static str),
     requests: usize,
     events: usize,
     /// A member to erase: a search term, their name, and their name after erasure.
-    erased: [&'static str; 3],
+    member_to_erase: [&'static str; 3],
     /// Whether the release's export and policy file come from this database.
     is_demo: bool,
 }
 
-const DEMO_1: Contents = Contents {
+const DEMO_1: DatabaseContents = DatabaseContents {
     owner: ("olivia@northwind.example", "northwind-demo"),
     requests: 46,
     events: 263,
-    erased: ["priya", "Priya Raman", "Erased person 1"],
+    member_to_erase: ["priya", "Priya Raman", "Erased person 1"],
     is_demo: true,
 };
-const DEMO_2: Contents =
-    Contents { requests: 50, events: 303, erased: ["priya", "Priya Raman", "Erased person 2"], ..DEMO_1 };
+const DEMO_2: DatabaseContents = DatabaseContents {
+    requests: 50,
+    events: 303,
+    member_to_erase: ["priya", "Priya Raman", "Erased person 2"],
+    ..DEMO_1
+};
 
-pub(super) const RELEASES: [Release; 2] = [
-    Release {
+pub(super) const RELEASES: [ReleaseFixture; 2] = [
+    ReleaseFixture {
         folder: "1",
-        later: TimeDelta::days(345),
+        clock_offset: TimeDelta::days(345),
         sqlite: DEMO_1,
-        postgres: Contents {
+        postgres: DatabaseContents {
             owner: ("olivia@acme.example", "acme-password-1"),
             requests: 11,
             events: 50,
-            erased: ["r0", "R0", "Erased person 1"],
+            member_to_erase: ["r0", "R0", "Erased person 1"],
             is_demo: false,
         },
     },
-    Release { folder: "2", later: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
+    ReleaseFixture { folder: "2", clock_offset: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
 ];
 
-impl Release {
-    fn file(&self, name: &str) -> String {
+impl ReleaseFixture {
+    fn file_path(&self, name: &str) -> String {
         format!("{}/tests/released/{}/{name}", env!("CARGO_MANIFEST_DIR"), self.folder)
     }
 
-    fn text(&self, name: &str) -> String {
-        std::fs::read_to_string(self.file(name)).unwrap()
+    fn read_file(&self, name: &str) -> String {
+        std::fs::read_to_string(self.file_path(name)).unwrap()
     }
 }
 
 /// Migrates a release's database, and logs an owner in.
-async fn opened(release: &Release) -> (Site, TestServer, Contents) {
-    opened_with(release, "", &[]).await
+async fn open_release(release: &ReleaseFixture) -> (Site, TestServer, DatabaseContents) {
+    open_release_with(release, "", &[]).await
 }
 
 /// Like [`open_release`], but runs `statements` before migrating and starts the server with `flags`.
-pub(super) async fn opened_with(release: &Release, statements: &str, flags: &[&str]) -> (Site, TestServer, Contents) {
+pub(super) async fn open_release_with(
+    release: &ReleaseFixture,
+    statements: &str,
+    flags: &[&str],
+) -> (Site, TestServer, DatabaseContents) {
     let database = Database::empty().await;
     let contents = match database.url.strip_prefix("sqlite://") {
         Some(file) => {
-            std::fs::write(file.split('?').next().unwrap(), std::fs::read(release.file("demo.db")).unwrap()).unwrap();
+            std::fs::write(file.split('?').next().unwrap(), std::fs::read(release.file_path("demo.db")).unwrap())
+                .unwrap();
             release.sqlite
         }
         None => {
             let connection = sea_orm::Database::connect(&database.url).await.unwrap();
             // Lines that start with a backslash are commands of psql.
-            let dump = release.text("postgres.sql");
+            let dump = release.read_file("postgres.sql");
             let statements: Vec<_> = dump.lines().filter(|line| !line.starts_with('\\')).collect();
             connection.execute_unprepared(&statements.join("\n")).await.unwrap();
             connection.close().await.unwrap();
@@ -99,14 +108,14 @@ pub(super) async fn opened_with(release: &Release, statements: &str, flags: &[&s
         connection.close().await.unwrap();
     }
     migration::up(&database.url).await.unwrap();
-    let site = site_over(database, flags).await;
-    site.clock.advance(release.later);
+    let site = site_with_database(database, flags).await;
+    site.clock.advance(release.clock_offset);
     let browser = site.browser();
     sign_in(&browser, contents.owner.0, contents.owner.1).await.assert_status(StatusCode::CREATED);
     (site, browser, contents)
 }
 
-fn on_sqlite(site: &Site) -> bool {
+fn is_sqlite(site: &Site) -> bool {
     site.state.config.database_url.starts_with("sqlite")
 }
 
@@ -118,7 +127,7 @@ async fn get(browser: &TestServer, path: &str) -> Value {
 }
 
 /// Fetches all pages of a list and returns their items.
-pub(super) async fn all(browser: &TestServer, path: &str) -> Vec<Value> {
+pub(super) async fn list_all(browser: &TestServer, path: &str) -> Vec<Value> {
     let (mut items, mut after) = (Vec::new(), None::<String>);
     loop {
         let next = after.map(|after| format!("&after={after}")).unwrap_or_default();
@@ -132,26 +141,26 @@ pub(super) async fn all(browser: &TestServer, path: &str) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn the_database_of_each_release_opens_whole() {
+async fn database_of_each_release_is_fully_readable() {
     for release in &RELEASES {
-        opens_whole(release).await;
+        assert_fully_readable(release).await;
     }
 }
 
-async fn opens_whole(release: &Release) {
-    let (_site, browser, Contents { requests, events, .. }) = opened(release).await;
-    let listed = all(&browser, "/requests").await;
+async fn assert_fully_readable(release: &ReleaseFixture) {
+    let (_site, browser, DatabaseContents { requests, events, .. }) = open_release(release).await;
+    let listed = list_all(&browser, "/requests").await;
     assert_eq!(listed.len(), requests);
     for request in &listed {
         let id = request["id"].as_str().unwrap();
         get(&browser, &format!("/requests/{id}")).await;
         browser.get(&format!("/approvals/{id}")).await.assert_status_ok();
     }
-    assert!(all(&browser, "/audit-events").await.len() >= events);
+    assert!(list_all(&browser, "/audit-events").await.len() >= events);
     let verified = browser.post("/api/v1/audit-events/verification").await.json::<Value>();
     assert_eq!(verified["status"], "intact", "{verified}");
     for list in ["/approval-policies", "/members", "/teams", "/environments", "/clusters", "/break-glass-sessions"] {
-        for item in all(&browser, list).await {
+        for item in list_all(&browser, list).await {
             get(&browser, &format!("{list}/{}", item["id"].as_str().unwrap())).await;
         }
     }
@@ -164,18 +173,18 @@ async fn opens_whole(release: &Release) {
 
 #[tokio::test]
 async fn people_stay_signed_in_across_an_upgrade() {
-    let (site, ..) = opened(&RELEASES[0]).await;
-    let id = if on_sqlite(&site) { "SS5ep4VRN335sKvGo_HXQQ" } else { "FkWlUmUdSMQRCjA5UiC2lA" };
+    let (site, ..) = open_release(&RELEASES[0]).await;
+    let id = if is_sqlite(&site) { "SS5ep4VRN335sKvGo_HXQQ" } else { "FkWlUmUdSMQRCjA5UiC2lA" };
     let cookie = value(&format!("countersign={id}"));
     site.browser().get("/api/v1/session").add_header(header::COOKIE, cookie).await.assert_status_ok();
 }
 
 #[tokio::test]
-async fn what_the_second_release_added_is_still_there() {
-    let (_site, browser, _) = opened(&RELEASES[1]).await;
+async fn data_of_features_added_in_release_2_is_preserved() {
+    let (_site, browser, _) = open_release(&RELEASES[1]).await;
     assert!(get(&browser, "/actions/dns.change").await["payloadSchema"].is_object());
     for list in ["/webhooks", "/service-accounts", "/delegations"] {
-        assert!(!all(&browser, list).await.is_empty(), "{list}");
+        assert!(!list_all(&browser, list).await.is_empty(), "{list}");
     }
     assert_eq!(get(&browser, "/members?q=erased").await["items"][0]["name"], "Erased person 1");
 }
@@ -183,9 +192,9 @@ async fn what_the_second_release_added_is_still_there() {
 #[tokio::test]
 async fn the_policy_file_of_each_release_changes_nothing() {
     for release in &RELEASES {
-        let (_site, browser, contents) = opened(release).await;
+        let (_site, browser, contents) = open_release(release).await;
         if contents.is_demo {
-            let file = PolicyFile::read(&release.text("policies.yaml")).unwrap();
+            let file = PolicyFile::read(&release.read_file("policies.yaml")).unwrap();
             let plan = browser.post("/api/v1/policy-set/plan").json(&json!(file)).await.json::<Value>();
             assert_eq!(plan["changes"], json!([]), "{plan}");
         }
@@ -193,10 +202,10 @@ async fn the_policy_file_of_each_release_changes_nothing() {
 }
 
 /// Runs `countersign audit verify`, asserts that the export is intact, and returns the output.
-fn verified(export: &str, key: &str, more: &[&str]) -> String {
+fn verify_export(export: &str, key: &str, extra_args: &[&str]) -> String {
     let (mut out, mut err) = (Vec::new(), Vec::new());
     let line = ["countersign", "audit", "verify", export, "--public-key", key];
-    let status = cli::run(line.iter().chain(more), &mut out, &mut err);
+    let status = cli::run(line.iter().chain(extra_args), &mut out, &mut err);
     let out = String::from_utf8(out).unwrap();
     assert_eq!(status, 0, "{out}{}", String::from_utf8_lossy(&err));
     assert!(out.contains("Intact"), "{out}");
@@ -206,20 +215,20 @@ fn verified(export: &str, key: &str, more: &[&str]) -> String {
 #[test]
 fn the_export_of_each_release_is_intact() {
     for release in &RELEASES {
-        verified(&release.file("export.jsonl"), &release.file("key.pem"), &[]);
+        verify_export(&release.file_path("export.jsonl"), &release.file_path("key.pem"), &[]);
     }
 }
 
 #[tokio::test]
-async fn the_log_of_each_release_holds_what_was_signed_then_after_someone_is_erased() {
+async fn audit_log_of_each_release_still_verifies_after_an_erasure() {
     for release in &RELEASES {
-        holds_what_was_signed(release).await;
+        assert_log_verifies_after_erasure(release).await;
     }
 }
 
-async fn holds_what_was_signed(release: &Release) {
-    let (_site, browser, contents) = opened(release).await;
-    let [who, name, alias] = contents.erased;
+async fn assert_log_verifies_after_erasure(release: &ReleaseFixture) {
+    let (_site, browser, contents) = open_release(release).await;
+    let [who, name, alias] = contents.member_to_erase;
     let member = get(&browser, &format!("/members?q={who}")).await["items"][0]["id"].as_str().unwrap().to_owned();
     let (path, left) = (format!("/api/v1/members/{member}"), json!({ "active": false }));
     let refused = browser.patch(&path).json(&left).await.json::<Value>();
@@ -245,13 +254,13 @@ async fn holds_what_was_signed(release: &Release) {
     let key = keep("key.pem", &browser.get("/api/v1/audit-events/key.pem").await.text());
     // Use the release's checkpoints, except the one for the export's own event, which came after the database was
     // saved.
-    let (old, later) = (release.text("export.jsonl"), format!("\"sequence\":{},", contents.events + 1));
+    let (old, later) = (release.read_file("export.jsonl"), format!("\"sequence\":{},", contents.events + 1));
     let signed = old.lines().filter(|line| line.starts_with("{\"checkpoint\"") && !line.contains(&later));
     let signed: Vec<_> = signed.collect();
     let said = if contents.is_demo {
-        verified(&export, &key, &["--witness", &keep("signed.jsonl", &signed.join("\n"))])
+        verify_export(&export, &key, &["--witness", &keep("signed.jsonl", &signed.join("\n"))])
     } else {
-        verified(&export, &key, &[])
+        verify_export(&export, &key, &[])
     };
     assert!(said.contains("personal data was erased from"), "{said}");
 }
@@ -259,6 +268,6 @@ async fn holds_what_was_signed(release: &Release) {
 #[test]
 fn an_export_that_was_saved_with_a_byte_order_mark_is_intact() {
     let (release, file) = (&RELEASES[1], tempfile::NamedTempFile::new().unwrap());
-    std::fs::write(&file, format!("\u{feff}{}", release.text("export.jsonl"))).unwrap();
-    verified(file.path().to_str().unwrap(), &release.file("key.pem"), &[]);
+    std::fs::write(&file, format!("\u{feff}{}", release.read_file("export.jsonl"))).unwrap();
+    verify_export(file.path().to_str().unwrap(), &release.file_path("key.pem"), &[]);
 }

@@ -2,6 +2,6 @@
 //! folder of fixtures (see docs/compatibility.md).
 
 mod accounts;
+mod command_line;
 mod data;
-mod interface;
-mod programs;
+mod rest_api;

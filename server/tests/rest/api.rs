@@ -25,15 +25,15 @@ pub struct Api {
 
 /// The credentials that an HTTP request is sent with.
 #[derive(Clone, Debug)]
-pub enum Who {
-    Nobody,
+pub enum TestAuth {
+    Anonymous,
     /// A session cookie.
     Person(String),
     /// An API token.
     Token(String),
 }
 
-pub struct Answer {
+pub struct ApiResponse {
     pub status: u16,
     pub headers: HeaderMap,
     pub body: Value,
@@ -52,22 +52,22 @@ pub async fn api_with(change: impl FnOnce(System) -> System) -> Api {
 
 impl Api {
     /// Signs in with an email address. A bare name, such as `di`, means `di@example.com`.
-    pub async fn person(&self, email: &str) -> Who {
+    pub async fn person(&self, email: &str) -> TestAuth {
         let email = if email.contains('@') { email.to_owned() } else { format!("{email}@example.com") };
-        let answer = self.post(&Who::Nobody, "/session", json!({ "email": email, "password": PASSWORD })).await;
+        let answer = self.post(&TestAuth::Anonymous, "/session", json!({ "email": email, "password": PASSWORD })).await;
         assert_eq!(answer.status, 201, "{}", answer.body);
-        Who::Person(answer.cookie().expect("a session cookie"))
+        TestAuth::Person(answer.cookie().expect("a session cookie"))
     }
 
     /// Issues an API token for a member.
-    pub async fn token(&self, owner: &Caller, scopes: &[&str]) -> Who {
+    pub async fn token(&self, owner: &Caller, scopes: &[&str]) -> TestAuth {
         let scopes = scopes.iter().map(|scope| (*scope).to_owned()).collect();
         let body = TokenBody { name: "pipeline".into(), scopes, expires_in_days: None };
-        Who::Token(tokens::issue(&self.world.system, owner, body, None).await.unwrap().secret)
+        TestAuth::Token(tokens::issue(&self.world.system, owner, body, None).await.unwrap().secret)
     }
 
     /// Issues an API token for a pipeline that El owns.
-    pub async fn pipeline(&self) -> Who {
+    pub async fn pipeline(&self) -> TestAuth {
         let role = json!({ "name": "pipelines", "permissions": ["tokens.manage"] });
         let di = self.person("di").await;
         self.post(&di, "/org-roles", role).await.expect(201);
@@ -76,36 +76,36 @@ impl Api {
         self.token(&self.cast.el, &["requests.open", "requests.read", "requests.claim"]).await
     }
 
-    pub async fn get(&self, who: &Who, path: &str) -> Answer {
-        self.send(who, Method::GET, path, None, &[]).await
+    pub async fn get(&self, auth: &TestAuth, path: &str) -> ApiResponse {
+        self.send(auth, Method::GET, path, None, &[]).await
     }
 
-    pub async fn post(&self, who: &Who, path: &str, body: Value) -> Answer {
-        self.send(who, Method::POST, path, Some(body), &[]).await
+    pub async fn post(&self, auth: &TestAuth, path: &str, body: Value) -> ApiResponse {
+        self.send(auth, Method::POST, path, Some(body), &[]).await
     }
 
-    pub async fn patch(&self, who: &Who, path: &str, body: Value) -> Answer {
-        self.send(who, Method::PATCH, path, Some(body), &[]).await
+    pub async fn patch(&self, auth: &TestAuth, path: &str, body: Value) -> ApiResponse {
+        self.send(auth, Method::PATCH, path, Some(body), &[]).await
     }
 
-    pub async fn delete(&self, who: &Who, path: &str) -> Answer {
-        self.send(who, Method::DELETE, path, None, &[]).await
+    pub async fn delete(&self, auth: &TestAuth, path: &str) -> ApiResponse {
+        self.send(auth, Method::DELETE, path, None, &[]).await
     }
 
     /// Sends an HTTP request. `path` is relative to `/api/v1`.
     pub async fn send(
         &self,
-        who: &Who,
+        auth: &TestAuth,
         method: Method,
         path: &str,
         body: Option<Value>,
         headers: &[(HeaderName, &str)],
-    ) -> Answer {
+    ) -> ApiResponse {
         let mut request = self.server.method(method, &format!("/api/v1{path}"));
-        request = match who {
-            Who::Nobody => request,
-            Who::Person(cookie) => request.add_header(header::COOKIE, cookie),
-            Who::Token(secret) => request.authorization_bearer(secret),
+        request = match auth {
+            TestAuth::Anonymous => request,
+            TestAuth::Person(cookie) => request.add_header(header::COOKIE, cookie),
+            TestAuth::Token(secret) => request.authorization_bearer(secret),
         };
         for (name, value) in headers {
             request = request.add_header(name.clone(), *value);
@@ -115,7 +115,7 @@ impl Api {
         }
         let response = request.await;
         let body = serde_json::from_slice(response.as_bytes());
-        Answer {
+        ApiResponse {
             status: response.status_code().as_u16(),
             headers: response.headers().clone(),
             body: body.unwrap_or_else(|_| Value::String(response.text())),
@@ -123,7 +123,7 @@ impl Api {
     }
 }
 
-impl Answer {
+impl ApiResponse {
     /// Asserts the status and returns the body.
     #[track_caller]
     pub fn expect(self, status: u16) -> Value {
@@ -142,13 +142,13 @@ impl Answer {
     }
 
     /// Returns the status and body with IDs redacted, for snapshot tests.
-    pub fn told(&self) -> Value {
+    pub fn to_snapshot(&self) -> Value {
         let reason = StatusCode::from_u16(self.status).ok().and_then(|status| status.canonical_reason());
         json!({ "status": format!("{} {}", self.status, reason.unwrap_or_default()), "body": redacted(&self.body) })
     }
 }
 
-impl fmt::Debug for Answer {
+impl fmt::Debug for ApiResponse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {:#}", self.status, self.body)
     }
@@ -157,14 +157,14 @@ impl fmt::Debug for Answer {
 /// Replaces every UUID in the value with `[id]`, including inside longer strings.
 pub fn redacted(value: &Value) -> Value {
     match value {
-        Value::String(text) => Value::String(hidden(text)),
+        Value::String(text) => Value::String(redact_ids(text)),
         Value::Array(items) => items.iter().map(redacted).collect(),
         Value::Object(fields) => fields.iter().map(|(name, value)| (name.clone(), redacted(value))).collect(),
         other => other.clone(),
     }
 }
 
-fn hidden(text: &str) -> String {
+fn redact_ids(text: &str) -> String {
     let mut text = text.to_owned();
     while let Some(at) = (0..text.len()).find(|at| text.get(*at..at + 36).is_some_and(|id| Uuid::try_parse(id).is_ok()))
     {

@@ -3,27 +3,30 @@
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, api};
+use crate::api::{Api, TestAuth, api};
 
-async fn kinds(api: &Api, who: &Who, query: &str) -> Vec<Value> {
-    let page = api.get(who, &format!("/audit-events?limit=200&{query}")).await.expect(200);
+async fn event_kinds(api: &Api, auth: &TestAuth, query: &str) -> Vec<Value> {
+    let page = api.get(auth, &format!("/audit-events?limit=200&{query}")).await.expect(200);
     page["items"].as_array().unwrap().iter().map(|event| event["kind"].clone()).collect()
 }
 
 #[tokio::test]
-async fn events_are_found_by_where_they_happened_and_say_so() {
+async fn events_can_be_filtered_by_resource_and_name_their_resource() {
     let api = api().await;
     let di = api.person("di").await;
     let el = api.person("el").await;
     api.deploy(&el).await;
-    assert_eq!(kinds(&api, &di, "request=1").await, ["request.approved", "request.opened"]);
-    assert_eq!(kinds(&api, &di, "project=api&kind=project.created,team.created").await, ["project.created"]);
-    assert_eq!(kinds(&api, &di, "environment=api/production&kind=environment.created").await, ["environment.created"]);
-    assert_eq!(kinds(&api, &di, "q=TEAM%20sre").await, ["team.changed", "team.created"]);
+    assert_eq!(event_kinds(&api, &di, "request=1").await, ["request.approved", "request.opened"]);
+    assert_eq!(event_kinds(&api, &di, "project=api&kind=project.created,team.created").await, ["project.created"]);
+    assert_eq!(
+        event_kinds(&api, &di, "environment=api/production&kind=environment.created").await,
+        ["environment.created"]
+    );
+    assert_eq!(event_kinds(&api, &di, "q=TEAM%20sre").await, ["team.changed", "team.created"]);
     for nothing in
         ["project=nowhere", "environment=api/nowhere", "cluster=nowhere", "request=99", "prominent=true", "q=nowhere"]
     {
-        assert!(kinds(&api, &di, nothing).await.is_empty(), "{nothing}");
+        assert!(event_kinds(&api, &di, nothing).await.is_empty(), "{nothing}");
     }
     let created = api.get(&di, "/audit-events?kind=cluster.created").await.expect(200);
     let expected = json!({ "kind": "cluster", "id": api.cast.eu_1 });
@@ -31,7 +34,7 @@ async fn events_are_found_by_where_they_happened_and_say_so() {
 }
 
 #[tokio::test]
-async fn an_export_is_a_file_with_a_name_and_an_event_of_its_own() {
+async fn export_is_a_named_file_and_records_an_audit_event() {
     let api = api().await;
     let di = api.person("di").await;
     let auditor = api.token(&api.cast.di, &["audit.read"]).await;
@@ -55,15 +58,15 @@ async fn an_export_is_a_file_with_a_name_and_an_event_of_its_own() {
 }
 
 #[tokio::test]
-async fn who_may_not_read_the_log_exports_nothing_and_no_event_says_otherwise() {
+async fn unauthorized_or_invalid_export_fails_and_records_no_event() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
     let reader = api.token(&api.cast.di, &["requests.read"]).await;
-    for (who, status) in [(Who::Nobody, 401), (el, 403), (reader, 403)] {
+    for (who, status) in [(TestAuth::Anonymous, 401), (el, 403), (reader, 403)] {
         assert_eq!(api.get(&who, "/audit-events/export").await.status, status, "{who:?}");
     }
     for query in ["format=xml", "kind=request.opend", "limit=5", "session=none", "format=jsonl&bom=true"] {
         assert_eq!(api.get(&di, &format!("/audit-events/export?{query}")).await.status, 422, "{query}");
     }
-    assert!(kinds(&api, &di, "kind=audit.exported").await.is_empty());
+    assert!(event_kinds(&api, &di, "kind=audit.exported").await.is_empty());
 }

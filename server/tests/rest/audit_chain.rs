@@ -7,7 +7,7 @@ use governance::audit::{Checkpoint, PublicKey};
 use crate::api::api;
 
 #[tokio::test]
-async fn an_auditor_sees_the_key_and_whether_the_log_holds() {
+async fn auditor_can_get_the_public_key_and_verify_the_log() {
     let api = api().await;
     let di = api.person("di").await;
     let key = api.get(&di, "/audit-events/key").await.expect(200);

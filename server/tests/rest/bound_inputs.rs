@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
 
-use crate::api::{Api, Who, api, id};
-use crate::command::{Done, countersign, listen};
-use crate::examples::{deployment, light};
+use crate::api::{Api, TestAuth, api, id};
+use crate::command::{CliRunOutput, countersign, listen};
+use crate::examples::{deployment, simple_policy};
 
 /// A pipeline with a binary plan, its readable form, and a folder of migrations.
 struct Pipeline {
@@ -23,8 +23,8 @@ struct Pipeline {
 impl Pipeline {
     async fn new() -> Self {
         let api = api().await;
-        api.bound(&api.person("di").await, light("Gate")).await;
-        let Who::Token(token) = api.pipeline().await else { panic!("a pipeline has a token") };
+        api.bind_policy(&api.person("di").await, simple_policy("Gate")).await;
+        let TestAuth::Token(token) = api.pipeline().await else { panic!("a pipeline has a token") };
         let pipeline = Self { url: listen(&api).await, api, token, folder: tempfile::tempdir().unwrap() };
         fs::create_dir(pipeline.path("migrations")).unwrap();
         pipeline.write("plan.txt", b"Plan: 0 to add, 1 to change, 0 to destroy.\n");
@@ -42,15 +42,15 @@ impl Pipeline {
     }
 
     /// Starts `countersign run`, with a command that copies the plan to `target`.
-    fn run(&self, options: &[&str], target: &str) -> JoinHandle<Done> {
+    fn run(&self, options: &[&str], target: &str) -> JoinHandle<CliRunOutput> {
         let [text, plan, migrations, target] = ["plan.txt", "plan", "migrations", target].map(|name| self.path(name));
         let ask = ["run", "--action", "release.deploy", "--project", "api", "--environment", "production"];
         let bind = ["--payload", &text, "--bind", &plan, "--bind", &migrations, "--bind-command"];
         countersign(&self.url, &self.token, &[&ask, &bind[..], options, &["--", "cp", &plan, &target]].concat())
     }
 
-    async fn pending(&self) -> Value {
-        let token = Who::Token(self.token.clone());
+    async fn wait_for_pending_request(&self) -> Value {
+        let token = TestAuth::Token(self.token.clone());
         for _ in 0..1_000 {
             if let Some(request) = self.api.get(&token, "/requests?status=pending").await.expect(200)["items"].get(0) {
                 return request.clone();
@@ -66,16 +66,16 @@ impl Pipeline {
 }
 
 #[tokio::test]
-async fn approvers_see_what_is_bound_and_exactly_that_runs() {
+async fn approvers_see_the_bound_inputs_and_the_bound_command_runs() {
     let pipeline = Pipeline::new().await;
     let running = pipeline.run(&[], "applied");
-    let request = pipeline.pending().await;
-    let (api, plan) = (&pipeline.api, Digest::of(b"\xff\x00change").to_string());
+    let request = pipeline.wait_for_pending_request().await;
+    let (api, plan) = (&pipeline.api, Digest::compute(b"\xff\x00change").to_string());
     let ana = api.person("ana").await;
     let bound = api.get(&ana, &format!("/requests/{}/bound", id(&request))).await.expect(200);
     assert_eq!(bound["files"][0], json!({ "path": pipeline.path("plan"), "digest": plan }));
     assert_eq!((&bound["files"][1]["fileCount"], &bound["command"][0]), (&json!(1), &json!("cp")));
-    let Who::Person(cookie) = &ana else { panic!("Ana is a person") };
+    let TestAuth::Person(cookie) = &ana else { panic!("Ana is a person") };
     let page = api.server.get(&format!("/approvals/{}", id(&request))).add_header("cookie", cookie).await;
     for text in ["Also covered by the approval", "migrations", "applied", &plan[7..19]] {
         page.assert_text_contains(text);
@@ -86,11 +86,11 @@ async fn approvers_see_what_is_bound_and_exactly_that_runs() {
 }
 
 #[tokio::test]
-async fn nothing_runs_if_a_bound_file_or_folder_changed_while_people_decided() {
+async fn command_does_not_run_if_a_bound_file_or_folder_changed() {
     let pipeline = Pipeline::new().await;
     for (changed, named) in [("plan", "plan"), ("migrations/1.sql", "migrations"), ("migrations/2.sql", "migrations")] {
         let running = pipeline.run(&[], "applied");
-        let request = pipeline.pending().await;
+        let request = pipeline.wait_for_pending_request().await;
         pipeline.write(changed, b"destroy");
         pipeline.approve(&request).await;
         let done = running.await.unwrap();
@@ -101,10 +101,10 @@ async fn nothing_runs_if_a_bound_file_or_folder_changed_while_people_decided() {
 }
 
 #[tokio::test]
-async fn a_second_job_runs_only_the_command_that_the_first_one_asked_for() {
+async fn second_job_can_only_run_the_command_that_the_first_one_bound() {
     let pipeline = Pipeline::new().await;
     let waiting = pipeline.run(&["--wait-only", "--idempotency-key", "job"], "applied");
-    pipeline.approve(&pipeline.pending().await).await;
+    pipeline.approve(&pipeline.wait_for_pending_request().await).await;
     waiting.await.unwrap().expect(0);
     let second = ["--no-wait", "--idempotency-key", "job"];
     let refused = pipeline.run(&second, "elsewhere").await.unwrap();
@@ -126,13 +126,13 @@ async fn a_claim_with_the_digest_of_the_payload_alone_is_refused() {
     let claim = async |digest: Value| {
         api.post(&el, &format!("/requests/{}/claim", id(&request)), json!({ "payloadDigest": digest })).await
     };
-    let refused = claim(json!(Digest::of("1"))).await.expect(422);
+    let refused = claim(json!(Digest::compute("1"))).await.expect(422);
     assert!(refused["violations"].to_string().contains("payload-mismatch"), "{refused}");
     claim(request["payload"]["digest"].clone()).await.expect(200);
 }
 
 #[tokio::test]
-async fn nothing_is_bound_where_no_one_would_check_it() {
+async fn bound_inputs_are_refused_if_an_executor_or_the_server_runs_the_action() {
     let api = api().await;
     let di = api.person("di").await;
     api.post(&di, "/executors", json!({ "project": "api", "url": "https://deploy.example.com/" })).await.expect(201);

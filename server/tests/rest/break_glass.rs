@@ -4,10 +4,10 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use serde_json::{Value, json};
 
 use crate::api::{api, id};
-use crate::examples::light;
+use crate::examples::simple_policy;
 
 /// Returns the body that starts a session for deployments in the whole organization.
-fn session() -> Value {
+fn session_body() -> Value {
     json!({
         "reason": "The disk is full", "actions": ["release.deploy"], "scope": { "organization": true },
         "minutes": 60, "understood": true
@@ -15,7 +15,7 @@ fn session() -> Value {
 }
 
 /// Summarizes a bypass step: its name, the bypassed policies with their versions, and the freezes.
-fn what(step: &Value) -> Value {
+fn summarize_step(step: &Value) -> Value {
     let policies = step["policies"].as_array().unwrap().iter();
     let policies: Vec<String> =
         policies.map(|policy| format!("{} {}", policy["name"].as_str().unwrap(), policy["version"])).collect();
@@ -23,23 +23,23 @@ fn what(step: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_request_and_its_session_list_what_was_bypassed_at_the_opening_and_at_the_claim() {
+async fn request_and_session_list_the_bypasses_at_open_and_at_claim() {
     let api = api().await;
     let di = api.person("di").await;
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let freeze = format!("/environments/{}/freeze", api.cast.production);
     api.post(&di, &freeze, json!({ "reason": "Quarter end" })).await.expect(200);
     api.world.clock.advance(chrono::TimeDelta::minutes(1));
-    let started = api.post(&di, "/break-glass-sessions", session()).await.expect(201);
+    let started = api.post(&di, "/break-glass-sessions", session_body()).await.expect(201);
     let session = format!("/break-glass-sessions/{}", id(&started["session"]));
     let request = api.deploy(&di).await;
-    api.bound(&di, light("Second")).await;
+    api.bind_policy(&di, simple_policy("Second")).await;
     let claim = json!({ "payloadDigest": request["payload"]["digest"] });
     let request = format!("/requests/{}", id(&request));
     api.post(&di, &format!("{request}/claim"), claim).await.expect(200);
 
     let seen = api.get(&di, &request).await.expect(200);
-    let steps: Vec<Value> = seen["bypass"]["bypassed"].as_array().unwrap().iter().map(what).collect();
+    let steps: Vec<Value> = seen["bypass"]["bypassed"].as_array().unwrap().iter().map(summarize_step).collect();
     let told =
         [json!(["opening", ["Gate 1"], ["production is frozen: Quarter end"]]), json!(["claim", ["Second 1"], []])];
     assert_eq!(steps, told);
@@ -54,13 +54,13 @@ async fn a_request_and_its_session_list_what_was_bypassed_at_the_opening_and_at_
 }
 
 #[tokio::test]
-async fn a_pipeline_learns_that_its_owners_session_does_not_cover_its_token() {
+async fn response_names_the_session_that_does_not_cover_the_token() {
     let api = api().await;
     let di = api.person("di").await;
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let pipeline = api.token(&api.cast.di, &["requests.open", "requests.claim"]).await;
     assert_eq!(api.deploy(&pipeline).await["tokenNotCoveredBy"], Value::Null);
-    let started = api.post(&di, "/break-glass-sessions", session()).await.expect(201);
+    let started = api.post(&di, "/break-glass-sessions", session_body()).await.expect(201);
     let request = api.deploy(&pipeline).await;
     assert_eq!((&request["gate"], &request["tokenNotCoveredBy"]), (&json!("pending"), &started["session"]["id"]));
     let in_person = api.deploy(&di).await;
@@ -68,11 +68,11 @@ async fn a_pipeline_learns_that_its_owners_session_does_not_cover_its_token() {
 }
 
 #[tokio::test]
-async fn an_auditor_finds_what_was_skipped_and_takes_it_away_as_a_table() {
+async fn sessions_can_be_filtered_and_exported_as_csv() {
     let api = api().await;
     let di = api.person("di").await;
-    api.bound(&di, light("Gate")).await;
-    let started = api.post(&di, "/break-glass-sessions", session()).await.expect(201);
+    api.bind_policy(&di, simple_policy("Gate")).await;
+    let started = api.post(&di, "/break-glass-sessions", session_body()).await.expect(201);
     api.deploy(&di).await;
     let one = json!([id(&started["session"])]);
     for (query, found) in [

@@ -10,13 +10,13 @@ use tokio::task::{JoinHandle, spawn_blocking};
 use crate::api::Api;
 
 /// The exit status and output of a CLI run, without ANSI colors.
-pub struct Done {
+pub struct CliRunOutput {
     pub status: u8,
     pub out: String,
     pub err: String,
 }
 
-impl Done {
+impl CliRunOutput {
     /// Asserts the exit status and returns standard output.
     #[track_caller]
     pub fn expect(self, status: u8) -> String {
@@ -40,7 +40,7 @@ pub async fn listen(api: &Api) -> String {
 }
 
 /// Starts the CLI with this server URL and API token.
-pub fn countersign(url: &str, token: &str, args: &[&str]) -> JoinHandle<Done> {
+pub fn countersign(url: &str, token: &str, args: &[&str]) -> JoinHandle<CliRunOutput> {
     // Arguments after `--` belong to the wrapped command.
     let own = args.iter().position(|arg| *arg == "--").unwrap_or(args.len());
     let server = ["--url", url, "--token", token];
@@ -49,11 +49,11 @@ pub fn countersign(url: &str, token: &str, args: &[&str]) -> JoinHandle<Done> {
     spawn_blocking(move || {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         let status = cli::run(all, &mut out, &mut err);
-        Done { status, out: plain(out), err: plain(err) }
+        CliRunOutput { status, out: strip_ansi_colors(out), err: strip_ansi_colors(err) }
     })
 }
 
-fn plain(bytes: Vec<u8>) -> String {
+fn strip_ansi_colors(bytes: Vec<u8>) -> String {
     let text = String::from_utf8(bytes).unwrap();
     let mut parts = text.split('\u{1b}');
     let first = parts.next().unwrap_or_default().to_owned();

@@ -4,13 +4,13 @@ use axum::http::Method;
 use serde_json::json;
 
 use crate::api::{api, id};
-use crate::examples::gate;
+use crate::examples::production_policy;
 
 #[tokio::test]
-async fn a_change_that_makes_policies_and_requests_impossible_is_answered_with_what_it_would_do() {
+async fn change_that_makes_approval_impossible_returns_its_impact() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    api.bound(&di, gate()).await;
+    api.bind_policy(&di, production_policy()).await;
     let request = id(&api.deploy(&el).await);
     let everyone = ["ana", "bo", "cy"].map(|name| format!("{name}@example.com"));
     let team = json!({ "name": "SRE", "members": [] });
@@ -41,7 +41,7 @@ async fn a_change_that_makes_policies_and_requests_impossible_is_answered_with_w
 }
 
 #[tokio::test]
-async fn a_policy_that_nobody_could_take_back_is_bound_when_that_is_confirmed() {
+async fn binding_a_policy_that_locks_everyone_out_needs_confirmation() {
     let api = api().await;
     let di = api.person("di").await;
     let body = json!({ "name": "Nine eyes", "scope": "organization", "quorum": { "minApprovals": 9 } });

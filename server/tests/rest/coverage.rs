@@ -9,16 +9,16 @@ use service::service_accounts::job;
 use service::{Caller, tokens};
 use uuid::Uuid;
 
-use crate::api::{Answer, Api, Who, api, id};
-use crate::description::operations;
-use crate::examples::{deployment, light};
+use crate::api::{Api, ApiResponse, TestAuth, api, id};
+use crate::examples::{deployment, simple_policy};
+use crate::openapi::operations;
 
 /// The ID of one resource of each kind in an organization, keyed by the first path segment.
-struct Things(Vec<(&'static str, String)>);
+struct SampleResources(Vec<(&'static str, String)>);
 
-impl Things {
+impl SampleResources {
     /// Creates one resource of each kind in the owner's organization.
-    async fn of(api: &Api, caller: &Caller, owner: &Who) -> Self {
+    async fn create(api: &Api, caller: &Caller, owner: &TestAuth) -> Self {
         let system = &api.world.system;
         let invitation =
             InvitationBody { email: format!("{}@example.com", Uuid::now_v7().simple()), ..Default::default() };
@@ -33,14 +33,14 @@ impl Things {
         let team = id(&api.post(owner, "/teams", json!({ "name": "shop" })).await.expect(201));
         let role =
             id(&api.post(owner, "/org-roles", json!({ "name": "shopper", "permissions": [] })).await.expect(201));
-        let policy = id(&api.post(owner, "/approval-policies", light("Shop")).await.expect(201));
+        let policy = id(&api.post(owner, "/approval-policies", simple_policy("Shop")).await.expect(201));
         let binding = json!({ "policy": policy, "environment": "shop/production" });
         let binding = id(&api.post(owner, "/policy-bindings", binding).await.expect(201));
         let mut request = deployment();
         request["target"]["project"] = json!("shop");
         let request = id(&api.post(owner, "/requests", request).await.expect(201));
-        let (session, follow_up) = reviewed_session(api, caller, owner).await;
-        let webhook = id(&api.post(owner, "/webhooks", webhook()).await.expect(201)["webhook"]);
+        let (session, follow_up) = create_reviewed_session(api, caller, owner).await;
+        let webhook = id(&api.post(owner, "/webhooks", webhook_body()).await.expect(201)["webhook"]);
         let delivery = id(&api.post(owner, &format!("/webhooks/{webhook}/test"), json!({})).await.expect(202));
         let account = json!({ "name": "robot", "scopes": ["requests.open"] });
         let account = id(&api.post(owner, "/service-accounts", account).await.expect(201));
@@ -79,7 +79,7 @@ impl Things {
     }
 
     /// Fills a path's placeholders with the ID of the matching resource.
-    fn address(&self, path: &str) -> String {
+    fn fill_path(&self, path: &str) -> String {
         let path = &path.replace("{version}", "1");
         let noun = path.trim_start_matches('/').split('/').next().unwrap();
         match self.0.iter().find(|(kind, _)| *kind == noun) {
@@ -90,7 +90,7 @@ impl Things {
 }
 
 /// Returns a valid body for the operation. Every new operation with a body needs an entry here.
-fn example(method: &str, path: &str) -> Option<Value> {
+fn example_body(method: &str, path: &str) -> Option<Value> {
     Some(match (method, path) {
         ("POST", "/requests") => deployment(),
         ("POST", "/requests/{id}/reviews") => json!({ "verdict": "approve" }),
@@ -98,15 +98,17 @@ fn example(method: &str, path: &str) -> Option<Value> {
         ("POST", "/requests/{id}/cancellation") => json!({ "comment": "Not needed" }),
         ("POST", "/requests/{id}/claim") => json!({ "payloadDigest": format!("sha256:{}", "0".repeat(64)) }),
         ("POST", "/requests/{id}/result") => json!({ "claimId": Uuid::now_v7(), "status": "failed" }),
-        ("POST", "/approval-policies") => light("New"),
-        ("POST", "/approval-policies/{id}/versions") => json!({ "policy": light("New") }),
+        ("POST", "/approval-policies") => simple_policy("New"),
+        ("POST", "/approval-policies/{id}/versions") => json!({ "policy": simple_policy("New") }),
         ("POST", "/approval-policies/{id}/versions/{version}/restoration") => json!({ "reason": "It was better" }),
-        ("POST", "/approval-policies/{id}/comparison") => light("New"),
+        ("POST", "/approval-policies/{id}/comparison") => simple_policy("New"),
         ("POST", "/approval-policies/{id}/replay") => json!({ "days": 7 }),
-        ("POST", "/replays") => json!({ "policy": light("New"), "places": [{ "environment": "shop/production" }] }),
+        ("POST", "/replays") => {
+            json!({ "policy": simple_policy("New"), "places": [{ "environment": "shop/production" }] })
+        }
         ("POST", "/notifications/read") => json!({ "all": true }),
         ("PUT", "/notification-preferences") => json!({ "kinds": ["waiting"] }),
-        ("POST", "/simulations") => deployment_of_shop(),
+        ("POST", "/simulations") => simulation_body(),
         ("POST", "/policy-bindings") => json!({ "policy": Uuid::now_v7(), "organization": true }),
         (_, "/policy-set" | "/policy-set/plan") => json!({ "policies": [], "bindings": [] }),
         ("PATCH", "/policy-bindings/{id}") => json!({ "mode": "observe" }),
@@ -126,7 +128,7 @@ fn example(method: &str, path: &str) -> Option<Value> {
         }
         ("POST", "/single-sign-on/scim") => json!({ "orgRole": "member" }),
         ("PUT", "/single-sign-on") => json!({ "joining": [], "groups": [] }),
-        ("POST", "/break-glass-sessions") => session_of_shop(),
+        ("POST", "/break-glass-sessions") => session_body(),
         ("POST", "/break-glass-sessions/{id}/revocation") => json!({ "reason": "It is fixed" }),
         ("POST", "/break-glass-sessions/{id}/review") => json!({ "account": "The disk was full", "justified": true }),
         ("PUT", "/break-glass-limits") => json!({
@@ -134,7 +136,7 @@ fn example(method: &str, path: &str) -> Option<Value> {
             "reviewBlocks": false
         }),
         ("POST", "/alerts/read") => json!({ "until": 1 }),
-        (_, "/webhooks" | "/webhooks/{id}") => webhook(),
+        (_, "/webhooks" | "/webhooks/{id}") => webhook_body(),
         ("POST", "/webhooks/{id}/secret" | "/tokens/{id}/secret") => json!({ "keepPreviousHours": 1 }),
         ("POST", "/actions") => json!({ "key": "shop.open" }),
         ("PUT", "/actions/{key}") => json!({ "risk": "medium" }),
@@ -160,23 +162,30 @@ fn example(method: &str, path: &str) -> Option<Value> {
 }
 
 /// Signs in a job of the service account. Returns the ID of the record stored for its repository's owner.
-async fn code_host_id(api: &Api, caller: &Caller, owner: &Who, account: &str) -> String {
+async fn code_host_id(api: &Api, caller: &Caller, owner: &TestAuth, account: &str) -> String {
     let (system, repository) = (&api.world.system, format!("{}/shop", caller.organization));
     let pipeline = json!({ "host": "github", "repository": repository });
     let trusted = api.post(owner, &format!("/service-accounts/{account}/pipelines"), pipeline).await.expect(201);
     let claims = json!({
         "iss": trusted["pipeline"]["issuer"], "jti": repository, "repository": repository, "repository_owner_id": 100
     });
-    job::sign_in(system, &serde_json::from_value(claims).unwrap(), system.now(), job::Wanted::default()).await.unwrap();
+    job::sign_in(
+        system,
+        &serde_json::from_value(claims).unwrap(),
+        system.now(),
+        job::RequestedServiceAccount::default(),
+    )
+    .await
+    .unwrap();
     id(&api.get(owner, "/code-host-ids").await.expect(200)["items"][0])
 }
 
-fn webhook() -> Value {
+fn webhook_body() -> Value {
     json!({ "name": "CI", "url": "https://hooks.example.com/countersign", "events": ["request.*"] })
 }
 
 /// Returns the body that starts a break-glass session for the whole organization.
-fn session_of_shop() -> Value {
+fn session_body() -> Value {
     json!({
         "reason": "The disk is full", "actions": ["release.deploy"], "scope": { "organization": true },
         "minutes": 60, "understood": true
@@ -184,8 +193,8 @@ fn session_of_shop() -> Value {
 }
 
 /// Creates a session of the owner and has an auditor review it. Returns the session and follow-up IDs.
-async fn reviewed_session(api: &Api, caller: &Caller, owner: &Who) -> (String, String) {
-    let session = api.post(owner, "/break-glass-sessions", session_of_shop()).await.expect(201);
+async fn create_reviewed_session(api: &Api, caller: &Caller, owner: &TestAuth) -> (String, String) {
+    let session = api.post(owner, "/break-glass-sessions", session_body()).await.expect(201);
     let session = session["session"]["id"].as_str().unwrap().to_owned();
     api.post(owner, &format!("/break-glass-sessions/{session}/revocation"), json!({})).await.expect(200);
     let email = format!("auditor-{}@example.com", Uuid::now_v7().simple());
@@ -200,13 +209,13 @@ async fn reviewed_session(api: &Api, caller: &Caller, owner: &Who) -> (String, S
     (session, follow_up)
 }
 
-fn deployment_of_shop() -> Value {
+fn simulation_body() -> Value {
     json!({ "action": "release.deploy", "target": { "project": "shop", "environment": "production" } })
 }
 
-async fn send(api: &Api, who: &Who, method: &str, path: &str, address: &str) -> Answer {
-    let body = if method == "GET" || method == "DELETE" { None } else { example(method, path) };
-    api.send(who, method.parse().unwrap(), address, body, &[]).await
+async fn send_example(api: &Api, auth: &TestAuth, method: &str, path_template: &str, filled_path: &str) -> ApiResponse {
+    let body = if method == "GET" || method == "DELETE" { None } else { example_body(method, path_template) };
+    api.send(auth, method.parse().unwrap(), filled_path, body, &[]).await
 }
 
 fn is_public(operation: &Value) -> bool {
@@ -217,18 +226,18 @@ fn is_public(operation: &Value) -> bool {
 async fn every_operation_with_a_body_has_an_example_here() {
     for (method, path, operation) in operations() {
         let described = operation["requestBody"].is_object();
-        let known = !["GET", "DELETE"].contains(&method.as_str()) && example(&method, &path).is_some();
+        let known = !["GET", "DELETE"].contains(&method.as_str()) && example_body(&method, &path).is_some();
         assert_eq!(described, known, "{method} {path}");
     }
 }
 
 #[tokio::test]
-async fn nobody_gets_in_but_where_everybody_may() {
+async fn non_public_operations_require_authentication() {
     let api = api().await;
-    let nothing = Things(Vec::new());
+    let nothing = SampleResources(Vec::new());
     for (method, path, operation) in operations() {
-        let address = nothing.address(&path.replace("{id}", &Uuid::now_v7().to_string()));
-        let answer = send(&api, &Who::Nobody, &method, &path, &address).await;
+        let address = nothing.fill_path(&path.replace("{id}", &Uuid::now_v7().to_string()));
+        let answer = send_example(&api, &TestAuth::Anonymous, &method, &path, &address).await;
         if is_public(operation) {
             assert!([401, 404].contains(&answer.status), "{method} {path}: {answer:?}");
             assert_ne!(answer.body["detail"], "authentication is required", "{method} {path}");
@@ -239,20 +248,20 @@ async fn nobody_gets_in_but_where_everybody_may() {
 }
 
 #[tokio::test]
-async fn who_lacks_the_permission_is_refused_wherever_one_is_needed() {
+async fn every_documented_permission_is_enforced() {
     let api = api().await;
     let di = api.person("di").await;
-    let things = Things::of(&api, &api.cast.di, &di).await;
+    let things = SampleResources::create(&api, &api.cast.di, &di).await;
     api.post(&di, "/org-roles", json!({ "name": "guest", "permissions": [] })).await.expect(201);
     api.world.join(&api.cast.di, "gil@example.com", &["guest"]).await;
     let gil = api.person("gil").await;
     let mut refused = 0;
     for (method, path, operation) in operations().into_iter().filter(|(.., operation)| !is_public(operation)) {
-        let address = things.address(&path);
+        let address = things.fill_path(&path);
         if path.starts_with("/session") {
             continue;
         }
-        let answer = send(&api, &gil, &method, &path, &address).await;
+        let answer = send_example(&api, &gil, &method, &path, &address).await;
         let says = operation["description"].as_str().unwrap_or_default().replace('\n', " ");
         let needs = says.contains("Needs `") || says.contains("needs `");
         if needs {
@@ -271,23 +280,23 @@ async fn who_lacks_the_permission_is_refused_wherever_one_is_needed() {
 }
 
 #[tokio::test]
-async fn nothing_of_another_organization_can_be_found() {
+async fn resources_of_another_organization_are_not_found() {
     let api = api().await;
     let zoe = api.world.other_owner().await;
     let zoes = api.person("zoe@other.example").await;
-    let theirs = Things::of(&api, &zoe, &zoes).await;
+    let theirs = SampleResources::create(&api, &zoe, &zoes).await;
     let di = api.person("di").await;
-    Things::of(&api, &api.cast.di, &di).await;
+    SampleResources::create(&api, &api.cast.di, &di).await;
     let with_ids = operations().into_iter().filter(|(_, path, _)| path.contains("{id}") || path.contains("{key}"));
     for (method, path, _) in with_ids {
-        let answer = send(&api, &di, &method, &path, &theirs.address(&path)).await;
+        let answer = send_example(&api, &di, &method, &path, &theirs.fill_path(&path)).await;
         assert_eq!(answer.status, 404, "{method} {path}: {answer:?}");
     }
     // A body can't refer to the other organization's resources either.
-    let policy = theirs.address("/approval-policies/{id}");
+    let policy = theirs.fill_path("/approval-policies/{id}");
     let body = json!({ "policy": policy.rsplit('/').next(), "organization": true });
     assert_eq!(api.post(&di, "/policy-bindings", body).await.expect(422)["errors"][0]["field"], "policy");
-    let project = theirs.address("/projects/{id}");
+    let project = theirs.fill_path("/projects/{id}");
     let mut body = deployment();
     body["target"]["project"] = json!(project.rsplit('/').next());
     assert_eq!(api.post(&di, "/requests", body).await.expect(422)["errors"][0]["field"], "target.project");
@@ -304,11 +313,11 @@ async fn nothing_of_another_organization_can_be_found() {
 async fn an_unknown_field_or_parameter_is_refused_everywhere() {
     let api = api().await;
     let di = api.person("di").await;
-    let things = Things::of(&api, &api.cast.di, &di).await;
+    let things = SampleResources::create(&api, &api.cast.di, &di).await;
     let (mut bodies, mut queries) = (0, 0);
     for (method, path, operation) in operations() {
-        let address = things.address(&path);
-        if let Some(mut body) = example(&method, &path).filter(|_| method != "GET" && method != "DELETE") {
+        let address = things.fill_path(&path);
+        if let Some(mut body) = example_body(&method, &path).filter(|_| method != "GET" && method != "DELETE") {
             bodies += 1;
             body["surprise"] = json!(1);
             let answer = api.send(&di, method.parse().unwrap(), &address, Some(body), &[]).await;

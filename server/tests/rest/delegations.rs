@@ -3,20 +3,20 @@
 use serde_json::{Value, json};
 
 use crate::api::{api, id};
-use crate::examples::light;
+use crate::examples::simple_policy;
 
-fn accepting() -> Value {
-    let mut policy = light("Light");
+fn policy_allowing_delegates() -> Value {
+    let mut policy = simple_policy("Light");
     policy["approvers"] = json!({ "users": ["Ana"] });
     policy["allowDelegates"] = json!(true);
     policy
 }
 
 #[tokio::test]
-async fn a_delegate_decides_in_the_name_of_the_delegator_and_every_answer_says_so() {
+async fn delegate_reviews_on_behalf_of_the_delegator() {
     let api = api().await;
     let (di, ana, cy) = (api.person("di").await, api.person("ana").await, api.person("cy").await);
-    api.bound(&di, accepting()).await;
+    api.bind_policy(&di, policy_allowing_delegates()).await;
     let el = api.person("el").await;
     let request = format!("/requests/{}", id(&api.deploy(&el).await));
     let reviews = format!("{request}/reviews");
@@ -45,13 +45,13 @@ async fn a_delegate_decides_in_the_name_of_the_delegator_and_every_answer_says_s
 }
 
 #[tokio::test]
-async fn policies_accept_delegates_only_where_they_say_so() {
+async fn allowing_delegates_is_opt_in_and_weakens_the_policy() {
     let api = api().await;
     let di = api.person("di").await;
-    let created = api.post(&di, "/approval-policies", light("Plain")).await.expect(201);
+    let created = api.post(&di, "/approval-policies", simple_policy("Plain")).await.expect(201);
     assert_eq!(created["policy"].get("allowDelegates"), None, "as programs know it");
     let address = format!("/approval-policies/{}", id(&created));
-    let mut accepting = light("Plain");
+    let mut accepting = simple_policy("Plain");
     accepting["allowDelegates"] = json!(true);
     let compared = api.post(&di, &format!("{address}/comparison"), accepting.clone()).await.expect(200);
     assert_eq!(compared["change"], "weaker", "{compared}");
@@ -61,7 +61,7 @@ async fn policies_accept_delegates_only_where_they_say_so() {
 }
 
 #[tokio::test]
-async fn a_day_in_another_format_is_answered_with_an_example() {
+async fn invalid_date_error_shows_an_example() {
     let api = api().await;
     let di = api.person("di").await;
     let body = json!({ "delegate": "Ana", "firstDay": "26.12.2026", "lastDay": "2026-12-27" });

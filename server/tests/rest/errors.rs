@@ -8,27 +8,27 @@ use serde_json::json;
 use tower::ServiceExt;
 use uuid::Uuid;
 
-use crate::api::{Answer, Who, api, id};
-use crate::examples::{deployment, gate, light};
+use crate::api::{ApiResponse, TestAuth, api, id};
+use crate::examples::{deployment, production_policy, simple_policy};
 
-fn is_problem(answer: &Answer) -> bool {
+fn is_problem(answer: &ApiResponse) -> bool {
     answer.header(header::CONTENT_TYPE) == "application/problem+json" && answer.body["status"] == answer.status
 }
 
 #[tokio::test]
-async fn policy_violations_come_all_at_once() {
+async fn all_policy_violations_are_reported_together() {
     let api = api().await;
     let di = api.person("di").await;
-    let mut strict = light("Reasons");
+    let mut strict = simple_policy("Reasons");
     strict["conditions"] = json!({ "requireReason": true });
-    api.bound(&di, strict).await;
+    api.bind_policy(&di, strict).await;
     let freeze = format!("/environments/{}/freeze", api.cast.production);
     api.post(&di, &freeze, json!({ "reason": "incident" })).await.expect(200);
     let mut body = deployment();
     body["reason"] = json!("  ");
     let answer = api.post(&di, "/requests", body).await;
     assert!(is_problem(&answer));
-    assert_json_snapshot!(answer.told(), @r#"
+    assert_json_snapshot!(answer.to_snapshot(), @r#"
     {
       "body": {
         "detail": "policy violations",
@@ -53,16 +53,16 @@ async fn policy_violations_come_all_at_once() {
 }
 
 #[tokio::test]
-async fn who_is_not_an_eligible_approver_is_told_so() {
+async fn ineligible_approver_gets_not_eligible_problem() {
     let api = api().await;
     let (di, el, bo) = (api.person("di").await, api.person("el").await, api.person("bo").await);
-    let mut policy = gate();
+    let mut policy = production_policy();
     policy["approvers"] = json!({ "users": ["Ana"] });
-    api.bound(&di, policy).await;
+    api.bind_policy(&di, policy).await;
     let request = id(&api.deploy(&el).await);
     let answer = api.post(&el, &format!("/requests/{request}/reviews"), json!({ "verdict": "reject" })).await;
     assert!(is_problem(&answer));
-    assert_json_snapshot!(answer.told(), @r#"
+    assert_json_snapshot!(answer.to_snapshot(), @r#"
     {
       "body": {
         "detail": "you are not an eligible approver for this request",
@@ -77,15 +77,15 @@ async fn who_is_not_an_eligible_approver_is_told_so() {
 }
 
 #[tokio::test]
-async fn who_already_reviewed_is_told_so() {
+async fn second_review_gets_already_reviewed_problem() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, gate()).await;
+    api.bind_policy(&di, production_policy()).await;
     let request = id(&api.deploy(&el).await);
     api.approve(&ana, &request).await;
     let answer = api.post(&ana, &format!("/requests/{request}/reviews"), json!({ "verdict": "reject" })).await;
     assert!(is_problem(&answer));
-    assert_json_snapshot!(answer.told(), @r#"
+    assert_json_snapshot!(answer.to_snapshot(), @r#"
     {
       "body": {
         "detail": "already reviewed",
@@ -99,13 +99,13 @@ async fn who_already_reviewed_is_told_so() {
 }
 
 #[tokio::test]
-async fn a_request_that_is_not_there_or_was_cancelled_is_not_found() {
+async fn unknown_or_cancelled_request_is_not_found() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, gate()).await;
+    api.bind_policy(&di, production_policy()).await;
     let answer = api.get(&di, &format!("/requests/{}", Uuid::now_v7())).await;
     assert!(is_problem(&answer));
-    assert_json_snapshot!(answer.told(), @r#"
+    assert_json_snapshot!(answer.to_snapshot(), @r#"
     {
       "body": {
         "detail": "request not found",
@@ -124,10 +124,10 @@ async fn a_request_that_is_not_there_or_was_cancelled_is_not_found() {
 }
 
 #[tokio::test]
-async fn what_cannot_be_understood_is_a_problem_too() {
+async fn malformed_http_requests_get_problem_responses() {
     let api = api().await;
     let di = api.person("di").await;
-    let Who::Person(cookie) = &di else { unreachable!() };
+    let TestAuth::Person(cookie) = &di else { unreachable!() };
     let raw = |method: Method, path: &str, kind: Option<&str>, body: Vec<u8>| {
         let mut request = Request::builder().method(method).uri(path).header(header::COOKIE, cookie);
         if let Some(kind) = kind {
@@ -139,7 +139,7 @@ async fn what_cannot_be_understood_is_a_problem_too() {
             let (parts, body) = response.into_parts();
             let body = axum::body::to_bytes(body, usize::MAX).await.unwrap();
             let body = serde_json::from_slice(&body).unwrap_or_default();
-            Answer { status: parts.status.as_u16(), headers: parts.headers, body }
+            ApiResponse { status: parts.status.as_u16(), headers: parts.headers, body }
         }
     };
     let (json, post) = (Some("application/json"), Method::POST);
@@ -181,7 +181,7 @@ async fn what_cannot_be_understood_is_a_problem_too() {
 }
 
 #[tokio::test]
-async fn a_large_payload_fits_and_a_larger_one_is_refused_by_name() {
+async fn payload_above_the_size_limit_gets_a_field_error() {
     let api = api().await;
     let el = api.person("el").await;
     let mut body = deployment();
@@ -193,7 +193,7 @@ async fn a_large_payload_fits_and_a_larger_one_is_refused_by_name() {
 }
 
 #[tokio::test]
-async fn an_address_that_is_no_text_is_the_address_of_nothing() {
+async fn path_with_invalid_utf8_is_not_found() {
     let api = api().await;
     let di = api.person("di").await;
     for path in ["/invitations/%ff/acceptance", "/requests/%ff", "/teams/%c3%28"] {
@@ -201,24 +201,27 @@ async fn an_address_that_is_no_text_is_the_address_of_nothing() {
         assert!(is_problem(&answer) && answer.status == 404, "{path}: {answer:?}");
     }
     let body = json!({ "name": "Fi", "password": "correct horse" });
-    let answer = api.post(&Who::Nobody, "/invitations/%ff/acceptance", body).await;
+    let answer = api.post(&TestAuth::Anonymous, "/invitations/%ff/acceptance", body).await;
     assert!(is_problem(&answer) && answer.status == 404, "{answer:?}");
 }
 
 #[tokio::test]
-async fn whoever_is_nobody_is_told_how_to_authenticate() {
+async fn unauthenticated_call_gets_a_bearer_challenge() {
     let api = api().await;
-    for who in [Who::Nobody, Who::Token("csn_unknown".into()), Who::Person("countersign=unknown".into())] {
+    for who in
+        [TestAuth::Anonymous, TestAuth::Token("csn_unknown".into()), TestAuth::Person("countersign=unknown".into())]
+    {
         let answer = api.get(&who, "/requests").await;
         assert!(is_problem(&answer), "{answer:?}");
         assert_eq!((answer.status, answer.header(header::WWW_AUTHENTICATE)), (401, "Bearer"), "{who:?}");
     }
-    let basic = api.send(&Who::Nobody, Method::GET, "/requests", None, &[(header::AUTHORIZATION, "Basic eDp5")]).await;
+    let basic =
+        api.send(&TestAuth::Anonymous, Method::GET, "/requests", None, &[(header::AUTHORIZATION, "Basic eDp5")]).await;
     assert_eq!(basic.status, 401);
 }
 
 #[tokio::test]
-async fn an_internal_error_tells_only_the_id_that_the_log_names() {
+async fn internal_error_reveals_only_the_request_id() {
     let api = api().await;
     let di = api.person("di").await;
     let tx = api.world.system.store.write().await.unwrap();

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, id};
+use crate::api::{Api, TestAuth, id};
 
 /// Returns a policy that requires two approvals from two teams, including one from SRE and one from a tech-lead.
-pub fn gate() -> Value {
+pub fn production_policy() -> Value {
     json!({
         "name": "Production Deploy Gate",
         "description": "Two people look at every deployment.",
@@ -21,7 +21,7 @@ pub fn gate() -> Value {
 }
 
 /// Returns a policy that requires one approval of deployments, from any reviewer.
-pub fn light(name: &str) -> Value {
+pub fn simple_policy(name: &str) -> Value {
     json!({ "name": name, "scope": "environment", "actions": ["release.deploy"], "quorum": { "minApprovals": 1 } })
 }
 
@@ -37,7 +37,7 @@ pub fn deployment() -> Value {
 
 impl Api {
     /// Creates a policy, binds it to production, and returns its ID.
-    pub async fn bound(&self, owner: &Who, policy: Value) -> String {
+    pub async fn bind_policy(&self, owner: &TestAuth, policy: Value) -> String {
         let policy = id(&self.post(owner, "/approval-policies", policy).await.expect(201));
         let binding = json!({ "policy": policy, "environment": "api/production" });
         self.post(owner, "/policy-bindings", binding).await.expect(201);
@@ -45,11 +45,11 @@ impl Api {
     }
 
     /// Opens a request to deploy to production, and returns it.
-    pub async fn deploy(&self, who: &Who) -> Value {
-        self.post(who, "/requests", deployment()).await.expect(201)
+    pub async fn deploy(&self, auth: &TestAuth) -> Value {
+        self.post(auth, "/requests", deployment()).await.expect(201)
     }
 
-    pub async fn approve(&self, who: &Who, request: &str) -> Value {
-        self.post(who, &format!("/requests/{request}/reviews"), json!({ "verdict": "approve" })).await.expect(201)
+    pub async fn approve(&self, auth: &TestAuth, request: &str) -> Value {
+        self.post(auth, &format!("/requests/{request}/reviews"), json!({ "verdict": "approve" })).await.expect(201)
     }
 }

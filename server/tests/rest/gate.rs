@@ -4,13 +4,13 @@ use axum::http::Method;
 use serde_json::json;
 
 use crate::api::{api, id};
-use crate::examples::light;
+use crate::examples::simple_policy;
 
 #[tokio::test]
-async fn a_poller_goes_on_while_the_request_is_approved_and_not_claimed() {
+async fn gate_is_open_only_while_the_request_is_approved_and_unclaimed() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let opened = api.deploy(&el).await;
     let request = id(&opened);
     let path = format!("/requests/{request}/gate");
@@ -28,10 +28,10 @@ async fn a_poller_goes_on_while_the_request_is_approved_and_not_claimed() {
 }
 
 #[tokio::test]
-async fn a_poller_is_told_that_it_waits_in_vain() {
+async fn gate_reports_a_rejection_as_final() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let request = id(&api.deploy(&el).await);
     api.post(&ana, &format!("/requests/{request}/reviews"), json!({ "verdict": "reject" })).await.expect(201);
     let told = api.get(&el, &format!("/requests/{request}/gate")).await.expect(409);
@@ -39,10 +39,10 @@ async fn a_poller_is_told_that_it_waits_in_vain() {
 }
 
 #[tokio::test]
-async fn a_poller_is_told_what_a_claim_would_be() {
+async fn gate_reports_the_violations_that_would_block_a_claim() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let request = id(&api.deploy(&el).await);
     api.approve(&ana, &request).await;
     let freeze = format!("/environments/{}/freeze", api.cast.production);

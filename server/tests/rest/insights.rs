@@ -5,13 +5,13 @@ use serde_json::json;
 use service::{insights, requests};
 
 use crate::api::{api, id};
-use crate::examples::light;
+use crate::examples::simple_policy;
 
 #[tokio::test]
 async fn requests_are_filtered_by_expiry_or_by_requester_and_approver() {
     let api = api().await;
     let (di, el, bo) = (api.person("di").await, api.person("el").await, api.person("bo").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let approved = id(&api.deploy(&el).await);
     api.approve(&bo, &approved).await;
     let expired = id(&api.deploy(&el).await);

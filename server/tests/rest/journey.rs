@@ -4,8 +4,8 @@ use axum::http::header;
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
 
-use crate::api::{Answer, api, id, redacted};
-use crate::examples::{deployment, gate};
+use crate::api::{ApiResponse, api, id, redacted};
+use crate::examples::{deployment, production_policy};
 
 /// Summarizes a request's state and the approval progress of each policy.
 fn progress(request: &Value) -> Value {
@@ -17,17 +17,17 @@ fn progress(request: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() {
+async fn deployment_is_opened_approved_twice_claimed_once_and_reported() {
     let api = api().await;
     let (ana, bo, di, el) =
         (api.person("ana").await, api.person("bo").await, api.person("di").await, api.person("el").await);
     let pipeline = api.pipeline().await;
-    api.bound(&di, gate()).await;
+    api.bind_policy(&di, production_policy()).await;
 
     let opened = api.post(&pipeline, "/requests", deployment()).await;
     let request = id(&opened.body);
     assert_eq!(opened.header(header::LOCATION), format!("/api/v1/requests/{request}"));
-    assert_json_snapshot!(opened.told(), @r#"
+    assert_json_snapshot!(opened.to_snapshot(), @r#"
     {
       "body": {
         "action": "release.deploy",
@@ -165,7 +165,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
       "reason": "You can't approve your own request."
     }
     "#);
-    assert_json_snapshot!(api.post(&el, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.told(), @r#"
+    assert_json_snapshot!(api.post(&el, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await.to_snapshot(), @r#"
     {
       "body": {
         "detail": "you are not an eligible approver for this request",
@@ -177,7 +177,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
     }
     "#);
     let by_token = api.post(&pipeline, &format!("{path}/reviews"), json!({ "verdict": "approve" })).await;
-    assert_json_snapshot!(by_token.told(), @r#"
+    assert_json_snapshot!(by_token.to_snapshot(), @r#"
     {
       "body": {
         "detail": "API tokens can't review requests",
@@ -190,7 +190,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
     "#);
     let digest = opened.body["payload"]["digest"].clone();
     let early = api.post(&pipeline, &format!("{path}/claim"), json!({ "payloadDigest": digest })).await;
-    assert_json_snapshot!(early.told(), @r#"
+    assert_json_snapshot!(early.to_snapshot(), @r#"
     {
       "body": {
         "detail": "this request isn't approved: it is pending",
@@ -233,7 +233,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
 
     let other = format!("sha256:{}", "0".repeat(64));
     let changed = api.post(&pipeline, &format!("{path}/claim"), json!({ "payloadDigest": other })).await;
-    assert_json_snapshot!(changed.told(), @r#"
+    assert_json_snapshot!(changed.to_snapshot(), @r#"
     {
       "body": {
         "detail": "policy violations",
@@ -251,7 +251,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
     }
     "#);
     let claim = api.post(&pipeline, &format!("{path}/claim"), json!({ "payloadDigest": digest })).await;
-    assert_json_snapshot!(claim.told(), @r#"
+    assert_json_snapshot!(claim.to_snapshot(), @r#"
     {
       "body": {
         "claimId": "[id]"
@@ -260,7 +260,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
     }
     "#);
     let second = api.post(&pipeline, &format!("{path}/claim"), json!({ "payloadDigest": digest })).await;
-    assert_json_snapshot!(second.told(), @r#"
+    assert_json_snapshot!(second.to_snapshot(), @r#"
     {
       "body": {
         "detail": "this request has already been claimed",
@@ -301,7 +301,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
 }
 
 /// Formats each event as one line, oldest first.
-fn timeline(answer: &Answer) -> Vec<String> {
+fn timeline(answer: &ApiResponse) -> Vec<String> {
     let events = answer.body["items"].as_array().unwrap().iter().rev();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     events

@@ -3,15 +3,15 @@
 use axum::http::Method;
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, api};
-use crate::examples::light;
+use crate::api::{Api, TestAuth, api};
+use crate::examples::simple_policy;
 
-async fn put(api: &Api, who: &Who, path: &str, body: Value) -> crate::api::Answer {
-    api.send(who, Method::PUT, path, Some(body), &[]).await
+async fn put(api: &Api, auth: &TestAuth, path: &str, body: Value) -> crate::api::ApiResponse {
+    api.send(auth, Method::PUT, path, Some(body), &[]).await
 }
 
 #[tokio::test]
-async fn labels_are_an_object_of_environments_and_clusters() {
+async fn labels_are_set_as_an_object_inherited_and_validated() {
     let api = api().await;
     let di = api.person("di").await;
     let cluster = format!("/clusters/{}", api.cast.eu_1);
@@ -43,7 +43,7 @@ async fn labels_are_an_object_of_environments_and_clusters() {
 async fn conditions_take_one_value_or_a_list_for_each_label() {
     let api = api().await;
     let di = api.person("di").await;
-    let mut policy = light("Critical");
+    let mut policy = simple_policy("Critical");
     policy["scope"] = json!("organization");
     policy["conditions"] = json!({ "labels": { "tier": ["critical", "high"], "team": "payments" } });
     let created = api.post(&di, "/approval-policies", policy.clone()).await.expect(201);

@@ -2,15 +2,15 @@
 
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, api, id};
-use crate::examples::{deployment, gate, light};
+use crate::api::{Api, TestAuth, api, id};
+use crate::examples::{deployment, production_policy, simple_policy};
 
 /// Fetches every page of a list, and returns `field` of each item, grouped by page.
-async fn pages(api: &Api, who: &Who, path: &str, field: &str) -> Vec<Vec<Value>> {
+async fn pages(api: &Api, auth: &TestAuth, path: &str, field: &str) -> Vec<Vec<Value>> {
     let mut pages = Vec::new();
     let mut next = String::new();
     loop {
-        let page = api.get(who, &format!("{path}{next}")).await.expect(200);
+        let page = api.get(auth, &format!("{path}{next}")).await.expect(200);
         pages.push(page["items"].as_array().unwrap().iter().map(|item| item[field].clone()).collect());
         match page["next"].as_str() {
             Some(cursor) => next = format!("&after={cursor}"),
@@ -20,7 +20,7 @@ async fn pages(api: &Api, who: &Who, path: &str, field: &str) -> Vec<Vec<Value>>
 }
 
 #[tokio::test]
-async fn requests_are_read_page_by_page_though_new_ones_come() {
+async fn pagination_is_stable_when_new_requests_arrive() {
     let api = api().await;
     let el = api.person("el").await;
     for _ in 0..5 {
@@ -38,11 +38,11 @@ async fn requests_are_read_page_by_page_though_new_ones_come() {
 }
 
 #[tokio::test]
-async fn every_list_has_pages() {
+async fn every_list_is_paginated() {
     let api = api().await;
     let di = api.person("di").await;
     for name in ["One", "Two", "Three"] {
-        api.bound(&di, light(name)).await;
+        api.bind_policy(&di, simple_policy(name)).await;
     }
     for path in ["/approval-policies", "/policy-bindings", "/members", "/teams", "/org-roles", "/environments"] {
         let all = pages(&api, &di, &format!("{path}?limit=200"), "id").await.concat();
@@ -57,13 +57,13 @@ async fn every_list_has_pages() {
 }
 
 #[tokio::test]
-async fn versions_are_listed_from_the_newest() {
+async fn policy_versions_are_listed_newest_first() {
     let api = api().await;
     let di = api.person("di").await;
-    let policy = api.bound(&di, light("One")).await;
+    let policy = api.bind_policy(&di, simple_policy("One")).await;
     let versions = format!("/approval-policies/{policy}/versions");
     for count in [2, 3] {
-        let mut body = light("One");
+        let mut body = simple_policy("One");
         body["quorum"]["minApprovals"] = json!(count);
         let saved = api.post(&di, &versions, json!({ "baseVersion": count - 1, "policy": body })).await.expect(201);
         assert_eq!(saved["version"], count);
@@ -72,15 +72,15 @@ async fn versions_are_listed_from_the_newest() {
         pages(&api, &di, &format!("{versions}?limit=2"), "version").await,
         [vec![json!(3), json!(2)], vec![json!(1)]]
     );
-    let stale = api.post(&di, &versions, json!({ "baseVersion": 1, "policy": light("One") })).await.expect(409);
+    let stale = api.post(&di, &versions, json!({ "baseVersion": 1, "policy": simple_policy("One") })).await.expect(409);
     assert!(stale["detail"].as_str().unwrap().starts_with("someone else saved version 3"), "{stale}");
 }
 
 #[tokio::test]
-async fn filters_find_what_they_say() {
+async fn list_filters_return_the_matching_items() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    let mut policy = gate();
+    let mut policy = production_policy();
     policy["scope"] = json!("project");
     policy["conditions"] = json!({ "environments": ["production"] });
     let policy = id(&api.post(&di, "/approval-policies", policy).await.expect(201));
@@ -129,10 +129,10 @@ async fn filters_find_what_they_say() {
 }
 
 #[tokio::test]
-async fn a_list_counts_who_can_approve_in_place_of_naming_them_if_asked() {
+async fn eligible_false_returns_an_approver_count_instead_of_names() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     api.deploy(&el).await;
     let mut expected = api.get(&di, "/requests?status=pending").await.expect(200);
     assert_eq!(api.get(&di, "/requests?status=pending&eligible=true").await.expect(200), expected);

@@ -4,17 +4,17 @@ use axum::http::{Method, header};
 use insta::assert_json_snapshot;
 use serde_json::json;
 
-use crate::api::{Who, api, id};
-use crate::examples::light;
+use crate::api::{TestAuth, api, id};
+use crate::examples::simple_policy;
 
 #[tokio::test]
-async fn who_can_approve_is_told_reads_it_and_hears_what_came_of_it() {
+async fn approver_and_requester_are_notified_and_can_mark_as_read() {
     let api = api().await;
     let (di, el, ana, bo) =
         (api.person("di").await, api.person("el").await, api.person("ana").await, api.person("bo").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let request = id(&api.deploy(&el).await);
-    assert_json_snapshot!(api.get(&ana, "/notifications?unread=true").await.told(), @r#"
+    assert_json_snapshot!(api.get(&ana, "/notifications?unread=true").await.to_snapshot(), @r#"
     {
       "body": {
         "items": [
@@ -58,10 +58,10 @@ async fn who_can_approve_is_told_reads_it_and_hears_what_came_of_it() {
 }
 
 #[tokio::test]
-async fn one_chooses_what_to_be_told() {
+async fn preferences_select_the_kinds_of_notification() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let all = api.get(&ana, "/notification-preferences").await.expect(200);
     let kinds = json!(["waiting", "escalated", "decided", "lapsed", "expiring", "commented"]);
     assert_eq!(all, json!({ "kinds": kinds, "email": kinds }));
@@ -76,7 +76,7 @@ async fn one_chooses_what_to_be_told() {
 }
 
 #[tokio::test]
-async fn a_token_is_told_nothing() {
+async fn tokens_cannot_access_notifications() {
     let api = api().await;
     let token = api.token(&api.cast.di, &["requests.read"]).await;
     let refused = api.get(&token, "/notifications").await.expect(403);
@@ -86,12 +86,12 @@ async fn a_token_is_told_nothing() {
 }
 
 #[tokio::test]
-async fn looking_at_a_request_reads_what_was_told_of_it_and_fetching_its_page_ahead_does_not() {
+async fn viewing_a_request_marks_notifications_read_but_prefetching_does_not() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let request = id(&api.deploy(&el).await);
-    let Who::Person(cookie) = &ana else { panic!("{ana:?}") };
+    let TestAuth::Person(cookie) = &ana else { panic!("{ana:?}") };
     let look = async |method: Method, purpose: &'static str| {
         let page = api.server.method(method, &format!("/approvals/{request}")).add_header(header::COOKIE, cookie);
         let page = if purpose.is_empty() { page } else { page.add_header("sec-purpose", purpose) };
@@ -111,7 +111,7 @@ async fn looking_at_a_request_reads_what_was_told_of_it_and_fetching_its_page_ah
 async fn an_approver_requests_changes_and_can_still_decide() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-    api.bound(&di, light("Light")).await;
+    api.bind_policy(&di, simple_policy("Light")).await;
     let comments = format!("/requests/{}/comments", id(&api.deploy(&el).await));
     let body = json!({ "comment": "Two replicas, please.", "changesRequested": true });
     let seen = api.post(&ana, &comments, body.clone()).await.expect(201);

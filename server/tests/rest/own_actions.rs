@@ -4,12 +4,12 @@ use axum::http::{Method, header};
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, api};
+use crate::api::{Api, TestAuth, api};
 use crate::command::{countersign, listen};
 use crate::examples::deployment;
 
-async fn put(api: &Api, who: &Who, body: Value) -> crate::api::Answer {
-    api.send(who, Method::PUT, "/actions/terraform.apply", Some(body), &[]).await
+async fn update_action(api: &Api, auth: &TestAuth, body: Value) -> crate::api::ApiResponse {
+    api.send(auth, Method::PUT, "/actions/terraform.apply", Some(body), &[]).await
 }
 
 #[tokio::test]
@@ -36,7 +36,7 @@ async fn an_action_is_defined_changed_archived_and_restored() {
     }
     "#);
     let schema = json!({ "type": "object", "required": ["plan"] });
-    let changed = put(&api, &di, json!({ "risk": "critical", "payloadSchema": schema })).await.expect(200);
+    let changed = update_action(&api, &di, json!({ "risk": "critical", "payloadSchema": schema })).await.expect(200);
     assert_eq!((&changed["risk"], &changed["payloadSchema"]), (&json!("critical"), &schema));
     assert_eq!(api.get(&di, "/actions/terraform.apply").await.expect(200), changed);
     assert_eq!(api.get(&di, "/actions/release.deploy").await.expect(200)["builtIn"], true);
@@ -52,7 +52,7 @@ async fn an_action_is_defined_changed_archived_and_restored() {
 }
 
 #[tokio::test]
-async fn every_field_that_is_wrong_is_told_at_once() {
+async fn all_invalid_fields_are_reported_together() {
     let api = api().await;
     let di = api.person("di").await;
     let body = json!({ "key": "release.deploy", "risk": "huge", "targets": ["planet"], "payloadSchema": [] });
@@ -79,7 +79,7 @@ async fn every_field_that_is_wrong_is_told_at_once() {
 }
 
 #[tokio::test]
-async fn actions_are_read_page_by_page() {
+async fn actions_are_paginated() {
     let api = api().await;
     let di = api.person("di").await;
     for key in ["b.c", "a"] {
@@ -98,7 +98,7 @@ async fn actions_are_read_page_by_page() {
 }
 
 #[tokio::test]
-async fn a_request_for_an_own_action_says_what_it_is() {
+async fn request_for_a_custom_action_is_validated_and_describes_the_action() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
     let schema = json!({ "required": ["plan"] });
@@ -117,7 +117,7 @@ async fn a_request_for_an_own_action_says_what_it_is() {
     assert_eq!(told, ["terraform.apply", "Terraform Apply", "Apply plan to", "release", "high"]);
 }
 
-const FILE: &str = "\
+const POLICY_FILE: &str = "\
 actions:
 - key: terraform.apply
   verb: Apply Terraform plan to
@@ -131,14 +131,14 @@ bindings:
 ";
 
 #[tokio::test]
-async fn the_command_line_defines_protects_lists_and_requests_own_actions() {
+async fn cli_defines_protects_lists_and_requests_custom_actions() {
     let api = api().await;
     let url = listen(&api).await;
     let scopes = ["policies.manage", "requests.read", "requests.open"];
-    let Who::Token(token) = api.token(&api.cast.di, &scopes).await else { panic!("it is a token") };
+    let TestAuth::Token(token) = api.token(&api.cast.di, &scopes).await else { panic!("it is a token") };
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("policies.yaml");
-    std::fs::write(&file, FILE).unwrap();
+    std::fs::write(&file, POLICY_FILE).unwrap();
     let file = file.to_str().unwrap();
     let run = async |args: &[&str]| countersign(&url, &token, args).await.unwrap();
 
@@ -161,7 +161,7 @@ async fn the_command_line_defines_protects_lists_and_requests_own_actions() {
     assert_eq!((&opened["action"], &opened["gate"]), (&json!("terraform.apply"), &json!("pending")));
 
     // Actions that the file no longer lists are archived, but only with `--prune`.
-    let without = FILE.replace("actions: [terraform.apply]", "actions: [release.deploy]");
+    let without = POLICY_FILE.replace("actions: [terraform.apply]", "actions: [release.deploy]");
     let without =
         without.replace("actions:\n- key: terraform.apply\n  verb: Apply Terraform plan to\n", "actions: []\n");
     std::fs::write(file, without).unwrap();
@@ -174,7 +174,7 @@ async fn the_command_line_defines_protects_lists_and_requests_own_actions() {
 }
 
 #[tokio::test]
-async fn a_small_payload_cannot_make_a_schema_take_all_memory() {
+async fn recursive_schema_validation_does_not_exhaust_memory() {
     let api = api().await;
     let di = api.person("di").await;
     let node = |kind: &str| json!({ "properties": { "child": { "$ref": "#" }, "kind": { "const": kind } } });
@@ -188,7 +188,7 @@ async fn a_small_payload_cannot_make_a_schema_take_all_memory() {
 }
 
 #[tokio::test]
-async fn mistakes_about_actions_say_what_to_do() {
+async fn action_errors_and_warnings_suggest_a_fix() {
     let api = api().await;
     let di = api.person("di").await;
     let misspelled = json!({ "key": "flag.change", "payloadSchema": { "require": ["flag"] } });

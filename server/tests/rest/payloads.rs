@@ -1,14 +1,14 @@
 //! Request payloads over REST, and finding a request by its number.
 
 use axum::http::header;
-use governance::wire::requests::PAYLOAD_MOST;
+use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, api, id};
+use crate::api::{Api, TestAuth, api, id};
 use crate::examples::deployment;
 
 #[tokio::test]
-async fn a_payload_is_given_as_it_was_sent_with_its_digest() {
+async fn payload_is_returned_unchanged_with_its_digest() {
     let api = api().await;
     let el = api.person("el").await;
     let text = api.post(&el, "/requests", deployment()).await.expect(201);
@@ -51,8 +51,8 @@ async fn a_request_is_found_by_its_number_alone() {
 }
 
 /// Opens a deploy request with raw JSON as its payload. The body starts with a byte order mark.
-async fn sent(api: &Api, who: &Who, payload: &str) -> (u16, Value) {
-    let Who::Person(cookie) = who else { unreachable!() };
+async fn open_with_raw_payload(api: &Api, auth: &TestAuth, payload: &str) -> (u16, Value) {
+    let TestAuth::Person(cookie) = auth else { unreachable!() };
     let body = format!(
         r#"{{"action":"release.deploy","target":{{"project":"api","environment":"production"}},"payload":{payload}}}"#
     );
@@ -62,18 +62,18 @@ async fn sent(api: &Api, who: &Who, payload: &str) -> (u16, Value) {
 }
 
 #[tokio::test]
-async fn every_digit_of_a_number_is_approved_shown_and_claimed() {
+async fn large_json_numbers_keep_their_precision_in_digest_and_payload() {
     let api = api().await;
     let el = api.person("el").await;
     let one = r#"{"json":{"id":900719925474099301,"large":12345678901234567890123,"more":1e400}}"#;
-    let (status, request) = sent(&api, &el, one).await;
-    let (_, other) = sent(&api, &el, &one.replace("0123,", "0124,")).await;
+    let (status, request) = open_with_raw_payload(&api, &el, one).await;
+    let (_, other) = open_with_raw_payload(&api, &el, &one.replace("0123,", "0124,")).await;
     assert_eq!(status, 201, "{request}");
     let digest = &request["payload"]["digest"];
     assert_ne!(digest, &other["payload"]["digest"]);
 
     let path = format!("/requests/{}", id(&request));
-    let Who::Person(cookie) = &el else { unreachable!() };
+    let TestAuth::Person(cookie) = &el else { unreachable!() };
     let shown = api.server.get(&format!("/api/v1{path}/payload")).add_header(header::COOKIE, cookie).await.text();
     assert!(shown.contains(one.trim_matches(['{', '}'])), "{shown}");
     let path = format!("{path}/claim");
@@ -83,29 +83,29 @@ async fn every_digit_of_a_number_is_approved_shown_and_claimed() {
 }
 
 #[tokio::test]
-async fn the_largest_payload_fits_where_a_program_escapes_its_letters() {
+async fn maximum_size_payload_fits_with_unicode_escapes() {
     let api = api().await;
     let el = api.person("el").await;
     // Each character is two bytes, which Python's `json.dumps` escapes to six.
-    let text = r"\u00e9".repeat(PAYLOAD_MOST / 2);
-    assert_eq!(sent(&api, &el, &format!(r#"{{"text":"{text}"}}"#)).await.0, 201);
+    let text = r"\u00e9".repeat(MAX_PAYLOAD_BYTES / 2);
+    assert_eq!(open_with_raw_payload(&api, &el, &format!(r#"{{"text":"{text}"}}"#)).await.0, 201);
 }
 
 #[tokio::test]
-async fn a_key_that_appears_twice_is_refused_by_name() {
+async fn duplicate_json_key_is_refused_and_named() {
     let api = api().await;
     let el = api.person("el").await;
     for (payload, field) in
         [(r#"{"json":{"a":1,"a":2}}"#, "payload.json"), (r#"{"json":1,"before":{"a":1,"a":2}}"#, "payload.before")]
     {
-        let (status, refused) = sent(&api, &el, payload).await;
+        let (status, refused) = open_with_raw_payload(&api, &el, payload).await;
         let expected = json!([{ "field": field, "message": "the key `a` appears twice" }]);
         assert_eq!((status, &refused["errors"]), (422, &expected));
     }
 }
 
 #[tokio::test]
-async fn a_long_reason_of_a_pipeline_is_shortened_and_a_result_is_never_lost() {
+async fn long_reason_and_result_detail_are_truncated_instead_of_refused() {
     let api = api().await;
     let el = api.person("el").await;
     let mut body = deployment();

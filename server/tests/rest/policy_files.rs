@@ -6,18 +6,18 @@ use governance::policy_file::PolicyFile;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::api::{Api, Who, api, id};
-use crate::command::{Done, countersign, listen};
-use crate::examples::{gate, light};
+use crate::api::{Api, TestAuth, api, id};
+use crate::command::{CliRunOutput, countersign, listen};
+use crate::examples::{production_policy, simple_policy};
 
 /// A listening server, and a folder for policy files.
-struct Shell {
+struct PolicyCliFixture {
     api: Api,
     url: String,
     folder: TempDir,
 }
 
-impl Shell {
+impl PolicyCliFixture {
     async fn new() -> Self {
         let api = api().await;
         let url = listen(&api).await;
@@ -27,35 +27,35 @@ impl Shell {
     /// Issues an API token that can manage policies.
     async fn token(&self, owner: &service::Caller) -> String {
         match self.api.token(owner, &["policies.manage", "requests.read", "requests.open"]).await {
-            Who::Token(token) => token,
+            TestAuth::Token(token) => token,
             other => panic!("{other:?}"),
         }
     }
 
     /// Writes a file to the folder and returns its path.
-    fn file(&self, name: &str, text: &str) -> String {
+    fn write_file(&self, name: &str, text: &str) -> String {
         let path = self.folder.path().join(name);
         fs::write(&path, text).unwrap();
         path.display().to_string()
     }
 
     /// Runs `countersign policy …`.
-    async fn policy(&self, token: &str, args: &[&str]) -> Done {
+    async fn policy(&self, token: &str, args: &[&str]) -> CliRunOutput {
         let args: Vec<&str> = ["policy"].iter().chain(args).copied().collect();
         countersign(&self.url, token, &args).await.unwrap()
     }
 
     /// Asserts that the file matches the organization's policies.
-    async fn nothing_to_plan(&self, token: &str, file: &str) {
+    async fn assert_no_changes(&self, token: &str, file: &str) {
         let told = self.policy(token, &["plan", file, "--exit-code"]).await.expect(0);
         assert!(told.contains("No changes"), "{told}");
     }
 }
 
 /// Creates and binds three policies at three scopes. One of them uses every kind of reference.
-async fn policies(api: &Api) {
+async fn create_sample_policies(api: &Api) {
     let di = api.person("di").await;
-    let mut named = gate();
+    let mut named = production_policy();
     named["approvers"] = json!({ "users": ["Ana"], "teams": ["platform"], "orgRoles": ["tech-lead"] });
     named["quorum"]["requiredUserIds"] = json!(["bo@example.com"]);
     named["conditions"] = json!({
@@ -63,12 +63,12 @@ async fn policies(api: &Api) {
         "timezone": "Europe/Istanbul", "timeMatch": "any", "requireReason": true
     });
     named["reminders"] = json!({ "remindAfterHours": 4, "escalateAfterHours": 24, "escalateTo": "sre" });
-    api.bound(&di, named).await;
+    api.bind_policy(&di, named).await;
     let body = json!({ "name": "Wide: \"all\" #1", "description": "Two\nlines.", "scope": "organization",
         "actions": ["token.issue"], "requesterCanApprove": true });
     let wide = id(&api.post(&di, "/approval-policies", body).await.expect(201));
     api.post(&di, "/policy-bindings", json!({ "policy": wide, "organization": true })).await.expect(201);
-    let mut care = light("Cluster Care");
+    let mut care = simple_policy("Cluster Care");
     care["scope"] = json!("cluster");
     care["actions"] = json!(["cluster.restart"]);
     let care = id(&api.post(&di, "/approval-policies", care).await.expect(201));
@@ -78,25 +78,25 @@ async fn policies(api: &Api) {
 
 #[tokio::test]
 async fn an_export_applied_to_an_empty_organization_leaves_nothing_to_plan() {
-    let shell = Shell::new().await;
-    let Shell { api, .. } = &shell;
-    policies(api).await;
+    let shell = PolicyCliFixture::new().await;
+    let PolicyCliFixture { api, .. } = &shell;
+    create_sample_policies(api).await;
     // Set up another organization with the same people and resources, but no policies.
     let (world, zoe) = (&api.world, api.world.other_owner().await);
     let zoes = api.person("zoe@other.example").await;
     api.post(&zoes, "/org-roles", json!({ "name": "tech-lead", "permissions": [] })).await.expect(201);
     let ana = world.join(&zoe, "ana@example.com", &["member", "tech-lead"]).await;
     let bo = world.join(&zoe, "bo@example.com", &["member"]).await;
-    world.team(&zoe, "SRE", &[&ana, &bo]).await;
-    world.team(&zoe, "platform", &[&bo]).await;
-    world.project(&zoe, "api").await;
-    world.cluster(&zoe, "eu-1", None).await;
-    world.environment(&zoe, "api", "production", Some("eu-1")).await;
+    world.create_team(&zoe, "SRE", &[&ana, &bo]).await;
+    world.create_team(&zoe, "platform", &[&bo]).await;
+    world.create_project(&zoe, "api").await;
+    world.create_cluster(&zoe, "eu-1", None).await;
+    world.create_environment(&zoe, "api", "production", Some("eu-1")).await;
 
     let (di, zoe) = (shell.token(&api.cast.di).await, shell.token(&zoe).await);
     let exported = shell.policy(&di, &["export"]).await.expect(0);
-    let file = shell.file("policies.yaml", &exported);
-    shell.nothing_to_plan(&di, &file).await;
+    let file = shell.write_file("policies.yaml", &exported);
+    shell.assert_no_changes(&di, &file).await;
     let plan = shell.policy(&zoe, &["plan", &file, "--exit-code", "--output", "json"]).await.json(3);
     let verbs: Vec<&str> =
         plan["changes"].as_array().unwrap().iter().map(|it| it["change"].as_str().unwrap()).collect();
@@ -104,7 +104,7 @@ async fn an_export_applied_to_an_empty_organization_leaves_nothing_to_plan() {
 
     let applied = shell.policy(&zoe, &["apply", &file]).await.expect(0);
     assert!(applied.contains("3 policies to create, 3 bindings to add.") && applied.contains("Applied."), "{applied}");
-    shell.nothing_to_plan(&zoe, &file).await;
+    shell.assert_no_changes(&zoe, &file).await;
     assert_eq!(shell.policy(&zoe, &["export"]).await.expect(0), exported);
     let views = |list: Value| -> Vec<Value> {
         let items = list["items"].as_array().unwrap().clone();
@@ -120,11 +120,11 @@ async fn an_export_applied_to_an_empty_organization_leaves_nothing_to_plan() {
 }
 
 #[tokio::test]
-async fn what_touches_environments_waits_for_approval_as_one_request() {
-    let shell = Shell::new().await;
-    let Shell { api, .. } = &shell;
-    policies(api).await;
-    guard(api).await;
+async fn protected_policy_changes_wait_for_approval_as_one_request() {
+    let shell = PolicyCliFixture::new().await;
+    let PolicyCliFixture { api, .. } = &shell;
+    create_sample_policies(api).await;
+    protect_policy_changes(api).await;
 
     let token = shell.token(&api.cast.di).await;
     let mut file: PolicyFile =
@@ -132,7 +132,7 @@ async fn what_touches_environments_waits_for_approval_as_one_request() {
     for policy in file.policies.iter_mut().filter(|policy| policy.name != "Guard") {
         policy.quorum.min_approvals = 3;
     }
-    let yaml = shell.file("policies.yaml", &file.to_yaml());
+    let yaml = shell.write_file("policies.yaml", &file.to_yaml());
     let refused = shell.policy(&token, &["apply", &yaml]).await;
     assert_eq!(refused.status, 13);
     assert!(refused.err.contains("Guard"), "the violation names the policy: {}", refused.err);
@@ -148,19 +148,19 @@ async fn what_touches_environments_waits_for_approval_as_one_request() {
 
     let ana = api.person("ana").await;
     assert_eq!(api.approve(&ana, request).await["state"], "succeeded");
-    shell.nothing_to_plan(&token, &yaml).await;
-    let told = api.world.told(&api.cast.di).await;
+    shell.assert_no_changes(&token, &yaml).await;
+    let told = api.world.audit_lines(&api.cast.di).await;
     let saved = |name: &str| told.iter().any(|line| line.contains("version 2") && line.contains(name));
     assert!(saved("Production Deploy Gate") && saved("Cluster Care"), "{told:#?}");
 }
 
 #[tokio::test]
-async fn what_the_file_does_not_name_is_archived_with_prune_only() {
-    let shell = Shell::new().await;
-    policies(&shell.api).await;
+async fn policies_missing_from_the_file_are_archived_only_with_prune() {
+    let shell = PolicyCliFixture::new().await;
+    create_sample_policies(&shell.api).await;
     let token = shell.token(&shell.api.cast.di).await;
     let before = shell.policy(&token, &["export"]).await.expect(0);
-    let file = shell.file("empty.yaml", "policies: []\nbindings: []\n");
+    let file = shell.write_file("empty.yaml", "policies: []\nbindings: []\n");
     let refused = shell.policy(&token, &["apply", &file]).await;
     assert_eq!(refused.status, 13);
     assert!(refused.err.contains("Cluster Care, Production Deploy Gate, Wide"), "{}", refused.err);
@@ -173,13 +173,13 @@ async fn what_the_file_does_not_name_is_archived_with_prune_only() {
 }
 
 #[tokio::test]
-async fn a_plan_that_was_looked_at_is_not_applied_to_another_state() {
-    let shell = Shell::new().await;
-    let Shell { api, .. } = &shell;
+async fn apply_fails_if_policies_changed_since_the_plan() {
+    let shell = PolicyCliFixture::new().await;
+    let PolicyCliFixture { api, .. } = &shell;
     let token = shell.token(&api.cast.di).await;
-    let file = shell.file("empty.yaml", "policies: []\nbindings: []\n");
+    let file = shell.write_file("empty.yaml", "policies: []\nbindings: []\n");
     let base = shell.policy(&token, &["plan", &file, "--output", "json"]).await.json(0)["base"].clone();
-    policies(api).await;
+    create_sample_policies(api).await;
     let args = ["apply", &file, "--prune", "--base", base.as_str().unwrap()];
     let refused = shell.policy(&token, &args).await;
     assert_eq!(refused.status, 13);
@@ -187,12 +187,12 @@ async fn a_plan_that_was_looked_at_is_not_applied_to_another_state() {
 }
 
 #[tokio::test]
-async fn what_the_server_does_not_know_is_told_at_its_line() {
-    let shell = Shell::new().await;
+async fn unknown_references_are_reported_with_line_and_column() {
+    let shell = PolicyCliFixture::new().await;
     let token = shell.token(&shell.api.cast.di).await;
     let text = "policies:\n- name: Gate\n  scope: environment\n  quorum:\n    requiredTeamIds: [SRE, SRF]\n\
         bindings:\n- policy: Gate\n  environment: api/prod\n";
-    let file = shell.file("gates.yaml", text);
+    let file = shell.write_file("gates.yaml", text);
     for command in ["plan", "apply"] {
         let refused = shell.policy(&token, &[command, &file]).await;
         assert_eq!((refused.status, refused.out.as_str()), (13, ""));
@@ -204,7 +204,7 @@ async fn what_the_server_does_not_know_is_told_at_its_line() {
 }
 
 /// Requires approval for policy changes in the project's environments.
-async fn guard(api: &Api) {
+async fn protect_policy_changes(api: &Api) {
     let di = api.person("di").await;
     let guard = json!({ "name": "Guard", "scope": "project", "actions": ["environment.policy_update"],
         "approvers": { "users": ["Ana"] }, "conditions": { "requireReason": true } });
@@ -213,10 +213,10 @@ async fn guard(api: &Api) {
 }
 
 #[tokio::test]
-async fn a_repeated_application_with_the_same_key_opens_no_second_request() {
+async fn repeated_apply_with_the_same_key_opens_no_second_request() {
     let api = api().await;
-    policies(&api).await;
-    guard(&api).await;
+    create_sample_policies(&api).await;
+    protect_policy_changes(&api).await;
     let di = api.person("di").await;
     let key = [(axum::http::HeaderName::from_static("idempotency-key"), "release-7")];
     let file = json!({ "policies": [], "bindings": [] });

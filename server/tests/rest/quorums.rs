@@ -4,19 +4,19 @@ use serde_json::{Value, json};
 use service::requests::{counts, upkeep};
 
 use crate::api::{api, id};
-use crate::examples::light;
+use crate::examples::simple_policy;
 
-fn needs_sre() -> Value {
-    let mut policy = light("SRE");
+fn policy_requiring_sre() -> Value {
+    let mut policy = simple_policy("SRE");
     policy["quorum"]["requiredTeamIds"] = json!(["SRE"]);
     policy
 }
 
 #[tokio::test]
-async fn a_replaced_request_that_reached_its_quorum_is_approved_when_the_newer_one_ends() {
+async fn superseded_request_with_quorum_is_approved_when_the_newer_one_ends() {
     let api = api().await;
     let (system, di, el) = (&api.world.system, api.person("di").await, api.person("el").await);
-    api.bound(&di, needs_sre()).await;
+    api.bind_policy(&di, policy_requiring_sre()).await;
     let older = id(&api.deploy(&el).await);
     api.approve(&api.person("cy").await, &older).await;
     let newer = id(&api.deploy(&el).await);
@@ -31,12 +31,12 @@ async fn a_replaced_request_that_reached_its_quorum_is_approved_when_the_newer_o
 }
 
 #[tokio::test]
-async fn who_is_needed_follows_teams_and_delegations() {
+async fn needed_approvers_reflect_team_and_delegation_changes() {
     let api = api().await;
     let (system, di) = (&api.world.system, api.person("di").await);
-    let mut policy = needs_sre();
+    let mut policy = policy_requiring_sre();
     policy["allowDelegates"] = json!(true);
-    api.bound(&di, policy).await;
+    api.bind_policy(&di, policy).await;
     let path = format!("/requests/{}", id(&api.deploy(&api.person("el").await).await));
     let seen = async || {
         let needed = async |who| counts(system, who).await.unwrap().waiting_for_me;

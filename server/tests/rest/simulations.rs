@@ -4,9 +4,9 @@ use chrono::TimeDelta;
 use serde_json::{Value, json};
 
 use crate::api::{api, id};
-use crate::examples::{gate, light};
+use crate::examples::{production_policy, simple_policy};
 
-fn deployment(reviews: Value) -> Value {
+fn simulation_body(reviews: Value) -> Value {
     json!({
         "actor": "El",
         "action": "release.deploy",
@@ -17,13 +17,13 @@ fn deployment(reviews: Value) -> Value {
 }
 
 #[tokio::test]
-async fn what_would_happen_is_told_with_every_reason() {
+async fn simulation_returns_the_outcome_with_every_reason() {
     let api = api().await;
     let di = api.person("di").await;
-    api.bound(&di, gate()).await;
+    api.bind_policy(&di, production_policy()).await;
     let answer =
-        api.post(&di, "/simulations", deployment(json!([{ "by": "bo@example.com", "verdict": "approve" }]))).await;
-    insta::assert_json_snapshot!(answer.told(), @r#"
+        api.post(&di, "/simulations", simulation_body(json!([{ "by": "bo@example.com", "verdict": "approve" }]))).await;
+    insta::assert_json_snapshot!(answer.to_snapshot(), @r#"
     {
       "body": {
         "action": "release.deploy",
@@ -163,15 +163,15 @@ async fn what_would_happen_is_told_with_every_reason() {
 }
 
 #[tokio::test]
-async fn a_simulation_names_an_own_action_and_applies_its_policy() {
+async fn simulation_supports_custom_actions() {
     let api = api().await;
     let di = api.person("di").await;
     api.post(&di, "/actions", json!({ "key": "terraform.apply", "name": "Terraform Rollout" })).await.expect(201);
-    let mut policy = light("Infrastructure");
+    let mut policy = simple_policy("Infrastructure");
     policy["actions"] = json!(["terraform.apply"]);
-    api.bound(&di, policy).await;
+    api.bind_policy(&di, policy).await;
     let simulate = async |reviews: Value| {
-        let mut body = deployment(reviews);
+        let mut body = simulation_body(reviews);
         body["action"] = json!("terraform.apply");
         api.post(&di, "/simulations", body).await.expect(200)
     };
@@ -183,18 +183,18 @@ async fn a_simulation_names_an_own_action_and_applies_its_policy() {
 }
 
 #[tokio::test]
-async fn who_may_neither_ask_nor_manage_policies_may_not_simulate_and_tokens_need_a_scope() {
+async fn members_can_simulate_but_tokens_need_a_scope() {
     let api = api().await;
     let el = api.person("el").await;
-    api.post(&el, "/simulations", deployment(json!([]))).await.expect(200);
+    api.post(&el, "/simulations", simulation_body(json!([]))).await.expect(200);
     let reader = api.token(&api.cast.di, &["requests.read"]).await;
-    assert_eq!(api.post(&reader, "/simulations", deployment(json!([]))).await.expect(200)["gate"], "allowed");
+    assert_eq!(api.post(&reader, "/simulations", simulation_body(json!([]))).await.expect(200)["gate"], "allowed");
     let auditor = api.token(&api.cast.di, &["audit.read"]).await;
-    api.post(&auditor, "/simulations", deployment(json!([]))).await.expect(403);
+    api.post(&auditor, "/simulations", simulation_body(json!([]))).await.expect(403);
 }
 
 #[tokio::test]
-async fn a_simulation_names_every_field_that_is_wrong() {
+async fn simulation_reports_every_invalid_field() {
     let api = api().await;
     let di = api.person("di").await;
     let body = json!({
@@ -222,11 +222,11 @@ async fn a_simulation_names_every_field_that_is_wrong() {
 }
 
 #[tokio::test]
-async fn a_replay_tells_what_a_version_would_have_changed() {
+async fn replay_reports_what_a_policy_version_would_have_changed() {
     let api = api().await;
     let (di, el, bo) = (api.person("di").await, api.person("el").await, api.person("bo").await);
     let open = id(&api.deploy(&el).await);
-    let policy = api.bound(&di, light("Light")).await;
+    let policy = api.bind_policy(&di, simple_policy("Light")).await;
     let gated = id(&api.deploy(&el).await);
     api.world.clock.advance(TimeDelta::minutes(30));
     api.approve(&bo, &gated).await;
@@ -239,7 +239,7 @@ async fn a_replay_tells_what_a_version_would_have_changed() {
     assert_eq!(answer["differences"][0]["requests"][0]["id"], open);
     assert_eq!(answer["waiting"]["totalMedianSeconds"], 30 * 60);
 
-    let mut draft = light("Light");
+    let mut draft = simple_policy("Light");
     draft["approvers"] = json!({ "users": ["Ana"] });
     let answer = api.post(&di, &replay, json!({ "policy": draft })).await.expect(200);
     let changed = &answer["differences"][1];
@@ -251,26 +251,26 @@ async fn a_replay_tells_what_a_version_would_have_changed() {
     let answer = api.post(&di, &replay, json!({ "policy": draft })).await.expect(200);
     assert_eq!(answer["differences"][0]["difference"], "noLongerGated");
 
-    let nowhere = json!({ "policy": light("New"), "places": [] });
+    let nowhere = json!({ "policy": simple_policy("New"), "places": [] });
     assert_eq!(api.post(&di, "/replays", nowhere).await.expect(200)["differences"], json!([]));
-    let there = json!({ "policy": light("New"), "places": [{ "environment": "api/production" }] });
+    let there = json!({ "policy": simple_policy("New"), "places": [{ "environment": "api/production" }] });
     let answer = api.post(&di, "/replays", there).await.expect(200);
     assert_eq!(answer["differences"][0]["count"], 1);
     assert_eq!(answer["differences"][1]["difference"], "gatedAlso");
 }
 
 #[tokio::test]
-async fn a_replay_refuses_what_it_cannot_do() {
+async fn replay_refuses_invalid_input() {
     let api = api().await;
     let di = api.person("di").await;
-    let policy = api.bound(&di, light("Light")).await;
+    let policy = api.bind_policy(&di, simple_policy("Light")).await;
     let replay = format!("/approval-policies/{policy}/replay");
     let mut told = Vec::new();
     for body in [
         json!({ "days": 0 }),
         json!({ "days": 366 }),
         json!({ "version": 2 }),
-        json!({ "version": 1, "policy": light("Light") }),
+        json!({ "version": 1, "policy": simple_policy("Light") }),
         json!({ "places": [{ "project": "api" }] }),
         json!({ "places": [{ "environment": "api/nowhere" }, {}] }),
     ] {

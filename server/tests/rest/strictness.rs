@@ -3,20 +3,20 @@
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
 
-use crate::api::{Api, Who, api};
-use crate::examples::{deployment, gate};
+use crate::api::{Api, TestAuth, api};
+use crate::examples::{deployment, production_policy};
 
-async fn errors(api: &Api, who: &Who, path: &str, body: Value) -> Value {
-    api.post(who, path, body).await.expect(422)["errors"].clone()
+async fn field_errors(api: &Api, auth: &TestAuth, path: &str, body: Value) -> Value {
+    api.post(auth, path, body).await.expect(422)["errors"].clone()
 }
 
 #[tokio::test]
-async fn an_unknown_field_is_named_wherever_it_stands() {
+async fn unknown_nested_field_is_reported_with_its_path() {
     let api = api().await;
     let di = api.person("di").await;
-    let mut policy = gate();
+    let mut policy = production_policy();
     policy["quorum"]["minApproval"] = json!(3);
-    assert_json_snapshot!(errors(&api, &di, "/approval-policies", policy).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &di, "/approval-policies", policy).await, @r#"
     [
       {
         "field": "quorum.minApproval",
@@ -26,7 +26,7 @@ async fn an_unknown_field_is_named_wherever_it_stands() {
     "#);
     let mut request = deployment();
     request["payload"]["body"] = json!("x");
-    assert_json_snapshot!(errors(&api, &di, "/requests", request).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &di, "/requests", request).await, @r#"
     [
       {
         "field": "payload.body",
@@ -37,10 +37,10 @@ async fn an_unknown_field_is_named_wherever_it_stands() {
 }
 
 #[tokio::test]
-async fn a_field_that_is_missing_or_of_another_kind_is_named() {
+async fn missing_field_or_wrong_type_is_reported() {
     let api = api().await;
     let di = api.person("di").await;
-    assert_json_snapshot!(errors(&api, &di, "/approval-policies", json!({ "scope": "project" })).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &di, "/approval-policies", json!({ "scope": "project" })).await, @r#"
     [
       {
         "field": "name",
@@ -48,9 +48,9 @@ async fn a_field_that_is_missing_or_of_another_kind_is_named() {
       }
     ]
     "#);
-    let mut policy = gate();
+    let mut policy = production_policy();
     policy["quorum"]["minApprovals"] = json!("two");
-    assert_json_snapshot!(errors(&api, &di, "/approval-policies", policy).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &di, "/approval-policies", policy).await, @r#"
     [
       {
         "field": "quorum.minApprovals",
@@ -58,9 +58,9 @@ async fn a_field_that_is_missing_or_of_another_kind_is_named() {
       }
     ]
     "#);
-    policy = gate();
+    policy = production_policy();
     policy["actions"] = json!(["release.deploy", 7]);
-    assert_json_snapshot!(errors(&api, &di, "/approval-policies", policy).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &di, "/approval-policies", policy).await, @r#"
     [
       {
         "field": "actions[1]",
@@ -68,7 +68,7 @@ async fn a_field_that_is_missing_or_of_another_kind_is_named() {
       }
     ]
     "#);
-    assert_json_snapshot!(errors(&api, &di, "/approval-policies", json!([])).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &di, "/approval-policies", json!([])).await, @r#"
     [
       {
         "field": "body",
@@ -79,7 +79,7 @@ async fn a_field_that_is_missing_or_of_another_kind_is_named() {
 }
 
 #[tokio::test]
-async fn everything_that_is_wrong_with_an_opening_is_said_at_once() {
+async fn all_errors_in_a_new_request_are_reported_together() {
     let api = api().await;
     let el = api.person("el").await;
     let body = json!({
@@ -87,7 +87,7 @@ async fn everything_that_is_wrong_with_an_opening_is_said_at_once() {
         "target": { "project": "shop", "cluster": "eu-9" },
         "payload": { "json": {}, "text": "" }
     });
-    assert_json_snapshot!(errors(&api, &el, "/requests", body).await, @r#"
+    assert_json_snapshot!(field_errors(&api, &el, "/requests", body).await, @r#"
     [
       {
         "field": "action",
@@ -110,7 +110,7 @@ async fn everything_that_is_wrong_with_an_opening_is_said_at_once() {
 }
 
 #[tokio::test]
-async fn an_unknown_parameter_is_refused_so_that_a_mistyped_filter_never_widens_a_list() {
+async fn unknown_or_invalid_query_parameter_is_refused() {
     let api = api().await;
     let di = api.person("di").await;
     let cases = [

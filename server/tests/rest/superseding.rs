@@ -6,13 +6,13 @@ use insta::assert_json_snapshot;
 use serde_json::json;
 
 use crate::api::{api, id};
-use crate::examples::light;
+use crate::examples::simple_policy;
 
 #[tokio::test]
-async fn approving_a_superseded_request_asks_for_the_number_of_the_newer_one() {
+async fn approving_a_superseded_request_requires_the_newer_requests_number() {
     let api = api().await;
     let (di, el, bo) = (api.person("di").await, api.person("el").await, api.person("bo").await);
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let older = api.deploy(&el).await;
     let newer = api.deploy(&el).await;
     let (older, path) = (id(&older), format!("/requests/{}/reviews", id(&older)));
@@ -23,7 +23,7 @@ async fn approving_a_superseded_request_asks_for_the_number_of_the_newer_one() {
     assert_eq!(listed["items"][1]["supersededBy"]["number"], newer["number"]);
 
     let answer = api.post(&bo, &path, json!({ "verdict": "approve" })).await;
-    assert_json_snapshot!(answer.told(), @r##"
+    assert_json_snapshot!(answer.to_snapshot(), @r##"
     {
       "body": {
         "detail": "a newer request replaces this one: #3. To approve this one anyway, confirm it",
@@ -45,10 +45,10 @@ async fn approving_a_superseded_request_asks_for_the_number_of_the_newer_one() {
 }
 
 #[tokio::test]
-async fn a_superseded_request_is_rejected_without_being_asked_about() {
+async fn rejecting_a_superseded_request_needs_no_confirmation() {
     let api = api().await;
     let (di, el, bo) = (api.person("di").await, api.person("el").await, api.person("bo").await);
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let older = id(&api.deploy(&el).await);
     api.deploy(&el).await;
     let rejected = api.post(&bo, &format!("/requests/{older}/reviews"), json!({ "verdict": "reject" })).await;
@@ -59,7 +59,7 @@ async fn a_superseded_request_is_rejected_without_being_asked_about() {
 async fn an_organization_can_have_older_requests_cancelled() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let mut body = json!({ "name": "Acme", "timezone": "UTC", "requestTtlHours": 24, "approvalTtlHours": 24 });
     assert_eq!(api.get(&di, "/organization").await.expect(200)["superseding"], "mark");
     body["superseding"] = json!("cancel");
@@ -78,7 +78,7 @@ async fn an_organization_can_have_older_requests_cancelled() {
 async fn a_stale_request_is_nudged_once_in_four_hours() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let request = id(&api.deploy(&el).await);
     let nudges = format!("/requests/{request}/nudges");
     let nudge = async |who| api.post(who, &nudges, serde_json::Value::Null).await;
@@ -95,7 +95,7 @@ async fn a_stale_request_is_nudged_once_in_four_hours() {
 
     let again = nudge(&di).await;
     assert_eq!(again.header(header::RETRY_AFTER), "14400");
-    assert_json_snapshot!(again.told(), @r#"
+    assert_json_snapshot!(again.to_snapshot(), @r#"
     {
       "body": {
         "detail": "approvers were nudged recently. You can nudge them again in 4 hours",
@@ -111,13 +111,13 @@ async fn a_stale_request_is_nudged_once_in_four_hours() {
 }
 
 #[tokio::test]
-async fn a_nudge_of_a_request_that_nobody_can_finish_says_why() {
+async fn nudging_an_unsatisfiable_request_fails_with_the_reason() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
     api.post(&di, "/teams", json!({ "name": "data", "members": [] })).await.expect(201);
-    let mut policy = light("Gate");
+    let mut policy = simple_policy("Gate");
     policy["quorum"]["requiredTeamIds"] = json!(["data"]);
-    api.bound(&di, policy).await;
+    api.bind_policy(&di, policy).await;
     let request = id(&api.deploy(&el).await);
     api.world.clock.advance(TimeDelta::hours(25));
     let el = api.person("el").await;

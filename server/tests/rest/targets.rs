@@ -8,18 +8,18 @@ use serde_json::{Value, json};
 use service::Error;
 use service::directory::environments;
 
-use crate::api::{Answer, Api, Who, api, id};
-use crate::examples::{deployment, light};
+use crate::api::{Api, ApiResponse, TestAuth, api, id};
+use crate::examples::{deployment, simple_policy};
 
-async fn put(api: &Api, who: &Who, path: &str, body: Value) -> Answer {
-    api.send(who, Method::PUT, path, Some(body), &[]).await
+async fn put(api: &Api, auth: &TestAuth, path: &str, body: Value) -> ApiResponse {
+    api.send(auth, Method::PUT, path, Some(body), &[]).await
 }
 
-async fn open(api: &Api, who: &Who, action: &str, target: Value) -> Answer {
-    api.post(who, "/requests", json!({ "action": action, "target": target })).await
+async fn open_request(api: &Api, auth: &TestAuth, action: &str, target: Value) -> ApiResponse {
+    api.post(auth, "/requests", json!({ "action": action, "target": target })).await
 }
 
-async fn with_action_for_any_target() -> (Api, Who) {
+async fn api_with_any_target_action() -> (Api, TestAuth) {
     let api = api().await;
     let di = api.person("di").await;
     let action = json!({ "key": "secret.read", "targets": ["organization", "project", "cluster", "environment"] });
@@ -28,8 +28,8 @@ async fn with_action_for_any_target() -> (Api, Who) {
 }
 
 #[tokio::test]
-async fn an_empty_name_is_refused_only_where_it_would_skip_a_policy() {
-    let (api, di) = with_action_for_any_target().await;
+async fn empty_target_name_is_refused_only_if_it_would_skip_a_policy() {
+    let (api, di) = api_with_any_target_action().await;
     let widened = [
         ("secret.read", json!({ "project": "api", "environment": "" })),
         ("secret.read", json!({ "project": "api", "environment": " " })),
@@ -37,12 +37,15 @@ async fn an_empty_name_is_refused_only_where_it_would_skip_a_policy() {
         ("command.execute", json!({ "cluster": "eu-1", "project": "", "environment": "" })),
     ];
     for (action, target) in &widened {
-        assert_eq!(open(&api, &di, action, target.clone()).await.expect(201)["gate"], "allowed");
+        assert_eq!(open_request(&api, &di, action, target.clone()).await.expect(201)["gate"], "allowed");
     }
-    api.bound(&di, json!({ "name": "Gate", "scope": "environment", "actions": ["secret.read", "command.execute"] }))
-        .await;
+    api.bind_policy(
+        &di,
+        json!({ "name": "Gate", "scope": "environment", "actions": ["secret.read", "command.execute"] }),
+    )
+    .await;
     for (action, target) in &widened {
-        let refused = open(&api, &di, action, target.clone()).await.expect(422);
+        let refused = open_request(&api, &di, action, target.clone()).await.expect(422);
         assert!(refused["errors"].to_string().contains("would skip the policy Gate"), "{refused}");
         api.post(&di, "/simulations", json!({ "action": action, "target": target })).await.expect(422);
     }
@@ -52,16 +55,17 @@ async fn an_empty_name_is_refused_only_where_it_would_skip_a_policy() {
         (json!({ "project": "api", "environment": "production", "cluster": "" }), "pending"),
     ];
     for (target, gate) in harmless {
-        assert_eq!(open(&api, &di, "secret.read", target).await.expect(201)["gate"], gate);
+        assert_eq!(open_request(&api, &di, "secret.read", target).await.expect(201)["gate"], gate);
     }
 }
 
 #[tokio::test]
 async fn an_empty_name_does_not_skip_a_freeze() {
-    let (api, di) = with_action_for_any_target().await;
+    let (api, di) = api_with_any_target_action().await;
     let frozen = api.post(&di, &format!("/environments/{}/freeze", api.cast.staging), json!({})).await;
     assert!(frozen.status < 300, "{frozen:?}");
-    let refused = open(&api, &di, "secret.read", json!({ "project": "api", "environment": "" })).await.expect(422);
+    let refused =
+        open_request(&api, &di, "secret.read", json!({ "project": "api", "environment": "" })).await.expect(422);
     assert_eq!(refused["errors"][0]["field"], "target.environment");
     assert!(refused["errors"].to_string().contains("would skip the freeze"), "{refused}");
 }
@@ -73,8 +77,8 @@ async fn naming_the_hosting_cluster_gives_the_same_target() {
     for (first, second) in [(&short, &long), (&long, &short)] {
         let api = api().await;
         let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
-        api.bound(&di, light("Gate")).await;
-        let deploy = async |target: &Value| open(&api, &el, "release.deploy", target.clone()).await.expect(201);
+        api.bind_policy(&di, simple_policy("Gate")).await;
+        let deploy = async |target: &Value| open_request(&api, &el, "release.deploy", target.clone()).await.expect(201);
         let claim = async |request: &Value| {
             let body = json!({ "payloadDigest": request["payload"]["digest"] });
             api.post(&el, &format!("/requests/{}/claim", id(request)), body).await
@@ -92,7 +96,7 @@ async fn naming_the_hosting_cluster_gives_the_same_target() {
 }
 
 #[tokio::test]
-async fn a_left_out_field_takes_nothing_out_of_a_policy() {
+async fn omitting_a_field_that_protection_depends_on_is_refused() {
     let api = api().await;
     let di = api.person("di").await;
     let (production, cluster) =
@@ -120,16 +124,16 @@ async fn a_left_out_field_takes_nothing_out_of_a_policy() {
 }
 
 #[tokio::test]
-async fn a_left_out_field_that_no_policy_depends_on_is_removed() {
+async fn omitted_field_is_cleared_if_no_policy_depends_on_it() {
     let api = api().await;
     let di = api.person("di").await;
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let path = format!("/environments/{}", api.cast.production);
     assert!(put(&api, &di, &path, json!({ "name": "production" })).await.expect(200)["cluster"].is_null());
 }
 
 #[tokio::test]
-async fn a_policy_that_can_never_apply_is_not_announced_as_protection() {
+async fn policy_that_can_never_apply_is_not_reported_as_protection() {
     let api = api().await;
     let di = api.person("di").await;
     for conditions in ["environments: [production]", "labels: { tier: critical }"] {
@@ -142,15 +146,17 @@ async fn a_policy_that_can_never_apply_is_not_announced_as_protection() {
         assert!(plan.contains("protects nothing") && !plan.contains("stronger"), "{plan}");
         put(&api, &di, "/policy-set", file).await.expect(200);
         let action = "project.delete".parse().unwrap();
-        assert!(service::actions::protecting(&api.world.system, &api.cast.di, action).await.unwrap().is_empty());
+        assert!(
+            service::actions::protecting_policies(&api.world.system, &api.cast.di, action).await.unwrap().is_empty()
+        );
     }
 }
 
 #[tokio::test]
-async fn who_started_a_job_is_recognized_in_every_usual_form() {
+async fn triggered_by_is_recognized_in_all_common_formats() {
     let api = api().await;
     let (di, ana, pipeline) = (api.person("di").await, api.person("ana").await, api.pipeline().await);
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     put(&api, &ana, "/code-host-names", json!({ "github": "https://github.com/Ana-GH_acme" })).await.expect(200);
     for starter in ["GitHub:Ana-GH_acme", "@Ana-GH_acme", "Ana <ana@example.com>", "\"Doe, Ana\" <ANA@example.com>"] {
         let mut body = deployment();
@@ -164,12 +170,12 @@ async fn who_started_a_job_is_recognized_in_every_usual_form() {
 }
 
 #[tokio::test]
-async fn a_request_from_before_the_upgrade_is_the_same_target_too() {
+async fn request_from_before_the_target_migration_is_still_superseded() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    api.bound(&di, light("Gate")).await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
     let target = json!({ "project": "api", "environment": "production", "cluster": "eu-1" });
-    let older = id(&open(&api, &el, "release.deploy", target).await.expect(201));
+    let older = id(&open_request(&api, &el, "release.deploy", target).await.expect(201));
     let tx = api.world.system.store.write().await.unwrap();
     let host = api.cast.eu_1.0.simple();
     let as_released =
@@ -182,7 +188,7 @@ async fn a_request_from_before_the_upgrade_is_the_same_target_too() {
 }
 
 #[tokio::test]
-async fn a_page_asks_before_it_takes_an_environment_out_of_a_policy() {
+async fn taking_an_environment_out_of_a_policy_needs_confirmation() {
     let api = api().await;
     let (system, di) = (&api.world.system, api.person("di").await);
     let policy = json!({ "name": "On EU", "scope": "cluster", "actions": ["release.deploy"] });

@@ -7,10 +7,10 @@ use axum::http::header::RETRY_AFTER;
 use chrono::TimeDelta;
 use serde_json::json;
 
-use crate::api::{Who, api, api_with};
+use crate::api::{TestAuth, api, api_with};
 
 #[tokio::test]
-async fn a_token_that_sends_too_much_is_answered_429_until_it_has_waited() {
+async fn token_over_its_rate_limit_gets_429_until_the_retry_time() {
     let api = api_with(|system| system.with_token_rate(NonZeroU32::new(2).unwrap())).await;
     let token = api.token(&api.cast.di, &["requests.read"]).await;
     for _ in 0..2 {
@@ -27,7 +27,7 @@ async fn a_token_that_sends_too_much_is_answered_429_until_it_has_waited() {
 }
 
 #[tokio::test]
-async fn a_rotation_answers_with_the_new_secret_and_both_open() {
+async fn rotation_returns_a_new_secret_and_both_secrets_work() {
     let api = api().await;
     let di = api.person("di").await;
     let body = json!({ "name": "ci", "scopes": ["requests.read"], "expiresInDays": 30 });
@@ -37,7 +37,7 @@ async fn a_rotation_answers_with_the_new_secret_and_both_open() {
     assert_eq!(rotated["token"]["id"], issued["token"]["id"]);
     assert!(rotated["token"]["previousUntil"].is_string(), "{rotated}");
     for answer in [&issued, &rotated] {
-        let token = Who::Token(answer["secret"].as_str().unwrap().to_owned());
+        let token = TestAuth::Token(answer["secret"].as_str().unwrap().to_owned());
         api.get(&token, "/requests").await.expect(200);
     }
     api.post(&di, &path, json!({ "keepHours": 1 })).await.expect(422);

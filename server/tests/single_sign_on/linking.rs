@@ -5,11 +5,11 @@ use chrono::TimeDelta;
 use serde_json::{Value, json};
 
 use super::provider::Provider;
-use super::{location, log_in, site_with_okta, submit};
+use super::{location, log_in, site_with_okta, submit_form};
 use crate::site::{PASSWORD, Site};
 
 /// Sets up an organization that everyone from example.com can join. Returns the owner's browser, too.
-async fn open_organization() -> (Site, Provider, TestServer) {
+async fn joinable_organization() -> (Site, Provider, TestServer) {
     let (site, provider) = site_with_okta(&[]).await;
     let di = site.signed_in("di@example.com").await;
     let rules = json!({ "joining": [{ "domain": "example.com", "orgRole": "member" }] });
@@ -17,11 +17,11 @@ async fn open_organization() -> (Site, Provider, TestServer) {
     (site, provider, di)
 }
 
-fn account(subject: &'static str, email: &'static str) -> impl FnOnce(&mut Value) {
+fn as_account(subject: &'static str, email: &'static str) -> impl FnOnce(&mut Value) {
     move |claims| (claims["sub"], claims["email"]) = (json!(subject), json!(email))
 }
 
-async fn member_of(browser: &TestServer) -> Value {
+async fn current_member_id(browser: &TestServer) -> Value {
     browser.get("/api/v1/session").await.json::<Value>()["member"]["id"].clone()
 }
 
@@ -32,41 +32,41 @@ async fn count_members(browser: &TestServer) -> usize {
 #[tokio::test]
 async fn an_account_with_another_address_is_linked_and_makes_no_second_member() {
     for is_verified in [true, false] {
-        let (site, provider, di) = open_organization().await;
+        let (site, provider, di) = joinable_organization().await;
         let lopez = |claims: &mut Value| {
             (claims["email"], claims["email_verified"]) = (json!("di.lopez@example.com"), json!(is_verified));
         };
-        let before = member_of(&di).await;
+        let before = current_member_id(&di).await;
         log_in(&site, &provider, &di, lopez).await;
-        assert_eq!((member_of(&di).await, count_members(&di).await), (before.clone(), 1));
+        assert_eq!((current_member_id(&di).await, count_members(&di).await), (before.clone(), 1));
         assert!(!di.get("/account").await.text().contains("Link your account"));
 
         let later = site.browser();
         log_in(&site, &provider, &later, lopez).await;
-        assert_eq!((member_of(&later).await, count_members(&di).await), (before, 1));
+        assert_eq!((current_member_id(&later).await, count_members(&di).await), (before, 1));
     }
 }
 
 #[tokio::test]
-async fn the_account_of_another_member_is_refused_in_words_on_the_account_page() {
-    let (site, provider, di) = open_organization().await;
-    log_in(&site, &provider, &site.browser(), account("fi", "fi@example.com")).await;
-    let before = member_of(&di).await;
+async fn linking_another_members_account_shows_an_error() {
+    let (site, provider, di) = joinable_organization().await;
+    log_in(&site, &provider, &site.browser(), as_account("fi", "fi@example.com")).await;
+    let before = current_member_id(&di).await;
     // The first subject is linked to Fi. The second only has her email address.
     for subject in ["fi", "unknown"] {
-        let answer = log_in(&site, &provider, &di, account(subject, "fi@example.com")).await;
+        let answer = log_in(&site, &provider, &di, as_account(subject, "fi@example.com")).await;
         assert_eq!(location(&answer), "/account#single-sign-on");
         let page = di.get("/account").await.text();
         assert!(page.contains("This Okta account belongs to another member") && page.contains("Link your account"));
-        assert_eq!(member_of(&di).await, before);
+        assert_eq!(current_member_id(&di).await, before);
     }
 }
 
 #[tokio::test]
-async fn no_one_links_their_own_account_at_an_unattended_computer() {
-    let (site, provider, di) = open_organization().await;
+async fn linking_requires_a_recent_identity_confirmation() {
+    let (site, provider, di) = joinable_organization().await;
     site.clock.advance(TimeDelta::minutes(6));
-    log_in(&site, &provider, &di, account("eve", "eve@example.com")).await;
+    log_in(&site, &provider, &di, as_account("eve", "eve@example.com")).await;
     let page = di.get("/account").await.text();
     assert!(
         page.contains("Confirm that it's you before you link an account")
@@ -74,24 +74,24 @@ async fn no_one_links_their_own_account_at_an_unattended_computer() {
     );
     assert_eq!(count_members(&di).await, 1);
 
-    submit(&di, "factors/confirm", &[("password", PASSWORD)]).await;
-    log_in(&site, &provider, &di, account("di", "di.lopez@example.com")).await;
+    submit_form(&di, "factors/confirm", &[("password", PASSWORD)]).await;
+    log_in(&site, &provider, &di, as_account("di", "di.lopez@example.com")).await;
     di.get("/account").await.assert_text_contains("di.lopez@example.com");
 }
 
 #[tokio::test]
-async fn someone_who_is_logged_in_never_comes_back_as_a_new_member() {
-    let (site, provider, di) = open_organization().await;
+async fn provider_login_while_logged_in_never_creates_a_member() {
+    let (site, provider, di) = joinable_organization().await;
     log_in(&site, &provider, &di, |_| ()).await;
-    log_in(&site, &provider, &di, account("second", "di.lopez@example.com")).await;
+    log_in(&site, &provider, &di, as_account("second", "di.lopez@example.com")).await;
     di.get("/account").await.assert_text_contains("You're logged in as di@example.com");
     assert_eq!(count_members(&di).await, 1);
 }
 
 #[tokio::test]
-async fn an_account_moves_away_from_a_member_who_was_deactivated() {
-    let (site, provider, di) = open_organization().await;
-    let lopez = || account("di", "di.lopez@example.com");
+async fn account_of_a_deactivated_member_can_be_relinked() {
+    let (site, provider, di) = joinable_organization().await;
+    let lopez = || as_account("di", "di.lopez@example.com");
     log_in(&site, &provider, &site.browser(), lopez()).await;
     let second = di.get("/api/v1/members?q=lopez").await.json::<Value>()["items"][0]["id"].clone();
     let second = format!("/api/v1/members/{}", second.as_str().unwrap());
@@ -100,14 +100,14 @@ async fn an_account_moves_away_from_a_member_who_was_deactivated() {
     log_in(&site, &provider, &di, lopez()).await;
     let later = site.browser();
     log_in(&site, &provider, &later, lopez()).await;
-    assert_eq!(member_of(&later).await, member_of(&di).await);
+    assert_eq!(current_member_id(&later).await, current_member_id(&di).await);
     di.patch(&second).json(&json!({ "active": true })).await.assert_status_unprocessable_entity();
 }
 
 #[tokio::test]
-async fn someone_who_logs_in_to_two_members_at_once_counts_once_until_an_admin_decides() {
-    let (site, provider, di) = open_organization().await;
-    let lopez = || account("di", "di.lopez@example.com");
+async fn fresh_login_as_a_second_member_marks_a_duplicate_until_separated() {
+    let (site, provider, di) = joinable_organization().await;
+    let lopez = || as_account("di", "di.lopez@example.com");
     log_in(&site, &provider, &site.browser(), lopez()).await;
     let duplicates = async || di.get("/api/v1/duplicate-members").await.json::<Value>()["items"].take();
     // Without a fresh login, the provider's session can be a colleague's.
@@ -122,7 +122,7 @@ async fn someone_who_logs_in_to_two_members_at_once_counts_once_until_an_admin_d
     let second = duplicates().await[0].take();
     assert_eq!(
         (&second["email"], &second["duplicateOf"]["id"]),
-        (&json!("di.lopez@example.com"), &member_of(&di).await)
+        (&json!("di.lopez@example.com"), &current_member_id(&di).await)
     );
     di.post(&format!("/api/v1/members/{}/separation", second["id"].as_str().unwrap())).await.assert_status_ok();
     assert_eq!(duplicates().await, json!([]));

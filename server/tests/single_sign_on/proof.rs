@@ -4,7 +4,7 @@ use axum_test::TestServer;
 use chrono::TimeDelta;
 use serde_json::{Value, json};
 
-use super::{ask, log_in, site_with_okta};
+use super::{log_in, site_with_okta, start_authorization};
 use crate::site::{PASSWORD, sign_in};
 
 async fn can_add_a_factor(browser: &TestServer) -> bool {
@@ -12,7 +12,7 @@ async fn can_add_a_factor(browser: &TestServer) -> bool {
 }
 
 #[tokio::test]
-async fn only_an_auth_time_of_the_last_five_minutes_is_proof() {
+async fn only_an_auth_time_within_five_minutes_proves_presence() {
     let (site, provider) = site_with_okta(&[]).await;
     let now = site.system.now().timestamp();
     for (auth_time, is_proof) in
@@ -30,14 +30,14 @@ async fn only_an_auth_time_of_the_last_five_minutes_is_proof() {
 }
 
 #[tokio::test]
-async fn logging_in_again_asks_for_a_fresh_login_and_says_if_there_was_none() {
+async fn reauthentication_requests_a_fresh_login_and_reports_a_stale_one() {
     let (site, provider) = site_with_okta(&[]).await;
     let browser = site.browser();
-    let first = ask(&browser, "/login/with/okta").await;
+    let first = start_authorization(&browser, "/login/with/okta").await;
     assert_eq!((first.get("max_age"), first.get("prompt")), (None, None));
     log_in(&site, &provider, &browser, |_| ()).await;
 
-    let again = ask(&browser, "/login/with/okta").await;
+    let again = start_authorization(&browser, "/login/with/okta").await;
     assert_eq!((again["max_age"].as_str(), again["prompt"].as_str()), ("60", "login"));
     log_in(&site, &provider, &browser, |_| ()).await;
     browser.get("/account").await.assert_text_contains("Okta didn't confirm that you logged in just now.");
@@ -53,15 +53,18 @@ async fn after_a_refusal_the_provider_is_asked_for_another_account() {
     let private = |claims: &mut Value| (claims["sub"], claims["email"]) = (json!("di2"), json!("di@private.example"));
     log_in(&site, &provider, &browser, private).await;
     browser.get("/login").await.assert_text_contains("No organization here has di@private.example");
-    assert_eq!(ask(&browser, "/login/with/okta").await.get("prompt").map(String::as_str), Some("login"));
+    assert_eq!(
+        start_authorization(&browser, "/login/with/okta").await.get("prompt").map(String::as_str),
+        Some("login")
+    );
 }
 
 #[tokio::test]
-async fn starts_of_single_sign_on_do_not_use_up_the_limit_for_passwords() {
+async fn starting_sso_does_not_count_toward_the_password_rate_limit() {
     let (site, _provider) = site_with_okta(&[]).await;
     let browser = site.browser();
     for _ in 0..70 {
-        ask(&browser, "/login/with/okta").await;
+        start_authorization(&browser, "/login/with/okta").await;
     }
     sign_in(&browser, "di@example.com", PASSWORD).await.assert_status_success();
 }

@@ -19,13 +19,13 @@ use governance::wire::accounts::SetupBody;
 use governance::wire::directory::{AcceptBody, InvitationBody};
 use serde_json::json;
 use server::config::{Cli, Config};
-use server::mail::Mailing;
+use server::mail::Mailer;
 use server::router::router;
-use server::single_sign_on::SignOn;
+use server::single_sign_on::SignOnProviders;
 use server::state::AppState;
 use service::accounts::password::Hashing;
 use service::accounts::{invitations, login, setup};
-use service::clock::SetClock;
+use service::clock::ManualClock;
 use service::store::{Store, logins};
 use service::{Caller, System};
 use tempfile::TempDir;
@@ -37,7 +37,7 @@ pub const PASSWORD: &str = "correct horse";
 pub struct Site {
     pub state: AppState,
     pub system: System,
-    pub clock: SetClock,
+    pub clock: ManualClock,
     /// A temporary folder for the test's files.
     pub folder: TempDir,
     /// Declared last, because dropping it deletes the database.
@@ -51,25 +51,25 @@ pub fn config(flags: &[&str]) -> Config {
 
 /// Creates an empty installation with these flags.
 pub async fn site_with(flags: &[&str]) -> Site {
-    site_over(Database::create().await, flags).await
+    site_with_database(Database::create().await, flags).await
 }
 
 /// Creates an installation on an existing database.
-pub async fn site_over(database: Database, flags: &[&str]) -> Site {
+pub async fn site_with_database(database: Database, flags: &[&str]) -> Site {
     let mut config = config(flags);
     config.database_url.clone_from(&database.url);
     let store = Store::connect(&config.database_url).await.unwrap();
-    let clock = SetClock::at(governance::samples::noon());
+    let clock = ManualClock::at(governance::samples::noon());
     let system = System::new(store, Arc::new(clock.clone()), &config.public_url()).with_hashing(Hashing::for_tests());
     let mut system = system.with_egress(config.webhook_networks.clone());
-    if let Some(mailing) = Mailing::of(&config).unwrap() {
+    if let Some(mailing) = Mailer::from_config(&config).unwrap() {
         system = system.with_mail(&mailing.from.to_string());
     }
     if config.single_sign_on.disable_passwords {
         system = system.without_passwords();
     }
-    let sign_on = SignOn::of(&config).unwrap();
-    let system = sign_on.known_to(system);
+    let sign_on = SignOnProviders::from_config(&config).unwrap();
+    let system = sign_on.register_with(system);
     let folder = TempDir::new().unwrap();
     let state = AppState::new(config, system.clone()).with_sign_on(sign_on);
     Site { state, system, clock, folder, _database: database }
@@ -104,7 +104,7 @@ impl Site {
     pub async fn verify(&self, email: &str) {
         let tx = self.system.store.write().await.unwrap();
         let login = logins::by_email(&tx, email).await.unwrap().unwrap();
-        logins::verify(&tx, login.id, self.system.now()).await.unwrap();
+        logins::mark_verified(&tx, login.id, self.system.now()).await.unwrap();
         tx.commit().await.unwrap();
     }
 
@@ -125,7 +125,7 @@ impl Site {
     }
 
     /// Expires and deletes all sessions by advancing the clock 30 days. Returns how many were deleted.
-    pub async fn forget_sessions(&self) -> u64 {
+    pub async fn purge_sessions(&self) -> u64 {
         self.clock.advance(chrono::TimeDelta::days(30));
         service::accounts::sessions::delete_expired(&self.system).await.unwrap()
     }
@@ -136,7 +136,7 @@ pub async fn sign_in(browser: &TestServer, email: &str, password: &str) -> TestR
 }
 
 /// Returns the name of the organization that the browser is signed in to, if any.
-pub async fn organization(browser: &TestServer) -> Option<String> {
+pub async fn current_organization(browser: &TestServer) -> Option<String> {
     let answer = browser.get("/api/v1/session").await;
     if answer.status_code() == StatusCode::UNAUTHORIZED {
         return None;
@@ -146,8 +146,8 @@ pub async fn organization(browser: &TestServer) -> Option<String> {
 }
 
 /// Returns the response's `Set-Cookie` value for the session.
-pub fn session_cookie(answer: &TestResponse) -> Option<String> {
-    let cookies = answer.headers().get_all(header::SET_COOKIE).iter();
+pub fn session_cookie(response: &TestResponse) -> Option<String> {
+    let cookies = response.headers().get_all(header::SET_COOKIE).iter();
     cookies.filter_map(|cookie| cookie.to_str().ok()).find(|cookie| cookie.contains("countersign=")).map(str::to_owned)
 }
 

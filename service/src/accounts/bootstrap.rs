@@ -1,6 +1,6 @@
 //! Runs the initial setup from the configuration, without a browser.
 
-use super::founding::{enrol, found};
+use super::provisioning::{add_member, create_organization};
 use crate::accounts::{password, setup};
 use crate::store::logins::Login;
 use crate::store::{events, logins, organizations};
@@ -26,45 +26,45 @@ pub struct Bootstrap {
 /// Creates the organization, its owner and the token. Returns `false`, without validating anything, if an organization
 /// already exists.
 #[tracing::instrument(skip_all)]
-pub async fn bootstrap(system: &System, wanted: Bootstrap) -> Result<bool, Error> {
+pub async fn bootstrap(system: &System, config: Bootstrap) -> Result<bool, Error> {
     if !setup::needed(system).await? {
         return Ok(false);
     }
-    match create(system, wanted).await {
+    match create(system, config).await {
         // Another process that started at the same time won the race.
         Err(Error::Conflict(_)) if !setup::needed(system).await? => Ok(false),
         other => other,
     }
 }
 
-async fn create(system: &System, wanted: Bootstrap) -> Result<bool, Error> {
+async fn create(system: &System, config: Bootstrap) -> Result<bool, Error> {
     let mut errors = FieldErrors::default();
-    let organization = input::name(&mut errors, "organization", &wanted.organization);
-    let email = input::email(&mut errors, "email", &wanted.email);
-    let password = wanted.password.unwrap_or_default();
+    let organization = input::name(&mut errors, "organization", &config.organization);
+    let email = input::email(&mut errors, "email", &config.email);
+    let password = config.password.unwrap_or_default();
     if system.has_passwords() {
-        password::check(&mut errors, "password", &password, &email);
+        password::validate(&mut errors, "password", &password, &email);
     }
-    if wanted.token.as_ref().is_some_and(|token| !tokens::acceptable(token.expose_secret())) {
+    if config.token.as_ref().is_some_and(|token| !tokens::is_valid_secret(token.expose_secret())) {
         errors.add("token", t!(accounts.bootstrap_token_length));
     }
     errors.or(())?;
-    let password_hash = password::first(system, &password).await?;
+    let password_hash = password::initial_hash(system, &password).await?;
 
     let tx = system.store.write().await?;
-    if organizations::any(&tx).await? {
+    if organizations::has_any(&tx).await? {
         return Ok(false);
     }
-    let founded = found(&tx, system, &organization, Tz::UTC).await?;
+    let created = create_organization(&tx, system, &organization, Tz::UTC).await?;
     let name = email.split('@').next().unwrap_or_default().to_owned();
     let login = Login { id: system.new_id(), email, name, password_hash };
     logins::insert(&tx, &login, system.now()).await?;
-    let owner = enrol(&tx, system, founded.id, &login, &login.name, [founded.owner], []).await?;
+    let owner = add_member(&tx, system, created.id, &login, &login.name, [created.owner_role], []).await?;
     let subject = t!(subjects.organization, name = organization);
     let actor = Actor::member(owner);
-    events::tell_of(&tx, system, founded.id, actor, subject, Happening::OrganizationCreated).await?;
-    if let Some(token) = wanted.token {
-        tokens::bootstrap(&tx, system, founded.id, owner, token.expose_secret()).await?;
+    events::record_as(&tx, system, created.id, actor, subject, Happening::OrganizationCreated).await?;
+    if let Some(token) = config.token {
+        tokens::bootstrap(&tx, system, created.id, owner, token.expose_secret()).await?;
     }
     tx.commit().await?;
     Ok(true)

@@ -1,7 +1,7 @@
 //! Describes the browsers and programs that people log in with, and detects logins from new ones.
 
-use super::attempts::machine;
-use crate::store::account_mails::{self, About};
+use super::attempts::host_prefix;
+use crate::store::account_mails::{self, AccountMailKind};
 use crate::store::{known_browsers, logins};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
@@ -12,9 +12,9 @@ use std::net::IpAddr;
 
 /// Retention period for a browser after its last login. Users who haven't logged in since then keep their known
 /// browsers.
-pub const KNOWN: TimeDelta = TimeDelta::days(365);
+pub const KNOWN_BROWSER_TTL: TimeDelta = TimeDelta::days(365);
 
-const AGENT_MOST: usize = 300;
+const MAX_USER_AGENT_CHARS: usize = 300;
 
 /// A browser or other HTTP client, with its IP address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +27,7 @@ pub struct Browser {
 
 impl Browser {
     pub fn new(agent: &str, address: IpAddr) -> Self {
-        Self { agent: agent.chars().take(AGENT_MOST).collect(), address }
+        Self { agent: agent.chars().take(MAX_USER_AGENT_CHARS).collect(), address }
     }
 
     /// Returns whether the client keeps cookies between logins. Browsers do, and other programs don't.
@@ -36,15 +36,15 @@ impl Browser {
     }
 
     /// Returns a readable name, such as "Firefox on Linux".
-    pub fn in_words(&self) -> String {
-        let found = |names: &[(&str, &'static str)]| {
+    pub fn describe(&self) -> String {
+        let first_match = |names: &[(&str, &'static str)]| {
             names.iter().find(|(part, _)| self.agent.contains(part)).map(|(_, name)| *name)
         };
         // A program's user agent starts with its name, as in "curl/8.5.0".
         let program = || self.agent.split(['/', ' ']).next().filter(|_| !self.keeps_cookies()).unwrap_or_default();
-        let name = found(&BROWSERS).map_or_else(|| one_line(program(), 40), str::to_owned);
+        let name = first_match(&BROWSERS).map_or_else(|| one_line(program(), 40), str::to_owned);
         let name = if name.is_empty() { t!(accounts.unknown_browser).to_owned() } else { name };
-        match found(&SYSTEMS) {
+        match first_match(&OPERATING_SYSTEMS) {
             Some(system) => t!(accounts.browser_on_system, browser = name, system),
             None => name,
         }
@@ -66,7 +66,7 @@ const BROWSERS: [(&str, &str); 10] = [
 ];
 
 /// Maps user agent substrings to operating system names. The first match wins.
-const SYSTEMS: [(&str, &str); 7] = [
+const OPERATING_SYSTEMS: [(&str, &str); 7] = [
     ("iPhone", "iPhone"),
     ("iPad", "iPad"),
     ("Android", "Android"),
@@ -77,7 +77,7 @@ const SYSTEMS: [(&str, &str); 7] = [
 ];
 
 /// Generates the random cookie value that identifies a browser.
-pub fn new_mark() -> String {
+pub fn new_browser_id() -> String {
     secret::random()
 }
 
@@ -86,20 +86,25 @@ pub fn new_mark() -> String {
 ///
 /// `browser_id` comes from the browser's cookie. A program has none, so its user agent and IP address identify it.
 #[tracing::instrument(skip_all)]
-pub async fn note_login(system: &System, login: LoginId, browser: &Browser, mark: Option<&str>) -> Result<(), Error> {
+pub async fn record_login(
+    system: &System,
+    login: LoginId,
+    browser: &Browser,
+    browser_id: Option<&str>,
+) -> Result<(), Error> {
     // The prefixes keep a cookie value from impersonating a program.
-    let known_by = match mark {
-        Some(mark) => format!("cookie {mark}"),
-        None => format!("program {} from {}", browser.agent, machine(browser.address)),
+    let identifier = match browser_id {
+        Some(browser_id) => format!("cookie {browser_id}"),
+        None => format!("program {} from {}", browser.agent, host_prefix(browser.address)),
     };
-    let mark = secret::fingerprint(&known_by);
+    let browser_id = secret::fingerprint(&identifier);
     let now = system.now();
     let tx = system.store.write().await?;
-    let first = !known_browsers::any(&tx, login).await?;
-    if !known_browsers::note(&tx, login, &mark, now).await? && !first {
-        let account = logins::account(&tx, login).await?.ok_or(Error::Unauthenticated)?;
+    let is_first_browser = !known_browsers::has_any(&tx, login).await?;
+    if !known_browsers::record_login(&tx, login, &browser_id, now).await? && !is_first_browser {
+        let account = logins::load_account(&tx, login).await?.ok_or(Error::Unauthenticated)?;
         if account.mails_new_logins {
-            let about = About::NewLogin { browser: browser.in_words(), address: browser.address };
+            let about = AccountMailKind::NewLogin { browser: browser.describe(), address: browser.address };
             account_mails::enqueue(&tx, Some(login), &account.email, &about, now).await?;
         }
     }
@@ -108,11 +113,14 @@ pub async fn note_login(system: &System, login: LoginId, browser: &Browser, mark
 
 /// Sets whether the user gets an email about logins from new browsers.
 #[tracing::instrument(skip_all)]
-pub async fn mail_new_logins(system: &System, login: LoginId, wanted: bool) -> Result<(), Error> {
+pub async fn mail_new_logins(system: &System, login: LoginId, enabled: bool) -> Result<(), Error> {
     let tx = system.store.write().await?;
-    logins::set_mails_new_logins(&tx, login, wanted).await?;
+    logins::set_mails_new_logins(&tx, login, enabled).await?;
     tx.commit().await
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::accounts_browsers::*;
 
 #[cfg(test)]
 mod tests {
@@ -120,8 +128,8 @@ mod tests {
     use std::net::Ipv4Addr;
 
     #[test]
-    fn a_user_agent_is_told_in_words() {
-        for (agent, words) in [
+    fn user_agent_is_described_by_browser_and_operating_system() {
+        for (agent, expected) in [
             ("Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0", "Firefox on Linux"),
             (
                 "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 \
@@ -149,7 +157,7 @@ mod tests {
             ("Mozilla/5.0", "Unknown browser"),
             ("", "Unknown browser"),
         ] {
-            assert_eq!(Browser::new(agent, Ipv4Addr::LOCALHOST.into()).in_words(), words, "{agent}");
+            assert_eq!(Browser::new(agent, Ipv4Addr::LOCALHOST.into()).describe(), expected, "{agent}");
         }
     }
 }

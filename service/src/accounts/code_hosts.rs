@@ -10,28 +10,28 @@ use governance::wire::service_accounts::CodeHostNames;
 use governance::{CodeHost, FieldErrors, Roster};
 
 /// GitHub allows 39 characters, and GitLab 255.
-const LONGEST: usize = 255;
+const MAX_USERNAME_CHARS: usize = 255;
 
 /// Returns the caller's usernames. API tokens can't call this.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Error> {
-    caller.in_person(t!(errors.read_account))?;
+    caller.require_in_person(t!(errors.read_account))?;
     let roster = facts::roster(&system.store.read().await?, caller.organization).await?;
-    Ok(names(caller, &roster))
+    Ok(caller_usernames(caller, &roster))
 }
 
 /// Sets the caller's usernames, and removes any that are absent or empty. An inactive member's username can be taken
 /// over. API tokens can't call this.
 #[tracing::instrument(skip_all)]
 pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Result<CodeHostNames, Error> {
-    caller.in_person(t!(errors.change_account))?;
+    caller.require_in_person(t!(errors.change_account))?;
     let tx = system.store.write_as(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut errors = FieldErrors::default();
     let mut changes = Vec::new();
     for (host, text) in [(CodeHost::GitHub, &body.github), (CodeHost::GitLab, &body.gitlab)] {
         let name = text.as_deref().map(account_name).filter(|name| !name.is_empty());
-        let name = name.map(|name| lower(&required_line(&mut errors, host.word(), name, LONGEST)));
+        let name = name.map(|name| lower(&required_line(&mut errors, host.word(), name, MAX_USERNAME_CHARS)));
         if name.as_deref() == roster.name_at(host, caller.member) {
             continue;
         }
@@ -42,27 +42,27 @@ pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Resu
         changes.push((host, name, holder.map(|holder| holder.id)));
     }
     errors.or(())?;
-    let mut told = Vec::new();
+    let mut descriptions = Vec::new();
     for (host, name, former) in changes {
         if let Some(former) = former {
-            members::set_name_at(&tx, former, host, None).await?;
+            members::set_code_host_name(&tx, former, host, None).await?;
         }
-        members::set_name_at(&tx, caller.member, host, name.as_deref()).await?;
-        told.push(match name {
+        members::set_code_host_name(&tx, caller.member, host, name.as_deref()).await?;
+        descriptions.push(match name {
             Some(name) => t!(subjects.set_host_name, host = host.title(), name),
             None => t!(accounts.removed_host_name, host = host.title()),
         });
     }
-    if !told.is_empty() {
-        let happening = Happening::MemberChanged { change: told.join("; ") };
-        events::tell(&tx, system, caller, t!(subjects.member, name = caller.name), happening).await?;
+    if !descriptions.is_empty() {
+        let happening = Happening::MemberChanged { change: descriptions.join("; ") };
+        events::record(&tx, system, caller, t!(subjects.member, name = caller.name), happening).await?;
     }
     let roster = facts::roster(&tx, caller.organization).await?;
     tx.commit().await?;
-    Ok(names(caller, &roster))
+    Ok(caller_usernames(caller, &roster))
 }
 
-fn names(caller: &Caller, roster: &Roster) -> CodeHostNames {
+fn caller_usernames(caller: &Caller, roster: &Roster) -> CodeHostNames {
     let name = |host| roster.name_at(host, caller.member).map(str::to_owned);
     CodeHostNames { github: name(CodeHost::GitHub), gitlab: name(CodeHost::GitLab) }
 }

@@ -9,8 +9,8 @@ pub use crate::store::logins::Account;
 use super::factors::Proof;
 use super::password;
 use super::providers::duplicates;
-use crate::store::account_links::{self, Link, Purpose};
-use crate::store::account_mails::{self, About, AccountMail};
+use crate::store::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::account_mails::{self, AccountMail, AccountMailKind};
 use crate::store::logins::Login;
 use crate::store::{Tx, events, facts, logins, organizations};
 use crate::{Caller, Error, System, input, secret};
@@ -18,24 +18,25 @@ use chrono::TimeDelta;
 use governance::FieldErrors;
 use governance::event::{Actor, Happening};
 use governance::ids::{LoginId, MemberId};
-use messages::mail::AccountNews;
+use messages::mail::AccountEmail;
 use secrecy::SecretString;
 
-const LASTS: TimeDelta = TimeDelta::hours(1);
+const VERIFICATION_LINK_TTL: TimeDelta = TimeDelta::hours(1);
 
 /// Returns whether the user has proved that they receive mail at their address. Only then can another system identify
 /// them by that address.
 pub async fn is_verified(tx: &Tx, login: LoginId) -> Result<bool, Error> {
-    Ok(logins::account(tx, login).await?.is_some_and(|account| account.verified))
+    Ok(logins::load_account(tx, login).await?.is_some_and(|account| account.verified))
 }
 
 /// Returns whether a member of the caller's organization has a verified email address.
 #[tracing::instrument(skip_all)]
-pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) -> Result<bool, Error> {
+pub async fn is_member_verified(system: &System, caller: &Caller, member: MemberId) -> Result<bool, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let login = logins::of_member(&tx, member).await?;
-    if !logins::members(&tx, login.id).await?.iter().any(|(organization, ..)| *organization == caller.organization) {
+    let login = logins::for_member(&tx, member).await?;
+    if !logins::memberships(&tx, login.id).await?.iter().any(|(organization, ..)| *organization == caller.organization)
+    {
         return Err(Error::NotFound(t!(errors.member)));
     }
     is_verified(&tx, login.id).await
@@ -44,7 +45,7 @@ pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) 
 /// Loads a login's account. Fails with [`Error::Unauthenticated`] if the login no longer exists.
 #[tracing::instrument(skip_all)]
 pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> {
-    logins::account(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)
+    logins::load_account(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)
 }
 
 /// Emails a verification link to the login's current address, and returns that address.
@@ -79,12 +80,12 @@ pub async fn request_change(
         errors.add("email", t!(accounts.same_email));
     }
     errors.or(())?;
-    if password::works(system, &login) {
-        system.attempts().at(&login.email)?;
+    if password::is_usable(system, &login) {
+        system.login_attempts().count_for_account(&login.email)?;
         if !system.hashing().verify(password, Some(&login.password_hash)).await? {
             return Err(Error::field("password", t!(accounts.wrong_password)));
         }
-    } else if !proof.is_some_and(|proof| proof.counts(system.now())) {
+    } else if !proof.is_some_and(|proof| proof.is_recent(system.now())) {
         return Err(Error::Conflict(t!(accounts.confirm_first).to_owned()));
     }
     send_link(system, login.id, &email).await?;
@@ -95,37 +96,42 @@ async fn send_link(system: &System, login: LoginId, email: &str) -> Result<(), E
     if system.mail_from().is_none() {
         return Err(Error::Conflict(t!(accounts.no_mail_server).to_owned()));
     }
-    system.attempts().mail_to(email)?;
+    system.login_attempts().count_mail_to(email)?;
     let tx = system.store.write().await?;
-    account_mails::enqueue(&tx, Some(login), email, &About::VerifyAddress, system.now()).await?;
+    account_mails::enqueue(&tx, Some(login), email, &AccountMailKind::VerifyAddress, system.now()).await?;
     tx.commit().await
 }
 
 /// Builds the content of a verification email: a new link, or a notice that another login has the address.
-pub(super) async fn mailed_link(
+pub(super) async fn build_verification_mail(
     tx: &Tx,
     system: &System,
     mail: &AccountMail,
     login: LoginId,
-) -> Result<AccountNews, Error> {
+) -> Result<AccountEmail, Error> {
     if logins::by_email(tx, &mail.address).await?.is_some_and(|other| other.id != login) {
-        return Ok(AccountNews::AddressTaken);
+        return Ok(AccountEmail::AddressTaken);
     }
     let (secret, now) = (secret::random(), system.now());
-    let link = Link { login, email: Some(mail.address.clone()), made_by: None, expires_at: now + LASTS };
-    account_links::insert(tx, Purpose::Email, &link, &secret::fingerprint(&secret), now).await?;
-    Ok(AccountNews::VerifyAddress { url: format!("{}/account/email/{secret}", system.base_url()) })
+    let link = AccountLink {
+        login,
+        email: Some(mail.address.clone()),
+        created_by: None,
+        expires_at: now + VERIFICATION_LINK_TTL,
+    };
+    account_links::insert(tx, LinkPurpose::Email, &link, &secret::fingerprint(&secret), now).await?;
+    Ok(AccountEmail::VerifyAddress { url: format!("{}/account/email/{secret}", system.base_url()) })
 }
 
 /// Returns the address that a link verifies. Fails with [`Error::NotFound`] if the link is invalid, expired or belongs
 /// to another login.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
-    standing(&system.store.read().await?, system, login, secret).await
+    address_for_link(&system.store.read().await?, system, login, secret).await
 }
 
-async fn standing(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
-    let link = account_links::find(tx, Purpose::Email, &secret::fingerprint(secret), system.now()).await?;
+async fn address_for_link(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
+    let link = account_links::find(tx, LinkPurpose::Email, &secret::fingerprint(secret), system.now()).await?;
     link.filter(|link| link.login == login)
         .and_then(|link| link.email)
         .ok_or(Error::NotFound(t!(errors.verification_link)))
@@ -139,20 +145,20 @@ async fn standing(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Res
 pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let email = standing(&tx, system, login, secret).await?;
+    let email = address_for_link(&tx, system, login, secret).await?;
     let before = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
     if before.email == email {
-        logins::verify(&tx, login, now).await?;
+        logins::mark_verified(&tx, login, now).await?;
     } else {
         change(&tx, system, &before, &email).await?;
-        for (organization, member, _) in logins::members(&tx, login).await? {
+        for (organization, member, _) in logins::memberships(&tx, login).await? {
             let (roster, person) = (facts::roster(&tx, organization).await?, duplicates::identify_address(&email));
             if !duplicates::find_unmarked(&tx, organization, &roster, member, person).await?.is_empty() {
                 return Err(Error::Conflict(t!(accounts.email_of_other_member).to_owned()));
             }
         }
     }
-    account_links::delete_of(&tx, login).await?;
+    account_links::delete_for_login(&tx, login).await?;
     tx.commit().await?;
     Ok(email)
 }
@@ -163,16 +169,20 @@ pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str)
         return Err(Error::Conflict(t!(accounts.email_has_account).to_owned()));
     }
     let now = system.now();
-    let held = logins::members(tx, login.id).await?;
-    for (organization, ..) in &held {
+    let memberships = logins::memberships(tx, login.id).await?;
+    for (organization, ..) in &memberships {
         organizations::lock(tx, *organization).await?;
     }
     logins::change_email(tx, login.id, email, Some(now)).await?;
-    for (organization, member, name) in held {
+    for (organization, member, name) in memberships {
         let change = t!(subjects.changed_email, before = login.email, after = email);
         let happening = Happening::MemberChanged { change };
-        events::tell_of(tx, system, organization, Actor::member(member), t!(subjects.member, name), happening).await?;
+        events::record_as(tx, system, organization, Actor::member(member), t!(subjects.member, name), happening)
+            .await?;
     }
-    let about = About::AddressChanged { to: email.to_owned() };
+    let about = AccountMailKind::AddressChanged { to: email.to_owned() };
     account_mails::enqueue(tx, Some(login.id), &login.email, &about, now).await
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::accounts_email::*;

@@ -3,12 +3,12 @@
 //! An invitation depends on its sender until it's accepted. It stops working if the sender is deactivated or loses the
 //! permissions that it grants.
 
-use super::founding::enrol;
 use super::providers::{duplicates, scim};
+use super::provisioning::add_member;
 use super::{SignedIn, login, password};
 use crate::directory::grants;
-use crate::store::account_mails::{self, About};
-use crate::store::idempotency::{Idempotency, once, recall, remember};
+use crate::store::account_mails::{self, AccountMailKind};
+use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::invitations::Invitation;
 use crate::store::logins::Login;
 use crate::store::{Tx, events, facts, invitations, logins, organizations};
@@ -21,12 +21,12 @@ use governance::wire::Ref;
 use governance::wire::accounts::InvitationShown;
 use governance::wire::directory::{AcceptBody, InvitationBody, InvitationView, Invited};
 use governance::{FieldErrors, Permission};
-use messages::mail::AccountNews;
+use messages::mail::AccountEmail;
 use secrecy::SecretString;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-const LASTS: TimeDelta = TimeDelta::days(7);
+const INVITATION_TTL: TimeDelta = TimeDelta::days(7);
 
 /// Invites someone, and emails them a separate link if mail is configured. An invitation without org roles grants the
 /// built-in role `member`. A retry with the same idempotency key returns the same invitation with a new link, because
@@ -41,89 +41,89 @@ pub async fn create(
     key: Option<&Idempotency>,
 ) -> Result<Invited, Error> {
     let body = &body;
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let secret = secret::random();
         let (hash, now) = (secret::fingerprint(&secret), system.now());
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::MembersManage).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let invitation = invitations::lock(&tx, caller.organization, id.into(), now).await?;
-            invitations::renew(&tx, invitation.id, &hash).await?;
+            invitations::replace_secret(&tx, invitation.id, &hash).await?;
             let roster = facts::roster(&tx, caller.organization).await?;
             tx.commit().await?;
-            return Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) });
+            return Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) });
         }
         let id: InvitationId = system.new_id();
         // Store the key before looking up pending invitations, so that this call waits for an earlier one with the same
         // key.
-        remember(&tx, caller, key, id.0, now).await?;
+        record_created(&tx, caller, key, id.0, now).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
-        let waiting = invitations::waiting(&tx, caller.organization, now).await?;
-        let invitation = drafted(id, system, caller, body, &roster, &waiting)?;
+        let pending = invitations::list_pending(&tx, caller.organization, now).await?;
+        let invitation = build_invitation(id, system, caller, body, &roster, &pending)?;
         let person = duplicates::identify_address(&invitation.email);
         if let Some(member) = duplicates::find(&tx, caller.organization, &roster, person).await?.first() {
-            let says = if member.active {
+            let message = if member.active {
                 t!(accounts.invitee_has_other_address, name = member.name)
             } else {
                 t!(accounts.invitee_is_deactivated, name = member.name)
             };
-            return Err(Error::field("email", says));
+            return Err(Error::field("email", message));
         }
-        grants::check(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
+        grants::check_role_change(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
         invitations::insert(&tx, &invitation, &hash).await?;
-        let about = About::Invitation { organization: caller.organization, id };
+        let about = AccountMailKind::Invitation { organization: caller.organization, id };
         account_mails::enqueue(&tx, None, &invitation.email, &about, now).await?;
         let subject = t!(subjects.invitation, email = invitation.email);
-        events::tell(&tx, system, caller, subject, Happening::MemberInvited).await?;
+        events::record(&tx, system, caller, subject, Happening::MemberInvited).await?;
         tx.commit().await?;
-        Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) })
+        Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) })
     })
     .await
 }
 
 /// Builds the invitation email with a new link, or returns `None` if the invitation is no longer pending. Only the
 /// recipient sees this link, so joining through it verifies the email address.
-pub(super) async fn mailed_link(
+pub(super) async fn build_invitation_mail(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
     id: InvitationId,
-) -> Result<Option<AccountNews>, Error> {
+) -> Result<Option<AccountEmail>, Error> {
     let invitation = match invitations::lock(tx, organization, id, system.now()).await {
         Ok(invitation) => invitation,
         Err(Error::NotFound(_)) => return Ok(None),
         Err(error) => return Err(error),
     };
     let secret = secret::random();
-    invitations::set_mailed(tx, id, &secret::fingerprint(&secret)).await?;
+    invitations::set_mailed_secret(tx, id, &secret::fingerprint(&secret)).await?;
     let roster = facts::roster(tx, organization).await?;
     let by = invitation.invited_by.map(|by| roster.member_name(by).to_owned());
     let organization = organizations::reference(tx, organization).await?.name;
-    Ok(Some(AccountNews::Invitation { organization, by, url: url(system, &secret) }))
+    Ok(Some(AccountEmail::Invitation { organization, inviter: by, url: invitation_url(system, &secret) }))
 }
 
-fn drafted(
+fn build_invitation(
     id: InvitationId,
     system: &System,
     caller: &Caller,
     body: &InvitationBody,
     roster: &Roster,
-    waiting: &[Invitation],
+    pending: &[Invitation],
 ) -> Result<Invitation, Error> {
     let mut errors = FieldErrors::default();
     let email = input::email(&mut errors, "email", &body.email);
     if let Some(member) = roster.members().find(|member| member.email == email) {
-        let says = if member.active {
+        let message = if member.active {
             t!(accounts.invitee_is_member).to_owned()
         } else {
             t!(accounts.invitee_is_deactivated, name = member.name)
         };
-        errors.add("email", says);
-    } else if waiting.iter().any(|other| other.email == email) {
+        errors.add("email", message);
+    } else if pending.iter().any(|other| other.email == email) {
         errors.add("email", t!(accounts.already_invited));
     }
-    let mut roles = grants::roles(&mut errors, "orgRoles", &body.org_roles, roster);
-    let teams = grants::teams(&mut errors, "teams", &body.teams, roster);
+    let mut roles = grants::resolve_roles(&mut errors, "orgRoles", &body.org_roles, roster);
+    let teams = grants::resolve_teams(&mut errors, "teams", &body.teams, roster);
     if body.org_roles.is_empty() {
         roles.extend(roster.roles().find(|role| role.built_in && role.name == "member").map(|role| role.id));
     }
@@ -136,7 +136,7 @@ fn drafted(
         teams: teams.into_iter().collect(),
         invited_by: Some(caller.member),
         created_at: now,
-        expires_at: now + LASTS,
+        expires_at: now + INVITATION_TTL,
     };
     Ok(errors.or(invitation)?)
 }
@@ -147,8 +147,8 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let waiting = invitations::waiting(&tx, caller.organization, system.now()).await?;
-    Ok(waiting.iter().map(|invitation| view(invitation, &roster)).collect())
+    let waiting = invitations::list_pending(&tx, caller.organization, system.now()).await?;
+    Ok(waiting.iter().map(|invitation| to_view(invitation, &roster)).collect())
 }
 
 /// Revokes a pending invitation.
@@ -159,7 +159,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
     let invitation = invitations::lock(&tx, caller.organization, id, system.now()).await?;
     invitations::revoke(&tx, id, system.now()).await?;
     let subject = t!(subjects.invitation, email = invitation.email);
-    events::tell(&tx, system, caller, subject, Happening::InvitationRevoked).await?;
+    events::record(&tx, system, caller, subject, Happening::InvitationRevoked).await?;
     tx.commit().await
 }
 
@@ -168,13 +168,13 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Error> {
     let tx = system.store.read().await?;
-    let (invitation, _) = standing(&tx, system, secret, false).await?;
+    let (invitation, _) = find_valid_invitation(&tx, system, secret, false).await?;
     let login = logins::by_email(&tx, &invitation.email).await?;
     Ok(InvitationShown {
-        organization: organizations::show(&tx, invitation.organization).await?.name,
+        organization: organizations::load_view(&tx, invitation.organization).await?.name,
         email: invitation.email,
         has_login: login.is_some(),
-        needs_provider: login.map_or(!system.has_passwords(), |login| !password::works(system, &login)),
+        needs_provider: login.map_or(!system.has_passwords(), |login| !password::is_usable(system, &login)),
     })
 }
 
@@ -185,30 +185,30 @@ pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Erro
 /// now has the email address or passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn accept(system: &System, secret: &str, body: AcceptBody) -> Result<SignedIn, Error> {
-    let shown = show(system, secret).await?;
-    password::allowed(system)?;
+    let details = show(system, secret).await?;
+    password::require_enabled(system)?;
     let password = SecretString::from(body.password);
     let mut errors = FieldErrors::default();
-    let (login, name) = if shown.has_login {
-        let login = login::prove(system, &shown.email, &password).await?;
+    let (login, name) = if details.has_login {
+        let login = login::verify_credentials(system, &details.email, &password).await?;
         let name = Some(body.name.trim()).filter(|name| !name.is_empty()).unwrap_or(&login.name).to_owned();
         (login, input::name(&mut errors, "name", &name))
     } else {
         let name = input::name(&mut errors, "name", &body.name);
-        password::check(&mut errors, "password", &password, &shown.email);
+        password::validate(&mut errors, "password", &password, &details.email);
         errors = errors.or(FieldErrors::default())?;
         let password_hash = system.hashing().hash(&password).await?;
-        (Login { id: system.new_id(), email: shown.email, name: name.clone(), password_hash }, name)
+        (Login { id: system.new_id(), email: details.email, name: name.clone(), password_hash }, name)
     };
     errors.or(())?;
 
     let tx = system.store.write().await?;
-    let standing = standing(&tx, system, secret, true).await?;
-    if !shown.has_login {
+    let standing = find_valid_invitation(&tx, system, secret, true).await?;
+    if !details.has_login {
         logins::insert(&tx, &login, system.now()).await?;
     }
     if invitations::was_mailed(&tx, standing.0.id, &secret::fingerprint(secret)).await? {
-        logins::verify(&tx, login.id, system.now()).await?;
+        logins::mark_verified(&tx, login.id, system.now()).await?;
     }
     let organization = join(&tx, system, standing, &login, &name).await?;
     tx.commit().await?;
@@ -226,11 +226,11 @@ pub(super) async fn accept_with_provider(
     login: &Login,
     email: &str,
 ) -> Result<OrganizationId, Error> {
-    let standing = standing(tx, system, secret, true).await?;
+    let standing = find_valid_invitation(tx, system, secret, true).await?;
     let invited = &standing.0.email;
     if *invited != login.email && invited != email {
-        let says = t!(accounts.invitation_for_other, invited, email = login.email);
-        return Err(Error::Conflict(says));
+        let message = t!(accounts.invitation_for_other, invited, email = login.email);
+        return Err(Error::Conflict(message));
     }
     join(tx, system, standing, login, &login.name).await
 }
@@ -253,16 +253,21 @@ async fn join(
     // Roles and teams might have been deleted since the invitation was sent.
     let roles = invitation.roles.iter().copied().filter(|id| roster.role(*id).is_some());
     let teams = invitation.teams.iter().copied().filter(|id| roster.team(*id).is_some());
-    let member = enrol(tx, system, invitation.organization, login, name, roles, teams).await?;
-    scim::at_invitation(tx, invitation.organization, member, &invitation.email).await?;
+    let member = add_member(tx, system, invitation.organization, login, name, roles, teams).await?;
+    scim::link_invited_member(tx, invitation.organization, member, &invitation.email).await?;
     invitations::accept(tx, invitation.id, system.now()).await?;
     let (actor, subject) = (Actor::member(member), t!(subjects.member, name));
-    events::tell_of(tx, system, invitation.organization, actor, subject, Happening::MemberJoined).await?;
+    events::record_as(tx, system, invitation.organization, actor, subject, Happening::MemberJoined).await?;
     Ok(invitation.organization)
 }
 
 /// Finds the pending invitation with this secret, provided that its sender is still allowed to send it.
-async fn standing(tx: &Tx, system: &System, secret: &str, lock: bool) -> Result<(Invitation, Roster), Error> {
+async fn find_valid_invitation(
+    tx: &Tx,
+    system: &System,
+    secret: &str,
+    lock: bool,
+) -> Result<(Invitation, Roster), Error> {
     let hash = secret::fingerprint(secret);
     let mut invitation = invitations::by_hash(tx, &hash, system.now(), false).await?;
     if lock {
@@ -270,14 +275,15 @@ async fn standing(tx: &Tx, system: &System, secret: &str, lock: bool) -> Result<
         invitation = invitations::by_hash(tx, &hash, system.now(), true).await?;
     }
     let roster = facts::roster(tx, invitation.organization).await?;
-    let stands = invitation.invited_by.is_none_or(|by| {
-        roster.may(by, Permission::MembersManage) && grants::may_grant(&roster, by, &invitation.roles).is_ok()
+    let is_valid = invitation.invited_by.is_none_or(|by| {
+        roster.has_permission(by, Permission::MembersManage)
+            && grants::check_can_grant(&roster, by, &invitation.roles).is_ok()
     });
-    if stands { Ok((invitation, roster)) } else { Err(Error::NotFound(t!(errors.invitation))) }
+    if is_valid { Ok((invitation, roster)) } else { Err(Error::NotFound(t!(errors.invitation))) }
 }
 
 /// Invites the first owner of a new organization, without a sender, and returns the link.
-pub(super) async fn of_first_owner(
+pub(super) async fn invite_first_owner(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
@@ -293,17 +299,17 @@ pub(super) async fn of_first_owner(
         teams: Vec::new(),
         invited_by: None,
         created_at: now,
-        expires_at: now + LASTS,
+        expires_at: now + INVITATION_TTL,
     };
     invitations::insert(tx, &invitation, &secret::fingerprint(&secret)).await?;
-    Ok(url(system, &secret))
+    Ok(invitation_url(system, &secret))
 }
 
-fn url(system: &System, secret: &str) -> String {
+fn invitation_url(system: &System, secret: &str) -> String {
     format!("{}/invitations/{secret}", system.base_url())
 }
 
-fn view(invitation: &Invitation, roster: &Roster) -> InvitationView {
+fn to_view(invitation: &Invitation, roster: &Roster) -> InvitationView {
     let by = invitation.invited_by;
     InvitationView {
         id: invitation.id.0,

@@ -1,7 +1,7 @@
 //! Password login, password changes, and choosing the current organization.
 
 use super::{SignedIn, password};
-use crate::store::account_mails::{self, About};
+use crate::store::account_mails::{self, AccountMailKind};
 use crate::store::{account_links, factors, logins, members, sessions};
 use crate::{Caller, Error, System, input};
 use governance::ids::{LoginId, OrganizationId};
@@ -18,12 +18,12 @@ use std::net::IpAddr;
 #[tracing::instrument(skip_all)]
 pub async fn login(system: &System, email: &str, password: &SecretString, address: IpAddr) -> Result<SignedIn, Error> {
     let email = email.trim().to_lowercase();
-    system.attempts().from(address)?;
+    system.login_attempts().count_from_address(address)?;
     if !input::is_email(&email) {
         system.hashing().verify(password, None).await?;
         return Err(Error::BadCredentials);
     }
-    let login = prove(system, &email, password).await?;
+    let login = verify_credentials(system, &email, password).await?;
     let memberships = memberships(system, login.id).await?;
     let first = memberships.first().ok_or(Error::BadCredentials)?;
     Ok(SignedIn { login: login.id, organization: first.organization.id })
@@ -32,13 +32,17 @@ pub async fn login(system: &System, email: &str, password: &SecretString, addres
 /// Returns the login with this email address, if the password is correct. Counts toward the account's rate limit.
 ///
 /// Fails with [`Error::BadCredentials`] otherwise, or with [`Error::Conflict`] if passwords are turned off.
-pub(super) async fn prove(system: &System, email: &str, password: &SecretString) -> Result<logins::Login, Error> {
-    password::allowed(system)?;
-    system.attempts().at(email)?;
+pub(super) async fn verify_credentials(
+    system: &System,
+    email: &str,
+    password: &SecretString,
+) -> Result<logins::Login, Error> {
+    password::require_enabled(system)?;
+    system.login_attempts().count_for_account(email)?;
     let login = logins::by_email(&system.store.read().await?, email).await?;
     let hash = login.as_ref().map(|login| login.password_hash.as_str());
-    let right = system.hashing().verify(password, hash).await?;
-    login.filter(|_| right).ok_or(Error::BadCredentials)
+    let is_correct = system.hashing().verify(password, hash).await?;
+    login.filter(|_| is_correct).ok_or(Error::BadCredentials)
 }
 
 /// Checks the password of a logged-in user. Fails with [`Refusal::StepUpRequired`] if they have a second factor, which
@@ -47,11 +51,11 @@ pub(super) async fn prove(system: &System, email: &str, password: &SecretString)
 pub async fn confirm_password(system: &System, login: LoginId, password: &SecretString) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let login = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
-    if factors::any(&tx, login.id).await? {
+    if factors::has_any(&tx, login.id).await? {
         return Err(Refusal::StepUpRequired.into());
     }
     drop(tx);
-    match prove(system, &login.email, password).await {
+    match verify_credentials(system, &login.email, password).await {
         Err(Error::BadCredentials) => Err(Error::field("password", t!(accounts.wrong_password))),
         proved => proved.map(drop),
     }
@@ -66,12 +70,12 @@ pub async fn change_password(
     new: &SecretString,
     keep: Option<&str>,
 ) -> Result<(), Error> {
-    password::allowed(system)?;
+    password::require_enabled(system)?;
     let login = logins::find(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)?;
     let mut errors = FieldErrors::default();
-    password::check(&mut errors, "new", new, &login.email);
+    password::validate(&mut errors, "new", new, &login.email);
     errors.or(())?;
-    system.attempts().at(&login.email)?;
+    system.login_attempts().count_for_account(&login.email)?;
     if !system.hashing().verify(old, Some(&login.password_hash)).await? {
         return Err(Error::field("old", t!(accounts.wrong_password)));
     }
@@ -81,16 +85,16 @@ pub async fn change_password(
     if !logins::set_password(&tx, &login, &hash).await? {
         return Err(Error::Conflict(t!(accounts.password_just_changed).to_owned()));
     }
-    sessions::delete_of(&tx, login.id, keep).await?;
-    account_links::delete_of(&tx, login.id).await?;
-    account_mails::enqueue(&tx, Some(login.id), &login.email, &About::PasswordChanged, system.now()).await?;
+    sessions::delete_all_for_login(&tx, login.id, keep).await?;
+    account_links::delete_for_login(&tx, login.id).await?;
+    account_mails::enqueue(&tx, Some(login.id), &login.email, &AccountMailKind::PasswordChanged, system.now()).await?;
     tx.commit().await
 }
 
 /// Returns the login's active memberships, sorted by organization name.
 #[tracing::instrument(skip_all)]
 pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
-    members::memberships(&system.store.read_single().await?, login).await
+    members::memberships(&system.store.read_autocommit().await?, login).await
 }
 
 /// Builds the [`Caller`] for a login in `organization`. Falls back to the first organization by name if the login isn't
@@ -104,12 +108,12 @@ pub async fn caller(system: &System, login: LoginId, organization: Option<Organi
 
 /// Builds the [`Caller`] like [`caller`], from memberships that are already loaded.
 pub fn caller_among(memberships: &[Membership], organization: Option<OrganizationId>) -> Result<Caller, Error> {
-    let chosen = memberships.iter().find(|held| Some(held.organization.id) == organization);
-    let held = chosen.or(memberships.first()).ok_or(Error::Unauthenticated)?;
+    let chosen = memberships.iter().find(|membership| Some(membership.organization.id) == organization);
+    let membership = chosen.or(memberships.first()).ok_or(Error::Unauthenticated)?;
     Ok(Caller {
-        organization: held.organization.id,
-        member: held.member,
-        name: held.name.clone(),
+        organization: membership.organization.id,
+        member: membership.member,
+        name: membership.name.clone(),
         token: None,
         on_page: true,
         confirmed: None,

@@ -1,6 +1,6 @@
 //! Creates additional organizations, for the server administrator's command line.
 
-use super::founding::{Founded, enrol, found};
+use super::provisioning::{CreatedOrganization, add_member, create_organization};
 use super::{invitations, is_verified};
 use crate::store::{events, logins};
 use crate::{Error, System, input};
@@ -19,21 +19,21 @@ pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<St
     errors.or(())?;
 
     let tx = system.store.write().await?;
-    let Founded { id, owner } = found(&tx, system, &name, Tz::UTC).await?;
-    let known = logins::by_email(&tx, &email).await?;
+    let CreatedOrganization { id, owner_role: owner } = create_organization(&tx, system, &name, Tz::UTC).await?;
+    let existing = logins::by_email(&tx, &email).await?;
     // An unverified login can belong to someone else, who joined another organization with this address.
-    let verified = match &known {
+    let verified = match &existing {
         Some(login) => is_verified(&tx, login.id).await?,
         None => false,
     };
-    let (actor, sentence) = if let Some(login) = known.filter(|_| verified) {
-        let member = enrol(&tx, system, id, &login, &login.name, [owner], []).await?;
+    let (actor, sentence) = if let Some(login) = existing.filter(|_| verified) {
+        let member = add_member(&tx, system, id, &login, &login.name, [owner], []).await?;
         (Actor::member(member), t!(accounts.organization_created, name, email))
     } else {
-        let url = invitations::of_first_owner(&tx, system, id, &email, owner).await?;
+        let url = invitations::invite_first_owner(&tx, system, id, &email, owner).await?;
         (Actor::System, t!(accounts.organization_created_with_link, name, url))
     };
-    events::tell_of(&tx, system, id, actor, t!(subjects.organization, name), Happening::OrganizationCreated).await?;
+    events::record_as(&tx, system, id, actor, t!(subjects.organization, name), Happening::OrganizationCreated).await?;
     tx.commit().await?;
     Ok(sentence)
 }

@@ -16,24 +16,24 @@ use tokio::sync::Semaphore;
 pub struct Hashing {
     params: Params,
     /// Limits concurrent hashes, which could otherwise exhaust memory.
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 impl Default for Hashing {
     /// Uses argon2id with 19 MiB, two passes and one lane (the OWASP minimum).
     fn default() -> Self {
-        Self::with(Params::DEFAULT)
+        Self::with_params(Params::DEFAULT)
     }
 }
 
 impl Hashing {
     /// Uses the cheapest parameters that argon2 allows. Not secure.
     pub fn for_tests() -> Self {
-        Self::with(Params::new(Params::MIN_M_COST, Params::MIN_T_COST, 1, None).unwrap_or(Params::DEFAULT))
+        Self::with_params(Params::new(Params::MIN_M_COST, Params::MIN_T_COST, 1, None).unwrap_or(Params::DEFAULT))
     }
 
-    fn with(params: Params) -> Self {
-        Self { params, turns: Arc::new(Semaphore::new(4)) }
+    fn with_params(params: Params) -> Self {
+        Self { params, permits: Arc::new(Semaphore::new(4)) }
     }
 
     fn argon2(&self) -> Argon2<'static> {
@@ -43,7 +43,7 @@ impl Hashing {
     /// Hashes a password with a new salt, and returns a PHC string.
     pub(crate) async fn hash(&self, password: &SecretString) -> Result<String, Error> {
         let (argon2, password) = (self.argon2(), password.clone());
-        self.work(move || {
+        self.run_with_permit(move || {
             let hash: PasswordHash = argon2.hash_password(password.expose_secret().as_bytes()).or_internal()?;
             Ok(hash.to_string())
         })
@@ -58,21 +58,21 @@ impl Hashing {
             return Ok(false);
         };
         let (argon2, password) = (self.argon2(), password.clone());
-        self.work(move || {
+        self.run_with_permit(move || {
             let hash = PasswordHash::new(&hash).or_internal()?;
             Ok(argon2.verify_password(password.expose_secret().as_bytes(), &hash).is_ok())
         })
         .await
     }
 
-    async fn work<T: Send + 'static>(
+    async fn run_with_permit<T: Send + 'static>(
         &self,
         job: impl FnOnce() -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        let turn = self.turns.clone().acquire_owned().await.or_internal()?;
+        let permit = self.permits.clone().acquire_owned().await.or_internal()?;
         // The job owns the permit, because it keeps running and using memory even if the caller is cancelled.
         let job = move || {
-            let _turn = turn;
+            let _permit = permit;
             job()
         };
         blocking(job).await?
@@ -80,7 +80,7 @@ impl Hashing {
 }
 
 /// Fails with [`Error::Conflict`] if password login is turned off.
-pub(super) fn allowed(system: &System) -> Result<(), Error> {
+pub(super) fn require_enabled(system: &System) -> Result<(), Error> {
     if system.has_passwords() {
         return Ok(());
     }
@@ -88,17 +88,17 @@ pub(super) fn allowed(system: &System) -> Result<(), Error> {
 }
 
 /// Returns whether password login is turned on and the login has a password.
-pub(super) fn works(system: &System, login: &Login) -> bool {
+pub(super) fn is_usable(system: &System, login: &Login) -> bool {
     system.has_passwords() && login.has_password()
 }
 
 /// Hashes the password of a new login. If passwords are turned off, ignores the password and returns an empty hash.
-pub(super) async fn first(system: &System, password: &SecretString) -> Result<String, Error> {
+pub(super) async fn initial_hash(system: &System, password: &SecretString) -> Result<String, Error> {
     if system.has_passwords() { system.hashing().hash(password).await } else { Ok(String::new()) }
 }
 
 /// Validates a new password: at least 8 characters, at most 1000 bytes, and not the email address.
-pub(super) fn check(errors: &mut FieldErrors, field: &str, password: &SecretString, email: &str) {
+pub(super) fn validate(errors: &mut FieldErrors, field: &str, password: &SecretString, email: &str) {
     let password = password.expose_secret();
     if password.is_empty() {
         errors.add(field, t!(errors.required));
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_password_is_kept_as_argon2id_with_19_mib_and_two_passes() {
+    async fn password_is_hashed_with_argon2id_19_mib_and_two_passes() {
         let (password, hashing) = (SecretString::from("correct horse".to_owned()), Hashing::default());
         let hash = hashing.hash(&password).await.unwrap();
         assert!(hash.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{hash}");
@@ -128,14 +128,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn work_that_nobody_waits_for_any_more_keeps_its_turn_until_it_is_done() {
+    async fn cancelled_job_holds_its_permit_until_it_finishes() {
         let hashing = Hashing::for_tests();
         let (started, start) = std::sync::mpsc::channel();
         let (finish, finished) = std::sync::mpsc::channel::<()>();
         let working = hashing.clone();
         let task = tokio::spawn(async move {
             working
-                .work(move || {
+                .run_with_permit(move || {
                     started.send(()).or_internal()?;
                     finished.recv().or_internal()
                 })
@@ -144,9 +144,9 @@ mod tests {
         tokio::task::spawn_blocking(move || start.recv().unwrap()).await.unwrap();
         task.abort();
         assert!(task.await.unwrap_err().is_cancelled());
-        assert_eq!(hashing.turns.available_permits(), 3);
+        assert_eq!(hashing.permits.available_permits(), 3);
         finish.send(()).unwrap();
-        let all = hashing.turns.acquire_many(4);
+        let all = hashing.permits.acquire_many(4);
         drop(tokio::time::timeout(std::time::Duration::from_secs(5), all).await.unwrap().unwrap());
     }
 }

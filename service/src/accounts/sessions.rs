@@ -1,6 +1,6 @@
 //! Stores browser session records. The web layer handles cookies and lifetimes.
 
-use super::browsers::KNOWN;
+use super::browsers::KNOWN_BROWSER_TTL;
 use crate::store::{account_links, known_browsers, sessions};
 use crate::{Error, System};
 use governance::ids::LoginId;
@@ -19,7 +19,7 @@ pub async fn create(system: &System, record: &Record) -> Result<bool, Error> {
 /// Loads a session, unless it has expired.
 #[tracing::instrument(skip_all)]
 pub async fn load(system: &System, id: &str) -> Result<Option<Record>, Error> {
-    sessions::find(&system.store.read_single().await?, id, system.now()).await
+    sessions::find(&system.store.read_autocommit().await?, id, system.now()).await
 }
 
 /// Updates a session, keeping its creation time. A session that has ended in the meantime isn't restored.
@@ -44,7 +44,7 @@ pub async fn delete_expired(system: &System) -> Result<u64, Error> {
     let tx = system.store.write().await?;
     let count = sessions::delete_expired(&tx, now).await?;
     account_links::delete_expired(&tx, now).await?;
-    known_browsers::forget(&tx, now - KNOWN).await?;
+    known_browsers::purge(&tx, now - KNOWN_BROWSER_TTL).await?;
     tx.commit().await?;
     Ok(count)
 }
@@ -53,7 +53,7 @@ pub async fn delete_expired(system: &System) -> Result<u64, Error> {
 #[tracing::instrument(skip_all)]
 pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&str>) -> Result<(), Error> {
     let tx = system.store.write().await?;
-    sessions::delete_of(&tx, login, except).await?;
+    sessions::delete_all_for_login(&tx, login, except).await?;
     tx.commit().await
 }
 
@@ -62,7 +62,7 @@ pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&st
 #[tracing::instrument(skip_all)]
 pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error> {
     let tx = system.store.write().await?;
-    if !sessions::delete_one_of(&tx, login, key).await? {
+    if !sessions::delete_by_key(&tx, login, key).await? {
         return Err(Error::NotFound(t!(errors.session)));
     }
     tx.commit().await
@@ -71,5 +71,5 @@ pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error
 /// Lists a login's active sessions, newest first.
 #[tracing::instrument(skip_all)]
 pub async fn list_of_login(system: &System, login: LoginId) -> Result<Vec<Record>, Error> {
-    sessions::of_login(&system.store.read().await?, login, system.now()).await
+    sessions::for_login(&system.store.read().await?, login, system.now()).await
 }

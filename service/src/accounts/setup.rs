@@ -1,7 +1,7 @@
 //! Creates the first organization and its owner, through a one-time link that the server prints.
 
 use super::SignedIn;
-use super::founding::{enrol, found};
+use super::provisioning::{add_member, create_organization};
 use crate::accounts::password;
 use crate::store::logins::Login;
 use crate::store::{events, logins, organizations, setup_links};
@@ -12,12 +12,12 @@ use governance::event::{Actor, Happening};
 use governance::wire::accounts::SetupBody;
 use secrecy::SecretString;
 
-const LASTS: TimeDelta = TimeDelta::minutes(30);
+const SETUP_LINK_TTL: TimeDelta = TimeDelta::minutes(30);
 
 /// Returns whether setup is still needed, because no organization exists.
 #[tracing::instrument(skip_all)]
 pub async fn needed(system: &System) -> Result<bool, Error> {
-    Ok(!organizations::any(&system.store.read().await?).await?)
+    Ok(!organizations::has_any(&system.store.read().await?).await?)
 }
 
 /// Creates a setup link, replacing all older ones. Fails with [`Error::Conflict`] if an organization already exists.
@@ -26,10 +26,10 @@ pub async fn link(system: &System) -> Result<String, Error> {
     let secret = secret::random();
     let now = system.now();
     let tx = system.store.write().await?;
-    if organizations::any(&tx).await? {
+    if organizations::has_any(&tx).await? {
         return Err(Error::Conflict(t!(accounts.already_set_up).to_owned()));
     }
-    setup_links::replace(&tx, &secret::fingerprint(&secret), now, now + LASTS).await?;
+    setup_links::replace(&tx, &secret::fingerprint(&secret), now, now + SETUP_LINK_TTL).await?;
     tx.commit().await?;
     Ok(format!("{}/setup/{secret}", system.base_url()))
 }
@@ -38,8 +38,8 @@ pub async fn link(system: &System) -> Result<String, Error> {
 #[tracing::instrument(skip_all)]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
-    let open = setup_links::is_open(&tx, &secret::fingerprint(secret), system.now()).await?;
-    if open && !organizations::any(&tx).await? { Ok(()) } else { Err(gone()) }
+    let open = setup_links::is_usable(&tx, &secret::fingerprint(secret), system.now()).await?;
+    if open && !organizations::has_any(&tx).await? { Ok(()) } else { Err(link_not_found()) }
 }
 
 /// Creates the organization, its built-in roles and its owner, and consumes the setup link.
@@ -52,26 +52,28 @@ pub async fn complete(system: &System, secret: &str, body: SetupBody) -> Result<
     let email = input::email(&mut errors, "email", &body.email);
     let password = SecretString::from(body.password);
     if system.has_passwords() {
-        password::check(&mut errors, "password", &password, &email);
+        password::validate(&mut errors, "password", &password, &email);
     }
     let zone = input::zone(&mut errors, "timezone", body.timezone.as_deref().unwrap_or_default());
     errors.or(())?;
-    let password_hash = password::first(system, &password).await?;
+    let password_hash = password::initial_hash(system, &password).await?;
 
     let tx = system.store.write().await?;
-    if !setup_links::take(&tx, &secret::fingerprint(secret), system.now()).await? || organizations::any(&tx).await? {
-        return Err(gone());
+    if !setup_links::consume(&tx, &secret::fingerprint(secret), system.now()).await?
+        || organizations::has_any(&tx).await?
+    {
+        return Err(link_not_found());
     }
-    let founded = found(&tx, system, &organization, zone).await?;
+    let created = create_organization(&tx, system, &organization, zone).await?;
     let login = Login { id: system.new_id(), email, name, password_hash };
     logins::insert(&tx, &login, system.now()).await?;
-    let owner = enrol(&tx, system, founded.id, &login, &login.name, [founded.owner], []).await?;
+    let owner = add_member(&tx, system, created.id, &login, &login.name, [created.owner_role], []).await?;
     let subject = t!(subjects.organization, name = organization);
-    events::tell_of(&tx, system, founded.id, Actor::member(owner), subject, Happening::OrganizationCreated).await?;
+    events::record_as(&tx, system, created.id, Actor::member(owner), subject, Happening::OrganizationCreated).await?;
     tx.commit().await?;
-    Ok(SignedIn { login: login.id, organization: founded.id })
+    Ok(SignedIn { login: login.id, organization: created.id })
 }
 
-fn gone() -> Error {
+fn link_not_found() -> Error {
     Error::NotFound(t!(errors.setup_link))
 }

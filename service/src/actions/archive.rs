@@ -1,6 +1,6 @@
 //! Archives and restores custom actions.
 
-use super::{named, show};
+use super::{action_for_key, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change;
 use crate::{Caller, Error, System};
@@ -13,7 +13,7 @@ use governance::wire::actions::ActionView;
 /// Fails with [`Error::Conflict`] if a policy names the action, or the action is built in.
 #[tracing::instrument(skip_all)]
 pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
-    let action = named(key);
+    let action = action_for_key(key);
     change(system, caller, ChangeReason::default(), None, |_| Ok(Change::ArchiveAction { action }.into())).await?;
     show(system, caller, action).await
 }
@@ -21,7 +21,7 @@ pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result
 /// Restores an archived action. Needs `policies.manage`. Fails with [`Error::Conflict`] for a built-in action.
 #[tracing::instrument(skip_all)]
 pub async fn restore(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
-    let action = named(key);
+    let action = action_for_key(key);
     change(system, caller, ChangeReason::default(), None, |_| Ok(Change::RestoreAction { action }.into())).await?;
     show(system, caller, action).await
 }

@@ -1,7 +1,7 @@
 //! Updates the definition of a custom action.
 
-use super::schema::with_faults;
-use super::{named, schema_faults, show};
+use super::schema::with_schema_errors;
+use super::{action_for_key, schema_errors, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change as make;
 use crate::{Caller, Error, System};
@@ -17,17 +17,17 @@ use governance::wire::actions::ActionView;
 /// the action's existing schema, or if the action is built in.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &ActionBody) -> Result<ActionView, Error> {
-    let action = named(key);
-    let faults = schema_faults(system, body).await?;
+    let action = action_for_key(key);
+    let faults = schema_errors(system, body).await?;
     make(system, caller, ChangeReason::default(), None, |facts| {
-        let before = facts.directory.actions().own(action).ok_or_else(|| match action {
+        let before = facts.directory.actions().custom_for(action).ok_or_else(|| match action {
             Action::Custom(_) => Error::NotFound(t!(errors.action)),
             built_in => Error::Conflict(t!(actions.built_in, action = built_in)),
         })?;
         if !body.key.trim().is_empty() && !body.key.trim().eq_ignore_ascii_case(key.as_str()) {
             return Err(Error::field("key", t!(actions.key_fixed, key)));
         }
-        let after = with_faults(ActionBody { key: key.to_string(), ..body.clone() }.check(), faults)?;
+        let after = with_schema_errors(ActionBody { key: key.to_string(), ..body.clone() }.check(), faults)?;
         if before.payload_schema.is_some() && body.payload_schema.is_none() {
             return Err(Error::Conflict(t!(actions.schema_left_out).to_owned()));
         }

@@ -1,7 +1,7 @@
 //! Creates custom actions.
 
-use super::schema::with_faults;
-use super::{schema_faults, show};
+use super::schema::with_schema_errors;
+use super::{schema_errors, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change;
 use crate::{Caller, Error, System};
@@ -13,10 +13,10 @@ use governance::wire::actions::ActionView;
 /// immediately. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, caller: &Caller, body: &ActionBody) -> Result<ActionView, Error> {
-    let action = with_faults(body.check(), schema_faults(system, body).await?)?;
+    let action = with_schema_errors(body.check(), schema_errors(system, body).await?)?;
     let key = action.definition.action;
     change(system, caller, ChangeReason::default(), None, |facts| {
-        let same = facts.directory.actions().own(key) == Some(&action);
+        let same = facts.directory.actions().custom_for(key) == Some(&action);
         Ok(if same { ChangeSet::default() } else { Change::CreateAction { action }.into() })
     })
     .await?;

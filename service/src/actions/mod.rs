@@ -10,7 +10,7 @@ pub(crate) mod schema;
 pub use archive::{archive, restore};
 pub use change::change;
 pub use create::create;
-pub use protection::{protected, protecting};
+pub use protection::{policy_counts, protecting_policies};
 
 use crate::store::facts;
 use crate::{Caller, Error, System};
@@ -21,9 +21,9 @@ use governance::wire::directory::TokenScope;
 
 /// Returns all actions of the caller's organization. Every member can see them.
 #[tracing::instrument(skip_all)]
-pub async fn known(system: &System, caller: &Caller) -> Result<Actions, Error> {
+pub async fn list(system: &System, caller: &Caller) -> Result<Actions, Error> {
     // A token that can change actions can also read them.
-    caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
+    caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     Ok(facts::directory(&tx, caller.organization).await?.actions().clone())
@@ -32,14 +32,17 @@ pub async fn known(system: &System, caller: &Caller) -> Result<Actions, Error> {
 /// Returns the details of one action.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, action: Action) -> Result<ActionView, Error> {
-    ActionView::of(action, &known(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))
+    ActionView::for_action(action, &list(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))
 }
 
 /// Returns the built-in action with this key, or else the custom action.
-fn named(key: CustomKey) -> Action {
+fn action_for_key(key: CustomKey) -> Action {
     key.as_str().parse().unwrap_or(Action::Custom(key))
 }
 
-async fn schema_faults(system: &System, body: &ActionBody) -> Result<FieldErrors, Error> {
+async fn schema_errors(system: &System, body: &ActionBody) -> Result<FieldErrors, Error> {
     system.schemas().check_schema("payloadSchema", body).await
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::actions::*;

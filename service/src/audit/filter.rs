@@ -1,7 +1,7 @@
 //! The audit log filter, as written in URLs and API calls, and its resolution to database criteria.
 
 use crate::Error;
-use crate::store::log::Criteria;
+use crate::store::log::EventCriteria;
 use crate::store::{Tx, facts, requests};
 use governance::Timestamp;
 use governance::event::EventKind;
@@ -12,7 +12,7 @@ use governance::resources::{Directory, Target};
 /// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. Deleted
 /// resources can still be found by id.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct AuditFilter {
     /// A member by id, email address or name, or a service account by id or name.
     pub actor: Option<String>,
     /// Matches events of any of these kinds.
@@ -38,13 +38,13 @@ pub struct Filter {
 }
 
 /// An organization's members and resources, for resolving names in filters and exports.
-pub(super) struct Scene {
+pub(super) struct AuditContext {
     pub organization: OrganizationId,
     pub roster: Roster,
     pub directory: Directory,
 }
 
-impl Scene {
+impl AuditContext {
     pub(super) async fn load(tx: &Tx, organization: OrganizationId) -> Result<Self, Error> {
         let roster = facts::roster(tx, organization).await?;
         Ok(Self { organization, roster, directory: facts::directory(tx, organization).await? })
@@ -52,69 +52,74 @@ impl Scene {
 }
 
 /// Limit on the search text, roughly the length that fits in a URL.
-const TEXT_MOST: usize = 1_000;
+const MAX_SEARCH_TEXT_CHARS: usize = 1_000;
 
-impl Filter {
+impl AuditFilter {
     /// Resolves the filter to database criteria. Returns `None` if it names something that doesn't exist.
-    pub(super) async fn criteria(&self, tx: &Tx, scene: &Scene) -> Result<Option<Criteria>, Error> {
-        let request = match given(self.request.as_deref()) {
-            Some(text) => match request(tx, scene.organization, text).await? {
+    pub(super) async fn criteria(&self, tx: &Tx, context: &AuditContext) -> Result<Option<EventCriteria>, Error> {
+        let request = match non_blank(self.request.as_deref()) {
+            Some(text) => match resolve_request(tx, context.organization, text).await? {
                 Some(id) => Some(id),
                 None => return Ok(None),
             },
             None => None,
         };
-        Ok(self.named(scene, request))
+        Ok(self.resolve_names(context, request))
     }
 
-    fn named(&self, scene: &Scene, request: Option<RequestId>) -> Option<Criteria> {
+    fn resolve_names(&self, context: &AuditContext, request: Option<RequestId>) -> Option<EventCriteria> {
         let mut kinds = self.kinds.clone();
         kinds.sort_unstable();
         kinds.dedup();
-        let actor = found(self.actor.as_deref(), |text| scene.roster.find_actor(text))?;
-        Some(Criteria {
+        let actor = resolve_optional(self.actor.as_deref(), |text| context.roster.find_actor(text))?;
+        Some(EventCriteria {
             actor,
             kinds,
-            place: place([&self.project, &self.environment, &self.cluster], &scene.directory)?,
+            target: resolve_target([&self.project, &self.environment, &self.cluster], &context.directory)?,
             request,
             session: self.session,
             from: self.from,
             until: self.until,
             prominent: self.prominent,
-            text: found(self.text.as_deref(), searched)?,
+            text: resolve_optional(self.text.as_deref(), searchable_text)?,
         })
     }
 
     /// Describes the filter in words, using current names. Returns an empty string if the filter matches everything.
-    pub(super) fn says(&self, scene: &Scene) -> String {
-        let directory = &scene.directory;
-        let within = given(self.project.as_deref()).and_then(|text| project(text, directory));
+    pub(super) fn describe(&self, context: &AuditContext) -> String {
+        let directory = &context.directory;
+        let project_id = non_blank(self.project.as_deref()).and_then(|text| resolve_project(text, directory));
         let at = |text: &str| {
-            let environment = directory.environment(environment(text, within, directory)?)?;
-            Some(directory.name(&Target::of(environment)))
+            let environment = directory.environment(resolve_environment(text, project_id, directory)?)?;
+            Some(directory.name(&Target::for_environment(environment)))
         };
         let kinds = self.kinds.iter().map(|kind| format!("“{}”", kind.title())).collect::<Vec<_>>().join(t!(audit.or));
         let instant = |at: Timestamp| at.format("%-d %B %Y, %H:%M UTC").to_string();
         let parts = [
             (
                 t!(audit.by),
-                said(&self.actor, |text| Some(scene.roster.member_name(scene.roster.find_actor(text)?).to_owned())),
+                display_value(&self.actor, |text| {
+                    Some(context.roster.member_name(context.roster.find_actor(text)?).to_owned())
+                }),
             ),
-            (t!(audit.of_kind), given(Some(&kinds)).map(str::to_owned)),
+            (t!(audit.of_kind), non_blank(Some(&kinds)).map(str::to_owned)),
             (
                 t!(audit.in_project),
-                said(&self.project, |text| directory.find_project(text).map(|found| found.slug.clone())),
+                display_value(&self.project, |text| directory.find_project(text).map(|found| found.slug.clone())),
             ),
-            (t!(audit.in_environment), said(&self.environment, at)),
+            (t!(audit.in_environment), display_value(&self.environment, at)),
             (
                 t!(audit.at_cluster),
-                said(&self.cluster, |text| directory.find_cluster(text).map(|found| found.slug.clone())),
+                display_value(&self.cluster, |text| directory.find_cluster(text).map(|found| found.slug.clone())),
             ),
-            (t!(audit.of_request), said(&self.request, |text| Some(format!("#{}", text.parse::<u64>().ok()?)))),
+            (
+                t!(audit.of_request),
+                display_value(&self.request, |text| Some(format!("#{}", text.parse::<u64>().ok()?))),
+            ),
             (t!(audit.of_session), self.session.map(|id| id.to_string())),
             (t!(audit.not_before), self.from.map(instant)),
             (t!(audit.before), self.until.map(instant)),
-            (t!(audit.containing), said(&self.text, |text| Some(format!("“{text}”")))),
+            (t!(audit.containing), display_value(&self.text, |text| Some(format!("“{text}”")))),
         ];
         let parts = parts.into_iter().filter_map(|(words, value)| Some(format!("{words} {}", value?)));
         let parts = parts.collect::<Vec<_>>().join(", ");
@@ -128,61 +133,62 @@ impl Filter {
 }
 
 /// Returns the current name of the item that a filter value refers to, or the value itself if it can't be resolved.
-fn said(text: &Option<String>, name: impl FnOnce(&str) -> Option<String>) -> Option<String> {
-    let text = given(text.as_deref())?;
+fn display_value(text: &Option<String>, name: impl FnOnce(&str) -> Option<String>) -> Option<String> {
+    let text = non_blank(text.as_deref())?;
     Some(name(text).unwrap_or_else(|| text.to_owned()))
 }
 
 /// Trims the text, and returns `None` if it's empty.
-fn given(text: Option<&str>) -> Option<&str> {
+fn non_blank(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }
 
 /// Resolves an optional filter value. Returns `Some(None)` if the value is absent, and `None` if `find` doesn't know
 /// it.
-pub(crate) fn found<T>(text: Option<&str>, find: impl FnOnce(&str) -> Option<T>) -> Option<Option<T>> {
-    match given(text) {
+pub(crate) fn resolve_optional<T>(text: Option<&str>, find: impl FnOnce(&str) -> Option<T>) -> Option<Option<T>> {
+    match non_blank(text) {
         Some(text) => find(text).map(Some),
         None => Some(None),
     }
 }
 
 /// Resolves project, environment and cluster names to a target. Returns `None` if any of them is unknown.
-pub(crate) fn place(
+pub(crate) fn resolve_target(
     [in_project, in_environment, at_cluster]: [&Option<String>; 3],
     directory: &Directory,
 ) -> Option<Target> {
-    let project = found(in_project.as_deref(), |text| project(text, directory))?;
-    let environment = found(in_environment.as_deref(), |text| environment(text, project, directory))?;
-    let cluster = found(at_cluster.as_deref(), |text| cluster(text, directory))?;
+    let project = resolve_optional(in_project.as_deref(), |text| resolve_project(text, directory))?;
+    let environment =
+        resolve_optional(in_environment.as_deref(), |text| resolve_environment(text, project, directory))?;
+    let cluster = resolve_optional(at_cluster.as_deref(), |text| resolve_cluster(text, directory))?;
     Some(Target { project, environment, cluster })
 }
 
-fn project(text: &str, directory: &Directory) -> Option<ProjectId> {
+fn resolve_project(text: &str, directory: &Directory) -> Option<ProjectId> {
     directory.find_project(text).map(|project| project.id).or_else(|| text.parse().ok())
 }
 
-fn environment(text: &str, within: Option<ProjectId>, directory: &Directory) -> Option<EnvironmentId> {
+fn resolve_environment(text: &str, within: Option<ProjectId>, directory: &Directory) -> Option<EnvironmentId> {
     let found = directory.find_environment(within, text).or_else(|| directory.find_environment_path(text));
     // A deleted environment can only be found by its id.
     let id = || text.rsplit('/').next()?.trim().parse().ok();
     found.map(|environment| environment.id).or_else(id)
 }
 
-fn cluster(text: &str, directory: &Directory) -> Option<ClusterId> {
+fn resolve_cluster(text: &str, directory: &Directory) -> Option<ClusterId> {
     directory.find_cluster(text).map(|cluster| cluster.id).or_else(|| text.parse().ok())
 }
 
-async fn request(tx: &Tx, organization: OrganizationId, text: &str) -> Result<Option<RequestId>, Error> {
+async fn resolve_request(tx: &Tx, organization: OrganizationId, text: &str) -> Result<Option<RequestId>, Error> {
     match (text.parse(), text.trim_start_matches('#').parse()) {
         (Ok(id), _) => Ok(Some(id)),
-        (_, Ok(number)) => requests::numbered(tx, organization, number).await,
+        (_, Ok(number)) => requests::find_by_number(tx, organization, number).await,
         _ => Ok(None),
     }
 }
 
 /// Returns the search text, or `None` if it can't match because it's too long or contains NUL.
-pub(crate) fn searched(text: &str) -> Option<String> {
+pub(crate) fn searchable_text(text: &str) -> Option<String> {
     // Stored text never contains NUL, and PostgreSQL rejects it as a parameter.
-    (!text.contains('\0') && text.chars().count() <= TEXT_MOST).then(|| text.to_owned())
+    (!text.contains('\0') && text.chars().count() <= MAX_SEARCH_TEXT_CHARS).then(|| text.to_owned())
 }

@@ -9,7 +9,7 @@
 //! name that file in the settings.
 
 use crate::store::Tx;
-use crate::store::audit::{Place, any_signed, keep_key, kept_key, known_keys};
+use crate::store::audit::{SecretLocation, has_any_checkpoint, insert_key, known_keys, load_signing_key};
 use crate::system::AuditKey;
 use crate::{Caller, Error, System, secret};
 use governance::Permission;
@@ -27,10 +27,10 @@ pub fn read_key(text: &SecretString) -> Result<SigningKey, Error> {
 
 /// The reason that no signing key is available, as a sentence without a final period.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Keyless(pub String);
+pub struct SigningKeyUnavailable(pub String);
 
-impl From<Keyless> for Error {
-    fn from(Keyless(why): Keyless) -> Self {
+impl From<SigningKeyUnavailable> for Error {
+    fn from(SigningKeyUnavailable(why): SigningKeyUnavailable) -> Self {
         Self::Conflict(t!(audit.cannot_sign, why))
     }
 }
@@ -41,28 +41,28 @@ impl From<Keyless> for Error {
 ///
 /// Call this outside a transaction, because the first call writes.
 #[tracing::instrument(skip_all)]
-pub async fn signer(system: &System) -> Result<Result<SigningKey, Keyless>, Error> {
+pub async fn try_signing_key(system: &System) -> Result<Result<SigningKey, SigningKeyUnavailable>, Error> {
     for _ in 0..2 {
         let tx = system.store.read().await?;
         let (key, place) = match system.audit_key() {
-            AuditKey::Lost(why) => return Ok(Err(Keyless(why.to_string()))),
-            AuditKey::Given(key) if known_keys(&tx).await?.knows(&key.public()) => {
+            AuditKey::Unavailable(why) => return Ok(Err(SigningKeyUnavailable(why.to_string()))),
+            AuditKey::External(key) if known_keys(&tx).await?.contains(&key.public()) => {
                 return Ok(Ok(SigningKey::clone(key)));
             }
-            AuditKey::Given(key) => (SigningKey::clone(key), Place::File),
-            AuditKey::Kept => match kept(&tx).await? {
+            AuditKey::External(key) => (SigningKey::clone(key), SecretLocation::File),
+            AuditKey::InDatabase => match load_stored_key(&tx).await? {
                 Ok(Some(key)) => return Ok(Ok(key)),
-                Ok(None) => (SigningKey::from_bytes(&secret::key()), Place::Database),
-                Err(keyless) => return Ok(Err(keyless)),
+                Ok(None) => (SigningKey::from_bytes(&secret::key()), SecretLocation::Database),
+                Err(unavailable) => return Ok(Err(unavailable)),
             },
         };
-        if any_signed(&tx).await? {
+        if has_any_checkpoint(&tx).await? {
             let key = key.public().id();
             tracing::warn!(%key, "a new key signs the audit log from now on. Give its public key to your auditors");
         }
         drop(tx);
         let tx = system.store.write().await?;
-        match keep_key(&tx, &key, place, system.now()).await {
+        match insert_key(&tx, &key, place, system.now()).await {
             Ok(()) => {
                 tx.commit().await?;
                 return Ok(Ok(key));
@@ -76,18 +76,18 @@ pub async fn signer(system: &System) -> Result<Result<SigningKey, Keyless>, Erro
 }
 
 /// Loads the signing key from the database. The inner `None` means that a new key can be generated.
-async fn kept(tx: &Tx) -> Result<Result<Option<SigningKey>, Keyless>, Error> {
-    Ok(match kept_key(tx).await? {
-        Ok(None) if any_signed(tx).await? => Err(Keyless(t!(audit.key_missing).to_owned())),
+async fn load_stored_key(tx: &Tx) -> Result<Result<Option<SigningKey>, SigningKeyUnavailable>, Error> {
+    Ok(match load_signing_key(tx).await? {
+        Ok(None) if has_any_checkpoint(tx).await? => Err(SigningKeyUnavailable(t!(audit.key_missing).to_owned())),
         Ok(key) => Ok(key),
-        Err(why) => Err(Keyless(why)),
+        Err(why) => Err(SigningKeyUnavailable(why)),
     })
 }
 
 /// Returns the signing key. Fails with [`Error::Conflict`], which gives the reason, if the key is unavailable.
 #[tracing::instrument(skip_all)]
 pub async fn signing_key(system: &System) -> Result<SigningKey, Error> {
-    Ok(signer(system).await??)
+    Ok(try_signing_key(system).await??)
 }
 
 /// Returns the current public key, which verifies the checkpoints of all organizations. Needs `audit.read`. Fails with

@@ -7,41 +7,41 @@
 //! Verification never delays or blocks user operations. Without a signing key, the log is still verified, and is
 //! reported as unsigned.
 
-use super::key::{Keyless, signer};
-use crate::store::audit::{self, Check, End, Unsound};
-use crate::store::events::{catch_up, tell_of};
+use super::key::{SigningKeyUnavailable, try_signing_key};
+use crate::store::audit::{self, ChainVerificationError, VerificationProgress, VerificationStop};
+use crate::store::events::{record_as, repair_event_counter};
 use crate::store::{Tx, organizations};
 use crate::{Caller, Error, System};
-use governance::audit::{Chain, Fault, Hash, Keys, SigningKey};
+use governance::audit::{Chain, Fault, Hash, SigningKey, TrustedKeys};
 use governance::event::{Actor, Happening};
 use governance::ids::OrganizationId;
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use governance::{Permission, Timestamp};
 
-const ASKED: u64 = 100_000;
+const MAX_ON_DEMAND_EVENTS: u64 = 100_000;
 
 /// Returns the log's current verification status. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn verification(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     // Get the key before the transaction, because creating it needs its own write transaction.
-    let key = signer(system).await?;
-    view(&system.store.read().await?, caller.organization, key).await
+    let key = try_signing_key(system).await?;
+    load_view(&system.store.read().await?, caller.organization, key).await
 }
 
 /// Verifies the log now. A log of up to 100,000 events is verified completely. For a longer log, verifies the new
 /// events and the next 100,000 events of the sweep. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn verify(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
-    verify_up_to(system, caller, ASKED).await
+    verify_up_to(system, caller, MAX_ON_DEMAND_EVENTS).await
 }
 
 /// Verifies the log like [`verify`], with a custom limit on the number of events.
 #[tracing::instrument(skip_all)]
-pub async fn verify_up_to(system: &System, caller: &Caller, most: u64) -> Result<VerificationView, Error> {
+pub async fn verify_up_to(system: &System, caller: &Caller, max_events: u64) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
-    let key = signer(system).await?.ok();
-    round(system, caller.organization, most, key.as_ref()).await?;
+    let key = try_signing_key(system).await?.ok();
+    run_round(system, caller.organization, max_events, key.as_ref()).await?;
     verification(system, caller).await
 }
 
@@ -50,15 +50,17 @@ pub async fn verify_up_to(system: &System, caller: &Caller, most: u64) -> Result
 pub async fn alarm(system: &System, caller: &Caller) -> Result<Option<Fault>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::SecurityAlerts).await?;
-    Ok(audit::load_check(&tx, caller.organization).await?.fault.map(|(fault, _)| fault))
+    Ok(audit::load_progress(&tx, caller.organization).await?.fault.map(|(fault, _)| fault))
 }
 
-async fn view(
+async fn load_view(
     tx: &Tx,
     organization: OrganizationId,
-    key: Result<SigningKey, Keyless>,
+    key: Result<SigningKey, SigningKeyUnavailable>,
 ) -> Result<VerificationView, Error> {
-    let Check { sequence, swept, swept_at, checked_at, fault, .. } = audit::load_check(tx, organization).await?;
+    let VerificationProgress {
+        sequence, sweep_sequence: swept, sweep_finished_at: swept_at, checked_at, fault, ..
+    } = audit::load_progress(tx, organization).await?;
     let (fault, found_at) = fault.unzip();
     let status = match (&fault, checked_at) {
         (Some(_), _) => VerificationStatus::Broken,
@@ -67,7 +69,7 @@ async fn view(
     };
     let (key, unsigned) = match key {
         Ok(key) => (Some(key.public().id().to_string()), None),
-        Err(Keyless(why)) => (None, Some(why)),
+        Err(SigningKeyUnavailable(why)) => (None, Some(why)),
     };
     Ok(VerificationView {
         status,
@@ -77,7 +79,7 @@ async fn view(
         swept,
         swept_at,
         // An unreadable checkpoint is already reported as the fault.
-        checkpoint: audit::newest_signed(tx, organization).await?.ok().flatten(),
+        checkpoint: audit::latest_checkpoint(tx, organization).await?.ok().flatten(),
         key,
         unsigned,
         advice: fault.as_ref().map(|fault| fault.kind.advice().to_owned()),
@@ -88,82 +90,93 @@ async fn view(
 
 /// Runs one verification round, sweeping up to `max_events` events. Then signs the newest event if the log is intact
 /// and there is a key. A broken log is recorded as a fault, not returned as an error.
-pub(super) async fn round(
+pub(super) async fn run_round(
     system: &System,
     organization: OrganizationId,
-    most: u64,
+    max_events: u64,
     key: Option<&SigningKey>,
 ) -> Result<(), Error> {
     let now = system.now();
-    let (was, seen) = {
+    let (previous, findings) = {
         let tx = system.store.read().await?;
-        let was = audit::load_check(&tx, organization).await?;
-        let seen = look(&tx, organization, &was, most, now).await?;
-        (was, seen)
+        let previous = audit::load_progress(&tx, organization).await?;
+        let findings = inspect_log(&tx, organization, &previous, max_events, now).await?;
+        (previous, findings)
     };
-    let Seen { mut check, head, fault } = seen;
+    let RoundFindings { mut check, head, fault } = findings;
     let tx = system.store.write().await?;
     organizations::lock(&tx, organization).await?;
-    let known = audit::load_check(&tx, organization).await?.fault;
-    check.fault = match (fault, known) {
+    let stored_fault = audit::load_progress(&tx, organization).await?.fault;
+    check.fault = match (fault, stored_fault) {
         // Only the earliest fault is reported, and a concurrent round might already have found it.
-        (Some(fault), Some(known)) if known.0.sequence <= fault.sequence => Some(known),
+        (Some(fault), Some(stored_fault)) if stored_fault.0.sequence <= fault.sequence => Some(stored_fault),
         (Some(fault), _) => {
-            broken(&tx, system, organization, &fault).await?;
+            record_fault(&tx, system, organization, &fault).await?;
             Some((fault, now))
         }
         // Keep any fault that a concurrent round found or cleared.
-        (None, known) if known != was.fault => known,
+        (None, stored_fault) if stored_fault != previous.fault => stored_fault,
         (None, _) => check.fault,
     };
     if let (Some(head), None, Some(key)) = (&head, &check.fault, key) {
         audit::sign(&tx, head, key, now).await?;
     }
-    audit::save_check(&tx, organization, &check).await?;
+    audit::save_progress(&tx, organization, &check).await?;
     tx.commit().await
 }
 
-async fn broken(tx: &Tx, system: &System, organization: OrganizationId, fault: &Fault) -> Result<(), Error> {
+async fn record_fault(tx: &Tx, system: &System, organization: OrganizationId, fault: &Fault) -> Result<(), Error> {
     let Fault { sequence, kind, says } = fault.clone();
     tracing::error!(%organization, sequence, fault = %kind, says, "the audit log failed its integrity check");
-    catch_up(tx, organization).await?;
+    repair_event_counter(tx, organization).await?;
     let happening = Happening::AuditBroken { sequence, fault: kind, says };
-    tell_of(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), happening).await
+    record_as(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), happening).await
 }
 
 /// The findings of one verification round.
-struct Seen {
-    check: Check,
+struct RoundFindings {
+    check: VerificationProgress,
     /// The chain at the newest event, if the events since the last checkpoint are intact.
     head: Option<Chain>,
     fault: Option<Fault>,
 }
 
-async fn look(tx: &Tx, organization: OrganizationId, was: &Check, most: u64, now: Timestamp) -> Result<Seen, Error> {
+async fn inspect_log(
+    tx: &Tx,
+    organization: OrganizationId,
+    previous: &VerificationProgress,
+    max_events: u64,
+    now: Timestamp,
+) -> Result<RoundFindings, Error> {
     let keys = audit::known_keys(tx).await?;
-    let mut check = Check { checked_at: Some(now), ..was.clone() };
-    let (head, ahead) = split(ahead(tx, organization, &mut check, &keys).await)?;
-    let (passed, behind) = split(sweep(tx, organization, &mut check, &keys, most, now).await)?;
-    let fault = [ahead, behind].into_iter().flatten().min_by_key(|fault| fault.sequence);
+    let mut check = VerificationProgress { checked_at: Some(now), ..previous.clone() };
+    let (head, ahead) = split_fault(verify_new_events(tx, organization, &mut check, &keys).await)?;
+    let (sweep_end, sweep_fault) = split_fault(sweep(tx, organization, &mut check, &keys, max_events, now).await)?;
+    let fault = [ahead, sweep_fault].into_iter().flatten().min_by_key(|fault| fault.sequence);
     if fault.is_some() {
         // Restart the sweep, because only a full clean sweep can clear the fault.
-        (check.swept, check.swept_hash) = (0, Hash::GENESIS);
-    } else if passed == Some(End::Reached) {
+        (check.sweep_sequence, check.sweep_hash) = (0, Hash::GENESIS);
+    } else if sweep_end == Some(VerificationStop::EndOfLog) {
         check.fault = None;
     }
-    Ok(Seen { check, head, fault })
+    Ok(RoundFindings { check, head, fault })
 }
 
-fn split<T>(result: Result<T, Unsound>) -> Result<(Option<T>, Option<Fault>), Error> {
+fn split_fault<T>(result: Result<T, ChainVerificationError>) -> Result<(Option<T>, Option<Fault>), Error> {
     match result {
         Ok(value) => Ok((Some(value), None)),
-        Err(Unsound::Fault(fault)) => Ok((None, Some(fault))),
-        Err(Unsound::Error(error)) => Err(error),
+        Err(ChainVerificationError::Fault(fault)) => Ok((None, Some(fault))),
+        Err(ChainVerificationError::Error(error)) => Err(error),
     }
 }
 
 /// Verifies the events after the newest checkpoint.
-async fn ahead(tx: &Tx, organization: OrganizationId, check: &mut Check, keys: &Keys) -> Result<Chain, Unsound> {
+async fn verify_new_events(
+    tx: &Tx,
+    organization: OrganizationId,
+    check: &mut VerificationProgress,
+    keys: &TrustedKeys,
+) -> Result<Chain, ChainVerificationError> {
     let chain = audit::verified_head(tx, organization, keys).await?;
     (check.sequence, check.hash) = (chain.sequence(), chain.hash());
     Ok(chain)
@@ -173,24 +186,24 @@ async fn ahead(tx: &Tx, organization: OrganizationId, check: &mut Check, keys: &
 async fn sweep(
     tx: &Tx,
     organization: OrganizationId,
-    check: &mut Check,
-    keys: &Keys,
-    most: u64,
+    check: &mut VerificationProgress,
+    keys: &TrustedKeys,
+    max_events: u64,
     now: Timestamp,
-) -> Result<End, Unsound> {
-    let whole = audit::event_count(tx, organization).await? <= most;
-    let mut chain = if whole || check.swept == 0 {
+) -> Result<VerificationStop, ChainVerificationError> {
+    let is_whole_log = audit::event_count(tx, organization).await? <= max_events;
+    let mut chain = if is_whole_log || check.sweep_sequence == 0 {
         Chain::start(organization)
     } else {
-        Chain::resume(organization, check.swept, check.swept_hash)
+        Chain::resume(organization, check.sweep_sequence, check.sweep_hash)
     };
     // A walk that stops exactly at the last event doesn't detect the end, so don't limit a whole-log walk.
-    let end = audit::walk(tx, &mut chain, keys, if whole { u64::MAX } else { most }).await?;
+    let end = audit::verify_events(tx, &mut chain, keys, if is_whole_log { u64::MAX } else { max_events }).await?;
     match end {
-        End::Reached => {
-            (check.swept, check.swept_hash, check.swept_at) = (0, Hash::GENESIS, Some(now));
+        VerificationStop::EndOfLog => {
+            (check.sweep_sequence, check.sweep_hash, check.sweep_finished_at) = (0, Hash::GENESIS, Some(now));
         }
-        End::Ahead => (check.swept, check.swept_hash) = (chain.sequence(), chain.hash()),
+        VerificationStop::EventLimit => (check.sweep_sequence, check.sweep_hash) = (chain.sequence(), chain.hash()),
     }
     Ok(end)
 }

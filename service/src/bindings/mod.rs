@@ -5,7 +5,7 @@
 
 use crate::policies::change::change;
 use crate::policies::{ChangeReason, binding_view};
-use crate::store::idempotency::{once, recall};
+use crate::store::idempotency::{find_created, retry_on_conflict};
 use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::ids::{BindingId, RequestId, TemplateId};
@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 /// Criteria for listing bindings. Absent fields match everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct BindingFilter {
     pub policy: Option<TemplateId>,
     /// The id of the resource that the policy is bound to.
     pub resource: Option<Uuid>,
@@ -27,9 +27,9 @@ pub struct Filter {
 
 /// Lists the matching bindings, oldest first. Every member can see them.
 #[tracing::instrument(skip_all)]
-pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<Vec<BindingView>, Error> {
+pub async fn list(system: &System, caller: &Caller, filter: &BindingFilter) -> Result<Vec<BindingView>, Error> {
     // A token that can change bindings can also read them.
-    caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
+    caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -39,14 +39,14 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<V
     });
     Ok(views
         .filter(|view| filter.policy.is_none_or(|policy| view.policy.id == policy.0))
-        .filter(|view| filter.resource.is_none_or(|id| view.resource.as_ref().is_some_and(|there| there.id == id)))
+        .filter(|view| filter.resource.is_none_or(|id| view.resource.as_ref().is_some_and(|bound| bound.id == id)))
         .collect())
 }
 
 /// Returns the details of one binding.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<BindingView, Error> {
-    let all = list(system, caller, &Filter::default()).await?;
+    let all = list(system, caller, &BindingFilter::default()).await?;
     all.into_iter().find(|binding| binding.id == id).ok_or(Error::NotFound(t!(errors.binding)))
 }
 
@@ -60,21 +60,21 @@ pub async fn bind(
     system: &System,
     caller: &Caller,
     body: &BindBody,
-    why: impl Into<ChangeReason>,
+    reason: impl Into<ChangeReason>,
     key: Option<&Idempotency>,
 ) -> Result<(BindingId, Gated), Error> {
-    let why = &why.into();
-    once(key, || async {
+    let reason = &reason.into();
+    retry_on_conflict(key, || async {
         let read = system.store.read().await?;
         read.authorize(caller, Permission::PoliciesManage).await?;
-        if let Some(earlier) = recall(&read, caller, key).await? {
+        if let Some(earlier) = find_created(&read, caller, key).await? {
             let facts = facts::load(&read, caller.organization).await?;
-            return bound_earlier(&read, caller, earlier, &facts, system.now()).await;
+            return replay_earlier_bind(&read, caller, earlier, &facts, system.now()).await;
         }
         drop(read);
         let id: BindingId = system.new_id();
-        let gated = change(system, caller, why.clone(), key.map(|key| (key, id.0)), |facts| {
-            let (policy, place) = check(body, facts)?;
+        let gated = change(system, caller, reason.clone(), key.map(|key| (key, id.0)), |facts| {
+            let (policy, place) = resolve_policy_and_place(body, facts)?;
             Ok(Change::Bind { binding: id, policy: policy.id, version: policy.version, place, mode: body.mode }.into())
         })
         .await?;
@@ -85,7 +85,7 @@ pub async fn bind(
 
 /// Returns the result of an earlier call with the same idempotency key: a binding, or the request that awaits approval
 /// for it.
-async fn bound_earlier(
+async fn replay_earlier_bind(
     tx: &Tx,
     caller: &Caller,
     id: Uuid,
@@ -106,7 +106,7 @@ async fn bound_earlier(
     };
     let set: ChangeSet = json.read().or_internal()?;
     match set.changes.as_slice() {
-        [Change::Bind { binding, .. }] => Ok((*binding, Gated::of(&request))),
+        [Change::Bind { binding, .. }] => Ok((*binding, Gated::from_request(&request))),
         _ => Err(Error::NotFound(t!(errors.binding))),
     }
 }
@@ -121,41 +121,41 @@ pub async fn set_mode(
     caller: &Caller,
     id: BindingId,
     mode: Mode,
-    why: impl Into<ChangeReason>,
+    reason: impl Into<ChangeReason>,
 ) -> Result<Gated, Error> {
-    existing(system, caller, why.into(), Change::SetMode { binding: id, mode }, id).await
+    change_existing_binding(system, caller, reason.into(), Change::SetMode { binding: id, mode }, id).await
 }
 
 /// Removes a binding. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn unbind(system: &System, caller: &Caller, id: BindingId, reason: &str) -> Result<Gated, Error> {
-    existing(system, caller, reason.into(), Change::Unbind { binding: id }, id).await
+    change_existing_binding(system, caller, reason.into(), Change::Unbind { binding: id }, id).await
 }
 
-async fn existing(
+async fn change_existing_binding(
     system: &System,
     caller: &Caller,
-    why: ChangeReason,
-    wanted: Change,
+    reason: ChangeReason,
+    binding_change: Change,
     id: BindingId,
 ) -> Result<Gated, Error> {
-    let gated = change(system, caller, why, None, |facts| {
-        let there = facts.policies.bindings.iter().any(|binding| binding.id == id);
-        if there { Ok(wanted.into()) } else { Err(Error::NotFound(t!(errors.binding))) }
+    let gated = change(system, caller, reason, None, |facts| {
+        let exists = facts.policies.bindings.iter().any(|binding| binding.id == id);
+        if exists { Ok(binding_change.into()) } else { Err(Error::NotFound(t!(errors.binding))) }
     })
     .await?;
     Ok(gated.unwrap_or(Gated::Done { request: None }))
 }
 
-fn check<'a>(body: &BindBody, facts: &'a Facts) -> Result<(&'a Policy, Place), Error> {
+fn resolve_policy_and_place<'a>(body: &BindBody, facts: &'a Facts) -> Result<(&'a Policy, Place), Error> {
     let policy = facts
         .policies
         .find(&body.policy)
-        .ok_or_else(|| Error::field("policy", facts.policies.no_policy(&body.policy)))?;
-    Ok((policy, place(&body.place(), &facts.directory)?))
+        .ok_or_else(|| Error::field("policy", facts.policies.lookup_error(&body.policy)))?;
+    Ok((policy, resolve_place(&body.place(), &facts.directory)?))
 }
 
-pub(crate) fn place(body: &PlaceBody, directory: &Directory) -> Result<Place, Error> {
+pub(crate) fn resolve_place(body: &PlaceBody, directory: &Directory) -> Result<Place, Error> {
     let given =
         |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
     let (project, environment, cluster) = (given(&body.project), given(&body.environment), given(&body.cluster));
@@ -164,15 +164,18 @@ pub(crate) fn place(body: &PlaceBody, directory: &Directory) -> Result<Place, Er
         (false, Some(text), None, None) => directory
             .find_project(&text)
             .map(|project| Place::Project(project.id))
-            .ok_or_else(|| Error::field("project", directory.no_project(&text))),
+            .ok_or_else(|| Error::field("project", directory.project_lookup_error(&text))),
         (false, None, Some(text), None) => directory
             .find_environment_path(&text)
             .map(|environment| Place::Environment(environment.id))
-            .ok_or_else(|| Error::field("environment", directory.no_environment_path(&text))),
+            .ok_or_else(|| Error::field("environment", directory.environment_path_lookup_error(&text))),
         (false, None, None, Some(text)) => directory
             .find_cluster(&text)
             .map(|cluster| Place::Cluster(cluster.id))
-            .ok_or_else(|| Error::field("cluster", directory.no_cluster(&text))),
+            .ok_or_else(|| Error::field("cluster", directory.cluster_lookup_error(&text))),
         _ => Err(Error::field("policy", t!(policies.needs_one_target))),
     }
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::bindings::*;

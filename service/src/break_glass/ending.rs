@@ -3,7 +3,7 @@
 
 use crate::store::{Tx, break_glass, facts, requests};
 use crate::{Error, System};
-use governance::break_glass::{Session, Step};
+use governance::break_glass::{Session, SessionTransition};
 use governance::event::Actor;
 use governance::ids::OrganizationId;
 use governance::{Facts, Timestamp};
@@ -12,15 +12,15 @@ use governance::{Facts, Timestamp};
 pub(super) async fn end_session(
     tx: &Tx,
     organization: OrganizationId,
-    step: &Step,
+    step: &SessionTransition,
     facts: &Facts,
     now: Timestamp,
 ) -> Result<(), Error> {
-    let approved = break_glass::bypassed(tx, organization, step.session.id, true).await?;
+    let approved = break_glass::bypassed_requests(tx, organization, step.session.id, true).await?;
     break_glass::end(tx, organization, step).await?;
     for id in approved {
-        let loaded = requests::load(tx, organization, id, now).await?;
-        if let Some(lost) = loaded.request.clone().lose_session(now) {
+        let loaded = requests::load_for_update(tx, organization, id, now).await?;
+        if let Some(lost) = loaded.request.clone().expire_with_session(now) {
             requests::record(tx, &loaded, &lost, facts).await?;
         }
     }
@@ -29,20 +29,20 @@ pub(super) async fn end_session(
 
 /// Ends the sessions whose holders are no longer allowed to hold them. Call this after writing a change to members or
 /// roles. The organization must be locked.
-pub(crate) async fn end_lost_sessions(
+pub(crate) async fn end_unauthorized_sessions(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
     by: Actor,
 ) -> Result<(), Error> {
-    if break_glass::unended(tx, organization).await?.is_empty() {
+    if break_glass::list_unended(tx, organization).await?.is_empty() {
         return Ok(());
     }
     let facts = facts::load(tx, organization).await?;
     let now = system.now();
-    let at = facts.sessions.instant(now);
+    let at = facts.sessions.effective_now(now);
     let active: Vec<Session> = facts.sessions.active(now).cloned().collect();
-    for step in active.into_iter().filter_map(|session| session.lose_holder(by, &facts, at)) {
+    for step in active.into_iter().filter_map(|session| session.revoke_if_holder_lost_access(by, &facts, at)) {
         end_session(tx, organization, &step, &facts, now).await?;
     }
     Ok(())

@@ -1,9 +1,9 @@
 //! Exports break-glass sessions as CSV, with the same escaping as the audit export.
 
-use super::Filter;
-use super::list::found;
-use crate::audit::export::csv::{harmless, written};
-use crate::page::Seek;
+use super::BreakGlassFilter;
+use super::list::find_page;
+use crate::audit::export::csv::{encode_rows, escape_formula};
+use crate::page::PageRequest;
 use crate::store::{facts, organizations};
 use crate::{Caller, Error, System};
 use chrono::SecondsFormat;
@@ -42,33 +42,33 @@ pub struct Export {
     pub file_name: String,
     system: System,
     caller: Caller,
-    filter: Filter,
-    next: Next,
+    filter: BreakGlassFilter,
+    next: SessionExportStage,
 }
 
 /// The part of the file that an export produces next.
 #[derive(Debug)]
-enum Next {
-    Head,
+enum SessionExportStage {
+    Header,
     /// The page of sessions after this cursor.
     Page(Option<String>),
-    Nothing,
+    Done,
 }
 
 /// Starts an export of the matching sessions, in list order. Every member can export them.
 #[tracing::instrument(skip_all)]
-pub async fn begin(system: &System, caller: &Caller, filter: Filter) -> Result<Export, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn begin(system: &System, caller: &Caller, filter: BreakGlassFilter) -> Result<Export, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let organization = organizations::show(&tx, caller.organization).await?;
+    let organization = organizations::load_view(&tx, caller.organization).await?;
     let day = system.now().with_timezone(&facts::settings(&tx, caller.organization).await?.timezone).date_naive();
     Ok(Export {
         file_name: format!("countersign-break-glass-{}-{day}.csv", organization.slug),
         system: system.clone(),
         caller: caller.clone(),
         filter,
-        next: Next::Head,
+        next: SessionExportStage::Header,
     })
 }
 
@@ -77,25 +77,25 @@ impl Export {
     /// incomplete.
     pub async fn next(&mut self) -> Result<Option<Vec<u8>>, Error> {
         let after = match &self.next {
-            Next::Head => {
-                self.next = Next::Page(None);
-                return written([COLUMNS]).map(Some);
+            SessionExportStage::Header => {
+                self.next = SessionExportStage::Page(None);
+                return encode_rows([COLUMNS]).map(Some);
             }
-            Next::Page(after) => after.clone(),
-            Next::Nothing => return Ok(None),
+            SessionExportStage::Page(after) => after.clone(),
+            SessionExportStage::Done => return Ok(None),
         };
         let (system, caller) = (&self.system, &self.caller);
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
         let facts = facts::load(&tx, caller.organization).await?;
-        let seek = Seek { after, ..Seek::first() };
-        let page = found(&tx, system, caller, &facts, &self.filter, &seek).await?;
-        self.next = page.next.map_or(Next::Nothing, |next| Next::Page(Some(next)));
-        written(page.items.iter().map(|session| row(session, &facts.roster).map(harmless))).map(Some)
+        let seek = PageRequest { after, ..PageRequest::first() };
+        let page = find_page(&tx, system, caller, &facts, &self.filter, &seek).await?;
+        self.next = page.next.map_or(SessionExportStage::Done, |next| SessionExportStage::Page(Some(next)));
+        encode_rows(page.items.iter().map(|session| to_csv_row(session, &facts.roster).map(escape_formula))).map(Some)
     }
 }
 
-fn row(session: &SessionView, roster: &Roster) -> [String; COLUMNS.len()] {
+fn to_csv_row(session: &SessionView, roster: &Roster) -> [String; COLUMNS.len()] {
     let instant = |at: Timestamp| at.to_rfc3339_opts(SecondsFormat::Secs, true);
     let email = roster.member(MemberId(session.holder.id)).map(|member| member.email.clone());
     let state = match session.state {
@@ -104,7 +104,7 @@ fn row(session: &SessionView, roster: &Roster) -> [String; COLUMNS.len()] {
         SessionState::Revoked => "revoked",
     };
     let review = session.review.as_ref();
-    let open = review.map(|review| review.follow_ups.iter().filter(|asked| asked.done_at.is_none()).count());
+    let open = review.map(|review| review.follow_ups.iter().filter(|follow_up| follow_up.done_at.is_none()).count());
     let policies = session
         .skipped
         .policies

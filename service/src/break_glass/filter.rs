@@ -1,8 +1,8 @@
 //! The filter for break-glass sessions, as written in URLs and API calls, and its resolution to search criteria.
 
 use crate::Caller;
-use crate::audit::filter::{found, place, searched};
-use crate::store::break_glass::{Criteria, Which};
+use crate::audit::filter::{resolve_optional, resolve_target, searchable_text};
+use crate::store::break_glass::{SessionCriteria, SessionStateFilter};
 use governance::break_glass::Session;
 use governance::resources::{Directory, Target};
 use governance::wire::break_glass::SkippedView;
@@ -36,7 +36,7 @@ impl SessionFilter {
         [Self::Active, Self::Over, Self::Owing, Self::Overdue, Self::Reviewed, Self::Justified, Self::Unjustified];
 
     /// Returns the identifier used in URLs, or an empty string for [`Self::All`].
-    pub const fn word(self) -> &'static str {
+    pub const fn key(self) -> &'static str {
         match self {
             Self::Active => "active",
             Self::Over => "over",
@@ -49,17 +49,17 @@ impl SessionFilter {
         }
     }
 
-    pub(super) fn which(self, facts: &Facts, now: Timestamp) -> Which {
-        let at = facts.sessions.instant(now);
+    pub(super) fn to_store_filter(self, facts: &Facts, now: Timestamp) -> SessionStateFilter {
+        let at = facts.sessions.effective_now(now);
         match self {
-            Self::Active => Which::Active(at),
-            Self::Over => Which::Over(at),
-            Self::Owing => Which::Owing(at),
-            Self::Overdue => Which::Overdue { at, within: facts.settings.break_glass.review_due },
-            Self::Reviewed => Which::Reviewed,
-            Self::Justified => Which::Found { justified: true },
-            Self::Unjustified => Which::Found { justified: false },
-            Self::All => Which::All,
+            Self::Active => SessionStateFilter::Active(at),
+            Self::Over => SessionStateFilter::Ended(at),
+            Self::Owing => SessionStateFilter::AwaitingReview(at),
+            Self::Overdue => SessionStateFilter::Overdue { at, review_period: facts.settings.break_glass.review_due },
+            Self::Reviewed => SessionStateFilter::Reviewed,
+            Self::Justified => SessionStateFilter::WithVerdict { justified: true },
+            Self::Unjustified => SessionStateFilter::WithVerdict { justified: false },
+            Self::All => SessionStateFilter::All,
         }
     }
 }
@@ -67,13 +67,13 @@ impl SessionFilter {
 impl FromStr for SessionFilter {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
-        Self::NAMED.into_iter().find(|sessions| sessions.word() == text).ok_or(())
+        Self::NAMED.into_iter().find(|sessions| sessions.key() == text).ok_or(())
     }
 }
 
 /// Criteria for searching sessions. Absent fields match everything, and an unknown name matches nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct BreakGlassFilter {
     pub sessions: SessionFilter,
     /// A member by id, email address or name, or `me`.
     pub holder: Option<String>,
@@ -91,68 +91,69 @@ pub struct Filter {
     pub text: Option<String>,
 }
 
-impl Filter {
+impl BreakGlassFilter {
     /// Resolves the filter using current names. Returns `None` if it names something that doesn't exist.
-    pub(super) fn search(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<Search> {
+    pub(super) fn resolve(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<SessionSearch> {
         let member = |text: &str| match text {
             "me" => Some(caller.member),
             text => facts.roster.find_member(text).map(|member| member.id),
         };
-        let criteria = Criteria {
-            which: self.sessions.which(facts, now),
-            holder: found(self.holder.as_deref(), member)?,
+        let criteria = SessionCriteria {
+            state: self.sessions.to_store_filter(facts, now),
+            holder: resolve_optional(self.holder.as_deref(), member)?,
             from: self.from,
             until: self.until,
         };
-        let at = place([&self.project, &self.environment, &self.cluster], &facts.directory)?;
+        let target = resolve_target([&self.project, &self.environment, &self.cluster], &facts.directory)?;
         // An environment already implies its project.
-        let project = at.project.filter(|_| at.environment.is_none()).map(Place::Project);
-        let places = [project, at.environment.map(Place::Environment), at.cluster.map(Place::Cluster)];
-        Some(Search {
+        let project = target.project.filter(|_| target.environment.is_none()).map(Place::Project);
+        let places = [project, target.environment.map(Place::Environment), target.cluster.map(Place::Cluster)];
+        Some(SessionSearch {
             criteria,
-            scopes: places.into_iter().flatten().map(|place| covering(place, &facts.directory)).collect(),
-            text: found(self.text.as_deref(), searched)?.map(|text| names::search_key(&text)),
+            scopes: places.into_iter().flatten().map(|place| overlapping_places(place, &facts.directory)).collect(),
+            text: resolve_optional(self.text.as_deref(), searchable_text)?.map(|text| names::search_key(&text)),
         })
     }
 }
 
 /// A session filter whose names are resolved to ids.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Search {
+pub(super) struct SessionSearch {
     /// The criteria that the database can evaluate.
-    pub criteria: Criteria,
+    pub criteria: SessionCriteria,
     /// A session's scope must contain at least one place from each of these sets.
     scopes: Vec<BTreeSet<Place>>,
     /// The search text, normalized the same way as names.
     pub text: Option<String>,
 }
 
-impl Search {
+impl SessionSearch {
     /// Returns whether sessions must be checked one by one, because the database can't filter by scope or text.
-    pub fn looks(&self) -> bool {
+    pub fn needs_scan(&self) -> bool {
         !self.scopes.is_empty() || self.text.is_some()
     }
 
     /// Returns whether a session from the database also matches the scope and text criteria.
-    pub fn fits(&self, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
+    pub fn matches(&self, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
         let scope = &session.grant.scope;
         let covers = self.scopes.iter().all(|places| !places.is_disjoint(scope));
-        covers && self.text.as_deref().is_none_or(|text| holds(text, session, skipped, facts))
+        covers && self.text.as_deref().is_none_or(|text| contains_text(text, session, skipped, facts))
     }
 }
 
 /// Returns the places that overlap `place`. A session covers something in `place` if its scope contains one of them.
-fn covering(place: Place, directory: &Directory) -> BTreeSet<Place> {
-    let within = directory.environments().map(Target::of).filter(|target| place.holds(target, directory));
+fn overlapping_places(place: Place, directory: &Directory) -> BTreeSet<Place> {
+    let within =
+        directory.environments().map(Target::for_environment).filter(|target| place.contains_target(target, directory));
     let targets = std::iter::once(place.target(directory)).chain(within);
-    targets.flat_map(|target| Place::of(&target, directory)).collect()
+    targets.flat_map(|target| Place::for_target(&target, directory)).collect()
 }
 
-fn holds(text: &str, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
+fn contains_text(text: &str, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
     let holds = |whole: &str| names::search_key(whole).contains(text);
     holds(facts.roster.member_name(session.holder))
         || holds(&session.reason)
-        || holds(&session.grant.scope_says(&facts.directory))
+        || holds(&session.grant.describe_scope(&facts.directory))
         || skipped.is_some_and(|skipped| {
             skipped.policies.iter().any(|policy| holds(&policy.name))
                 || skipped.freezes.iter().any(|freeze| holds(freeze))

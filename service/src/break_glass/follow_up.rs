@@ -1,6 +1,6 @@
 //! Marks a follow-up from a break-glass review as done.
 
-use super::{in_person, view};
+use super::{reject_api_token, session_view};
 use crate::store::{break_glass, facts};
 use crate::{Caller, Error, System};
 use governance::ids::FollowUpId;
@@ -11,18 +11,18 @@ use governance::wire::break_glass::SessionView;
 /// Fails with [`governance::Refusal::FollowUpDone`] if it's already done.
 #[tracing::instrument(skip_all)]
 pub async fn finish_follow_up(system: &System, caller: &Caller, id: FollowUpId) -> Result<SessionView, Error> {
-    in_person(caller)?;
+    reject_api_token(caller)?;
     let organization = caller.organization;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
-    let found = break_glass::by_follow_up(&tx, organization, id).await?;
-    let (kept, mut found) = found.ok_or(Error::NotFound(t!(errors.follow_up)))?;
-    let session = kept.session.id;
-    let at = facts.sessions.instant(system.now());
-    let step = kept.session.follow_up_done(&mut found, caller.member, &facts.roster, at)?;
-    break_glass::follow_up_done(&tx, organization, &step, &found).await?;
-    let kept = break_glass::read(&tx, organization, session).await?;
-    let seen = view(&tx, system, caller, kept, &facts).await?;
+    let follow_up = break_glass::find_follow_up(&tx, organization, id).await?;
+    let (stored, mut follow_up) = follow_up.ok_or(Error::NotFound(t!(errors.follow_up)))?;
+    let session = stored.session.id;
+    let at = facts.sessions.effective_now(system.now());
+    let step = stored.session.follow_up_done(&mut follow_up, caller.member, &facts.roster, at)?;
+    break_glass::mark_follow_up_done(&tx, organization, &step, &follow_up).await?;
+    let stored = break_glass::read(&tx, organization, session).await?;
+    let response = session_view(&tx, system, caller, stored, &facts).await?;
     tx.commit().await?;
-    Ok(seen)
+    Ok(response)
 }

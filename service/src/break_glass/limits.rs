@@ -10,10 +10,10 @@ use governance::wire::directory::TokenScope;
 /// Returns the limits. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(LimitsBody::of(&facts::settings(&tx, caller.organization).await?.break_glass))
+    Ok(LimitsBody::from_limits(&facts::settings(&tx, caller.organization).await?.break_glass))
 }
 
 /// Updates the limits. Active sessions keep their end time, and ended sessions keep their review deadline. Needs
@@ -25,26 +25,26 @@ pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> 
     let mut limits = body.check()?;
     let facts = facts::load_for_change(&tx, caller.organization).await?;
     limits.require_step_up = body.require_step_up.unwrap_or(facts.settings.break_glass.require_step_up);
-    let after = LimitsBody::of(&limits);
+    let after = LimitsBody::from_limits(&limits);
     let now = system.now();
-    let at = facts.sessions.instant(now);
-    for over in facts.sessions.over(now) {
+    let at = facts.sessions.effective_now(now);
+    for over in facts.sessions.ended(now) {
         break_glass::end_if_due(&tx, caller.organization, over, &facts, at).await?;
     }
-    let before = LimitsBody::of(&facts.settings.break_glass);
-    organizations::set_limits(&tx, caller.organization, &limits).await?;
-    let changes = changes(&before, &after);
+    let before = LimitsBody::from_limits(&facts.settings.break_glass);
+    organizations::set_break_glass_limits(&tx, caller.organization, &limits).await?;
+    let changes = describe_changes(&before, &after);
     if !changes.is_empty() {
-        let name = organizations::show(&tx, caller.organization).await?.name;
+        let name = organizations::load_view(&tx, caller.organization).await?.name;
         let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, t!(subjects.organization, name), happening).await?;
+        events::record(&tx, system, caller, t!(subjects.organization, name), happening).await?;
     }
     tx.commit().await?;
     Ok(after)
 }
 
 /// Describes the changed limits, for the audit log.
-fn changes(before: &LimitsBody, after: &LimitsBody) -> Vec<String> {
+fn describe_changes(before: &LimitsBody, after: &LimitsBody) -> Vec<String> {
     let mut changes = Vec::new();
     if before.shortest_minutes != after.shortest_minutes {
         changes.push(t!(

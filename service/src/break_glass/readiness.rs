@@ -26,7 +26,7 @@ pub struct Readiness {
 /// Checks whether the caller can start a session now. Needs `break_glass.initiate`.
 #[tracing::instrument(skip_all)]
 pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Error> {
-    super::in_person(caller)?;
+    super::reject_api_token(caller)?;
     let now = system.now();
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::BreakGlassInitiate).await?;
@@ -36,16 +36,16 @@ pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Er
         Err(Error::Refused(refusal)) => Some(refusal),
         Err(error) => return Err(error),
     };
-    let own = tokens::usable_of(&tx, caller.organization, caller.member, now).await?;
+    let own_tokens = tokens::usable_for_member(&tx, caller.organization, caller.member, now).await?;
     let (action, target, zone) = (Action::BreakGlassInitiate, Target::ORGANIZATION, facts.settings.timezone);
     let resolution = resolve(&facts.policies, action, &target, &facts.directory, zone, now);
     let mut others = facts.roster.members().map(|member| member.id).filter(|id| *id != caller.member);
     let limits: &Limits = &facts.settings.break_glass;
     Ok(Readiness {
-        limits: LimitsBody::of(limits),
-        tokens: own.into_iter().map(|token| Ref::new(token.id.0, token.name)).collect(),
+        limits: LimitsBody::from_limits(limits),
+        tokens: own_tokens.into_iter().map(|token| Ref::new(token.id.0, token.name)).collect(),
         obstacle,
         policies: resolution.enforced().map(|matched| matched.policy.template.name.clone()).collect(),
-        reviewable: others.any(|id| facts.roster.may(id, Permission::BreakGlassReview)),
+        reviewable: others.any(|id| facts.roster.has_permission(id, Permission::BreakGlassReview)),
     })
 }

@@ -1,7 +1,7 @@
 //! Ends a break-glass session early.
 
 use super::ending::end_session;
-use super::{in_person, view};
+use super::{reject_api_token, session_view};
 use crate::store::{break_glass, facts};
 use crate::{Caller, Error, System};
 use governance::ids::BreakGlassSessionId;
@@ -19,19 +19,19 @@ pub async fn revoke(
     id: BreakGlassSessionId,
     body: &RevokeBody,
 ) -> Result<SessionView, Error> {
-    in_person(caller)?;
-    let because = check_text("reason", &body.reason)?;
+    reject_api_token(caller)?;
+    let reason = check_text("reason", &body.reason)?;
     let now = system.now();
     let organization = caller.organization;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let session = break_glass::read(&tx, organization, id).await?.session;
-    let at = facts.sessions.instant(now);
-    let step = session.revoke(caller.member, &because, &facts, at)?;
+    let at = facts.sessions.effective_now(now);
+    let step = session.revoke(caller.member, &reason, &facts, at)?;
     end_session(&tx, organization, &step, &facts, now).await?;
     let facts = facts::load(&tx, organization).await?;
-    let kept = break_glass::read(&tx, organization, id).await?;
-    let seen = view(&tx, system, caller, kept, &facts).await?;
+    let stored = break_glass::read(&tx, organization, id).await?;
+    let response = session_view(&tx, system, caller, stored, &facts).await?;
     tx.commit().await?;
-    Ok(seen)
+    Ok(response)
 }

@@ -1,7 +1,7 @@
 //! Loads a break-glass session's details and related requests.
 
-use super::view;
-use crate::store::cache::open_requests::look;
+use super::session_view;
+use crate::store::cache::open_requests::with_open_requests;
 use crate::store::{alerts, break_glass, facts, log, members};
 use crate::{Caller, Error, System, requests};
 use governance::StateName;
@@ -13,23 +13,23 @@ use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
 
 /// Limit on the listed requests to start a session. Only pending requests are listed, so there are usually few.
-const WAITING: usize = 50;
+const MAX_PENDING_STARTS: usize = 50;
 
 /// Lists the pending requests to start a session, oldest first. Every member can see them.
 #[tracing::instrument(skip_all)]
-pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<RequestView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn pending_starts(system: &System, caller: &Caller, only_own: bool) -> Result<Vec<RequestView>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let ids = {
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
-        look(&tx, caller.organization, |all| {
-            let waiting = all.iter().filter(|request| request.is_emergency && request.state == StateName::Pending);
-            let wanted = waiting.filter(|request| !own || request.requester == caller.member);
-            wanted.take(WAITING).map(|request| RequestId(request.id)).collect::<Vec<_>>()
+        with_open_requests(&tx, caller.organization, |all| {
+            let pending = all.iter().filter(|request| request.is_emergency && request.state == StateName::Pending);
+            let matching = pending.filter(|request| !only_own || request.requester == caller.member);
+            matching.take(MAX_PENDING_STARTS).map(|request| RequestId(request.id)).collect::<Vec<_>>()
         })
         .await?
     };
-    still(system, caller, &ids, StateName::Pending).await
+    load_requests_in_state(system, caller, &ids, StateName::Pending).await
 }
 
 /// Lists the requests that would expire if the session ended now: those that it approved and no one has claimed. The
@@ -37,22 +37,26 @@ pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<
 ///
 /// Fails with [`governance::Refusal::SessionOver`] if the session has already ended.
 #[tracing::instrument(skip_all)]
-pub async fn lapsing(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<Vec<RequestView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn requests_expiring_on_end(
+    system: &System,
+    caller: &Caller,
+    id: BreakGlassSessionId,
+) -> Result<Vec<RequestView>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let ids = {
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
         let session = break_glass::read(&tx, caller.organization, id).await?.session;
         let facts = facts::load(&tx, caller.organization).await?;
-        session.revocable(caller.member, &facts.roster, facts.sessions.instant(system.now()))?;
-        break_glass::bypassed(&tx, caller.organization, id, true).await?
+        session.check_can_revoke(caller.member, &facts.roster, facts.sessions.effective_now(system.now()))?;
+        break_glass::bypassed_requests(&tx, caller.organization, id, true).await?
     };
-    still(system, caller, &ids, StateName::Approved).await
+    load_requests_in_state(system, caller, &ids, StateName::Approved).await
 }
 
 /// Loads the requests and keeps those that are still in `state`. A request might have expired without that being
 /// recorded yet.
-async fn still(
+async fn load_requests_in_state(
     system: &System,
     caller: &Caller,
     ids: &[RequestId],
@@ -69,17 +73,17 @@ async fn still(
 /// Returns one session. Every member can see it.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let kept = break_glass::read(&tx, caller.organization, id).await?;
+    let stored = break_glass::read(&tx, caller.organization, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    view(&tx, system, caller, kept, &facts).await
+    session_view(&tx, system, caller, stored, &facts).await
 }
 
 /// A session with its full history.
 #[derive(Clone, Debug)]
-pub struct Story {
+pub struct SessionDetails {
     /// The session as the caller sees it.
     pub session: SessionView,
     /// The requests that the session bypassed, oldest first.
@@ -111,29 +115,29 @@ pub struct AlertedMember {
 
 /// Returns a session with its bypassed requests, events and alerts. Every member can see these, like requests.
 #[tracing::instrument(skip_all)]
-pub async fn story(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<Story, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn details(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionDetails, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let kept = break_glass::read(&tx, caller.organization, id).await?;
+    let stored = break_glass::read(&tx, caller.organization, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let told = alerts::of_session(&tx, caller.organization, id).await?;
-    let told = told.into_iter().map(|(member, alerts, read)| AlertedMember {
+    let alerted = alerts::counts_for_session(&tx, caller.organization, id).await?;
+    let alerted = alerted.into_iter().map(|(member, alerts, read)| AlertedMember {
         member: Ref::new(member.0, facts.roster.member_name(member)),
         alerts,
         read,
     });
-    let session = view(&tx, system, caller, kept, &facts).await?;
+    let session = session_view(&tx, system, caller, stored, &facts).await?;
     let mut owners = Vec::new();
     if session.can_review {
-        let by_name = members::by_name(&tx, caller.organization).await?;
+        let by_name = members::sorted_by_name(&tx, caller.organization).await?;
         let active = by_name.iter().filter_map(|id| facts.roster.active(*id));
         owners.extend(active.map(|member| FollowUpOwner { name: member.name.clone(), email: member.email.clone() }));
     }
-    Ok(Story {
-        bypassed: break_glass::bypassed(&tx, caller.organization, id, false).await?,
-        timeline: log::of_session(&tx, caller.organization, id, &facts.roster).await?,
-        told: told.collect(),
+    Ok(SessionDetails {
+        bypassed: break_glass::bypassed_requests(&tx, caller.organization, id, false).await?,
+        timeline: log::for_session(&tx, caller.organization, id, &facts.roster).await?,
+        told: alerted.collect(),
         session,
         owners,
     })

@@ -1,7 +1,7 @@
 //! Creates a delegation for the caller.
 
-use super::tell;
-use crate::store::idempotency::{once, recall, remember};
+use super::record_event;
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{Tx, delegations, facts};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::{DelegationRef, Happening};
@@ -11,7 +11,7 @@ use governance::people::{Delegation, Roster};
 use governance::wire::delegations::{DelegationBody, DelegationView};
 use governance::{FieldErrors, Timestamp};
 
-const NOTE_MOST: usize = 200;
+const MAX_NOTE_CHARS: usize = 200;
 
 /// Lets another member approve for the caller. The delegation starts immediately if today is its first day. Tokens
 /// can't delegate.
@@ -22,37 +22,38 @@ pub async fn create(
     body: DelegationBody,
     key: Option<&Idempotency>,
 ) -> Result<DelegationView, Error> {
-    caller.in_person(t!(errors.set_up_delegations))?;
+    caller.require_in_person(t!(errors.set_up_delegations))?;
     let body = &body;
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         let facts = facts::load_for_change(&tx, caller.organization).await?;
         let (roster, zone, now) = (&facts.roster, facts.settings.timezone, system.now());
-        let others = delegations::unended(&tx, caller.organization).await?;
+        let others = delegations::list_unended(&tx, caller.organization).await?;
         let others: Vec<Delegation> = others.into_iter().map(|other| other.delegation).collect();
-        if let Some(id) = recall(&tx, caller, key).await? {
-            let made = others.iter().find(|other| other.id.0 == id).ok_or(Error::NotFound(t!(errors.delegation)))?;
-            return Ok(DelegationView::of(made, roster));
+        if let Some(id) = find_created(&tx, caller, key).await? {
+            let existing =
+                others.iter().find(|other| other.id.0 == id).ok_or(Error::NotFound(t!(errors.delegation)))?;
+            return Ok(DelegationView::from_delegation(existing, roster));
         }
-        let delegation = read(body, system.new_id(), caller.member, roster)?;
+        let delegation = parse_body(body, system.new_id(), caller.member, roster)?;
         delegation.check(&others, roster, zone, now)?;
-        save(&tx, system, caller, &delegation, roster, delegation.holds(zone, now), now).await?;
-        remember(&tx, caller, key, delegation.id.0, now).await?;
+        save(&tx, system, caller, &delegation, roster, delegation.is_active_at(zone, now), now).await?;
+        record_created(&tx, caller, key, delegation.id.0, now).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
         tx.commit().await?;
-        Ok(DelegationView::of(&delegation, &roster))
+        Ok(DelegationView::from_delegation(&delegation, &roster))
     })
     .await
 }
 
-fn read(body: &DelegationBody, id: DelegationId, from: MemberId, roster: &Roster) -> Result<Delegation, Error> {
+fn parse_body(body: &DelegationBody, id: DelegationId, from: MemberId, roster: &Roster) -> Result<Delegation, Error> {
     let mut errors = FieldErrors::default();
-    let note = optional_text(&mut errors, "note", &body.note, NOTE_MOST);
+    let note = optional_text(&mut errors, "note", &body.note, MAX_NOTE_CHARS);
     let to = roster.find_member(&body.delegate).map(|member| member.id);
     if body.delegate.trim().is_empty() {
         errors.add("delegate", t!(errors.required));
     } else if to.is_none() {
-        errors.add("delegate", roster.no_member(&body.delegate));
+        errors.add("delegate", roster.member_lookup_error(&body.delegate));
     }
     let (to, first, last) = (to.unwrap_or(from), body.first_day, body.last_day);
     Ok(errors.or(Delegation { id, from, to, first, last, note })?)
@@ -64,11 +65,11 @@ async fn save(
     caller: &Caller,
     delegation: &Delegation,
     roster: &Roster,
-    starts: bool,
+    starts_now: bool,
     now: Timestamp,
 ) -> Result<(), Error> {
-    delegations::insert(tx, caller.organization, delegation, starts, now).await?;
+    delegations::insert(tx, caller.organization, delegation, starts_now, now).await?;
     let note = delegation.note.clone();
     let created = |about| Happening::DelegationCreated { delegation: DelegationRef { note, ..about } };
-    tell(tx, system, caller.organization, caller.actor(), delegation, roster, created).await
+    record_event(tx, system, caller.organization, caller.actor(), delegation, roster, created).await
 }

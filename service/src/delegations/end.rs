@@ -15,7 +15,7 @@ use governance::{Permission, Roster};
 pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;
-    let unended = delegations::unended(&tx, caller.organization).await?;
+    let unended = delegations::list_unended(&tx, caller.organization).await?;
     let found = unended.iter().map(|unended| &unended.delegation).find(|delegation| delegation.id == id);
     let delegation = found.ok_or(Error::NotFound(t!(errors.delegation)))?;
     if caller.token.is_some() || ![delegation.from, delegation.to].contains(&caller.member) {
@@ -27,17 +27,17 @@ pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(
 
 /// Ends all delegations from or to a member. Deactivated members can't approve or delegate, and must create their
 /// delegations again if they return.
-pub(crate) async fn end_of_member(
+pub(crate) async fn end_all_for_member(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
-    by: Actor,
+    actor: Actor,
     member: MemberId,
     roster: &Roster,
 ) -> Result<(), Error> {
-    let unended = delegations::unended(tx, organization).await?.into_iter().map(|unended| unended.delegation);
+    let unended = delegations::list_unended(tx, organization).await?.into_iter().map(|unended| unended.delegation);
     for delegation in unended.filter(|delegation| [delegation.from, delegation.to].contains(&member)) {
-        close(tx, system, organization, by, &delegation, roster, true).await?;
+        close(tx, system, organization, actor, &delegation, roster, true).await?;
     }
     Ok(())
 }

@@ -13,21 +13,21 @@ use governance::{Member, Permission};
 /// Returns the delegations from or to the caller, sorted by date. Callers with `members.manage` get everyone's.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     let all = tx.permissions(caller).await?.contains(&Permission::MembersManage);
     let roster = facts::roster(&tx, caller.organization).await?;
-    seen(&tx, caller, &roster, all).await
+    visible_delegations(&tx, caller, &roster, all).await
 }
 
 /// Returns the delegations from or to a member, sorted by date.
 #[tracing::instrument(skip_all)]
-pub async fn of_member(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<DelegationView>, Error> {
+pub async fn list_for_member(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<DelegationView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let unended = delegations::unended_with(&tx, caller.organization, member).await?;
-    Ok(unended.iter().map(|unended| DelegationView::of(&unended.delegation, &roster)).collect())
+    let unended = delegations::list_unended_for_member(&tx, caller.organization, member).await?;
+    Ok(unended.iter().map(|unended| DelegationView::from_delegation(&unended.delegation, &roster)).collect())
 }
 
 /// The data for the page on which members manage their own delegations.
@@ -43,7 +43,7 @@ pub struct OwnDelegations {
 
 /// Returns the caller's delegations, and the choices for creating another.
 #[tracing::instrument(skip_all)]
-pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Error> {
+pub async fn list_own(system: &System, caller: &Caller) -> Result<OwnDelegations, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -53,14 +53,20 @@ pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Err
     let policies = facts::policy_set(&tx, caller.organization).await?;
     let accepting = policies.for_display().into_iter().filter(|policy| policy.template.allow_delegates);
     Ok(OwnDelegations {
-        delegations: seen(&tx, caller, &roster, false).await?,
+        delegations: visible_delegations(&tx, caller, &roster, false).await?,
         people: others.into_iter().map(|member| Ref::new(member.id.0, &member.name)).collect(),
         policies: accepting.map(|policy| policy.template.name.clone()).collect(),
     })
 }
 
-async fn seen(tx: &Tx, caller: &Caller, roster: &Roster, all: bool) -> Result<Vec<DelegationView>, Error> {
-    let unended = delegations::unended(tx, caller.organization).await?.into_iter().map(|unended| unended.delegation);
-    let seen = unended.filter(|delegation| all || [delegation.from, delegation.to].contains(&caller.member));
-    Ok(seen.map(|delegation| DelegationView::of(&delegation, roster)).collect())
+async fn visible_delegations(
+    tx: &Tx,
+    caller: &Caller,
+    roster: &Roster,
+    include_all: bool,
+) -> Result<Vec<DelegationView>, Error> {
+    let unended =
+        delegations::list_unended(tx, caller.organization).await?.into_iter().map(|unended| unended.delegation);
+    let visible = unended.filter(|delegation| include_all || [delegation.from, delegation.to].contains(&caller.member));
+    Ok(visible.map(|delegation| DelegationView::from_delegation(&delegation, roster)).collect())
 }

@@ -8,8 +8,8 @@ pub(crate) mod upkeep;
 
 pub use create::create;
 pub use end::end;
-pub(crate) use end::end_of_member;
-pub use list::{OwnDelegations, list, of_member, own};
+pub(crate) use end::end_all_for_member;
+pub use list::{OwnDelegations, list, list_for_member, list_own};
 
 use crate::store::{Tx, delegations, events};
 use crate::{Error, System};
@@ -19,21 +19,21 @@ use governance::ids::{MemberId, OrganizationId};
 use governance::people::Delegation;
 
 /// Records an event about a delegation, leaving out the delegator's note.
-async fn tell(
+async fn record_event(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
     actor: Actor,
     delegation: &Delegation,
     roster: &Roster,
-    happening: impl FnOnce(DelegationRef) -> Happening,
+    make_event: impl FnOnce(DelegationRef) -> Happening,
 ) -> Result<(), Error> {
     let member = |id: MemberId| MemberRef { id, name: roster.member_name(id).to_owned() };
     let (delegator, delegate) = (member(delegation.from), member(delegation.to));
     let subject = t!(subjects.delegation, delegator = delegator.name, delegate = delegate.name);
     let (first_day, last_day, note) = (delegation.first, delegation.last, String::new());
-    let told = happening(DelegationRef { delegator, delegate, first_day, last_day, note });
-    events::tell_of(tx, system, organization, actor, subject, told).await
+    let event = make_event(DelegationRef { delegator, delegate, first_day, last_day, note });
+    events::record_as(tx, system, organization, actor, subject, event).await
 }
 
 /// Ends a delegation and records the event. `early` is false if the delegation ended because its last day is over.
@@ -48,5 +48,8 @@ async fn close(
 ) -> Result<(), Error> {
     delegations::end(tx, delegation.id, system.now()).await?;
     let ended = |delegation| Happening::DelegationEnded { delegation, early };
-    tell(tx, system, organization, actor, delegation, roster, ended).await
+    record_event(tx, system, organization, actor, delegation, roster, ended).await
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::delegations::*;

@@ -1,8 +1,8 @@
 //! Starts and ends delegations when their dates arrive, as part of [`crate::requests::upkeep`]. A delegation takes
 //! effect once its start is stored. It stops counting as soon as its last day is over, even before its end is stored.
 
-use super::{close, tell};
-use crate::break_glass::upkeep::FIRST_ZONE;
+use super::{close, record_event};
+use crate::break_glass::upkeep::MAX_UTC_OFFSET;
 use crate::store::delegations::StoredDelegation;
 use crate::store::{delegations, facts};
 use crate::{Error, System};
@@ -11,22 +11,22 @@ use governance::event::{Actor, Happening};
 use governance::zone::Tz;
 
 /// The maximum number of delegations to check in one round.
-const BATCH: u64 = 1_000;
+const UPKEEP_BATCH_SIZE: u64 = 1_000;
 
 /// A state change that is due for a delegation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Due {
+enum DueTransition {
     Begin,
     End,
 }
 
-impl Due {
-    fn of(unended: &StoredDelegation, zone: Tz, now: Timestamp) -> Option<Self> {
+impl DueTransition {
+    fn for_delegation(unended: &StoredDelegation, zone: Tz, now: Timestamp) -> Option<Self> {
         let StoredDelegation { delegation, started, .. } = unended;
         if delegation.is_over(zone, now) {
             Some(Self::End)
         } else {
-            (!started && delegation.holds(zone, now)).then_some(Self::Begin)
+            (!started && delegation.is_active_at(zone, now)).then_some(Self::Begin)
         }
     }
 }
@@ -38,13 +38,13 @@ pub async fn run(system: &System) -> Result<(), Error> {
     let mut due = Vec::new();
     {
         let tx = system.store.read().await?;
-        for unended in delegations::due(&tx, (now + FIRST_ZONE).date_naive(), BATCH).await? {
+        for unended in delegations::due(&tx, (now + MAX_UTC_OFFSET).date_naive(), UPKEEP_BATCH_SIZE).await? {
             let zone = facts::settings(&tx, unended.organization).await?.timezone;
-            due.extend(Due::of(&unended, zone, now).map(|_| unended));
+            due.extend(DueTransition::for_delegation(&unended, zone, now).map(|_| unended));
         }
     }
     for unended in due {
-        if let Err(error) = follow(system, &unended).await {
+        if let Err(error) = apply_due_transition(system, &unended).await {
             let (id, error) = (unended.delegation.id, &error as &dyn std::error::Error);
             tracing::error!(%id, error, "failed to start or end a delegation");
         }
@@ -53,7 +53,7 @@ pub async fn run(system: &System) -> Result<(), Error> {
 }
 
 /// Starts or ends a delegation, if that is still due.
-async fn follow(
+async fn apply_due_transition(
     system: &System,
     StoredDelegation { organization, delegation, .. }: &StoredDelegation,
 ) -> Result<(), Error> {
@@ -61,14 +61,18 @@ async fn follow(
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, *organization).await?;
     // Reload, because another process or a member can have changed the delegation meanwhile.
-    let again = delegations::unended(&tx, *organization).await?;
-    let Some(again) = again.into_iter().find(|again| again.delegation.id == delegation.id) else { return Ok(()) };
-    match Due::of(&again, facts.settings.timezone, now) {
-        Some(Due::End) => close(&tx, system, *organization, Actor::System, delegation, &facts.roster, false).await?,
-        Some(Due::Begin) => {
+    let current = delegations::list_unended(&tx, *organization).await?;
+    let Some(current) = current.into_iter().find(|current| current.delegation.id == delegation.id) else {
+        return Ok(());
+    };
+    match DueTransition::for_delegation(&current, facts.settings.timezone, now) {
+        Some(DueTransition::End) => {
+            close(&tx, system, *organization, Actor::System, delegation, &facts.roster, false).await?
+        }
+        Some(DueTransition::Begin) => {
             delegations::start(&tx, delegation.id, now).await?;
             let started = |delegation| Happening::DelegationStarted { delegation };
-            tell(&tx, system, *organization, Actor::System, delegation, &facts.roster, started).await?;
+            record_event(&tx, system, *organization, Actor::System, delegation, &facts.roster, started).await?;
         }
         None => return Ok(()),
     }

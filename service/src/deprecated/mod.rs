@@ -2,5 +2,7 @@
 #![allow(deprecated)]
 
 mod outbox;
+mod renamed;
 
 pub use outbox::{executor_sending, mail_sending, webhook_sending};
+pub use renamed::*;

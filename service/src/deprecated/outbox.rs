@@ -60,7 +60,7 @@ pub mod mail_sending {
     use crate::outbox::{AccountMails, Mails, Outbox};
     pub use crate::outbox::{MAIL_SEND_TIMEOUT as LONGEST, OutgoingMail as Parcel};
     use crate::{Error, System};
-    use messages::mail::Outcome;
+    use messages::mail::SmtpOutcome;
 
     pub const AT_ONCE: usize = Mails::LIMITS.max_active;
 
@@ -76,7 +76,7 @@ pub mod mail_sending {
         Ok(leased)
     }
 
-    pub async fn settle(system: &System, mail: &Parcel, outcome: &Outcome) -> Result<(), Error> {
+    pub async fn settle(system: &System, mail: &Parcel, outcome: &SmtpOutcome) -> Result<(), Error> {
         if mail.is_account_mail {
             AccountMails.settle(system, mail, outcome).await
         } else {

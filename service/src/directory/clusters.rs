@@ -2,11 +2,11 @@
 //!
 //! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]).
 
-use super::naming::Naming;
-use super::uncovering::Consent;
-use super::{former, gates, reading, uncovering, views};
-use crate::store::events::About;
-use crate::store::idempotency::{Idempotency, once, recall, remember};
+use super::coverage_loss::Consent;
+use super::naming::RequestedNames;
+use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
+use crate::store::events::EventSubject;
+use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
@@ -19,18 +19,21 @@ use governance::{Digest, FieldErrors, Permission, Place};
 /// Returns all clusters, sorted by slug.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let mut clusters: Vec<_> = directory.clusters().map(|cluster| views::cluster(cluster, &directory)).collect();
+    let mut clusters: Vec<_> = directory.clusters().map(|cluster| views::cluster_view(cluster, &directory)).collect();
     clusters.sort_by(|a, b| a.slug.cmp(&b.slug));
     Ok(clusters)
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    directory.cluster(id).map(|cluster| views::cluster(cluster, &directory)).ok_or(Error::NotFound(t!(errors.cluster)))
+    directory
+        .cluster(id)
+        .map(|cluster| views::cluster_view(cluster, &directory))
+        .ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
 #[tracing::instrument(skip_all)]
@@ -40,30 +43,37 @@ pub async fn create(
     body: ClusterBody,
     key: Option<&Idempotency>,
 ) -> Result<ClusterView, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
         let directory = facts::directory(&tx, caller.organization).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
-            return Ok(views::cluster(cluster, &directory));
+            return Ok(views::cluster_view(cluster, &directory));
         }
-        let Checked { cluster, aliases, labels } = checked(system.new_id(), &body, &directory)?;
+        let ValidatedCluster { cluster, aliases, labels } = validate(system.new_id(), &body, &directory)?;
         let place = Place::Cluster(cluster.id);
         let created = directory.clone().with_cluster(cluster.clone()).with_labels(place, labels);
         let created = created.with_aliases(place, aliases);
-        former::keeps_policies(&tx, caller, place, &directory, &created).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
         resources::insert_cluster(&tx, caller.organization, &cluster).await?;
         resources::set_aliases(&tx, place, created.aliases(place)).await?;
         resources::set_labels(&tx, place, created.labels(place)).await?;
-        events::tell(&tx, system, caller, About::cluster(&cluster), Happening::ClusterCreated).await?;
+        events::record(&tx, system, caller, EventSubject::for_cluster(&cluster), Happening::ClusterCreated).await?;
         if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
-            events::tell(&tx, system, caller, About::cluster(&cluster), Happening::ClusterLabelled { change }).await?;
+            events::record(
+                &tx,
+                system,
+                caller,
+                EventSubject::for_cluster(&cluster),
+                Happening::ClusterLabelled { change },
+            )
+            .await?;
         }
-        remember(&tx, caller, key, cluster.id.0, system.now()).await?;
+        record_created(&tx, caller, key, cluster.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(views::cluster(&cluster, &created))
+        Ok(views::cluster_view(&cluster, &created))
     })
     .await
 }
@@ -73,7 +83,7 @@ pub async fn create(
 /// Fails with [`Error::Conflict`] if a target would leave a protected policy.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
-    change(system, caller, id, body, Consent::Implied).await
+    update_with_consent(system, caller, id, body, Consent::Implied).await
 }
 
 /// Like [`update`], but for web pages, which ask for confirmation before a target leaves a policy.
@@ -87,10 +97,10 @@ pub async fn update_confirmed(
     body: ClusterBody,
     confirmed: Option<Digest>,
 ) -> Result<ClusterView, Error> {
-    change(system, caller, id, body, Consent::Required(confirmed)).await
+    update_with_consent(system, caller, id, body, Consent::Required(confirmed)).await
 }
 
-async fn change(
+async fn update_with_consent(
     system: &System,
     caller: &Caller,
     id: ClusterId,
@@ -101,39 +111,40 @@ async fn change(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-    let Checked { cluster: after, aliases, labels } = checked(id, &body, &directory)?;
+    let ValidatedCluster { cluster: after, aliases, labels } = validate(id, &body, &directory)?;
     let place = Place::Cluster(id);
     let relabelled = labels::changes(directory.labels(place), &labels);
     let changed = directory.clone().with_cluster(after.clone()).with_labels(place, labels);
     let changed = changed.with_aliases(place, aliases);
     if after.environment != before.environment {
-        gates::cluster(&tx, caller, id).await?;
+        policy_guards::authorize_cluster_change(&tx, caller, id).await?;
     }
     if relabelled.is_some() {
-        gates::labels(&tx, caller, id, &directory).await?;
+        policy_guards::authorize_cluster_label_change(&tx, caller, id, &directory).await?;
     }
     if after.environment != before.environment || relabelled.is_some() {
-        gates::keeps_its_gates(&tx, caller, &directory, &changed).await?;
+        policy_guards::check_protected_coverage(&tx, caller, &directory, &changed).await?;
         if body.environment.is_none() {
-            let kept =
+            let with_old_environment =
                 changed.clone().with_cluster(Cluster { environment: before.environment.clone(), ..after.clone() });
-            uncovering::check_left_out(&tx, caller, "environment", &kept, &changed).await?;
+            coverage_loss::check_omitted_field(&tx, caller, "environment", &with_old_environment, &changed).await?;
         }
-        uncovering::check_consent(&tx, caller, &directory, &changed, consent).await?;
+        coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
     }
     if after != *before || changed.aliases(place) != directory.aliases(place) {
-        former::keeps_policies(&tx, caller, place, &directory, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
         resources::update_cluster(&tx, &after).await?;
         resources::set_aliases(&tx, place, changed.aliases(place)).await?;
-        former::keep_names(&tx, system, caller, place, &directory, &changed).await?;
-        events::tell(&tx, system, caller, About::cluster(&after), Happening::ClusterChanged).await?;
+        name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
+        events::record(&tx, system, caller, EventSubject::for_cluster(&after), Happening::ClusterChanged).await?;
     }
     if let Some(change) = relabelled {
         resources::set_labels(&tx, place, changed.labels(place)).await?;
-        events::tell(&tx, system, caller, About::cluster(&after), Happening::ClusterLabelled { change }).await?;
+        events::record(&tx, system, caller, EventSubject::for_cluster(&after), Happening::ClusterLabelled { change })
+            .await?;
     }
     tx.commit().await?;
-    Ok(views::cluster(&after, &changed))
+    Ok(views::cluster_view(&after, &changed))
 }
 
 /// Deletes a cluster. Fails with [`Error::Conflict`] if it hosts an environment or a policy is bound to it.
@@ -143,33 +154,33 @@ pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let cluster = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
-    gates::cluster(&tx, caller, id).await?;
+    policy_guards::authorize_cluster_change(&tx, caller, id).await?;
     let hosted = directory.environments().filter(|environment| environment.cluster == Some(id)).count();
     if hosted > 0 {
         return Err(Error::Conflict(t!(directory.cluster_hosts, cluster = cluster.slug, count = hosted)));
     }
-    gates::unbound(&tx, caller, Place::Cluster(id), &directory).await?;
+    policy_guards::check_unbound(&tx, caller, Place::Cluster(id), &directory).await?;
     if resources::delete_cluster(&tx, id, system.now()).await? {
-        let executor = About::executor(Place::Cluster(id), &directory);
-        events::tell(&tx, system, caller, executor, Happening::ExecutorDeleted).await?;
+        let executor = EventSubject::for_executor(Place::Cluster(id), &directory);
+        events::record(&tx, system, caller, executor, Happening::ExecutorDeleted).await?;
     }
-    events::tell(&tx, system, caller, About::cluster(cluster), Happening::ClusterDeleted).await?;
+    events::record(&tx, system, caller, EventSubject::for_cluster(cluster), Happening::ClusterDeleted).await?;
     tx.commit().await
 }
 
-struct Checked {
+struct ValidatedCluster {
     cluster: Cluster,
     aliases: Vec<String>,
     labels: Labels,
 }
 
-fn checked(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<Checked, Error> {
+fn validate(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<ValidatedCluster, Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
     let label = body.environment.as_deref().filter(|text| !text.trim().is_empty());
     let environment = label.map(|text| input::environment_name(&mut errors, "environment", text));
-    let naming = Naming {
+    let naming = RequestedNames {
         place: Place::Cluster(id),
         field: "slug",
         name: &slug,
@@ -180,5 +191,5 @@ fn checked(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<C
     let others = directory.clusters().map(|cluster| Place::Cluster(cluster.id));
     let aliases = naming.check(&mut errors, directory, others);
     let labels = input::labels(&mut errors, Place::Cluster(id), body.labels.as_ref(), directory);
-    Ok(errors.or(Checked { cluster: Cluster { id, slug, name, environment }, aliases, labels })?)
+    Ok(errors.or(ValidatedCluster { cluster: Cluster { id, slug, name, environment }, aliases, labels })?)
 }

@@ -1,7 +1,7 @@
 //! Lets admins resolve duplicates: members who are the same person as another member.
 
-use super::{impact, members::apply, views};
-use crate::accounts::providers::Managed;
+use super::{impact, members::apply_roster_change, views};
+use crate::accounts::providers::ProviderManagedFields;
 use crate::accounts::providers::duplicates::identify_member;
 use crate::store::scim::users;
 use crate::store::{Tx, events, facts, members};
@@ -24,7 +24,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, E
     active.sort_by_cached_key(|member| sort_key(&member.name));
     let mut found = Vec::new();
     for member in active {
-        found.push(view(&tx, caller, member, &roster).await?);
+        found.push(load_view(&tx, caller, member, &roster).await?);
     }
     Ok(found)
 }
@@ -36,7 +36,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, E
 /// active owner would remain. Like any deactivation or reactivation, it can fail with [`Error::OwnersOnly`] or
 /// [`Error::Unconfirmed`].
 #[tracing::instrument(skip_all)]
-pub async fn keep(
+pub async fn make_primary(
     system: &System,
     caller: &Caller,
     id: MemberId,
@@ -45,30 +45,30 @@ pub async fn keep(
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let kept = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
+    let primary = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
     let replaced = roster.duplicate_of(id).and_then(|id| roster.member(id));
-    let replaced = replaced.ok_or_else(|| Error::Conflict(t!(directory.no_duplicate, name = kept.name)))?;
+    let replaced = replaced.ok_or_else(|| Error::Conflict(t!(directory.no_duplicate, name = primary.name)))?;
     let others: Vec<MemberId> = roster.same_person(id).filter(|other| *other != id).collect();
-    let managed = Managed::of(&tx, system, caller.organization).await?;
+    let managed = ProviderManagedFields::for_organization(&tx, system, caller.organization).await?;
     if let Some(provider) = roster.same_person(id).find_map(|member| managed.deactivated(member)) {
-        return Err(Error::Conflict(t!(directory.person_deactivated, provider, name = kept.name)));
+        return Err(Error::Conflict(t!(directory.person_deactivated, provider, name = primary.name)));
     }
 
-    let unchanged = roster.duplicates().filter(|(_, counted)| *counted != replaced.id);
+    let unchanged = roster.duplicates().filter(|(_, primary_id)| *primary_id != replaced.id);
     let changed = impact::with_members(&roster, |member| {
         member.active = member.id == id || member.active && !others.contains(&member.id);
     });
     let changed = changed.with_duplicates(unchanged.chain(others.iter().map(|other| (*other, id))));
-    let change = t!(directory.kept_member, kept = kept.email, replaced = replaced.email);
-    events::tell(&tx, system, caller, t!(subjects.member, name = kept.name), Happening::MemberChanged { change })
+    let change = t!(directory.kept_member, kept = primary.email, replaced = replaced.email);
+    events::record(&tx, system, caller, t!(subjects.member, name = primary.name), Happening::MemberChanged { change })
         .await?;
-    apply(&tx, system, caller, (&roster, &changed), confirmed).await?;
+    apply_roster_change(&tx, system, caller, (&roster, &changed), confirmed).await?;
     members::set_duplicate_of(&tx, id, None).await?;
     for other in others {
         members::set_duplicate_of(&tx, other, Some(id)).await?;
-        users::pass_on(&tx, other, id).await?;
+        users::reassign(&tx, other, id).await?;
     }
-    let view = view(&tx, caller, &Member { active: true, ..kept.clone() }, &changed).await?;
+    let view = load_view(&tx, caller, &Member { active: true, ..primary.clone() }, &changed).await?;
     tx.commit().await?;
     Ok(view)
 }
@@ -83,26 +83,30 @@ pub async fn separate(system: &System, caller: &Caller, id: MemberId) -> Result<
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-    let counted = roster.duplicate_of(id).and_then(|id| roster.member(id));
-    let counted = counted.ok_or_else(|| Error::Conflict(t!(directory.no_duplicate, name = member.name)))?;
-    let own = identify_member(&tx, caller.organization, id).await?;
+    let primary = roster.duplicate_of(id).and_then(|id| roster.member(id));
+    let primary = primary.ok_or_else(|| Error::Conflict(t!(directory.no_duplicate, name = member.name)))?;
+    let identity = identify_member(&tx, caller.organization, id).await?;
     for other in roster.same_person(id).filter(|other| *other != id) {
-        let theirs = identify_member(&tx, caller.organization, other).await?;
-        let shared = own.all_addresses().find(|address| theirs.all_addresses().any(|other| other == *address));
-        if let Some(email) = shared.filter(|_| own.is_same_person(&theirs)) {
+        let other_identity = identify_member(&tx, caller.organization, other).await?;
+        let shared =
+            identity.all_addresses().find(|address| other_identity.all_addresses().any(|other| other == *address));
+        if let Some(email) = shared.filter(|_| identity.is_same_person(&other_identity)) {
             return Err(Error::Conflict(t!(directory.share_address, email)));
         }
     }
     members::set_duplicate_of(&tx, id, None).await?;
-    let change = t!(directory.separated_members, one = member.email, other = counted.email);
-    events::tell(&tx, system, caller, t!(subjects.member, name = member.name), Happening::MemberChanged { change })
+    let change = t!(directory.separated_members, one = member.email, other = primary.email);
+    events::record(&tx, system, caller, t!(subjects.member, name = member.name), Happening::MemberChanged { change })
         .await?;
-    let view = view(&tx, caller, member, &roster).await?;
+    let view = load_view(&tx, caller, member, &roster).await?;
     tx.commit().await?;
     Ok(MemberView { duplicate_of: None, ..view })
 }
 
-async fn view(tx: &Tx, caller: &Caller, member: &Member, roster: &Roster) -> Result<MemberView, Error> {
-    let joined = members::joined(tx, caller.organization).await?;
-    Ok(views::member(member, roster, joined.get(&member.id).copied().unwrap_or_default()))
+async fn load_view(tx: &Tx, caller: &Caller, member: &Member, roster: &Roster) -> Result<MemberView, Error> {
+    let joined = members::join_times(tx, caller.organization).await?;
+    Ok(views::member_view(member, roster, joined.get(&member.id).copied().unwrap_or_default()))
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::directory_duplicates::*;

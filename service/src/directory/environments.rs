@@ -3,11 +3,11 @@
 //! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]). An environment can't
 //! move to another project.
 
-use super::naming::Naming;
-use super::uncovering::Consent;
-use super::{former, gates, reading, uncovering, views};
-use crate::store::events::About;
-use crate::store::idempotency::{Idempotency, once, recall, remember};
+use super::coverage_loss::Consent;
+use super::naming::RequestedNames;
+use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
+use crate::store::events::EventSubject;
+use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
@@ -21,20 +21,20 @@ use governance::{Digest, FieldErrors, Permission, Place};
 /// Returns all environments, sorted by project and name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let all = directory.environments();
-    let mut environments: Vec<_> = all.map(|environment| views::environment(environment, &directory)).collect();
+    let mut environments: Vec<_> = all.map(|environment| views::environment_view(environment, &directory)).collect();
     environments.sort_by_cached_key(|one| (one.project.name.clone(), sort_key(&one.name)));
     Ok(environments)
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    Ok(views::environment(environment, &directory))
+    Ok(views::environment_view(environment, &directory))
 }
 
 #[tracing::instrument(skip_all)]
@@ -44,32 +44,32 @@ pub async fn create(
     body: EnvironmentBody,
     key: Option<&Idempotency>,
 ) -> Result<EnvironmentView, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
         let directory = facts::directory(&tx, caller.organization).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let environment =
                 directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
-            return Ok(views::environment(environment, &directory));
+            return Ok(views::environment_view(environment, &directory));
         }
-        let Checked { environment, aliases, labels } = checked(system.new_id(), None, &body, &directory)?;
+        let ValidatedEnvironment { environment, aliases, labels } = validate(system.new_id(), None, &body, &directory)?;
         let place = Place::Environment(environment.id);
         let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
         let created = created.with_aliases(place, aliases);
-        former::keeps_policies(&tx, caller, place, &directory, &created).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
         resources::insert_environment(&tx, caller.organization, &environment).await?;
         resources::set_aliases(&tx, place, created.aliases(place)).await?;
         resources::set_labels(&tx, place, created.labels(place)).await?;
-        let about = About::environment(&environment, &created);
-        events::tell(&tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
+        let about = EventSubject::for_environment(&environment, &created);
+        events::record(&tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
         if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
-            events::tell(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
+            events::record(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
         }
-        remember(&tx, caller, key, environment.id.0, system.now()).await?;
+        record_created(&tx, caller, key, environment.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(views::environment(&environment, &created))
+        Ok(views::environment_view(&environment, &created))
     })
     .await
 }
@@ -84,7 +84,7 @@ pub async fn update(
     id: EnvironmentId,
     body: EnvironmentBody,
 ) -> Result<EnvironmentView, Error> {
-    change(system, caller, id, body, Consent::Implied).await
+    update_with_consent(system, caller, id, body, Consent::Implied).await
 }
 
 /// Like [`update`], but for web pages, which ask for confirmation before a target leaves a policy.
@@ -98,10 +98,10 @@ pub async fn update_confirmed(
     body: EnvironmentBody,
     confirmed: Option<Digest>,
 ) -> Result<EnvironmentView, Error> {
-    change(system, caller, id, body, Consent::Required(confirmed)).await
+    update_with_consent(system, caller, id, body, Consent::Required(confirmed)).await
 }
 
-async fn change(
+async fn update_with_consent(
     system: &System,
     caller: &Caller,
     id: EnvironmentId,
@@ -112,7 +112,7 @@ async fn change(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    let Checked { environment: after, aliases, labels } = checked(id, Some(before), &body, &directory)?;
+    let ValidatedEnvironment { environment: after, aliases, labels } = validate(id, Some(before), &body, &directory)?;
     let place = Place::Environment(id);
     // Like a rename, a changed alias can redirect pipelines to an environment with different policies.
     let renamed = after != *before || aliases != directory.aliases(place);
@@ -120,28 +120,29 @@ async fn change(
     let changed = directory.clone().with_environment(after.clone()).with_labels(place, labels);
     let changed = changed.with_aliases(place, aliases);
     if renamed || relabelled.is_some() {
-        gates::environment(&tx, caller, before, &directory).await?;
-        gates::keeps_its_gates(&tx, caller, &directory, &changed).await?;
-        former::keeps_policies(&tx, caller, place, &directory, &changed).await?;
+        policy_guards::authorize_environment_change(&tx, caller, before, &directory).await?;
+        policy_guards::check_protected_coverage(&tx, caller, &directory, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
         if body.cluster.is_none() {
-            let kept = changed.clone().with_environment(Environment { cluster: before.cluster, ..after.clone() });
-            uncovering::check_left_out(&tx, caller, "cluster", &kept, &changed).await?;
+            let with_old_cluster =
+                changed.clone().with_environment(Environment { cluster: before.cluster, ..after.clone() });
+            coverage_loss::check_omitted_field(&tx, caller, "cluster", &with_old_cluster, &changed).await?;
         }
-        uncovering::check_consent(&tx, caller, &directory, &changed, consent).await?;
+        coverage_loss::check_consent(&tx, caller, &directory, &changed, consent).await?;
         resources::update_environment(&tx, id, &after.name, after.cluster).await?;
         resources::set_aliases(&tx, place, changed.aliases(place)).await?;
         resources::set_labels(&tx, place, changed.labels(place)).await?;
-        former::keep_names(&tx, system, caller, place, &directory, &changed).await?;
+        name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
     }
-    let about = About::environment(&after, &directory);
+    let about = EventSubject::for_environment(&after, &directory);
     if renamed {
-        events::tell(&tx, system, caller, about.clone(), Happening::EnvironmentChanged).await?;
+        events::record(&tx, system, caller, about.clone(), Happening::EnvironmentChanged).await?;
     }
     if let Some(change) = relabelled {
-        events::tell(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
+        events::record(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
     }
     tx.commit().await?;
-    Ok(views::environment(&after, &changed))
+    Ok(views::environment_view(&after, &changed))
 }
 
 /// Deletes an environment. Fails with [`Error::Conflict`] while it's frozen or has bindings, because unfreezing and
@@ -152,36 +153,36 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
-    gates::environment(&tx, caller, environment, &directory).await?;
+    policy_guards::authorize_environment_change(&tx, caller, environment, &directory).await?;
     if environment.freeze.is_some() {
         return Err(Error::Conflict(t!(directory.frozen, environment = environment.name)));
     }
     let place = Place::Environment(id);
-    gates::unbound(&tx, caller, place, &directory).await?;
+    policy_guards::check_unbound(&tx, caller, place, &directory).await?;
     // Store the inherited labels too, because a later environment with this name is checked against all of them.
     resources::set_labels(&tx, place, &directory.all_labels(place)).await?;
     resources::delete_environment(&tx, id, system.now()).await?;
-    let about = About::environment(environment, &directory);
-    events::tell(&tx, system, caller, about, Happening::EnvironmentDeleted).await?;
+    let about = EventSubject::for_environment(environment, &directory);
+    events::record(&tx, system, caller, about, Happening::EnvironmentDeleted).await?;
     tx.commit().await
 }
 
-struct Checked {
+struct ValidatedEnvironment {
     environment: Environment,
     aliases: Vec<String>,
     labels: Labels,
 }
 
-fn checked(
+fn validate(
     id: EnvironmentId,
     before: Option<&Environment>,
     body: &EnvironmentBody,
     directory: &Directory,
-) -> Result<Checked, Error> {
+) -> Result<ValidatedEnvironment, Error> {
     let mut errors = FieldErrors::default();
-    let project = project(&mut errors, before, body.project.trim(), directory);
+    let project = resolve_project(&mut errors, before, body.project.trim(), directory);
     let name = input::environment_name(&mut errors, "name", &body.name);
-    let naming = Naming {
+    let naming = RequestedNames {
         place: Place::Environment(id),
         field: "name",
         name: &name,
@@ -189,8 +190,8 @@ fn checked(
         taken: t!(directory.environment_name_taken),
         aliases: body.aliases.as_deref(),
     };
-    let here = directory.environments().filter(|other| Some(other.project) == project);
-    let aliases = naming.check(&mut errors, directory, here.map(|other| Place::Environment(other.id)));
+    let siblings = directory.environments().filter(|other| Some(other.project) == project);
+    let aliases = naming.check(&mut errors, directory, siblings.map(|other| Place::Environment(other.id)));
     let labels = input::labels(&mut errors, Place::Environment(id), body.labels.as_ref(), directory);
     let cluster = body.cluster.as_deref().map(str::trim).filter(|text| !text.is_empty());
     let found = cluster.and_then(|text| directory.find_cluster(text)).map(|cluster| cluster.id);
@@ -199,11 +200,11 @@ fn checked(
     }
     let freeze = before.and_then(|before| before.freeze.clone());
     let project = errors.or(project)?.ok_or_else(|| Error::field("project", t!(errors.required)))?;
-    Ok(Checked { environment: Environment { id, project, name, cluster: found, freeze }, aliases, labels })
+    Ok(ValidatedEnvironment { environment: Environment { id, project, name, cluster: found, freeze }, aliases, labels })
 }
 
 /// Returns the project that `text` names. An existing environment must keep its project.
-fn project(
+fn resolve_project(
     errors: &mut FieldErrors,
     before: Option<&Environment>,
     text: &str,

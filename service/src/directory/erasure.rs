@@ -26,26 +26,26 @@ use governance::{Member, Permission, Roster};
 pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &ErasureBody) -> Result<MemberView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    erasable(&tx, system, caller, id, body).await?;
+    check_erasable(&tx, system, caller, id, body).await?;
     drop(tx);
     let key = signing_key(system).await?;
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    let (member, roster, reason) = erasable(&tx, system, caller, id, body).await?;
+    let (member, roster, reason) = check_erasable(&tx, system, caller, id, body).await?;
     if body.texts {
         erasures::erase_texts(&tx, id).await?;
     }
     let (texts, now) = (body.texts, system.now());
-    delegations::end_of_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
+    delegations::end_all_for_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
     let person = erasures::begin(&tx, caller.organization, &member, &roster, texts, now).await?;
-    events::tell(&tx, system, caller, person.alias(), Happening::MemberErased { reason, texts }).await?;
+    events::record(&tx, system, caller, person.alias(), Happening::MemberErased { reason, texts }).await?;
     tx.commit().await?;
-    finish(system, &key).await?;
+    finish_open_erasures(system, &key).await?;
     members::show(system, caller, id).await
 }
 
 /// Checks that the caller can erase the member. Returns the member, the roster and the validated reason.
-async fn erasable(
+async fn check_erasable(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -54,7 +54,7 @@ async fn erasable(
 ) -> Result<(Member, Roster, String), Error> {
     let roster = facts::roster(tx, caller.organization).await?;
     let member = roster.member(id).cloned().ok_or(Error::NotFound(t!(errors.member)))?;
-    caller.in_person(t!(errors.erase_personal_data))?;
+    caller.require_in_person(t!(errors.erase_personal_data))?;
     if !grants::is_owner(&roster, caller.member) {
         return Err(Error::OwnersOnly);
     }
@@ -72,11 +72,11 @@ async fn erasable(
         return Err(Error::Conflict(t!(directory.erase_with_duplicate, email = duplicate.email, name = member.name)));
     }
     // A provider that still lists the person as active would provision them again as a new member.
-    for connection in connections::of_organization(tx, caller.organization).await? {
+    for connection in connections::for_organization(tx, caller.organization).await? {
         let Some(provider) = system.provider(&connection.issuer) else { continue };
-        if users::of_member(tx, connection.id, id).await?.is_some_and(|user| user.active) {
-            let says = t!(directory.erase_active_at_provider, name = member.name, provider = provider.name);
-            return Err(Error::Conflict(says));
+        if users::for_member(tx, connection.id, id).await?.is_some_and(|user| user.active) {
+            let message = t!(directory.erase_active_at_provider, name = member.name, provider = provider.name);
+            return Err(Error::Conflict(message));
         }
     }
     Ok((member, roster, reason))
@@ -87,23 +87,23 @@ async fn erasable(
 /// Fails with [`Error::Conflict`] if an erasure is unfinished and there is no signing key.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
-    if erasures::open(&system.store.read().await?).await?.is_empty() {
-        return scrub(system).await;
+    if erasures::list_open(&system.store.read().await?).await?.is_empty() {
+        return scrub_database_file(system).await;
     }
-    finish(system, &signing_key(system).await?).await
+    finish_open_erasures(system, &signing_key(system).await?).await
 }
 
-async fn finish(system: &System, key: &SigningKey) -> Result<(), Error> {
-    let open = erasures::open(&system.store.read().await?).await?;
+async fn finish_open_erasures(system: &System, key: &SigningKey) -> Result<(), Error> {
+    let open = erasures::list_open(&system.store.read().await?).await?;
     for erasure in open {
-        go_through_log(system, erasure, key).await?;
+        redact_audit_log(system, erasure, key).await?;
     }
-    scrub(system).await
+    scrub_database_file(system).await
 }
 
 /// Removes leftover copies of erased data from the database file. Also covers erasures that a crash interrupted or that
 /// an earlier release made.
-async fn scrub(system: &System) -> Result<(), Error> {
+async fn scrub_database_file(system: &System) -> Result<(), Error> {
     let members = erasures::unscrubbed(&system.store.read().await?).await?;
     if members.is_empty() {
         return Ok(());
@@ -117,16 +117,16 @@ async fn scrub(system: &System) -> Result<(), Error> {
     tx.commit().await
 }
 
-async fn go_through_log(system: &System, mut erasure: OpenErasure, key: &SigningKey) -> Result<(), Error> {
+async fn redact_audit_log(system: &System, mut erasure: OpenErasure, key: &SigningKey) -> Result<(), Error> {
     loop {
-        let found = erasures::look(&system.store.read().await?, &erasure).await?;
+        let batch = erasures::scan_next_batch(&system.store.read().await?, &erasure).await?;
         let tx = system.store.write().await?;
-        erasures::erase(&tx, &mut erasure, &found, key).await?;
-        if found.all {
+        erasures::erase_from_events(&tx, &mut erasure, &batch, key).await?;
+        if batch.is_complete {
             erasures::finish(&tx, &erasure).await?;
         }
         tx.commit().await?;
-        if found.all {
+        if batch.is_complete {
             return Ok(());
         }
     }

@@ -5,10 +5,10 @@
 //! or use their tokens. Their approvals stop counting, and their delegations and break-glass session end. Losing the
 //! permission to start a break-glass session also ends the session.
 
-use super::{grants, impact, reading, views};
-use crate::accounts::providers::Managed;
+use super::{begin_read, grants, impact, views};
+use crate::accounts::providers::ProviderManagedFields;
 use crate::break_glass::ending;
-use crate::page::Seek;
+use crate::page::PageRequest;
 use crate::store::{Tx, erasures, events, facts, members, scim};
 use crate::{Caller, Error, System, delegations, input};
 use governance::event::Happening;
@@ -23,7 +23,7 @@ use std::collections::BTreeSet;
 
 /// A filter for the member list. Fields that are `None` match every member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct MemberFilter {
     /// A substring of the name or the email address.
     pub text: Option<String>,
     pub team: Option<TeamId>,
@@ -32,18 +32,28 @@ pub struct Filter {
 
 /// Returns active and deactivated members, sorted by name. `search` matches a substring of the name or email address.
 #[tracing::instrument(skip_all)]
-pub async fn list(system: &System, caller: &Caller, q: Option<&str>, seek: &Seek) -> Result<Page<MemberView>, Error> {
-    find(system, caller, &Filter { text: q.map(str::to_owned), ..Filter::default() }, seek).await
+pub async fn list(
+    system: &System,
+    caller: &Caller,
+    search: Option<&str>,
+    seek: &PageRequest,
+) -> Result<Page<MemberView>, Error> {
+    find(system, caller, &MemberFilter { text: search.map(str::to_owned), ..MemberFilter::default() }, seek).await
 }
 
 /// Returns the members who match the filter, sorted by name.
 #[tracing::instrument(skip_all)]
-pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<MemberView>, Error> {
-    let after = seek.place::<MemberId>()?;
-    let tx = reading(system, caller).await?;
+pub async fn find(
+    system: &System,
+    caller: &Caller,
+    filter: &MemberFilter,
+    seek: &PageRequest,
+) -> Result<Page<MemberView>, Error> {
+    let after = seek.parse_cursor::<MemberId>()?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let joined = members::joined(&tx, caller.organization).await?;
-    let all = members::by_name(&tx, caller.organization).await?;
+    let joined = members::join_times(&tx, caller.organization).await?;
+    let all = members::sorted_by_name(&tx, caller.organization).await?;
     let start = after.and_then(|after| all.iter().position(|id| *id == after)).map_or(0, |place| place + 1);
     let q = filter.text.as_deref().map(names::search_key).unwrap_or_default();
     let mut found: Vec<&Member> = all[start..]
@@ -54,18 +64,19 @@ pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
         .filter(|member| filter.active.is_none_or(|active| member.active == active))
         .take(usize::try_from(seek.limit() + 1).unwrap_or(usize::MAX))
         .collect();
-    let next = seek.cut(&mut found, |member| member.id.to_string());
-    let view = |member: &Member| views::member(member, &roster, joined.get(&member.id).copied().unwrap_or_default());
+    let next = seek.truncate_to_page(&mut found, |member| member.id.to_string());
+    let view =
+        |member: &Member| views::member_view(member, &roster, joined.get(&member.id).copied().unwrap_or_default());
     Ok(Page { items: found.into_iter().map(view).collect(), next })
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-    let joined = members::joined(&tx, caller.organization).await?;
-    Ok(views::member(member, &roster, joined.get(&id).copied().unwrap_or_default()))
+    let joined = members::join_times(&tx, caller.organization).await?;
+    Ok(views::member_view(member, &roster, joined.get(&id).copied().unwrap_or_default()))
 }
 
 /// Updates the fields that the body contains. Fields that a provider manages can't be changed.
@@ -87,24 +98,26 @@ pub async fn update(
     if erasures::is_erased(&tx, id).await? {
         return Err(Error::Conflict(t!(directory.member_unchangeable, name = before.name)));
     }
-    let after = changed(before, body, &roster)?;
-    if let Some(counted) = roster.duplicate_of(id).and_then(|id| roster.member(id))
+    let after = apply_body(before, body, &roster)?;
+    if let Some(primary) = roster.duplicate_of(id).and_then(|id| roster.member(id))
         && after.active
         && !before.active
     {
-        return Err(Error::field("active", t!(directory.duplicate_not_reactivated, email = counted.email)));
+        return Err(Error::field("active", t!(directory.duplicate_not_reactivated, email = primary.email)));
     }
-    Managed::of(&tx, system, caller.organization).await?.allows(before, &after, &roster)?;
-    let changed = with(&after, &roster);
-    apply(&tx, system, caller, (&roster, &changed), confirmed).await?;
-    let joined = members::joined(&tx, caller.organization).await?;
-    let view = views::member(&after, &roster, joined.get(&id).copied().unwrap_or_default());
+    ProviderManagedFields::for_organization(&tx, system, caller.organization)
+        .await?
+        .check_member_change(before, &after, &roster)?;
+    let changed = roster_with_member(&after, &roster);
+    apply_roster_change(&tx, system, caller, (&roster, &changed), confirmed).await?;
+    let joined = members::join_times(&tx, caller.organization).await?;
+    let view = views::member_view(&after, &roster, joined.get(&id).copied().unwrap_or_default());
     tx.commit().await?;
     Ok(view)
 }
 
 /// Checks, stores and records the change of each member who differs between the two rosters.
-pub(super) async fn apply(
+pub(super) async fn apply_roster_change(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -113,7 +126,7 @@ pub(super) async fn apply(
 ) -> Result<(), Error> {
     let changes: Vec<_> = roster.members().zip(changed.members()).filter(|(before, after)| before != after).collect();
     for (before, after) in &changes {
-        permitted(before, after, roster, caller)?;
+        check_can_change_roles(before, after, roster, caller)?;
     }
     let is_owner = |roster: &Roster, member: &Member| member.active && grants::is_owner(roster, member.id);
     if let Some((owner, _)) = changes.iter().find(|(before, _)| is_owner(roster, before))
@@ -121,28 +134,28 @@ pub(super) async fn apply(
     {
         return Err(Error::Conflict(t!(directory.last_owner, name = owner.name)));
     }
-    impact::confirmed(tx, system, caller, (roster, changed), confirmed).await?;
+    impact::require_confirmation(tx, system, caller, (roster, changed), confirmed).await?;
     for (before, after) in changes {
         members::update(tx, after.id, &after.name, after.active).await?;
-        members::settle(tx, before, after).await?;
-        for happening in told(before, after, roster) {
-            events::tell(tx, system, caller, t!(subjects.member, name = after.name), happening).await?;
+        members::sync_teams_and_roles(tx, before, after).await?;
+        for happening in change_events(before, after, roster) {
+            events::record(tx, system, caller, t!(subjects.member, name = after.name), happening).await?;
         }
         if before.active && !after.active {
-            delegations::end_of_member(tx, system, caller.organization, caller.actor(), after.id, roster).await?;
+            delegations::end_all_for_member(tx, system, caller.organization, caller.actor(), after.id, roster).await?;
         } else if after.active && !before.active {
-            scim::removals::reactivated(tx, after.id).await?;
+            scim::removals::clear_deactivation(tx, after.id).await?;
         }
     }
-    ending::end_lost_sessions(tx, system, caller.organization, caller.actor()).await.map(drop)
+    ending::end_unauthorized_sessions(tx, system, caller.organization, caller.actor()).await.map(drop)
 }
 
 /// Previews the policies and requests that deactivating a member would make impossible to satisfy.
 #[tracing::instrument(skip_all)]
 pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: MemberId) -> Result<Impact, Error> {
     let tx = system.store.read().await?;
-    let (before, after) = around_deactivation(&tx, caller, id).await?;
-    impact::of(&tx, system, caller, &before, &after).await
+    let (before, after) = simulate_deactivation(&tx, caller, id).await?;
+    impact::compute(&tx, system, caller, &before, &after).await
 }
 
 /// Returns the approved requests that deactivating a member would send back to pending.
@@ -153,8 +166,8 @@ pub async fn reopened_by_deactivation(
     id: MemberId,
 ) -> Result<Vec<ReopenedRequest>, Error> {
     let tx = system.store.read().await?;
-    let (before, after) = around_deactivation(&tx, caller, id).await?;
-    impact::reopened_requests(&tx, system, caller, &before, &after).await
+    let (before, after) = simulate_deactivation(&tx, caller, id).await?;
+    impact::load_reopened_requests(&tx, system, caller, &before, &after).await
 }
 
 /// Returns the approved requests that would expire because deactivating a member ends their break-glass session.
@@ -168,20 +181,20 @@ pub async fn expired_by_deactivation(
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-    impact::expiring_requests(&tx, system, caller, member.id).await
+    impact::load_expiring_requests(&tx, system, caller, member.id).await
 }
 
 /// Checks that the caller can manage members, and returns the rosters before and after the deactivation.
-async fn around_deactivation(tx: &Tx, caller: &Caller, id: MemberId) -> Result<(Roster, Roster), Error> {
+async fn simulate_deactivation(tx: &Tx, caller: &Caller, id: MemberId) -> Result<(Roster, Roster), Error> {
     tx.authorize(caller, Permission::MembersManage).await?;
     let before = facts::roster(tx, caller.organization).await?;
     let member = before.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-    let after = with(&Member { active: false, ..member.clone() }, &before);
+    let after = roster_with_member(&Member { active: false, ..member.clone() }, &before);
     Ok((before, after))
 }
 
 /// Returns a copy of the roster with the updated member. Deactivating a member also deactivates their duplicates.
-fn with(after: &Member, roster: &Roster) -> Roster {
+fn roster_with_member(after: &Member, roster: &Roster) -> Roster {
     let is_deactivated = !after.active && roster.active(after.id).is_some();
     impact::with_members(roster, |member| {
         if member.id == after.id {
@@ -193,11 +206,11 @@ fn with(after: &Member, roster: &Roster) -> Roster {
 }
 
 /// Validates the body and returns the updated member.
-fn changed(before: &Member, body: MemberBody, roster: &Roster) -> Result<Member, Error> {
+fn apply_body(before: &Member, body: MemberBody, roster: &Roster) -> Result<Member, Error> {
     let mut errors = FieldErrors::default();
     let name = body.name.map(|name| input::name(&mut errors, "name", &name));
-    let teams = body.teams.map(|teams| grants::teams(&mut errors, "teams", &teams, roster));
-    let roles = body.org_roles.map(|roles| grants::roles(&mut errors, "orgRoles", &roles, roster));
+    let teams = body.teams.map(|teams| grants::resolve_teams(&mut errors, "teams", &teams, roster));
+    let roles = body.org_roles.map(|roles| grants::resolve_roles(&mut errors, "orgRoles", &roles, roster));
     Ok(errors.or(Member {
         id: before.id,
         name: name.unwrap_or_else(|| before.name.clone()),
@@ -210,22 +223,22 @@ fn changed(before: &Member, body: MemberBody, roster: &Roster) -> Result<Member,
 
 /// Checks that the caller can grant and revoke the affected roles. A deactivated member's roles have no effect, so
 /// reactivating counts as granting them and deactivating as revoking them.
-fn permitted(before: &Member, after: &Member, roster: &Roster, caller: &Caller) -> Result<(), Error> {
-    let worth = |member: &Member| if member.active { member.roles.clone() } else { BTreeSet::new() };
-    let given: BTreeSet<OrgRoleId> = after.roles.difference(&before.roles).copied().collect();
-    let withdrawn: BTreeSet<OrgRoleId> = before.roles.difference(&after.roles).copied().collect();
-    let granted = &(&worth(after) - &worth(before)) | &given;
-    let taken = &(&worth(before) - &worth(after)) | &withdrawn;
-    grants::check(roster, caller, &granted, &taken)
+fn check_can_change_roles(before: &Member, after: &Member, roster: &Roster, caller: &Caller) -> Result<(), Error> {
+    let effective_roles = |member: &Member| if member.active { member.roles.clone() } else { BTreeSet::new() };
+    let added: BTreeSet<OrgRoleId> = after.roles.difference(&before.roles).copied().collect();
+    let removed: BTreeSet<OrgRoleId> = before.roles.difference(&after.roles).copied().collect();
+    let granted = &(&effective_roles(after) - &effective_roles(before)) | &added;
+    let revoked = &(&effective_roles(before) - &effective_roles(after)) | &removed;
+    grants::check_role_change(roster, caller, &granted, &revoked)
 }
 
 /// Returns the events to record for a member's change.
-fn told(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
+fn change_events(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
     let mut changes = Vec::new();
     if before.name != after.name {
         changes.push(t!(subjects.renamed, before = before.name, after = after.name));
     }
-    changes.extend(moves(before, after, roster));
+    changes.extend(describe_membership_changes(before, after, roster));
     let mut happenings = Vec::new();
     if !changes.is_empty() {
         happenings.push(Happening::MemberChanged { change: changes.join("; ") });
@@ -239,14 +252,18 @@ fn told(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
 }
 
 /// Describes the teams and org roles that a member gained and lost, for an event.
-pub(crate) fn moves(before: &Member, after: &Member, roster: &Roster) -> Vec<String> {
+pub(crate) fn describe_membership_changes(before: &Member, after: &Member, roster: &Roster) -> Vec<String> {
     let name = &after.name;
     let team = |id: &TeamId| roster.team_name(*id).to_owned();
     let role = |id: &OrgRoleId| roster.role_name(*id).to_owned();
-    let mut moves = Vec::new();
-    moves.extend(after.teams.difference(&before.teams).map(|id| t!(directory.joined_team, name, team = team(id))));
-    moves.extend(before.teams.difference(&after.teams).map(|id| t!(directory.left_team, name, team = team(id))));
-    moves.extend(after.roles.difference(&before.roles).map(|id| t!(directory.gave_role, name, role = role(id))));
-    moves.extend(before.roles.difference(&after.roles).map(|id| t!(directory.took_role, role = role(id), name)));
-    moves
+    let mut descriptions = Vec::new();
+    descriptions
+        .extend(after.teams.difference(&before.teams).map(|id| t!(directory.joined_team, name, team = team(id))));
+    descriptions.extend(before.teams.difference(&after.teams).map(|id| t!(directory.left_team, name, team = team(id))));
+    descriptions.extend(after.roles.difference(&before.roles).map(|id| t!(directory.gave_role, name, role = role(id))));
+    descriptions.extend(before.roles.difference(&after.roles).map(|id| t!(directory.took_role, role = role(id), name)));
+    descriptions
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::directory_members::*;

@@ -1,6 +1,6 @@
 //! Settings for the content of an organization's emails and chat messages.
 
-use super::reading;
+use super::begin_read;
 use crate::store::{events, message_settings, organizations};
 use crate::{Caller, Error, System};
 use governance::Permission;
@@ -10,7 +10,7 @@ use governance::wire::directory::MessageSettings;
 /// Returns the settings, which every member can read.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<MessageSettings, Error> {
-    message_settings::read(&reading(system, caller).await?, caller.organization).await
+    message_settings::read(&begin_read(system, caller).await?, caller.organization).await
 }
 
 /// Updates the settings. Needs `organization.manage`.
@@ -22,7 +22,7 @@ pub async fn change(system: &System, caller: &Caller, settings: MessageSettings)
         message_settings::write(&tx, caller.organization, settings).await?;
         let change = if settings.show_changes { t!(directory.showed_changes) } else { t!(directory.hid_changes) };
         let subject = t!(subjects.organization, name = organizations::reference(&tx, caller.organization).await?.name);
-        events::tell(&tx, system, caller, subject, Happening::OrganizationChanged { change: change.to_owned() })
+        events::record(&tx, system, caller, subject, Happening::OrganizationChanged { change: change.to_owned() })
             .await?;
     }
     tx.commit().await?;

@@ -27,21 +27,21 @@
 //! to satisfy (`impact`).
 
 pub mod clusters;
+mod coverage_loss;
 pub mod duplicates;
 pub mod environments;
 pub mod erasure;
-mod former;
-mod gates;
 pub(crate) mod grants;
 pub(crate) mod impact;
 pub mod members;
 pub mod message_settings;
+mod name_reuse;
 mod naming;
 pub mod org_roles;
 pub mod organization;
+mod policy_guards;
 pub mod projects;
 pub mod teams;
-mod uncovering;
 mod views;
 
 use crate::store::Tx;
@@ -49,8 +49,8 @@ use crate::{Caller, Error, System};
 use governance::wire::directory::TokenScope;
 
 /// Begins a read transaction, after checking that the caller can read the directory.
-async fn reading(system: &System, caller: &Caller) -> Result<Tx, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+async fn begin_read(system: &System, caller: &Caller) -> Result<Tx, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     Ok(tx)

@@ -5,7 +5,7 @@ use governance::resources::Directory;
 use governance::{FieldErrors, Place};
 
 /// The name and aliases requested for a resource.
-pub struct Naming<'a> {
+pub struct RequestedNames<'a> {
     pub place: Place,
     /// The input field under which errors about the name are reported.
     pub field: &'static str,
@@ -18,7 +18,7 @@ pub struct Naming<'a> {
     pub aliases: Option<&'a [String]>,
 }
 
-impl Naming<'_> {
+impl RequestedNames<'_> {
     /// Returns the validated aliases, and adds an error for each name that one of `others` already has. Unchanged names
     /// are accepted, because duplicates can predate this check.
     pub fn check(
@@ -31,10 +31,10 @@ impl Naming<'_> {
         if self.before != Some(self.name) && taken(self.name) {
             errors.add(self.field, self.taken);
         }
-        let present = directory.aliases(self.place);
-        let Some(wanted) = self.aliases else { return present.to_vec() };
-        let aliases = input::aliases(errors, "aliases", wanted, self.name);
-        for alias in aliases.iter().filter(|alias| !present.contains(alias) && taken(alias)) {
+        let current = directory.aliases(self.place);
+        let Some(requested) = self.aliases else { return current.to_vec() };
+        let aliases = input::aliases(errors, "aliases", requested, self.name);
+        for alias in aliases.iter().filter(|alias| !current.contains(alias) && taken(alias)) {
             errors.add("aliases", t!(directory.alias_taken, alias, kind = self.place.scope()));
         }
         aliases

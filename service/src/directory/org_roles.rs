@@ -3,9 +3,9 @@
 //! Built-in roles can't be renamed or deleted, and the owner role's permissions can't change. A member who loses the
 //! permission to start break-glass sessions also loses their current session.
 
-use super::{impact, reading, views};
+use super::{begin_read, impact, views};
 use crate::break_glass::ending;
-use crate::store::idempotency::{Idempotency, once, recall, remember};
+use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
@@ -19,18 +19,18 @@ use std::collections::BTreeSet;
 /// Returns all org roles, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let mut roles: Vec<_> = roster.roles().map(|role| views::role(role, &roster)).collect();
+    let mut roles: Vec<_> = roster.roles().map(|role| views::role_view(role, &roster)).collect();
     roles.sort_by_cached_key(|role| names::sort_key(&role.name));
     Ok(roles)
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<OrgRoleView, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    roster.role(id).map(|role| views::role(role, &roster)).ok_or(Error::NotFound(t!(errors.org_role)))
+    roster.role(id).map(|role| views::role_view(role, &roster)).ok_or(Error::NotFound(t!(errors.org_role)))
 }
 
 /// Creates an org role. The caller must have every permission that the role carries.
@@ -41,23 +41,23 @@ pub async fn create(
     body: OrgRoleBody,
     key: Option<&Idempotency>,
 ) -> Result<OrgRoleView, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::OrganizationManage).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let role = roster.role(OrgRoleId(id)).ok_or(Error::NotFound(t!(errors.org_role)))?;
-            return Ok(views::role(role, &roster));
+            return Ok(views::role_view(role, &roster));
         }
-        let role = checked(system.new_id(), false, body, &roster)?;
-        held(&role.permissions, &roster, caller)?;
+        let role = validate(system.new_id(), false, body, &roster)?;
+        check_caller_has_permissions(&role.permissions, &roster, caller)?;
         teams::insert_role(&tx, caller.organization, &role).await?;
-        let change = match keys(&role.permissions) {
+        let change = match format_permissions(&role.permissions) {
             keys if keys.is_empty() => t!(directory.created_empty_role).to_owned(),
             keys => t!(directory.created_role, permissions = keys),
         };
-        events::tell(
+        events::record(
             &tx,
             system,
             caller,
@@ -65,9 +65,9 @@ pub async fn create(
             Happening::OrgRoleCreated { change },
         )
         .await?;
-        remember(&tx, caller, key, role.id.0, system.now()).await?;
+        record_created(&tx, caller, key, role.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(views::role(&role, &roster))
+        Ok(views::role_view(&role, &roster))
     })
     .await
 }
@@ -88,7 +88,7 @@ pub async fn update(
     tx.authorize(caller, Permission::OrganizationManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let before = roster.role(id).ok_or(Error::NotFound(t!(errors.org_role)))?;
-    let after = checked(id, before.built_in, body, &roster)?;
+    let after = validate(id, before.built_in, body, &roster)?;
     if before.built_in && after.name != before.name {
         return Err(Error::Conflict(t!(directory.rename_built_in, role = before.name)));
     }
@@ -96,28 +96,28 @@ pub async fn update(
         return Err(Error::Conflict(t!(directory.owner_permissions).to_owned()));
     }
     let added = &after.permissions - &before.permissions;
-    held(&added, &roster, caller)?;
+    check_caller_has_permissions(&added, &roster, caller)?;
     let removed = &before.permissions - &after.permissions;
     let mut changes = Vec::new();
     if before.name != after.name {
         changes.push(t!(directory.renamed_role, before = before.name, after = after.name));
     }
     if !added.is_empty() {
-        changes.push(t!(directory.gave_permissions, role = after.name, permissions = keys(&added)));
+        changes.push(t!(directory.gave_permissions, role = after.name, permissions = format_permissions(&added)));
     }
     if !removed.is_empty() {
-        changes.push(t!(directory.took_permissions, permissions = keys(&removed), role = after.name));
+        changes.push(t!(directory.took_permissions, permissions = format_permissions(&removed), role = after.name));
     }
     let changed = impact::with_role(&roster, &after);
-    impact::confirmed(&tx, system, caller, (&roster, &changed), confirmed).await?;
+    impact::require_confirmation(&tx, system, caller, (&roster, &changed), confirmed).await?;
     teams::update_role(&tx, &after).await?;
     if !changes.is_empty() {
         let happening = Happening::OrgRoleChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, t!(subjects.org_role, name = after.name), happening).await?;
+        events::record(&tx, system, caller, t!(subjects.org_role, name = after.name), happening).await?;
     }
-    ending::end_lost_sessions(&tx, system, caller.organization, caller.actor()).await?;
+    ending::end_unauthorized_sessions(&tx, system, caller.organization, caller.actor()).await?;
     tx.commit().await?;
-    Ok(views::role(&after, &roster))
+    Ok(views::role_view(&after, &roster))
 }
 
 /// Deletes an org role. Fails with [`Error::Conflict`] if the role is built in or has holders, so a deletion never
@@ -131,21 +131,21 @@ pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(
     if role.built_in {
         return Err(Error::Conflict(t!(directory.delete_built_in, role = role.name)));
     }
-    let count = views::role(role, &roster).holders;
+    let count = views::role_view(role, &roster).holders;
     if count > 0 {
         return Err(Error::Conflict(t!(directory.role_in_use, role = role.name, count)));
     }
     teams::delete_role(&tx, id).await?;
-    events::tell(&tx, system, caller, t!(subjects.org_role, name = role.name), Happening::OrgRoleDeleted).await?;
+    events::record(&tx, system, caller, t!(subjects.org_role, name = role.name), Happening::OrgRoleDeleted).await?;
     tx.commit().await
 }
 
-fn checked(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) -> Result<OrgRole, Error> {
+fn validate(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) -> Result<OrgRole, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
     // Roles that already share a name can still be edited.
-    let kept = roster.role(id).is_some_and(|before| before.name == name);
-    if !kept && roster.roles().any(|other| other.id != id && names::same(&other.name, &name)) {
+    let name_unchanged = roster.role(id).is_some_and(|before| before.name == name);
+    if !name_unchanged && roster.roles().any(|other| other.id != id && names::same(&other.name, &name)) {
         errors.add("name", t!(directory.role_name_taken));
     }
     let parse = |text: &str| text.parse().ok();
@@ -155,11 +155,11 @@ fn checked(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) ->
 }
 
 /// Checks that the caller has every permission that they want to grant.
-fn held(given: &BTreeSet<Permission>, roster: &Roster, caller: &Caller) -> Result<(), Error> {
-    let lacking = given.difference(&roster.permissions(caller.member)).next().copied();
-    lacking.map_or(Ok(()), |lacking| Err(Error::Forbidden(lacking)))
+fn check_caller_has_permissions(granted: &BTreeSet<Permission>, roster: &Roster, caller: &Caller) -> Result<(), Error> {
+    let missing = granted.difference(&roster.permissions(caller.member)).next().copied();
+    missing.map_or(Ok(()), |missing| Err(Error::Forbidden(missing)))
 }
 
-fn keys(permissions: &BTreeSet<Permission>) -> String {
+fn format_permissions(permissions: &BTreeSet<Permission>) -> String {
     permissions.iter().map(|permission| permission.key()).collect::<Vec<_>>().join(", ")
 }

@@ -1,6 +1,6 @@
 //! The organization and its settings.
 
-use super::{gates, reading};
+use super::{begin_read, policy_guards};
 use crate::store::{events, organizations};
 use crate::{Caller, Error, System, input};
 use chrono::TimeDelta;
@@ -12,8 +12,8 @@ use governance::{FieldErrors, Permission, Settings, Superseding};
 /// Returns the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, Error> {
-    let tx = reading(system, caller).await?;
-    organizations::show(&tx, caller.organization).await
+    let tx = begin_read(system, caller).await?;
+    organizations::load_view(&tx, caller.organization).await
 }
 
 /// Updates the name and settings. The slug never changes, because links can contain it.
@@ -25,8 +25,8 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
     let name = input::name(&mut errors, "name", &body.name);
     let mut settings = Settings {
         timezone: input::zone(&mut errors, "timezone", &body.timezone),
-        request_ttl: hours(&mut errors, "requestTtlHours", body.request_ttl_hours),
-        approval_ttl: hours(&mut errors, "approvalTtlHours", body.approval_ttl_hours),
+        request_ttl: validate_ttl_hours(&mut errors, "requestTtlHours", body.request_ttl_hours),
+        approval_ttl: validate_ttl_hours(&mut errors, "approvalTtlHours", body.approval_ttl_hours),
         // A placeholder. It's set below, from the body or the current value.
         superseding: Superseding::default(),
         // A placeholder. A separate operation updates the break-glass limits.
@@ -36,26 +36,26 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     errors.or(())?;
-    let before = organizations::show(&tx, caller.organization).await?;
+    let before = organizations::load_view(&tx, caller.organization).await?;
     settings.superseding = body.superseding.unwrap_or(before.superseding);
     if settings.timezone.name() != before.timezone {
-        gates::zone(&tx, caller).await?;
+        policy_guards::check_time_zone_change(&tx, caller).await?;
     }
     organizations::update(&tx, caller.organization, &name, &settings).await?;
     let second_factor = body.require_second_factor.unwrap_or(before.require_second_factor);
-    organizations::require_second_factor(&tx, caller.organization, second_factor).await?;
-    let after = organizations::show(&tx, caller.organization).await?;
-    let changes = told(&before, &after);
+    organizations::set_second_factor_required(&tx, caller.organization, second_factor).await?;
+    let after = organizations::load_view(&tx, caller.organization).await?;
+    let changes = describe_changes(&before, &after);
     if !changes.is_empty() {
         let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, t!(subjects.organization, name), happening).await?;
+        events::record(&tx, system, caller, t!(subjects.organization, name), happening).await?;
     }
     tx.commit().await?;
     Ok(after)
 }
 
 /// Validates a TTL in hours, which must be between 1 hour and 365 days.
-fn hours(errors: &mut FieldErrors, field: &str, hours: i64) -> TimeDelta {
+fn validate_ttl_hours(errors: &mut FieldErrors, field: &str, hours: i64) -> TimeDelta {
     if !(1..=365 * 24).contains(&hours) {
         errors.add(field, t!(directory.hours_range));
         return TimeDelta::hours(1);
@@ -63,7 +63,7 @@ fn hours(errors: &mut FieldErrors, field: &str, hours: i64) -> TimeDelta {
     TimeDelta::hours(hours)
 }
 
-fn told(before: &OrganizationView, after: &OrganizationView) -> Vec<String> {
+fn describe_changes(before: &OrganizationView, after: &OrganizationView) -> Vec<String> {
     let mut changes = Vec::new();
     if before.name != after.name {
         changes.push(t!(directory.renamed_organization, before = before.name, after = after.name));

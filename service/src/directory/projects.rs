@@ -1,9 +1,9 @@
 //! Operations on projects. Deleting one goes through the gate: see [`crate::requests::gated::delete_project`].
 
-use super::naming::Naming;
-use super::{former, reading, views};
-use crate::store::events::About;
-use crate::store::idempotency::{Idempotency, once, recall, remember};
+use super::naming::RequestedNames;
+use super::{begin_read, name_reuse, views};
+use crate::store::events::EventSubject;
+use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
@@ -15,18 +15,21 @@ use governance::{FieldErrors, Permission, Place};
 /// Returns all projects with their environments, sorted by slug.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let mut projects: Vec<_> = directory.projects().map(|project| views::project(project, &directory)).collect();
+    let mut projects: Vec<_> = directory.projects().map(|project| views::project_view(project, &directory)).collect();
     projects.sort_by(|a, b| a.slug.cmp(&b.slug));
     Ok(projects)
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    directory.project(id).map(|project| views::project(project, &directory)).ok_or(Error::NotFound(t!(errors.project)))
+    directory
+        .project(id)
+        .map(|project| views::project_view(project, &directory))
+        .ok_or(Error::NotFound(t!(errors.project)))
 }
 
 /// Creates a project without environments. Fails with [`Error::Conflict`] if it reuses a name in a way that would
@@ -38,25 +41,25 @@ pub async fn create(
     body: ProjectBody,
     key: Option<&Idempotency>,
 ) -> Result<ProjectView, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::ResourcesManage).await?;
         let directory = facts::directory(&tx, caller.organization).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let project = directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
-            return Ok(views::project(project, &directory));
+            return Ok(views::project_view(project, &directory));
         }
-        let (project, aliases) = checked(system.new_id(), &body, &directory)?;
+        let (project, aliases) = validate(system.new_id(), &body, &directory)?;
         let place = Place::Project(project.id);
         let created = directory.clone().with_project(project.clone()).with_aliases(place, aliases);
-        former::keeps_policies(&tx, caller, place, &directory, &created).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
         resources::insert_project(&tx, caller.organization, &project).await?;
         resources::set_aliases(&tx, place, created.aliases(place)).await?;
-        events::tell(&tx, system, caller, About::project(&project), Happening::ProjectCreated).await?;
-        remember(&tx, caller, key, project.id.0, system.now()).await?;
+        events::record(&tx, system, caller, EventSubject::for_project(&project), Happening::ProjectCreated).await?;
+        record_created(&tx, caller, key, project.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(views::project(&project, &created))
+        Ok(views::project_view(&project, &created))
     })
     .await
 }
@@ -70,26 +73,26 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
-    let (after, aliases) = checked(id, &body, &directory)?;
+    let (after, aliases) = validate(id, &body, &directory)?;
     let place = Place::Project(id);
     let changed = directory.clone().with_project(after.clone()).with_aliases(place, aliases);
     if after != *before || changed.aliases(place) != directory.aliases(place) {
-        former::keeps_policies(&tx, caller, place, &directory, &changed).await?;
+        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &changed).await?;
         resources::update_project(&tx, &after).await?;
         resources::set_aliases(&tx, place, changed.aliases(place)).await?;
-        former::keep_names(&tx, system, caller, place, &directory, &changed).await?;
-        events::tell(&tx, system, caller, About::project(&after), Happening::ProjectChanged).await?;
+        name_reuse::store_former_names(&tx, system, caller, place, &directory, &changed).await?;
+        events::record(&tx, system, caller, EventSubject::for_project(&after), Happening::ProjectChanged).await?;
     }
     tx.commit().await?;
-    Ok(views::project(&after, &changed))
+    Ok(views::project_view(&after, &changed))
 }
 
 /// Validates the body, and returns the project and its aliases.
-fn checked(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<(Project, Vec<String>), Error> {
+fn validate(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<(Project, Vec<String>), Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);
     let name = input::name(&mut errors, "name", &body.name);
-    let naming = Naming {
+    let naming = RequestedNames {
         place: Place::Project(id),
         field: "slug",
         name: &slug,

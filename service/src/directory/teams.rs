@@ -1,8 +1,8 @@
 //! Operations on teams. A policy that names a deleted team is reported as unsatisfiable wherever it's shown.
 
-use super::{impact, reading, views};
-use crate::accounts::providers::Managed;
-use crate::store::idempotency::{Idempotency, once, recall, remember};
+use super::{begin_read, impact, views};
+use crate::accounts::providers::ProviderManagedFields;
+use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{Tx, events, facts, members, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 /// Returns all teams with their members, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut teams: Vec<_> = roster.teams().map(|team| view(team, &roster)).collect();
     teams.sort_by_cached_key(|team| sort_key(&team.name));
@@ -26,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
 }
 
 /// The maximum number of member names in a [`TeamSummary`].
-const NAMED: usize = 4;
+const MAX_SUMMARY_MEMBERS: usize = 4;
 
 /// A row of the team list page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,15 +42,19 @@ pub struct TeamSummary {
 /// Returns all teams with a few members each, sorted by name. Unlike [`list`], its cost doesn't grow with team size.
 #[tracing::instrument(skip_all)]
 pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let summary = |team: &Team| {
         let members = roster.all_in_team_by_name(team.id);
         TeamSummary {
             id: team.id,
             name: team.name.clone(),
-            first_members: members.iter().take(NAMED).map(|id| roster.member_name(*id).to_owned()).collect(),
-            other_members: members.len().saturating_sub(NAMED),
+            first_members: members
+                .iter()
+                .take(MAX_SUMMARY_MEMBERS)
+                .map(|id| roster.member_name(*id).to_owned())
+                .collect(),
+            other_members: members.len().saturating_sub(MAX_SUMMARY_MEMBERS),
         }
     };
     let mut teams: Vec<_> = roster.teams().map(summary).collect();
@@ -61,14 +65,14 @@ pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSumma
 /// Returns the teams for a picker, sorted by name. Faster than [`list`], which includes their members.
 #[tracing::instrument(skip_all)]
 pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    Ok(views::by_name(roster.teams().map(|team| Ref::new(team.id.0, &team.name))))
+    Ok(views::sort_by_name(roster.teams().map(|team| Ref::new(team.id.0, &team.name))))
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamView, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     roster.team(id).map(|team| view(team, &roster)).ok_or(Error::NotFound(t!(errors.team)))
 }
@@ -80,19 +84,19 @@ pub async fn create(
     body: TeamBody,
     key: Option<&Idempotency>,
 ) -> Result<TeamView, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::MembersManage).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let team = roster.team(TeamId(id)).ok_or(Error::NotFound(t!(errors.team)))?;
             return Ok(view(team, &roster));
         }
-        let (team, wanted) = add(&tx, system, caller, body, &roster).await?;
-        remember(&tx, caller, key, team.id.0, system.now()).await?;
+        let (team, member_ids) = insert_team(&tx, system, caller, body, &roster).await?;
+        record_created(&tx, caller, key, team.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(views::team(team.id, &team.name, wanted, &roster))
+        Ok(views::team_view(team.id, &team.name, member_ids, &roster))
     })
     .await
 }
@@ -114,7 +118,7 @@ pub(crate) async fn create_missing(
         // A service account can't be in a team.
         let members = roster.member(caller.member).map(|member| member.id.to_string()).into_iter().collect();
         let body = TeamBody { name: name.clone(), members };
-        add(tx, system, caller, body, &roster).await.map_err(|error| match error {
+        insert_team(tx, system, caller, body, &roster).await.map_err(|error| match error {
             Error::Invalid(errors) => {
                 let errors = errors.0.into_iter().map(|error| FieldError { field: "newTeams".to_owned(), ..error });
                 Error::Invalid(FieldErrors(errors.collect()))
@@ -126,7 +130,7 @@ pub(crate) async fn create_missing(
 }
 
 /// Inserts a team and its members, and records the events.
-async fn add(
+async fn insert_team(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -134,16 +138,17 @@ async fn add(
     roster: &Roster,
 ) -> Result<(Team, BTreeSet<MemberId>), Error> {
     let id = system.new_id();
-    let (team, wanted) = checked(id, body, roster)?;
+    let (team, member_ids) = validate(id, body, roster)?;
     teams::insert(tx, caller.organization, &team).await?;
-    members::join(tx, id, wanted.iter().copied()).await?;
-    events::tell(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamCreated).await?;
-    if !wanted.is_empty() {
-        let change = t!(directory.added_to_team, names = names(wanted.iter(), roster), team = team.name);
-        events::tell(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamChanged { change })
+    members::add_to_team(tx, id, member_ids.iter().copied()).await?;
+    events::record(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamCreated).await?;
+    if !member_ids.is_empty() {
+        let change =
+            t!(directory.added_to_team, names = format_member_names(member_ids.iter(), roster), team = team.name);
+        events::record(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamChanged { change })
             .await?;
     }
-    Ok((team, wanted))
+    Ok((team, member_ids))
 }
 
 /// Updates a team's name and members. Can fail with [`Error::Unconfirmed`].
@@ -159,31 +164,46 @@ pub async fn update(
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let before = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
-    let (after, wanted) = checked(id, body, &roster)?;
-    let present: BTreeSet<MemberId> = roster.all_in_team(id).iter().copied().collect();
-    let joining: Vec<_> = wanted.difference(&present).copied().collect();
-    let leaving: Vec<_> = present.difference(&wanted).copied().collect();
-    Managed::of(&tx, system, caller.organization).await?.allows_in_team(id, joining.iter().chain(&leaving), &roster)?;
+    let (after, member_ids) = validate(id, body, &roster)?;
+    let current_ids: BTreeSet<MemberId> = roster.all_in_team(id).iter().copied().collect();
+    let joining: Vec<_> = member_ids.difference(&current_ids).copied().collect();
+    let leaving: Vec<_> = current_ids.difference(&member_ids).copied().collect();
+    ProviderManagedFields::for_organization(&tx, system, caller.organization).await?.check_team_change(
+        id,
+        joining.iter().chain(&leaving),
+        &roster,
+    )?;
     let mut changes = Vec::new();
     if before.name != after.name {
         changes.push(t!(directory.renamed_team, before = before.name, after = after.name));
     }
     if !joining.is_empty() {
-        changes.push(t!(directory.added_to_team, names = names(&joining, &roster), team = after.name));
+        changes.push(t!(directory.added_to_team, names = format_member_names(&joining, &roster), team = after.name));
     }
     if !leaving.is_empty() {
-        changes.push(t!(directory.removed_from_team, names = names(&leaving, &roster), team = after.name));
+        changes.push(t!(
+            directory.removed_from_team,
+            names = format_member_names(&leaving, &roster),
+            team = after.name
+        ));
     }
-    impact::confirmed(&tx, system, caller, (&roster, &with(id, &wanted, &roster)), confirmed).await?;
+    impact::require_confirmation(
+        &tx,
+        system,
+        caller,
+        (&roster, &roster_with_team_members(id, &member_ids, &roster)),
+        confirmed,
+    )
+    .await?;
     teams::rename(&tx, id, &after.name).await?;
-    members::join(&tx, id, joining).await?;
-    members::leave(&tx, id, leaving).await?;
+    members::add_to_team(&tx, id, joining).await?;
+    members::remove_from_team(&tx, id, leaving).await?;
     if !changes.is_empty() {
         let happening = Happening::TeamChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, t!(subjects.team, name = after.name), happening).await?;
+        events::record(&tx, system, caller, t!(subjects.team, name = after.name), happening).await?;
     }
     tx.commit().await?;
-    Ok(views::team(id, &after.name, wanted, &roster))
+    Ok(views::team_view(id, &after.name, member_ids, &roster))
 }
 
 /// Deletes a team, but not its members. Can fail with [`Error::Unconfirmed`].
@@ -193,31 +213,31 @@ pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Opt
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let team = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
-    let emptied = with(id, &BTreeSet::new(), &roster);
-    impact::confirmed(&tx, system, caller, (&roster, &emptied), confirmed).await?;
+    let emptied = roster_with_team_members(id, &BTreeSet::new(), &roster);
+    impact::require_confirmation(&tx, system, caller, (&roster, &emptied), confirmed).await?;
     teams::delete(&tx, id).await?;
-    events::tell(&tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamDeleted).await?;
+    events::record(&tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamDeleted).await?;
     tx.commit().await
 }
 
-fn checked(id: TeamId, body: TeamBody, roster: &Roster) -> Result<(Team, BTreeSet<MemberId>), Error> {
+fn validate(id: TeamId, body: TeamBody, roster: &Roster) -> Result<(Team, BTreeSet<MemberId>), Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
     // Teams that already share a name can still be edited.
-    let kept = roster.team(id).is_some_and(|before| before.name == name);
-    if !kept && roster.teams().any(|other| other.id != id && governance::names::same(&other.name, &name)) {
+    let name_unchanged = roster.team(id).is_some_and(|before| before.name == name);
+    if !name_unchanged && roster.teams().any(|other| other.id != id && governance::names::same(&other.name, &name)) {
         errors.add("name", t!(directory.team_name_taken));
     }
-    let members = input::named(&mut errors, "members", &body.members, |text| {
-        roster.find_member(text).map(|member| member.id).ok_or_else(|| roster.no_member(text))
+    let members = input::resolve_names(&mut errors, "members", &body.members, |text| {
+        roster.find_member(text).map(|member| member.id).ok_or_else(|| roster.member_lookup_error(text))
     });
     Ok(errors.or((Team { id, name }, members))?)
 }
 
 /// Returns a copy of the roster in which the team has exactly these members.
-fn with(id: TeamId, wanted: &BTreeSet<MemberId>, roster: &Roster) -> Roster {
+fn roster_with_team_members(id: TeamId, member_ids: &BTreeSet<MemberId>, roster: &Roster) -> Roster {
     impact::with_members(roster, |member| {
-        if wanted.contains(&member.id) {
+        if member_ids.contains(&member.id) {
             member.teams.insert(id);
         } else {
             member.teams.remove(&id);
@@ -226,9 +246,9 @@ fn with(id: TeamId, wanted: &BTreeSet<MemberId>, roster: &Roster) -> Roster {
 }
 
 fn view(team: &Team, roster: &Roster) -> TeamView {
-    views::team(team.id, &team.name, roster.all_in_team(team.id).iter().copied(), roster)
+    views::team_view(team.id, &team.name, roster.all_in_team(team.id).iter().copied(), roster)
 }
 
-fn names<'a>(ids: impl IntoIterator<Item = &'a MemberId>, roster: &Roster) -> String {
+fn format_member_names<'a>(ids: impl IntoIterator<Item = &'a MemberId>, roster: &Roster) -> String {
     ids.into_iter().map(|id| roster.member_name(*id)).collect::<Vec<_>>().join(", ")
 }

@@ -8,25 +8,30 @@ use governance::wire::Ref;
 use governance::wire::directory::{ClusterView, EnvironmentView, MemberView, OrgRoleView, ProjectView, TeamView};
 use governance::{Place, Timestamp};
 
-pub(super) fn member(member: &Member, roster: &Roster, joined_at: Timestamp) -> MemberView {
+pub(super) fn member_view(member: &Member, roster: &Roster, joined_at: Timestamp) -> MemberView {
     MemberView {
         id: member.id.0,
         name: member.name.clone(),
         email: member.email.clone(),
         active: member.active,
-        teams: by_name(member.teams.iter().map(|id| Ref::new(id.0, roster.team_name(*id)))),
-        org_roles: by_name(member.roles.iter().map(|id| Ref::new(id.0, roster.role_name(*id)))),
+        teams: sort_by_name(member.teams.iter().map(|id| Ref::new(id.0, roster.team_name(*id)))),
+        org_roles: sort_by_name(member.roles.iter().map(|id| Ref::new(id.0, roster.role_name(*id)))),
         joined_at,
         duplicate_of: roster.duplicate_of(member.id).map(|id| Ref::new(id.0, roster.member_name(id))),
     }
 }
 
-pub(super) fn team(id: TeamId, name: &str, members: impl IntoIterator<Item = MemberId>, roster: &Roster) -> TeamView {
-    let members = by_name(members.into_iter().map(|id| Ref::new(id.0, roster.member_name(id))));
+pub(super) fn team_view(
+    id: TeamId,
+    name: &str,
+    members: impl IntoIterator<Item = MemberId>,
+    roster: &Roster,
+) -> TeamView {
+    let members = sort_by_name(members.into_iter().map(|id| Ref::new(id.0, roster.member_name(id))));
     TeamView { id: id.0, name: name.to_owned(), members }
 }
 
-pub(super) fn role(role: &OrgRole, roster: &Roster) -> OrgRoleView {
+pub(super) fn role_view(role: &OrgRole, roster: &Roster) -> OrgRoleView {
     OrgRoleView {
         id: role.id.0,
         name: role.name.clone(),
@@ -36,9 +41,9 @@ pub(super) fn role(role: &OrgRole, roster: &Roster) -> OrgRoleView {
     }
 }
 
-pub(super) fn project(project: &Project, directory: &Directory) -> ProjectView {
-    let here = directory.environments().filter(|environment| environment.project == project.id);
-    let mut environments: Vec<_> = here.map(|one| environment(one, directory)).collect();
+pub(super) fn project_view(project: &Project, directory: &Directory) -> ProjectView {
+    let in_project = directory.environments().filter(|environment| environment.project == project.id);
+    let mut environments: Vec<_> = in_project.map(|one| environment_view(one, directory)).collect();
     environments.sort_by_cached_key(|environment| sort_key(&environment.name));
     ProjectView {
         id: project.id.0,
@@ -49,7 +54,7 @@ pub(super) fn project(project: &Project, directory: &Directory) -> ProjectView {
     }
 }
 
-pub(super) fn environment(environment: &Environment, directory: &Directory) -> EnvironmentView {
+pub(super) fn environment_view(environment: &Environment, directory: &Directory) -> EnvironmentView {
     let project = directory.project(environment.project).map_or("", |project| &project.slug);
     let cluster = environment.cluster.and_then(|id| directory.cluster(id));
     EnvironmentView {
@@ -64,7 +69,7 @@ pub(super) fn environment(environment: &Environment, directory: &Directory) -> E
     }
 }
 
-pub(super) fn cluster(cluster: &Cluster, directory: &Directory) -> ClusterView {
+pub(super) fn cluster_view(cluster: &Cluster, directory: &Directory) -> ClusterView {
     ClusterView {
         id: cluster.id.0,
         slug: cluster.slug.clone(),
@@ -75,7 +80,7 @@ pub(super) fn cluster(cluster: &Cluster, directory: &Directory) -> ClusterView {
     }
 }
 
-pub(super) fn by_name(refs: impl Iterator<Item = Ref>) -> Vec<Ref> {
+pub(super) fn sort_by_name(refs: impl Iterator<Item = Ref>) -> Vec<Ref> {
     let mut refs: Vec<_> = refs.collect();
     refs.sort_by_cached_key(|one| sort_key(&one.name));
     refs

@@ -2,8 +2,8 @@
 
 use crate::store::{executions, requests};
 use crate::{Error, System};
-use governance::execution::{CalledBack, ExecutionState};
-use governance::machine_text::{Keep, storable};
+use governance::execution::{ExecutionState, ReportEffect};
+use governance::machine_text::{Truncation, storable};
 use governance::wire::executors::{CallbackBody, CallbackTaken};
 use governance::{Refusal, Timestamp};
 
@@ -14,28 +14,29 @@ use governance::{Refusal, Timestamp};
 /// the time limit.
 #[tracing::instrument(skip_all)]
 pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Result<CallbackTaken, Error> {
-    let detail = storable(body.detail.trim(), Keep::BothEnds);
+    let detail = storable(body.detail.trim(), Truncation::BothEnds);
     let hash = crate::secret::fingerprint(secret);
     let unknown = || Error::NotFound(t!(errors.callback));
-    let found = executions::by_callback(&system.store.read().await?, &hash).await?.ok_or_else(unknown)?;
+    let found = executions::find_by_callback_hash(&system.store.read().await?, &hash).await?.ok_or_else(unknown)?;
     let now: Timestamp = system.now();
     let tx = system.store.write().await?;
     let (loaded, facts) = requests::load_with_facts(&tx, found.organization, found.request, now).await?;
     let mut execution = executions::lock(&tx, found.id).await?.ok_or_else(unknown)?;
-    let state = match execution.course().called_back(body.status, now).map_err(|_| Refusal::CallbackSpent)? {
-        CalledBack::Running(course) => {
-            execution.acknowledge(course, now);
+    let state = match execution.progress().on_report(body.status, now).map_err(|_| Refusal::CallbackSpent)? {
+        ReportEffect::Running(progress) => {
+            execution.acknowledge(progress, now);
             execution.detail = detail;
             executions::update(&tx, &execution).await?;
             ExecutionState::Running
         }
-        CalledBack::Ended(succeeded) => {
+        ReportEffect::Ended(succeeded) => {
             execution.acknowledged_at.get_or_insert(now);
             execution.last_error = None;
             executions::update(&tx, &execution).await?;
             let claim = execution.claim.ok_or_else(|| Error::internal("a sent execution has no claim"))?;
             let result = if succeeded { Ok(detail) } else { Err(detail) };
-            let outcome = loaded.request.clone().report_for(&facts, &execution.of, claim, result, now)?;
+            let outcome =
+                loaded.request.clone().report_for_executor(&facts, &execution.executor_label, claim, result, now)?;
             requests::record(&tx, &loaded, &outcome, &facts).await?;
             if succeeded { ExecutionState::Succeeded } else { ExecutionState::Failed }
         }

@@ -1,7 +1,7 @@
 //! Updates an executor.
 
-use super::{view, writing};
-use crate::store::events::About;
+use super::{begin_write, view};
+use crate::store::events::EventSubject;
 use crate::store::{events, executions, executors as store};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
@@ -23,38 +23,38 @@ pub async fn change(
     id: ExecutorId,
     body: &ExecutorChange,
 ) -> Result<ExecutorView, Error> {
-    let (tx, directory) = writing(system, caller).await?;
+    let (tx, directory) = begin_write(system, caller).await?;
     let mut executor = store::lock(&tx, caller.organization, id).await?;
-    let wanted = ExecutorSettings::check(body, directory.actions(), system.egress())?;
+    let settings = ExecutorSettings::validate(body, directory.actions(), system.egress())?;
     let mut changes = Vec::new();
-    if executor.url != wanted.endpoint.as_str() {
+    if executor.url != settings.endpoint.as_str() {
         // Record only the host, because the path can contain a secret and the audit log is permanent.
-        changes.push(t!(webhooks.changed_address, host = wanted.endpoint.host()));
+        changes.push(t!(webhooks.changed_address, host = settings.endpoint.host()));
     }
-    if executor.actions != wanted.actions {
-        let actions = wanted.actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
+    if executor.actions != settings.actions {
+        let actions = settings.actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
         changes.push(if actions.is_empty() {
             t!(webhooks.runs_all).to_owned()
         } else {
             t!(webhooks.runs_actions, actions)
         });
     }
-    if executor.limit_minutes != wanted.limit_minutes {
-        let limit = length_in_words(TimeDelta::minutes(wanted.limit_minutes.into()));
+    if executor.limit_minutes != settings.limit_minutes {
+        let limit = length_in_words(TimeDelta::minutes(settings.limit_minutes.into()));
         changes.push(t!(webhooks.changed_limit, limit));
     }
-    if executor.enabled != wanted.enabled {
-        changes.push(if wanted.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());
+    if executor.enabled != settings.enabled {
+        changes.push(if settings.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());
     }
-    executor.url = wanted.endpoint.to_string();
-    executor.actions = wanted.actions;
-    executor.limit_minutes = wanted.limit_minutes;
-    executor.enabled = wanted.enabled;
+    executor.url = settings.endpoint.to_string();
+    executor.actions = settings.actions;
+    executor.limit_minutes = settings.limit_minutes;
+    executor.enabled = settings.enabled;
     store::update(&tx, &executor).await?;
-    executions::withdraw_given_up(&tx, &executor.charge()).await?;
+    executions::withdraw_unhandled(&tx, &executor.route()).await?;
     if !changes.is_empty() {
         let happening = Happening::ExecutorChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, About::executor(executor.place, &directory), happening).await?;
+        events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &directory), happening).await?;
     }
     tx.commit().await?;
     Ok(view(system, executor, &directory))

@@ -1,10 +1,10 @@
 //! Creates an executor.
 
-use super::{view, writing};
-use crate::store::events::About;
+use super::{begin_write, view};
+use crate::store::events::EventSubject;
 use crate::store::executors::{self as store, Executor};
-use crate::store::idempotency::{once, recall, remember};
-use crate::store::signing::Secrets;
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::signing::SigningSecrets;
 use crate::store::{Tx, events};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
@@ -25,18 +25,18 @@ pub async fn create(
     key: Option<&Idempotency>,
 ) -> Result<ExecutorCreated, Error> {
     let body = &body;
-    once(key, || async {
-        let (tx, directory) = writing(system, caller).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
-            let says = t!(webhooks.executor_already_created, id);
-            return Err(Error::Conflict(says));
+    retry_on_conflict(key, || async {
+        let (tx, directory) = begin_write(system, caller).await?;
+        if let Some(id) = find_created(&tx, caller, key).await? {
+            let message = t!(webhooks.executor_already_created, id);
+            return Err(Error::Conflict(message));
         }
-        let executor = checked(&tx, system, caller, body, &directory).await?;
+        let executor = validate(&tx, system, caller, body, &directory).await?;
         store::insert(&tx, &executor).await?;
         let actions = executor.actions.iter().map(|action| action.key().to_owned()).collect();
         let happening = Happening::ExecutorCreated { host: executor.host(), actions };
-        events::tell(&tx, system, caller, About::executor(executor.place, &directory), happening).await?;
-        remember(&tx, caller, key, executor.id.0, system.now()).await?;
+        events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &directory), happening).await?;
+        record_created(&tx, caller, key, executor.id.0, system.now()).await?;
         tx.commit().await?;
         let secret = executor.secrets.current.reveal().to_string();
         Ok(ExecutorCreated { executor: view(system, executor, &directory), secret })
@@ -45,7 +45,7 @@ pub async fn create(
 }
 
 /// Validates the body and builds the executor. The project or cluster must not have one yet.
-async fn checked(
+async fn validate(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -53,9 +53,9 @@ async fn checked(
     directory: &Directory,
 ) -> Result<Executor, Error> {
     let mut errors = FieldErrors::default();
-    let place = body.place(directory).map_err(|found| errors.0.extend(found.0)).ok();
-    let settings = ExecutorSettings::check(&body.change(), directory.actions(), system.egress());
-    let settings = settings.map_err(|found| errors.0.extend(found.0)).ok();
+    let place = body.place(directory).map_err(|field_errors| errors.0.extend(field_errors.0)).ok();
+    let settings = ExecutorSettings::validate(&body.change(), directory.actions(), system.egress());
+    let settings = settings.map_err(|field_errors| errors.0.extend(field_errors.0)).ok();
     let others = store::list(tx, caller.organization).await?;
     match place {
         Some(place @ Place::Project(_)) if others.iter().any(|other| other.place == place) => {
@@ -76,7 +76,7 @@ async fn checked(
         place,
         url: settings.endpoint.to_string(),
         actions: settings.actions,
-        secrets: Secrets::random(),
+        secrets: SigningSecrets::random(),
         limit_minutes: settings.limit_minutes,
         enabled: settings.enabled,
         created_at: system.now(),

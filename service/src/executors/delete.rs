@@ -1,7 +1,7 @@
 //! Deletes an executor.
 
-use super::writing;
-use crate::store::events::About;
+use super::begin_write;
+use crate::store::events::EventSubject;
 use crate::store::{events, executions, executors as store};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
@@ -11,10 +11,17 @@ use governance::ids::ExecutorId;
 /// that it has acknowledged, and those it hasn't acknowledged fail.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: ExecutorId) -> Result<(), Error> {
-    let (tx, directory) = writing(system, caller).await?;
+    let (tx, directory) = begin_write(system, caller).await?;
     let executor = store::lock(&tx, caller.organization, id).await?;
     executions::withdraw_all(&tx, id).await?;
     store::delete(&tx, id).await?;
-    events::tell(&tx, system, caller, About::executor(executor.place, &directory), Happening::ExecutorDeleted).await?;
+    events::record(
+        &tx,
+        system,
+        caller,
+        EventSubject::for_executor(executor.place, &directory),
+        Happening::ExecutorDeleted,
+    )
+    .await?;
     tx.commit().await
 }

@@ -1,6 +1,6 @@
 //! Reads executors and their executions.
 
-use super::{execution_view, reading, view};
+use super::{begin_read, execution_view, view};
 use crate::store::{executions as store, executors};
 use crate::{Caller, Error, System};
 use governance::Place;
@@ -10,15 +10,15 @@ use governance::wire::executors::{ExecutionRow, ExecutorView};
 /// Returns all executors, oldest first, without their secrets.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>, Error> {
-    let (tx, directory) = reading(system, caller).await?;
+    let (tx, directory) = begin_read(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
     Ok(all.into_iter().map(|executor| view(system, executor, &directory)).collect())
 }
 
 /// Returns the executor of a project or cluster, if it has one.
 #[tracing::instrument(skip_all)]
-pub async fn of(system: &System, caller: &Caller, place: Place) -> Result<Option<ExecutorView>, Error> {
-    let (tx, directory) = reading(system, caller).await?;
+pub async fn find_for_place(system: &System, caller: &Caller, place: Place) -> Result<Option<ExecutorView>, Error> {
+    let (tx, directory) = begin_read(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
     let found = all.into_iter().find(|executor| executor.place == place);
     Ok(found.map(|executor| view(system, executor, &directory)))
@@ -26,8 +26,8 @@ pub async fn of(system: &System, caller: &Caller, place: Place) -> Result<Option
 
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ExecutorId) -> Result<ExecutorView, Error> {
-    let (tx, directory) = reading(system, caller).await?;
-    Ok(view(system, executors::show(&tx, caller.organization, id).await?, &directory))
+    let (tx, directory) = begin_read(system, caller).await?;
+    Ok(view(system, executors::get(&tx, caller.organization, id).await?, &directory))
 }
 
 /// Returns up to `limit` of an executor's executions, newest first.
@@ -38,13 +38,13 @@ pub async fn executions(
     id: ExecutorId,
     limit: u64,
 ) -> Result<Vec<ExecutionRow>, Error> {
-    let (tx, _) = reading(system, caller).await?;
-    executors::show(&tx, caller.organization, id).await?;
-    let rows = store::of_executor(&tx, id, limit).await?.into_iter().map(|(named, execution)| ExecutionRow {
-        request: named.request,
-        action: named.action,
-        verb: named.verb,
-        target: named.target,
+    let (tx, _) = begin_read(system, caller).await?;
+    executors::get(&tx, caller.organization, id).await?;
+    let rows = store::list_for_executor(&tx, id, limit).await?.into_iter().map(|(summary, execution)| ExecutionRow {
+        request: summary.request,
+        action: summary.action,
+        verb: summary.verb,
+        target: summary.target,
         created_at: execution.created_at,
         execution: execution_view(&execution),
     });

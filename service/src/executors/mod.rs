@@ -1,6 +1,6 @@
 //! Executors are webhooks that run approved requests. A project or cluster can have one.
 //!
-//! A request is assigned to its executor in the transaction that approves it (`store/executions/following.rs`). Workers
+//! A request is assigned to its executor in the transaction that approves it (`store/executions/lifecycle.rs`). Workers
 //! then send it through [`crate::outbox::Executions`], and the executor reports back through [`callback`]. Managing
 //! executors needs `resources.manage`.
 
@@ -17,7 +17,7 @@ pub use crate::deprecated::executor_sending as sending;
 pub use change::change;
 pub use create::create;
 pub use delete::delete;
-pub use list::{executions, list, of, show};
+pub use list::{executions, find_for_place, list, show};
 pub use secret::rotate;
 pub(crate) use views::execution_view;
 
@@ -28,7 +28,7 @@ use governance::wire::executors::ExecutorView;
 use governance::{Directory, Permission};
 
 /// Begins a write transaction, checks `resources.manage`, and loads the directory.
-async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
+async fn begin_write(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -36,7 +36,7 @@ async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Directory), Er
 }
 
 /// Begins a read transaction, checks `resources.manage`, and loads the directory.
-async fn reading(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
+async fn begin_read(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -46,3 +46,6 @@ async fn reading(system: &System, caller: &Caller) -> Result<(Tx, Directory), Er
 fn view(system: &System, executor: Executor, directory: &Directory) -> ExecutorView {
     views::executor_view(executor, directory, system.now())
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::executors::*;

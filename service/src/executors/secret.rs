@@ -1,7 +1,7 @@
 //! Rotates an executor's signing secret.
 
-use super::writing;
-use crate::store::events::About;
+use super::begin_write;
+use crate::store::events::EventSubject;
 use crate::store::{events, executors as store};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
@@ -17,13 +17,13 @@ pub async fn rotate(
     id: ExecutorId,
     body: &RotateBody,
 ) -> Result<SecretRotated, Error> {
-    let (tx, directory) = writing(system, caller).await?;
+    let (tx, directory) = begin_write(system, caller).await?;
     let mut executor = store::lock(&tx, caller.organization, id).await?;
-    let hours = body.check()?;
+    let hours = body.validate()?;
     let previous_valid_until = executor.secrets.rotate(hours, system.now());
     store::update(&tx, &executor).await?;
     let happening = Happening::ExecutorSecretRotated { previous_hours: hours };
-    events::tell(&tx, system, caller, About::executor(executor.place, &directory), happening).await?;
+    events::record(&tx, system, caller, EventSubject::for_executor(executor.place, &directory), happening).await?;
     tx.commit().await?;
     Ok(SecretRotated { secret: executor.secrets.current.reveal().to_string(), previous_valid_until })
 }

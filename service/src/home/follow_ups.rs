@@ -6,7 +6,7 @@ use chrono::NaiveDate;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
 use governance::wire::directory::TokenScope;
 
-const MOST: u64 = 10;
+const MAX_FOLLOW_UPS: u64 = 10;
 
 /// A task that the review of a break-glass session assigned to the caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,15 +22,15 @@ pub struct OwnFollowUp {
 /// Returns the caller's open follow-ups, earliest due date first.
 #[tracing::instrument(skip_all)]
 pub async fn follow_ups(system: &System, caller: &Caller) -> Result<Vec<OwnFollowUp>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let found = follow_ups::open_of(&tx, caller.organization, caller.member, MOST).await?;
-    let own = |row: Row| OwnFollowUp {
+    let found = follow_ups::list_open(&tx, caller.organization, caller.member, MAX_FOLLOW_UPS).await?;
+    let to_follow_up = |row: Row| OwnFollowUp {
         id: FollowUpId(row.id),
         session: BreakGlassSessionId(row.session_id),
         what: row.what,
         due: row.due,
     };
-    Ok(found.into_iter().map(own).collect())
+    Ok(found.into_iter().map(to_follow_up).collect())
 }

@@ -2,9 +2,12 @@
 //! break-glass reviews.
 
 mod follow_ups;
-mod set_up;
-mod troubles;
+mod recent_failures;
+mod setup_progress;
 
 pub use follow_ups::{OwnFollowUp, follow_ups};
-pub use set_up::{SetUp, set_up};
-pub use troubles::troubles;
+pub use recent_failures::recent_failures;
+pub use setup_progress::{SetupProgress, setup_progress};
+
+#[allow(deprecated)]
+pub use crate::deprecated::home::*;

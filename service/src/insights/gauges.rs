@@ -1,6 +1,6 @@
 //! Insights of all organizations, for a monitoring system to poll.
 
-use super::figures;
+use super::load_figures;
 use crate::store::organizations;
 use crate::{Error, System};
 use governance::insights::Period;
@@ -21,10 +21,10 @@ pub async fn gauges(system: &System) -> Result<Vec<Gauges>, Error> {
     let tx = system.store.read().await?;
     let now = system.now();
     let mut all = Vec::new();
-    for organization in organizations::all(&tx).await? {
+    for organization in organizations::list_ids(&tx).await? {
         all.push(Gauges {
             organization: organizations::reference(&tx, organization).await?.slug,
-            week: figures(&tx, organization, Period::Week, None, now).await?,
+            week: load_figures(&tx, organization, Period::Week, None, now).await?,
         });
     }
     Ok(all)

@@ -1,8 +1,8 @@
 //! Lists the requests that make up a figure in the insights.
 
-use super::{last_day, part_id};
-use crate::page::Seek;
-use crate::store::insights::{self as stored, Place, Which};
+use super::{last_day, segment_id};
+use crate::page::PageRequest;
+use crate::store::insights::{self as stored, MetricCursor, MetricRequestFilter};
 use crate::store::{facts, replay};
 use crate::{Caller, Error, System};
 use chrono::NaiveDate;
@@ -14,7 +14,7 @@ use governance::wire::{Page, Ref};
 
 /// The subset of requests that a figure covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum RequestSegment {
     Policy(TemplateId),
     /// Requests that members of the team reviewed.
     Team(TeamId),
@@ -32,7 +32,7 @@ pub enum Part {
 
 /// A [`RequestSegment`] with names instead of IDs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NamedPart {
+pub enum NamedSegment {
     Policy(String),
     Team(String),
     Project(String),
@@ -49,7 +49,7 @@ pub struct RequestFilter {
     /// The last day. Defaults to today.
     pub until: Option<NaiveDate>,
     /// The segment to list. Defaults to all decided requests.
-    pub part: Option<Part>,
+    pub part: Option<RequestSegment>,
     /// The minimum wait for a decision, in seconds.
     pub at_least: Option<u64>,
 }
@@ -60,9 +60,9 @@ pub async fn requests(
     system: &System,
     caller: &Caller,
     filter: &RequestFilter,
-    seek: &Seek,
+    seek: &PageRequest,
 ) -> Result<Page<DecidedView>, Error> {
-    let after = seek.place::<Place>()?;
+    let after = seek.parse_cursor::<MetricCursor>()?;
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -72,26 +72,26 @@ pub async fn requests(
     if span.from > span.until {
         return Err(Error::field("from", t!(insights.from_after_until)));
     }
-    let which = Which {
-        part: part_id(filter.part, caller.organization),
+    let query = MetricRequestFilter {
+        metric_id: segment_id(filter.part, caller.organization),
         span,
-        at_least: filter.at_least.map(|seconds| i64::try_from(seconds).unwrap_or(i64::MAX)),
+        min_decision_seconds: filter.at_least.map(|seconds| i64::try_from(seconds).unwrap_or(i64::MAX)),
     };
-    let mut found = stored::requests(&tx, caller.organization, &which, after, seek.limit() + 1).await?;
-    let next = seek.cut(&mut found, |decided| decided.place.to_string());
-    let mut told = replay::told(&tx, found.iter().map(|decided| decided.place.request)).await?;
+    let mut found = stored::list_requests(&tx, caller.organization, &query, after, seek.limit() + 1).await?;
+    let next = seek.truncate_to_page(&mut found, |decided| decided.cursor.to_string());
+    let mut summaries = replay::load_summaries(&tx, found.iter().map(|decided| decided.cursor.request)).await?;
     let seconds = |seconds: i64| u64::try_from(seconds).unwrap_or_default();
-    let view = |decided: stored::Decided| {
-        let request = told.remove(&decided.place.request)?;
+    let view = |decided: stored::DecidedRequestRow| {
+        let request = summaries.remove(&decided.cursor.request)?;
         Some(DecidedView {
-            id: decided.place.request,
+            id: decided.cursor.request,
             number: request.number,
             action: request.action,
             verb: request.verb,
             target: request.target_name,
             requester: Ref::new(request.requester.0, facts.roster.member_name(request.requester)),
             created_at: request.opened_at,
-            decided_on: decided.place.day,
+            decided_on: decided.cursor.day,
             review_seconds: decided.review_seconds.map(seconds),
             decision_seconds: seconds(decided.decision_seconds),
         })
@@ -101,26 +101,30 @@ pub async fn requests(
 
 /// Resolves a segment's IDs to the names that the figures show, including those of deleted items. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
-pub async fn named_part(system: &System, caller: &Caller, part: Part) -> Result<NamedPart, Error> {
+pub async fn resolve_segment_names(
+    system: &System,
+    caller: &Caller,
+    segment: RequestSegment,
+) -> Result<NamedSegment, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let roster = &facts.roster;
-    Ok(match part {
-        Part::Policy(id) => {
+    Ok(match segment {
+        RequestSegment::Policy(id) => {
             let names = stored::policy_names(&tx, caller.organization, [id]).await?;
-            NamedPart::Policy(names.get(&id).map_or(t!(insights.former_policy), String::as_str).to_owned())
+            NamedSegment::Policy(names.get(&id).map_or(t!(insights.former_policy), String::as_str).to_owned())
         }
-        Part::Team(id) => NamedPart::Team(roster.team_name(id).to_owned()),
-        Part::Project(id) => {
+        RequestSegment::Team(id) => NamedSegment::Team(roster.team_name(id).to_owned()),
+        RequestSegment::Project(id) => {
             let names = stored::project_names(&tx, caller.organization, [id]).await?;
-            NamedPart::Project(names.get(&id).map_or(t!(insights.former_project), String::as_str).to_owned())
+            NamedSegment::Project(names.get(&id).map_or(t!(insights.former_project), String::as_str).to_owned())
         }
-        Part::QuickApprover(id) => NamedPart::QuickApprover(roster.member_name(id).to_owned()),
-        Part::Pair { requester, approver } => NamedPart::Pair {
+        RequestSegment::QuickApprover(id) => NamedSegment::QuickApprover(roster.member_name(id).to_owned()),
+        RequestSegment::Pair { requester, approver } => NamedSegment::Pair {
             requester: roster.member_name(requester).to_owned(),
             approver: roster.member_name(approver).to_owned(),
         },
-        Part::Expired => NamedPart::Expired,
+        RequestSegment::Expired => NamedSegment::Expired,
     })
 }

@@ -2,54 +2,54 @@
 //! upgrade, it starts from the oldest event.
 
 use crate::store::facts;
-use crate::store::insights::counting::{self, Piece};
+use crate::store::insights::counting::{self, EventRange};
 use crate::{Error, System};
 use governance::ids::RequestId;
-use governance::insights::Ended;
+use governance::insights::FinishedWait;
 use std::collections::BTreeMap;
 
 /// The number of events counted in one transaction. Other writers wait for that transaction.
-const EVENTS: i64 = 1_000;
+const EVENT_BATCH_SIZE: i64 = 1_000;
 
 /// The maximum number of batches counted per audit log in one round.
-const PIECES: usize = 50;
+const MAX_BATCHES_PER_ROUND: usize = 50;
 
 /// Runs one round, and returns whether all events are counted. A failure in one organization is logged and doesn't
 /// affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<bool, Error> {
-    for _ in 0..PIECES {
-        let pieces = counting::next(&system.store.read().await?, EVENTS).await?;
+    for _ in 0..MAX_BATCHES_PER_ROUND {
+        let batches = counting::next_ranges(&system.store.read().await?, EVENT_BATCH_SIZE).await?;
         let mut done = 0;
-        for piece in &pieces {
-            match count(system, *piece).await {
+        for batch in &batches {
+            match count_batch(system, *batch).await {
                 Ok(()) => done += 1,
                 Err(error) => {
                     let error = &error as &dyn std::error::Error;
-                    tracing::error!(organization = %piece.organization, error, "failed to count events for insights");
+                    tracing::error!(organization = %batch.organization, error, "failed to count events for insights");
                 }
             }
         }
         if done == 0 {
-            return Ok(pieces.is_empty());
+            return Ok(batches.is_empty());
         }
     }
     Ok(false)
 }
 
-async fn count(system: &System, piece: Piece) -> Result<(), Error> {
+async fn count_batch(system: &System, batch: EventRange) -> Result<(), Error> {
     // Load in a read transaction first, so that writers don't wait for these queries.
     let (ended, zone, roster) = {
         let tx = system.store.read().await?;
-        let zone = facts::settings(&tx, piece.organization).await?.timezone;
-        (counting::ended(&tx, piece).await?, zone, facts::roster(&tx, piece.organization).await?)
+        let zone = facts::settings(&tx, batch.organization).await?.timezone;
+        (counting::load_finished_waits(&tx, batch).await?, zone, facts::roster(&tx, batch.organization).await?)
     };
-    let mut by_day: BTreeMap<_, Vec<(RequestId, Ended)>> = BTreeMap::new();
+    let mut by_day: BTreeMap<_, Vec<(RequestId, FinishedWait)>> = BTreeMap::new();
     for (id, ended) in ended {
         by_day.entry(ended.at.with_timezone(&zone).date_naive()).or_default().push((id, ended));
     }
     let tx = system.store.write().await?;
-    if counting::count(&tx, piece, &by_day, &roster).await? {
+    if counting::count_range(&tx, batch, &by_day, &roster).await? {
         tx.commit().await?;
     }
     Ok(())

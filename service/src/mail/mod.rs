@@ -6,4 +6,7 @@ mod settings;
 
 #[allow(deprecated)]
 pub use crate::deprecated::mail_sending as sending;
-pub use settings::{FailedMail, Overview, overview, retry, test};
+pub use settings::{FailedMail, MailOverview, overview, retry, test};
+
+#[allow(deprecated)]
+pub use crate::deprecated::mail::*;

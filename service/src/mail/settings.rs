@@ -5,14 +5,14 @@ use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::wire::Ref;
 use governance::{Permission, Timestamp};
-use messages::mail::Occasion;
+use messages::mail::MailPurpose;
 use uuid::Uuid;
 
-const SHOWN: u64 = 50;
+const MAX_LISTED_FAILURES: u64 = 50;
 
 /// The mail delivery status of an organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Overview {
+pub struct MailOverview {
     /// The sender address, or `None` if no mail server is configured.
     pub from: Option<String>,
     pub waiting: u64,
@@ -29,7 +29,7 @@ pub struct Overview {
 pub struct FailedMail {
     pub id: Uuid,
     pub to: Ref,
-    pub occasion: Occasion,
+    pub occasion: MailPurpose,
     pub created_at: Timestamp,
     pub attempts: u32,
     /// The last error, as a sentence without a full stop.
@@ -40,7 +40,7 @@ pub struct FailedMail {
 
 /// Begins a write transaction and checks `organization.manage`. Fails with [`Error::Conflict`] if no mail server is
 /// configured.
-async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
+async fn begin_write(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     if system.mail_from().is_none() {
@@ -51,13 +51,13 @@ async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
 
 /// Returns the mail delivery status of the caller's organization.
 #[tracing::instrument(skip_all)]
-pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Error> {
+pub async fn overview(system: &System, caller: &Caller) -> Result<MailOverview, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     let counts = mails::counts(&tx, caller.organization, system.now() - TimeDelta::days(1)).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let failures = mails::failed(&tx, caller.organization, SHOWN).await?.into_iter();
-    let shown = |(mail, given_up): (mails::Mail, bool)| FailedMail {
+    let failures = mails::list_failed(&tx, caller.organization, MAX_LISTED_FAILURES).await?.into_iter();
+    let to_failed_mail = |(mail, given_up): (mails::Mail, bool)| FailedMail {
         id: mail.id,
         to: Ref::new(mail.member.0, roster.member_name(mail.member)),
         occasion: mail.occasion,
@@ -66,20 +66,20 @@ pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Erro
         error: mail.last_error.unwrap_or_default(),
         given_up,
     };
-    Ok(Overview {
+    Ok(MailOverview {
         from: system.mail_from().map(str::to_owned),
         waiting: counts.waiting,
         sent: counts.sent,
         failed: counts.failed,
-        failures: failures.map(shown).collect(),
+        failures: failures.map(to_failed_mail).collect(),
     })
 }
 
 /// Queues a test mail to the caller, without recording an audit event. Not available to tokens.
 #[tracing::instrument(skip_all)]
 pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
-    caller.in_person(t!(errors.get_emails))?;
-    let tx = writing(system, caller).await?;
+    caller.require_in_person(t!(errors.get_emails))?;
+    let tx = begin_write(system, caller).await?;
     mails::enqueue_test(&tx, caller.organization, caller.member, system.now()).await?;
     tx.commit().await
 }
@@ -89,10 +89,10 @@ pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
 ///
 /// Fails with [`Error::NotFound`] unless `mail_id` is a mail of this organization whose retries have stopped.
 #[tracing::instrument(skip_all)]
-pub async fn retry(system: &System, caller: &Caller, one: Option<Uuid>) -> Result<u64, Error> {
-    let tx = writing(system, caller).await?;
-    let retried = mails::retry(&tx, caller.organization, one, system.now()).await?;
-    if one.is_some() && retried == 0 {
+pub async fn retry(system: &System, caller: &Caller, mail_id: Option<Uuid>) -> Result<u64, Error> {
+    let tx = begin_write(system, caller).await?;
+    let retried = mails::retry(&tx, caller.organization, mail_id, system.now()).await?;
+    if mail_id.is_some() && retried == 0 {
         return Err(Error::NotFound(t!(errors.mail)));
     }
     tx.commit().await?;

@@ -1,9 +1,9 @@
 //! Lists and counts the caller's notifications.
 
-use super::own;
-use crate::page::Seek;
+use super::reject_tokens;
+use crate::page::PageRequest;
 use crate::store::alerts;
-use crate::store::notifications::{self as store, Position, Unread};
+use crate::store::notifications::{self as store, NotificationCursor, UnreadCounts};
 use crate::{Caller, Error, System};
 use governance::wire::Page;
 use governance::wire::notifications::{AlertView, NotificationView};
@@ -13,30 +13,30 @@ use governance::wire::notifications::{AlertView, NotificationView};
 pub async fn list(
     system: &System,
     caller: &Caller,
-    unread: bool,
-    seek: &Seek,
+    unread_only: bool,
+    seek: &PageRequest,
 ) -> Result<Page<NotificationView>, Error> {
-    own(caller)?;
-    let before = seek.place::<Position>()?;
+    reject_tokens(caller)?;
+    let before = seek.parse_cursor::<NotificationCursor>()?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let mut rows = store::find(&tx, caller, unread, before, seek.limit() + 1).await?;
-    let next = seek.cut(&mut rows, |row| Position { at: row.at, id: row.id.into() }.to_string());
-    Ok(Page { items: store::views(&tx, system, caller, rows).await?, next })
+    let mut rows = store::find(&tx, caller, unread_only, before, seek.limit() + 1).await?;
+    let next = seek.truncate_to_page(&mut rows, |row| NotificationCursor { at: row.at, id: row.id.into() }.to_string());
+    Ok(Page { items: store::build_views(&tx, system, caller, rows).await?, next })
 }
 
 /// Returns the number of the caller's unread notifications.
 #[tracing::instrument(skip_all)]
 pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
-    own(caller)?;
+    reject_tokens(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(store::unread(&tx, caller, None).await?.notifications)
+    Ok(store::count_unread(&tx, caller, None).await?.notifications)
 }
 
 /// The contents of the notification bell in every page's header.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Bell {
+pub struct NotificationBell {
     /// The number of unread notifications, capped at [`MAX_UNREAD_COUNT`].
     pub unread: u64,
     /// The number of unread alerts, capped at [`MAX_UNREAD_COUNT`].
@@ -49,21 +49,23 @@ pub struct Bell {
 
 /// The cap on unread counts for pages, which avoids counting thousands of rows. `app/src/kit/badge.rs` and
 /// `public/live.js` show it as "99+".
-pub const UNREAD_MOST: u64 = 100;
+pub const MAX_UNREAD_COUNT: u64 = 100;
 
-const LATEST: u64 = 6;
+const MAX_BELL_NOTIFICATIONS: u64 = 6;
 
-const ALERTING: u64 = 3;
+const MAX_BELL_ALERTS: u64 = 3;
 
 /// Loads the caller's notification bell. Every page calls this, so it only does two index lookups and loads the newest
 /// items.
 #[tracing::instrument(skip_all)]
-pub async fn bell(system: &System, caller: &Caller) -> Result<Bell, Error> {
-    own(caller)?;
+pub async fn bell(system: &System, caller: &Caller) -> Result<NotificationBell, Error> {
+    reject_tokens(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let rows = store::find(&tx, caller, false, None, LATEST).await?;
-    let Unread { notifications: unread, alerts } = store::unread(&tx, caller, Some(UNREAD_MOST)).await?;
-    let alerting = if alerts == 0 { Vec::new() } else { alerts::find(&tx, caller, true, None, ALERTING).await? };
-    Ok(Bell { unread, alerts, alerting, latest: store::views(&tx, system, caller, rows).await? })
+    let rows = store::find(&tx, caller, false, None, MAX_BELL_NOTIFICATIONS).await?;
+    let UnreadCounts { notifications: unread, alerts } =
+        store::count_unread(&tx, caller, Some(MAX_UNREAD_COUNT)).await?;
+    let alerting =
+        if alerts == 0 { Vec::new() } else { alerts::find(&tx, caller, true, None, MAX_BELL_ALERTS).await? };
+    Ok(NotificationBell { unread, alerts, alerting, latest: store::build_views(&tx, system, caller, rows).await? })
 }

@@ -9,13 +9,16 @@ mod preferences;
 mod read;
 pub(crate) mod upkeep;
 
-pub use alerts::{list_alerts, open_session, read_alerts};
-pub use list::{Bell, UNREAD_MOST, bell, list, unread};
+pub use alerts::{list_alerts, mark_alerts_read, mark_session_alerts_read};
+pub use list::{MAX_UNREAD_COUNT, NotificationBell, bell, list, unread};
 pub use preferences::{preferences, set_preferences};
-pub use read::{mark_read, open_request};
+pub use read::{mark_read, mark_request_read};
 
 use crate::{Caller, Error};
 
-fn own(caller: &Caller) -> Result<(), Error> {
-    caller.in_person(t!(errors.have_notifications))
+fn reject_tokens(caller: &Caller) -> Result<(), Error> {
+    caller.require_in_person(t!(errors.have_notifications))
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::notifications::*;

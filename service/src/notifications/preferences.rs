@@ -1,7 +1,7 @@
 //! A member's notification preferences: kinds, channels and quiet hours.
 
-use super::own;
-use super::read::writing;
+use super::read::begin_write;
+use super::reject_tokens;
 use crate::store::notifications as store;
 use crate::{Caller, Error, System};
 use governance::event::NotificationKind;
@@ -11,16 +11,16 @@ use std::collections::BTreeSet;
 /// Returns the caller's preferences. By default, all kinds are on, both in the app and by email.
 #[tracing::instrument(skip_all)]
 pub async fn preferences(system: &System, caller: &Caller) -> Result<NotificationPreferences, Error> {
-    own(caller)?;
+    reject_tokens(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let all_but = |unwanted: BTreeSet<NotificationKind>| {
-        NotificationKind::ALL.into_iter().filter(|kind| !unwanted.contains(kind)).collect()
+    let all_except = |disabled: BTreeSet<NotificationKind>| {
+        NotificationKind::ALL.into_iter().filter(|kind| !disabled.contains(kind)).collect()
     };
     let chosen = NotificationPreferences {
-        kinds: all_but(store::muted_by(&tx, caller).await?),
-        email: all_but(store::unmailed_by(&tx, caller.member).await?),
-        quiet_hours: store::quiet_hours_of(&tx, caller.member).await?.as_ref().map(QuietHoursBody::from),
+        kinds: all_except(store::muted_kinds(&tx, caller).await?),
+        email: all_except(store::email_opt_outs(&tx, caller.member).await?),
+        quiet_hours: store::load_quiet_hours(&tx, caller.member).await?.as_ref().map(QuietHoursBody::from),
     };
     Ok(chosen.effective())
 }
@@ -32,17 +32,17 @@ pub async fn preferences(system: &System, caller: &Caller) -> Result<Notificatio
 pub async fn set_preferences(
     system: &System,
     caller: &Caller,
-    wanted: &NotificationPreferences,
+    chosen: &NotificationPreferences,
 ) -> Result<NotificationPreferences, Error> {
-    own(caller)?;
-    let wanted = wanted.clone().effective();
-    let all_but = |wanted: &[NotificationKind]| {
-        NotificationKind::ALL.into_iter().filter(|kind| !wanted.contains(kind)).collect::<BTreeSet<_>>()
+    reject_tokens(caller)?;
+    let chosen = chosen.clone().effective();
+    let all_except = |chosen: &[NotificationKind]| {
+        NotificationKind::ALL.into_iter().filter(|kind| !chosen.contains(kind)).collect::<BTreeSet<_>>()
     };
-    let quiet = wanted.quiet_hours.as_ref().map(QuietHoursBody::check).transpose()?;
-    let tx = writing(system, caller).await?;
-    store::set_muted(&tx, caller, &all_but(&wanted.kinds)).await?;
-    store::set_unmailed(&tx, caller, &all_but(&wanted.email)).await?;
+    let quiet = chosen.quiet_hours.as_ref().map(QuietHoursBody::check).transpose()?;
+    let tx = begin_write(system, caller).await?;
+    store::set_muted(&tx, caller, &all_except(&chosen.kinds)).await?;
+    store::set_email_opt_outs(&tx, caller, &all_except(&chosen.email)).await?;
     store::set_quiet_hours(&tx, caller, quiet.as_ref()).await?;
     tx.commit().await?;
     preferences(system, caller).await

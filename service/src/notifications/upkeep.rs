@@ -5,33 +5,34 @@
 //! membership change, a sweep visits the pending requests from newest to oldest.
 
 use crate::blocking::blocking;
-use crate::store::notifications::{self as store, About, By, Kept, Sweep};
+use crate::store::notifications::{self as store, NotificationCause, OrganizationTtl, RequestKey, SweepProgress};
 use crate::store::{facts, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
-use governance::audience::{Waiting, expiring, soon};
+use governance::audience::{AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
 use governance::event::NotificationKind;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use std::collections::BTreeSet;
 
 /// The maximum number of requests checked per organization in one round.
-const BATCH: u64 = 50;
+const REQUEST_BATCH_SIZE: u64 = 50;
 
-const FORGOTTEN: u64 = 500;
+const PURGE_BATCH_SIZE: u64 = 500;
 
 /// The retention period for notifications of finished requests.
-const KEPT: TimeDelta = TimeDelta::days(90);
+const RETENTION: TimeDelta = TimeDelta::days(90);
 
 /// Runs one round, and returns the number of requests whose notifications changed. A failure with one request is logged
 /// and doesn't affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
-    let organizations = store::organizations(&system.store.read().await?).await?;
+    let organizations = store::organization_ttls(&system.store.read().await?).await?;
     let mut changed = 0;
     for organization in organizations {
         let id = organization.id;
-        for result in [warn(system, organization).await, sweep(system, id).await] {
+        for result in [warn_of_expiring_requests(system, organization).await, sweep_pending_requests(system, id).await]
+        {
             changed += result.unwrap_or_else(|error| {
                 let error = &error as &dyn std::error::Error;
                 tracing::error!(organization = %id, error, "failed to update the notifications of an organization");
@@ -39,83 +40,96 @@ pub async fn run(system: &System) -> Result<usize, Error> {
             });
         }
     }
-    forget(system).await?;
+    purge_old(system).await?;
     Ok(changed)
 }
 
 /// Sends a one-time warning for each pending request that expires soon.
-async fn warn(system: &System, organization: Kept) -> Result<usize, Error> {
+async fn warn_of_expiring_requests(system: &System, organization: OrganizationTtl) -> Result<usize, Error> {
     let now = system.now();
     let tx = system.store.read().await?;
-    let due = store::due_for_warning(&tx, organization.id, now, now + soon(organization.request_ttl), BATCH).await?;
+    let due = store::due_for_warning(
+        &tx,
+        organization.id,
+        now,
+        now + expiry_warning_period(organization.request_ttl),
+        REQUEST_BATCH_SIZE,
+    )
+    .await?;
     drop(tx);
     let mut warned = 0;
     for id in due {
-        warned += usize::from(told(id, warn_of(system, organization.id, id).await).unwrap_or(false));
+        warned += usize::from(ok_or_log(id, send_expiry_warning(system, organization.id, id).await).unwrap_or(false));
     }
     Ok(warned)
 }
 
-async fn warn_of(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
+async fn send_expiry_warning(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, organization).await?;
-    let request = requests::load(&tx, organization, id, now).await?.request;
-    let to = blocking(move || expiring(&request, &facts.settings, &facts.roster, now)).await?;
-    let Some(to) = to else { return Ok(false) };
-    if !store::warned(&tx, id, now).await? {
+    let request = requests::load_for_update(&tx, organization, id, now).await?.request;
+    let recipients = blocking(move || expiry_warning_recipients(&request, &facts.settings, &facts.roster, now)).await?;
+    let Some(recipients) = recipients else { return Ok(false) };
+    if !store::record_expiry_warning(&tx, id, now).await? {
         return Ok(false);
     }
-    let muted = store::muted(&tx, organization, NotificationKind::Expiring).await?;
-    let to = to.difference(&muted).map(|member| (*member, false));
-    store::put(&tx, About { organization, request: id }, NotificationKind::Expiring, to, By { event: None, at: now })
-        .await?;
+    let muted = store::members_who_muted(&tx, organization, NotificationKind::Expiring).await?;
+    let recipients = recipients.difference(&muted).map(|member| (*member, false));
+    store::upsert(
+        &tx,
+        RequestKey { organization, request: id },
+        NotificationKind::Expiring,
+        recipients,
+        NotificationCause { event: None, at: now },
+    )
+    .await?;
     tx.commit().await?;
     Ok(true)
 }
 
 /// Updates the notifications of the next batch of pending requests to match the organization's membership changes.
-async fn sweep(system: &System, organization: OrganizationId) -> Result<usize, Error> {
+async fn sweep_pending_requests(system: &System, organization: OrganizationId) -> Result<usize, Error> {
     let tx = system.store.read().await?;
-    let at = store::sweep(&tx, organization).await?;
-    let target = match at.target {
+    let progress = store::load_sweep(&tx, organization).await?;
+    let target = match progress.target {
         Some(target) => target,
-        None => match store::last_change_of_membership(&tx, organization, at.done).await? {
+        None => match store::last_membership_change(&tx, organization, progress.done).await? {
             Some(target) => target,
             None => return Ok(0),
         },
     };
-    let pending = store::pending(&tx, organization, at.before, BATCH, system.now()).await?;
-    let open = store::open_waits(&tx, pending.iter().map(|request| request.id)).await?;
-    let muted = store::muted(&tx, organization, NotificationKind::Waiting).await?;
+    let pending = store::pending_requests(&tx, organization, progress.before, REQUEST_BATCH_SIZE, system.now()).await?;
+    let open = store::notified_approvers(&tx, pending.iter().map(|request| request.id)).await?;
+    let muted = store::members_who_muted(&tx, organization, NotificationKind::Waiting).await?;
     let roster = facts::roster(&tx, organization).await?;
     drop(tx);
 
-    let last = (pending.len() as u64) < BATCH;
+    let is_last_batch = (pending.len() as u64) < REQUEST_BATCH_SIZE;
     let before = pending.last().and_then(|request| i64::try_from(request.number).ok());
-    let next = if last {
-        Sweep { done: target, target: None, before: None }
+    let next = if is_last_batch {
+        SweepProgress { done: target, target: None, before: None }
     } else {
-        Sweep { done: at.done, target: Some(target), before }
+        SweepProgress { done: progress.done, target: Some(target), before }
     };
     // Most requests are up to date. Check them outside the write transaction, so that writers don't wait.
-    let differs = move |request: &Request| {
-        let on: BTreeSet<MemberId> = request.waits_for(&roster).difference(&muted).copied().collect();
+    let is_stale = move |request: &Request| {
+        let approvers: BTreeSet<MemberId> = request.awaited_approvers(&roster).difference(&muted).copied().collect();
         // Notifications created before a member muted this kind stay.
         let open = open.get(&request.id).into_iter().flatten().filter(|member| !muted.contains(member));
-        open.copied().collect::<BTreeSet<_>>() != on
+        open.copied().collect::<BTreeSet<_>>() != approvers
     };
     let stale: Vec<RequestId> =
-        blocking(move || pending.into_iter().filter(differs).map(|request| request.id).collect()).await?;
+        blocking(move || pending.into_iter().filter(is_stale).map(|request| request.id).collect()).await?;
     let mut changed = 0;
-    let mut all = true;
+    let mut all_succeeded = true;
     for id in stale {
-        match told(id, settle(system, organization, id).await) {
+        match ok_or_log(id, sync_approver_notifications(system, organization, id).await) {
             Some(told) => changed += usize::from(told),
-            None => all = false,
+            None => all_succeeded = false,
         }
     }
-    if !all {
+    if !all_succeeded {
         // Don't advance the sweep, so that the next round retries this batch.
         return Ok(changed);
     }
@@ -125,36 +139,40 @@ async fn sweep(system: &System, organization: OrganizationId) -> Result<usize, E
     Ok(changed)
 }
 
-async fn settle(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
+async fn sync_approver_notifications(
+    system: &System,
+    organization: OrganizationId,
+    id: RequestId,
+) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     let roster = facts::load_for_change(&tx, organization).await?.roster;
-    let request = requests::load(&tx, organization, id, now).await?.request;
+    let request = requests::load_for_update(&tx, organization, id, now).await?.request;
     if request.state.name() != StateName::Pending {
         return Ok(false);
     }
-    let on = blocking(move || request.waits_for(&roster)).await?;
-    let waiting = Waiting { on, event: 0, again: false };
-    let by = By { event: None, at: now };
-    store::settle(&tx, About { organization, request: id }, &waiting, &BTreeSet::new(), by, false).await?;
+    let approvers = blocking(move || request.awaited_approvers(&roster)).await?;
+    let waiting = AwaitedApprovers { on: approvers, event: 0, again: false };
+    let by = NotificationCause { event: None, at: now };
+    store::sync_waiting(&tx, RequestKey { organization, request: id }, &waiting, &BTreeSet::new(), by, false).await?;
     tx.commit().await?;
     Ok(true)
 }
 
 /// Deletes one batch of notifications that are past their retention.
-async fn forget(system: &System) -> Result<(), Error> {
-    let before = system.now() - KEPT;
-    if !store::any_old(&system.store.read().await?, before).await? {
+async fn purge_old(system: &System) -> Result<(), Error> {
+    let before = system.now() - RETENTION;
+    if !store::has_purgeable(&system.store.read().await?, before).await? {
         return Ok(());
     }
     let tx = system.store.write().await?;
-    let old = store::old(&tx, before, FORGOTTEN).await?;
-    store::forget(&tx, &old).await?;
+    let old = store::lock_purgeable(&tx, before, PURGE_BATCH_SIZE).await?;
+    store::delete(&tx, &old).await?;
     tx.commit().await
 }
 
 /// Logs a failure to update one request's notifications, and turns the result into an `Option`.
-fn told(id: RequestId, result: Result<bool, Error>) -> Option<bool> {
+fn ok_or_log(id: RequestId, result: Result<bool, Error>) -> Option<bool> {
     result
         .inspect_err(|error| {
             let error = error as &dyn std::error::Error;

@@ -2,11 +2,11 @@
 
 use super::mail::{LEASE_DURATION, UNSENT_TTL};
 use super::{Limits, Mails, Outbox, OutgoingMail};
-use crate::accounts::letters;
+use crate::accounts::mail_content;
 use crate::store::{Tx, account_mails};
 use crate::{Error, System};
 use governance::Timestamp;
-use messages::mail::Outcome;
+use messages::mail::SmtpOutcome;
 use uuid::Uuid;
 
 const MAX_MAILS_PER_POLL: u64 = 10;
@@ -22,7 +22,7 @@ impl Outbox for AccountMails {
     type Receiver = String;
     type Due = Uuid;
     type Message = OutgoingMail;
-    type Attempt = Outcome;
+    type Attempt = SmtpOutcome;
 
     async fn due(self, system: &System, busy: &[String]) -> Result<Vec<(String, Uuid)>, Error> {
         if system.mail_from().is_none() {
@@ -35,7 +35,7 @@ impl Outbox for AccountMails {
         let now = system.now();
         let tx = system.store.write().await?;
         let Some(mail) = account_mails::lock_due(&tx, id, now).await? else { return Ok(Vec::new()) };
-        let Some((to_name, letter)) = letters::compose(&tx, system, &mail).await? else {
+        let Some((to_name, letter)) = mail_content::compose(&tx, system, &mail).await? else {
             account_mails::discard(&tx, id).await?;
             return tx.commit().await.map(|()| Vec::new());
         };
@@ -59,10 +59,11 @@ impl Outbox for AccountMails {
         account_mails::postpone(tx, id, now, until).await
     }
 
-    async fn settle(self, system: &System, mail: &OutgoingMail, outcome: &Outcome) -> Result<(), Error> {
+    async fn settle(self, system: &System, mail: &OutgoingMail, outcome: &SmtpOutcome) -> Result<(), Error> {
         let tx = system.store.write().await?;
         for &(id, attempt) in &mail.rows {
-            account_mails::settle(&tx, id, attempt, outcome.next(attempt, system.now(), rand::random()).into()).await?;
+            account_mails::settle(&tx, id, attempt, outcome.next_step(attempt, system.now(), rand::random()).into())
+                .await?;
         }
         tx.commit().await
     }

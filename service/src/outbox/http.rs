@@ -1,7 +1,7 @@
 //! The types shared by outboxes that send by HTTP.
 
 use governance::Timestamp;
-use messages::outgoing::{Format, Outcome, WebhookSecret};
+use messages::outgoing::{DeliveryOutcome, Format, WebhookSecret};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -25,7 +25,7 @@ pub struct HttpPost<'a> {
 /// The result of sending an [`HttpPost`] once.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpAttempt {
-    pub outcome: Outcome,
+    pub outcome: DeliveryOutcome,
     /// The HTTP status code, or `None` if there was no response.
     pub status: Option<u16>,
     /// The time at which the attempt started.

@@ -1,14 +1,14 @@
 //! The outbox of mails to members. A member's due mails are leased together, so that many can become one digest.
 
 use super::{Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
-use crate::mail::composing::Desk;
+use crate::mail::composing::RecipientContext;
 use crate::store::Tx;
 use crate::store::mails::{self, Mail};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId};
-use messages::mail::{Letter, Outcome, Reader, plan};
+use messages::mail::{RecipientState, RenderedEmail, SmtpOutcome, plan_mails};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -45,7 +45,7 @@ pub struct OutgoingMail {
     pub to_address: String,
     /// The local part of the `Message-ID`.
     pub id: Uuid,
-    pub letter: Letter,
+    pub letter: RenderedEmail,
     pub is_urgent: bool,
     pub(super) leased_until: Timestamp,
 }
@@ -70,7 +70,7 @@ impl Outbox for Mails {
     type Receiver = MemberId;
     type Due = (OrganizationId, MemberId);
     type Message = OutgoingMail;
-    type Attempt = Outcome;
+    type Attempt = SmtpOutcome;
 
     async fn due(self, system: &System, busy: &[MemberId]) -> Result<Vec<(MemberId, Self::Due)>, Error> {
         if system.mail_from().is_none() {
@@ -88,17 +88,21 @@ impl Outbox for Mails {
         if due.is_empty() {
             return Ok(Vec::new());
         }
-        let recipient = Desk::of(&tx, organization, member, &due).await?;
-        let judged = due.into_iter().map(|mail| recipient.judge(mail)).collect();
+        let recipient = RecipientContext::load(&tx, organization, member, &due).await?;
+        let checked = due.into_iter().map(|mail| recipient.check_staleness(mail)).collect();
         let newest = mails::newest_unattempted(&tx, member).await?;
-        let reader = Reader { active: recipient.address().is_some(), quiet: recipient.quiet.as_ref(), newest };
-        let plan = plan(judged, reader, now);
+        let reader = RecipientState {
+            active: recipient.address().is_some(),
+            quiet_hours: recipient.quiet.as_ref(),
+            newest_queued_at: newest,
+        };
+        let plan = plan_mails(checked, reader, now);
         mails::discard(&tx, &ids(&plan.dropped)).await?;
-        if let Some(until) = plan.until {
-            mails::postpone(&tx, &ids(&plan.later), now, until).await?;
+        if let Some(until) = plan.deferred_until {
+            mails::postpone(&tx, &ids(&plan.deferred), now, until).await?;
         }
         let mut outgoing = Vec::new();
-        for group in plan.letters {
+        for group in plan.batches {
             outgoing.extend(lease_group(&tx, system, &recipient, group).await?);
         }
         tx.commit().await?;
@@ -109,11 +113,12 @@ impl Outbox for Mails {
         mails::postpone_due(tx, member, self == Self::Urgent, now, until).await
     }
 
-    async fn settle(self, system: &System, mail: &OutgoingMail, outcome: &Outcome) -> Result<(), Error> {
+    async fn settle(self, system: &System, mail: &OutgoingMail, outcome: &SmtpOutcome) -> Result<(), Error> {
         let (now, jitter) = (system.now(), rand::random());
         let tx = system.store.write().await?;
         for &(id, attempt) in &mail.rows {
-            mails::settle(&tx, id, attempt, outcome.next(attempt, now, jitter).into(), now, outcome.error()).await?;
+            mails::settle(&tx, id, attempt, outcome.next_step(attempt, now, jitter).into(), now, outcome.error())
+                .await?;
         }
         tx.commit().await
     }
@@ -121,7 +126,7 @@ impl Outbox for Mails {
     /// Purges both urgent and ordinary mails, and gives up on mails that have been due for longer than `UNSENT_TTL`.
     async fn purge(self, system: &System) -> Result<u64, Error> {
         let tx = system.store.write().await?;
-        mails::give_up(&tx, system.now() - UNSENT_TTL).await?;
+        mails::fail_overdue(&tx, system.now() - UNSENT_TTL).await?;
         let deleted = mails::purge(&tx, system.now() - RETENTION, PURGE_BATCH_SIZE).await?;
         tx.commit().await?;
         Ok(deleted)
@@ -140,7 +145,7 @@ fn ids(mails: &[Mail]) -> Vec<Uuid> {
 async fn lease_group(
     tx: &Tx,
     system: &System,
-    recipient: &Desk,
+    recipient: &RecipientContext,
     group: Vec<Mail>,
 ) -> Result<Option<OutgoingMail>, Error> {
     let (Some(first), Some((name, address))) = (group.first(), recipient.address()) else { return Ok(None) };

@@ -10,7 +10,7 @@ mod http;
 mod mail;
 mod webhook;
 
-pub use crate::store::executions::Due as DueExecution;
+pub use crate::store::executions::DueExecution;
 pub use account_mail::AccountMails;
 pub use execution::{Executions, OutgoingExecution};
 pub use http::{HttpAttempt, HttpMessage, HttpPost};

@@ -1,7 +1,7 @@
 //! The outbox of webhook deliveries. Every attempt sends the same body, with a new signature.
 
 use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
-use crate::requests::brief;
+use crate::requests::load_brief;
 use crate::store::deliveries::{self, Delivery};
 use crate::store::webhooks::{self, Webhook};
 use crate::store::{Attempted, Tx, break_glass, events, facts, log, organizations, requests};
@@ -13,7 +13,10 @@ use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
 use governance::{Roster, Timestamp};
 use messages::brief::SessionBrief;
-use messages::outgoing::{DEAD_MOST, Format, Next, WebhookSecret, cloud_event, disabled_by_dead, excerpt, slack};
+use messages::outgoing::{
+    Format, MAX_DEAD_DELIVERIES, NextDeliveryStep, WebhookSecret, auto_disable_reason, cloud_event, response_excerpt,
+    slack,
+};
 use messages::webhooks::AttemptView;
 use std::time::Duration;
 
@@ -84,7 +87,9 @@ impl Outbox for Webhooks {
         let now = system.now();
         let until = now + LEASE_DURATION;
         let tx = system.store.write().await?;
-        let Some(webhook) = webhooks::ready(&tx, due.webhook, now, due.in_order).await? else { return Ok(Vec::new()) };
+        let Some(webhook) = webhooks::find_unpaused(&tx, due.webhook, now, due.in_order).await? else {
+            return Ok(Vec::new());
+        };
         let Some(delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
         if due.in_order {
             // No process can send the next delivery while this one is leased.
@@ -103,17 +108,17 @@ impl Outbox for Webhooks {
     /// keeps failing.
     async fn settle(self, system: &System, delivery: &OutgoingDelivery, attempt: &HttpAttempt) -> Result<(), Error> {
         let now = system.now();
-        let next = attempt.outcome.next(delivery.counted_attempts, now, rand::random());
+        let next = attempt.outcome.next_step(delivery.counted_attempts, now, rand::random());
         let attempted = Attempted::from(next);
         let view = AttemptView {
             at: attempt.at,
             status: attempt.status,
             error: attempt.outcome.error().map(str::to_owned),
             took_ms: u32::try_from(attempt.took.as_millis()).unwrap_or(u32::MAX >> 1).min(u32::MAX >> 1),
-            response: excerpt(&attempt.response),
+            response: response_excerpt(&attempt.response),
         };
-        let mut pause = attempt.outcome.pause(delivery.format, attempt.status, next, now);
-        let in_order = delivery.format.in_order();
+        let mut pause = attempt.outcome.paused_until(delivery.format, attempt.status, next, now);
+        let in_order = delivery.format.is_ordered();
         let tx = system.store.write().await?;
         let gives_up = attempted == Attempted::GiveUp;
         if gives_up {
@@ -121,7 +126,7 @@ impl Outbox for Webhooks {
             organizations::lock(&tx, delivery.organization).await?;
         }
         if in_order || pause.is_some() {
-            let earlier = webhooks::hold(&tx, delivery.webhook).await?;
+            let earlier = webhooks::lock_for_pause(&tx, delivery.webhook).await?;
             if !in_order {
                 // If concurrent deliveries request pauses, the longest one wins.
                 pause = pause.max(earlier);
@@ -135,8 +140,10 @@ impl Outbox for Webhooks {
         if is_current && gives_up {
             let webhook = webhooks::lock(&tx, delivery.organization, delivery.webhook).await?;
             let reason = match next {
-                Next::Disable => view.error,
-                _ => disabled_by_dead(deliveries::dead_in_a_row(&tx, delivery.webhook, DEAD_MOST).await?),
+                NextDeliveryStep::Disable => view.error,
+                _ => auto_disable_reason(
+                    deliveries::count_consecutive_dead(&tx, delivery.webhook, MAX_DEAD_DELIVERIES).await?,
+                ),
             };
             if let Some(reason) = reason {
                 disable(&tx, system, webhook, reason).await?;
@@ -162,8 +169,8 @@ impl Outbox for Webhooks {
 async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelivery>, Error> {
     let now = system.now();
     let tx = system.store.read().await?;
-    let Some(webhook) = webhooks::ready(&tx, id, now, false).await? else { return Ok(Vec::new()) };
-    let in_order = webhook.format.in_order();
+    let Some(webhook) = webhooks::find_unpaused(&tx, id, now, false).await? else { return Ok(Vec::new()) };
+    let in_order = webhook.format.is_ordered();
     let limit = if in_order { 1 } else { Webhooks::LIMITS.max_per_receiver as u64 };
     let due = deliveries::due(&tx, id, in_order, now, limit).await?;
     Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order }).collect())
@@ -190,7 +197,7 @@ async fn prepare(tx: &Tx, system: &System, delivery: Delivery, webhook: Webhook)
         format: webhook.format,
         url: webhook.url,
         body,
-        counted_attempts: delivery.attempts - delivery.forgiven,
+        counted_attempts: delivery.attempts - delivery.attempts_before_retry,
     })
 }
 
@@ -217,10 +224,10 @@ async fn compose_chat_message(
     let request = match &event.request {
         Some(request) => {
             let request = requests::read(tx, delivery.organization, request.id, system.now()).await?;
-            let mut brief = brief(tx, system, delivery.organization, request, &facts).await?;
+            let mut brief = load_brief(tx, system, delivery.organization, request, &facts).await?;
             // Only channels that subscribe to rejections get the rejection's reason.
-            if !webhook.events.wants(EventKind::RequestRejected) {
-                brief.rejection.clear();
+            if !webhook.events.matches(EventKind::RequestRejected) {
+                brief.rejection_comment.clear();
             }
             Some(brief)
         }
@@ -229,12 +236,12 @@ async fn compose_chat_message(
     let session = match &event.session {
         Some(session) => {
             let stored = break_glass::read(tx, delivery.organization, session.id).await?;
-            Some(SessionBrief::of(&stored.session, &facts.roster, &facts.directory))
+            Some(SessionBrief::new(&stored.session, &facts.roster, &facts.directory))
         }
         None => None,
     };
-    let (zone, url, chat) = (facts.settings.timezone, system.base_url(), webhook.program()?);
-    Ok(slack::message(&event, request.as_ref(), session.as_ref(), organization, zone, url, chat).to_string())
+    let (zone, url, chat) = (facts.settings.timezone, system.base_url(), webhook.chat_app()?);
+    Ok(slack::event_message(&event, request.as_ref(), session.as_ref(), organization, zone, url, chat).to_string())
 }
 
 async fn load_event(tx: &Tx, delivery: &Delivery, roster: &Roster) -> Result<EventView, Error> {
@@ -251,5 +258,13 @@ async fn disable(tx: &Tx, system: &System, mut webhook: Webhook, reason: String)
     webhooks::update(tx, &webhook).await?;
     deliveries::cancel(tx, webhook.id).await?;
     let happening = Happening::WebhookDisabled { says: reason };
-    events::tell_of(tx, system, webhook.organization, Actor::System, crate::webhooks::about(&webhook), happening).await
+    events::record_as(
+        tx,
+        system,
+        webhook.organization,
+        Actor::System,
+        crate::webhooks::event_subject(&webhook),
+        happening,
+    )
+    .await
 }

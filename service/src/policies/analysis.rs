@@ -11,47 +11,51 @@ use governance::{Facts, Permission, Policy};
 /// Returns the findings for the live policies, sorted by policy name. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFinding>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    found(system, caller.organization, facts).await
+    analyze_cached(system, caller.organization, facts).await
 }
 
 /// Returns the findings that a new policy would have, except that it's unbound. Writes nothing. Needs
 /// `policies.manage`.
 #[tracing::instrument(skip_all)]
-pub async fn findings_of_new(system: &System, caller: &Caller, body: &PolicyBody) -> Result<Vec<PolicyFinding>, Error> {
+pub async fn findings_for_new_policy(
+    system: &System,
+    caller: &Caller,
+    body: &PolicyBody,
+) -> Result<Vec<PolicyFinding>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let mut saved = facts::load(&tx, caller.organization).await?;
+    let mut with_new_policy = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    let template = body.check_for_save(&saved.roster, saved.directory.actions())?;
+    let template = body.check_for_save(&with_new_policy.roster, with_new_policy.directory.actions())?;
     let (id, now): (TemplateId, _) = (system.new_id(), system.now());
-    saved.policies.policies.push(Policy { id, version: 1, template });
-    let mut found = system.analyses().run(move || analysis::findings(&saved, now)).await?;
+    with_new_policy.policies.policies.push(Policy { id, version: 1, template });
+    let mut found = system.analyses().run(move || analysis::findings(&with_new_policy, now)).await?;
     found.retain(|finding| finding.policy.id == id.0 && finding.code != PolicyFlaw::Unbound);
     Ok(found)
 }
 
 /// Analyzes an organization's facts, or returns the cached findings for the same facts.
-pub(super) async fn found(
+pub(super) async fn analyze_cached(
     system: &System,
     organization: OrganizationId,
     facts: Facts,
 ) -> Result<Vec<PolicyFinding>, Error> {
     let now = system.now();
     let analyses = system.analyses().clone();
-    if let Some(found) = analyses.recall(organization, &facts, now) {
+    if let Some(found) = analyses.cached_findings(organization, &facts, now) {
         return Ok(found);
     }
     let work = move || {
         // Check the cache again, because another analysis can have filled it while this one waited for a permit.
-        let recalled = analyses.recall(organization, &facts, now);
+        let recalled = analyses.cached_findings(organization, &facts, now);
         recalled.unwrap_or_else(|| {
             let found = analysis::findings(&facts, now);
-            analyses.remember(organization, facts, now, found.clone());
+            analyses.cache_findings(organization, facts, now, found.clone());
             found
         })
     };

@@ -6,14 +6,14 @@
 
 use super::ChangeReason;
 use crate::requests::execute::RequestAndFacts;
-use crate::requests::open::{NewRequest, open_in};
-use crate::store::idempotency::{recall, remember};
+use crate::requests::open::{NewRequest, open_in_transaction};
+use crate::store::idempotency::{find_created, record_created};
 use crate::store::{Tx, actions, events, facts, policies};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
-use governance::changes::{Applied, Obstacle, Step};
+use governance::changes::{AppliedChanges, ChangeError, ChangeStep};
 use governance::event::{Actor, Event};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
-use governance::impact::{Reader, lockout};
+use governance::impact::{LockoutAudience, lockout};
 use governance::payload::BoundInputs;
 use governance::payload::{Digest, Payload};
 use governance::policy::{Binding, Change, ChangeSet};
@@ -34,23 +34,25 @@ use uuid::Uuid;
 pub(crate) async fn change(
     system: &System,
     caller: &Caller,
-    why: ChangeReason,
+    change_reason: ChangeReason,
     key: Option<(&Idempotency, Uuid)>,
     prepare: impl FnOnce(&Facts) -> Result<ChangeSet, Error>,
 ) -> Result<Option<Gated>, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    if recall(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
+    if find_created(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
         // A concurrent call with this key committed while this one waited for the lock. `once` retries, and returns
         // that call's result.
         return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let set = prepare(&facts)?;
-    let Some(gated) = change_in(&tx, system, caller, &why, set, facts).await? else { return Ok(None) };
-    if let Some((key, made)) = key {
-        let id = gated.request().map_or(made, |request| request.0);
-        remember(&tx, caller, Some(key), id, system.now()).await?;
+    let Some(gated) = change_in_transaction(&tx, system, caller, &change_reason, set, facts).await? else {
+        return Ok(None);
+    };
+    if let Some((key, fallback_id)) = key {
+        let id = gated.request().map_or(fallback_id, |request| request.0);
+        record_created(&tx, caller, Some(key), id, system.now()).await?;
     }
     tx.commit().await?;
     Ok(Some(gated))
@@ -58,60 +60,60 @@ pub(crate) async fn change(
 
 /// Like [`change`], but inside a transaction that has locked the organization and loaded `facts`. The calling code must
 /// authorize the caller and commit.
-pub(super) async fn change_in(
+pub(super) async fn change_in_transaction(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    why: &ChangeReason,
+    change_reason: &ChangeReason,
     set: ChangeSet,
     facts: Facts,
 ) -> Result<Option<Gated>, Error> {
-    let reason = check_text("reason", &why.reason)?;
-    let applied = set.applied(&facts)?;
+    let reason = check_text("reason", &change_reason.reason)?;
+    let applied = set.apply(&facts)?;
     if applied.steps.is_empty() {
         return Ok(None);
     }
-    locks_nobody_out(caller, &facts, &applied, why.confirmed, system.now())?;
-    let touches = set.touches(&facts);
-    if touches.is_empty() {
+    check_no_lockout(caller, &facts, &applied, change_reason.confirmed, system.now())?;
+    let affected_targets = set.affected_targets(&facts);
+    if affected_targets.is_empty() {
         let (organization, actor, at) = (caller.organization, caller.actor(), system.now());
-        let by = ChangeAuthor { organization, actor, request: None, session: None, at };
-        write_changes(tx, &by, &applied).await?;
+        let author = ChangeAuthor { organization, actor, request: None, session: None, at };
+        write_changes(tx, &author, &applied).await?;
         return Ok(Some(Gated::Done { request: None }));
     }
-    let new = policy_update(&set, touches, reason, &facts)?;
-    let RequestAndFacts { request, .. } = open_in(tx, system, caller, new, facts).await?;
-    Ok(Some(Gated::of(&request)))
+    let new = build_policy_update_request(&set, affected_targets, reason, &facts)?;
+    let RequestAndFacts { request, .. } = open_in_transaction(tx, system, caller, new, facts).await?;
+    Ok(Some(Gated::from_request(&request)))
 }
 
 /// Checks that policies can still be changed and break-glass can still be started after the changes, or that the caller
 /// has confirmed the lockout.
-fn locks_nobody_out(
+fn check_no_lockout(
     caller: &Caller,
     facts: &Facts,
-    applied: &Applied,
+    applied: &AppliedChanges,
     confirmed: Option<Digest>,
     now: Timestamp,
 ) -> Result<(), Error> {
-    let reader = if caller.on_page { Reader::Person } else { Reader::Program };
-    let stuck = lockout(facts, &applied.policies, reader, now);
-    if stuck.is_empty() || confirmed == Some(stuck.digest()) { Ok(()) } else { Err(Error::Unconfirmed(stuck)) }
+    let audience = if caller.on_page { LockoutAudience::Person } else { LockoutAudience::Program };
+    let impact = lockout(facts, &applied.policies, audience, now);
+    if impact.is_empty() || confirmed == Some(impact.digest()) { Ok(()) } else { Err(Error::Unconfirmed(impact)) }
 }
 
 /// Builds the `environment.policy_update` request for a change set.
-fn policy_update(
+fn build_policy_update_request(
     set: &ChangeSet,
-    touches: BTreeSet<Target>,
+    affected_targets: BTreeSet<Target>,
     reason: String,
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
-    let target = Target::around(&touches);
+    let target = Target::enclosing(&affected_targets);
     let json = serde_json::to_value(set).or_internal()?;
-    let before = set.before(facts).map(serde_json::to_value).transpose().or_internal()?;
+    let before = set.with_current_versions(facts).map(serde_json::to_value).transpose().or_internal()?;
     Ok(NewRequest {
         action: Action::EnvironmentPolicyUpdate,
         target,
-        touches: if touches.len() == 1 { BTreeSet::new() } else { touches },
+        touches: if affected_targets.len() == 1 { BTreeSet::new() } else { affected_targets },
         reason,
         payload: Some(Payload::Json { json: json.into(), before: before.map(Into::into) }),
         bound: BoundInputs::default(),
@@ -132,53 +134,55 @@ pub(crate) struct ChangeAuthor {
 }
 
 /// Stores changes and records their events. The organization must be locked, and `applied` computed under that lock.
-pub(crate) async fn write_changes(tx: &Tx, by: &ChangeAuthor, applied: &Applied) -> Result<(), Error> {
+pub(crate) async fn write_changes(tx: &Tx, author: &ChangeAuthor, applied: &AppliedChanges) -> Result<(), Error> {
     for step in &applied.steps {
-        write_change(tx, by, &step.change).await?;
+        write_change(tx, author, &step.change).await?;
     }
-    let event = |step: &Step| Event {
-        at: by.at,
-        actor: by.actor,
-        request: by.request,
-        session: by.session,
+    let event = |step: &ChangeStep| Event {
+        at: author.at,
+        actor: author.actor,
+        request: author.request,
+        session: author.session,
         target: step.target,
         subject: step.subject.clone(),
         concerns: None,
         happening: step.happening.clone(),
     };
-    events::append(tx, by.organization, &applied.steps.iter().map(event).collect::<Vec<_>>()).await.map(drop)
+    events::append(tx, author.organization, &applied.steps.iter().map(event).collect::<Vec<_>>()).await.map(drop)
 }
 
-async fn write_change(tx: &Tx, by: &ChangeAuthor, change: &Change) -> Result<(), Error> {
+async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change) -> Result<(), Error> {
     let saved_by =
-        || by.actor.member_id().ok_or_else(|| Error::internal("the author of a policy version is not a member"));
+        || author.actor.member_id().ok_or_else(|| Error::internal("the author of a policy version is not a member"));
     match change {
         Change::Create { policy, template } => {
-            policies::insert(tx, by.organization, *policy, template, saved_by()?, by.at).await
+            policies::insert(tx, author.organization, *policy, template, saved_by()?, author.at).await
         }
         Change::Save { policy, base, template } => {
-            policies::save(tx, *policy, base + 1, template, saved_by()?, by.at).await
+            policies::save(tx, *policy, base + 1, template, saved_by()?, author.at).await
         }
-        Change::Archive { policy } => policies::archive(tx, *policy, by.at).await,
+        Change::Archive { policy } => policies::archive(tx, *policy, author.at).await,
         Change::Bind { binding, policy, place, mode, .. } => {
             let binding = Binding { id: *binding, policy: *policy, place: *place, mode: *mode };
-            policies::bind(tx, by.organization, &binding, by.at).await
+            policies::bind(tx, author.organization, &binding, author.at).await
         }
         Change::SetMode { binding, mode } => policies::set_mode(tx, *binding, *mode).await,
         Change::Unbind { binding } => policies::unbind(tx, *binding).await,
-        Change::CreateAction { action } => actions::insert(tx, by.organization, action).await,
-        Change::ChangeAction { action, .. } => actions::update(tx, by.organization, action).await,
-        Change::ArchiveAction { action } => actions::set_archived(tx, by.organization, *action, Some(by.at)).await,
-        Change::RestoreAction { action } => actions::set_archived(tx, by.organization, *action, None).await,
+        Change::CreateAction { action } => actions::insert(tx, author.organization, action).await,
+        Change::ChangeAction { action, .. } => actions::update(tx, author.organization, action).await,
+        Change::ArchiveAction { action } => {
+            actions::set_archived(tx, author.organization, *action, Some(author.at)).await
+        }
+        Change::RestoreAction { action } => actions::set_archived(tx, author.organization, *action, None).await,
     }
 }
 
-impl From<Obstacle> for Error {
-    fn from(obstacle: Obstacle) -> Self {
+impl From<ChangeError> for Error {
+    fn from(obstacle: ChangeError) -> Self {
         match obstacle {
-            Obstacle::Gone(what) => Self::NotFound(what),
-            Obstacle::Conflict(says) => Self::Conflict(says),
-            Obstacle::Field(field, says) => Self::field(field, says),
+            ChangeError::Gone(kind) => Self::NotFound(kind),
+            ChangeError::Conflict(message) => Self::Conflict(message),
+            ChangeError::Field(field, message) => Self::field(field, message),
         }
     }
 }

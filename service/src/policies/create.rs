@@ -2,8 +2,8 @@
 
 use super::ChangeReason;
 use super::change::change;
-use super::view::view;
-use crate::store::idempotency::{once, recall};
+use super::view::policy_view;
+use crate::store::idempotency::{find_created, retry_on_conflict};
 use crate::store::{facts, policies};
 use crate::{Caller, Error, Idempotency, System};
 use governance::Permission;
@@ -19,13 +19,13 @@ pub async fn create(
     body: &PolicyBody,
     key: Option<&Idempotency>,
 ) -> Result<PolicyView, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let read = system.store.read().await?;
         read.authorize(caller, Permission::PoliciesManage).await?;
-        let earlier = recall(&read, caller, key).await?;
+        let earlier = find_created(&read, caller, key).await?;
         drop(read);
         if let Some(id) = earlier {
-            return view_of(system, caller, TemplateId(id)).await;
+            return load_policy_view(system, caller, TemplateId(id)).await;
         }
         let id: TemplateId = system.new_id();
         change(system, caller, ChangeReason::default(), key.map(|key| (key, id.0)), |facts| {
@@ -33,14 +33,14 @@ pub async fn create(
                 .into())
         })
         .await?;
-        view_of(system, caller, id).await
+        load_policy_view(system, caller, id).await
     })
     .await
 }
 
 /// Loads the current view of a policy.
-pub(super) async fn view_of(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
+pub(super) async fn load_policy_view(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
     let read = system.store.read().await?;
     let facts = facts::load(&read, caller.organization).await?;
-    view(&policies::find(&read, caller.organization, id).await?, &facts)
+    policy_view(&policies::find(&read, caller.organization, id).await?, &facts)
 }

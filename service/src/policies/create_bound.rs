@@ -1,11 +1,11 @@
 //! Creates a policy together with its binding and the teams that it needs.
 
 use super::ChangeReason;
-use super::change::change_in;
-use super::create::view_of;
+use super::change::change_in_transaction;
+use super::create::load_policy_view;
 use crate::directory::teams;
 use crate::store::facts;
-use crate::store::idempotency::{once, recall, remember};
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::{Caller, Error, Idempotency, System, bindings};
 use governance::Permission;
 use governance::ids::TemplateId;
@@ -32,14 +32,14 @@ pub async fn create_bound(
     system: &System,
     caller: &Caller,
     new: &NewPolicy,
-    why: impl Into<ChangeReason>,
+    reason: impl Into<ChangeReason>,
     key: Option<&Idempotency>,
 ) -> Result<(PolicyView, Option<Gated>), Error> {
-    let why = &why.into();
-    once(key, || async {
+    let reason = &reason.into();
+    retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::PoliciesManage).await?;
-        if recall(&tx, caller, key).await?.is_some() {
+        if find_created(&tx, caller, key).await?.is_some() {
             return Err(Error::Conflict(t!(policies.already_created).to_owned()));
         }
         teams::create_missing(&tx, system, caller, &new.new_teams).await?;
@@ -47,19 +47,19 @@ pub async fn create_bound(
         let unbound = facts::load(&tx, caller.organization).await?;
         let template = new.body.check_for_save(&unbound.roster, unbound.directory.actions())?;
         let create = Change::Create { policy: id, template };
-        change_in(&tx, system, caller, why, create.into(), unbound).await?;
+        change_in_transaction(&tx, system, caller, reason, create.into(), unbound).await?;
         let gated = match &new.place {
             Some(place) => {
                 let created = facts::load(&tx, caller.organization).await?;
-                let place = bindings::place(place, &created.directory)?;
+                let place = bindings::resolve_place(place, &created.directory)?;
                 let bind = Change::Bind { binding: system.new_id(), policy: id, version: 1, place, mode: new.mode };
-                change_in(&tx, system, caller, why, bind.into(), created).await?
+                change_in_transaction(&tx, system, caller, reason, bind.into(), created).await?
             }
             None => None,
         };
-        remember(&tx, caller, key, id.0, system.now()).await?;
+        record_created(&tx, caller, key, id.0, system.now()).await?;
         tx.commit().await?;
-        Ok((view_of(system, caller, id).await?, gated))
+        Ok((load_policy_view(system, caller, id).await?, gated))
     })
     .await
 }

@@ -3,8 +3,8 @@
 use super::ChangeReason;
 use super::change::change;
 use crate::actions::schema;
-use crate::store::idempotency::{once, recall};
-use crate::store::policies::{self, Version};
+use crate::store::idempotency::{find_created, retry_on_conflict};
+use crate::store::policies::{self, PolicyVersionRecord};
 use crate::store::{facts, requests};
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::RequestId;
@@ -34,10 +34,10 @@ pub struct ApplyOptions {
 #[tracing::instrument(skip_all)]
 pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Error> {
     // A token that can change policies can also read them.
-    caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
+    caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(PolicyFile::of(&facts::load(&tx, caller.organization).await?))
+    Ok(PolicyFile::from_facts(&facts::load(&tx, caller.organization).await?))
 }
 
 /// Returns the changes that applying a file would make. Writes nothing. Needs `policies.manage`.
@@ -51,12 +51,12 @@ pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result
     let stored = policies::list(&tx, caller.organization, false).await?;
     drop(tx);
     let (planning, file, now) = (facts.clone(), file.clone(), system.now());
-    let faults = schema_faults(system, &file).await?;
+    let faults = validate_payload_schemas(system, &file).await?;
     let planned = system.analyses().run(move || file.plan(&planning, now)).await?;
-    let mut plan = schema::with_faults(planned, faults)?;
+    let mut plan = schema::with_schema_errors(planned, faults)?;
     let current = |name: &str| {
         let found = names::find(stored.iter(), name, |policy| [policy.current.template.name.as_str()]);
-        let Version { version, saved_by, saved_at, .. } = &found.first()?.current;
+        let PolicyVersionRecord { version, saved_by, saved_at, .. } = &found.first()?.current;
         Some(CurrentVersion { version: *version, by: facts.roster.member_name(*saved_by).to_owned(), at: *saved_at })
     };
     for planned in plan.changes.iter_mut().filter(|planned| matches!(planned.change, Verb::Save | Verb::Archive)) {
@@ -65,7 +65,7 @@ pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result
     Ok(plan)
 }
 
-async fn schema_faults(system: &System, file: &PolicyFile) -> Result<FieldErrors, Error> {
+async fn validate_payload_schemas(system: &System, file: &PolicyFile) -> Result<FieldErrors, Error> {
     let mut faults = FieldErrors::default();
     for (index, action) in file.actions.iter().flatten().enumerate() {
         faults.0.extend(system.schemas().check_schema(&format!("actions[{index}].payloadSchema"), action).await?.0);
@@ -86,26 +86,26 @@ pub async fn apply(
     options: &ApplyOptions,
     key: Option<&Idempotency>,
 ) -> Result<Gated, Error> {
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let read = system.store.read().await?;
         read.authorize(caller, Permission::PoliciesManage).await?;
-        if let Some(earlier) = recall(&read, caller, key).await? {
+        if let Some(earlier) = find_created(&read, caller, key).await? {
             return match requests::read(&read, caller.organization, RequestId(earlier), system.now()).await {
-                Ok(request) => Ok(Gated::of(&request)),
+                Ok(request) => Ok(Gated::from_request(&request)),
                 // The earlier call took effect immediately, without a request.
                 Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Gated::Done { request: None }),
                 Err(other) => Err(other),
             };
         }
         drop(read);
-        let faults = schema_faults(system, file).await?;
-        let made: Uuid = system.new_id();
-        let why = ChangeReason::new(&options.reason, options.confirmed);
-        let gated = change(system, caller, why, key.map(|key| (key, made)), |facts| {
-            expected(options.base, facts)?;
-            let set = schema::with_faults(file.changes(facts, || system.new_id()), faults)?;
+        let faults = validate_payload_schemas(system, file).await?;
+        let fallback_id: Uuid = system.new_id();
+        let change_reason = ChangeReason::new(&options.reason, options.confirmed);
+        let gated = change(system, caller, change_reason, key.map(|key| (key, fallback_id)), |facts| {
+            check_base_is_current(options.base, facts)?;
+            let set = schema::with_schema_errors(file.changes(facts, || system.new_id()), faults)?;
             if !options.prune {
-                archives_nothing(&set, facts)?;
+                check_nothing_archived(&set, facts)?;
             }
             Ok(set)
         });
@@ -114,16 +114,16 @@ pub async fn apply(
     .await
 }
 
-fn expected(base: Option<Digest>, facts: &Facts) -> Result<(), Error> {
+fn check_base_is_current(base: Option<Digest>, facts: &Facts) -> Result<(), Error> {
     match base {
-        Some(base) if base != PolicyFile::of(facts).digest() => {
+        Some(base) if base != PolicyFile::from_facts(facts).digest() => {
             Err(Error::Conflict(t!(policies.plan_outdated).to_owned()))
         }
         _ => Ok(()),
     }
 }
 
-fn archives_nothing(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
+fn check_nothing_archived(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     let archived = set.changes.iter().filter_map(|change| match change {
         Change::Archive { policy } => Some(facts.policies.policy(*policy)?.template.name.clone()),
         Change::ArchiveAction { action } => Some(action.to_string()),

@@ -1,34 +1,37 @@
 //! Operations on policies and their versions.
 
-mod analyses;
 mod analysis;
+mod analysis_runner;
 mod archive;
 pub(crate) mod change;
 mod change_reason;
 mod create;
 mod create_bound;
+mod editor;
 pub mod files;
+mod lockout_recovery;
 mod pending;
-mod release;
 mod restore;
 mod save;
 mod show;
-mod studio;
 mod versions;
 mod view;
 
-pub(crate) use analyses::Analyses;
+pub(crate) use analysis_runner::AnalysisRunner;
 pub(crate) use view::binding_view;
 
-pub use analysis::{findings, findings_of_new};
+pub use analysis::{findings, findings_for_new_policy};
 pub use archive::archive;
 pub use change_reason::ChangeReason;
 pub use create::create;
 pub use create_bound::{NewPolicy, create_bound};
-pub use pending::{PendingChange, pending};
-pub use release::{locking, release};
+pub use editor::{check, editor_facts, preview};
+pub use lockout_recovery::{find_locking_policies, force_unbind};
+pub use pending::{PendingChange, pending_changes};
 pub use restore::restore;
-pub use save::{Saved, save, save_and_bind};
-pub use show::{list, names, not_covering, show};
-pub use studio::{check, preview, studio};
+pub use save::{PolicySaveResult, save, save_and_bind};
+pub use show::{list, names, production_policies_not_covering, show};
 pub use versions::{compare, compare_draft, version, versions};
+
+#[allow(deprecated)]
+pub use crate::deprecated::policies::*;

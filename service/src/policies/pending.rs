@@ -1,6 +1,6 @@
 //! Lists policy and binding changes that are waiting for approval.
 
-use crate::store::cache::open_requests::look;
+use crate::store::cache::open_requests::with_open_requests;
 use crate::store::{facts, policies};
 use crate::{Caller, Error, OrInternal, System};
 use governance::Facts;
@@ -24,13 +24,14 @@ pub struct PendingChange {
 /// Returns the policy changes that are waiting for approval, oldest request first. Every member can see them. Reads
 /// only pending requests, so the cost doesn't grow with history.
 #[tracing::instrument(skip_all)]
-pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChange>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<PendingChange>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let now = system.now();
-    let waiting = look(&tx, caller.organization, |all| {
-        let waiting = all.iter().filter(|request| request.changes_policies && request.is(StateName::Pending, now));
+    let waiting = with_open_requests(&tx, caller.organization, |all| {
+        let waiting =
+            all.iter().filter(|request| request.changes_policies && request.is_in_state(StateName::Pending, now));
         waiting.map(|request| (RequestId(request.id), request.number)).collect::<BTreeMap<_, _>>()
     })
     .await?;
@@ -39,11 +40,16 @@ pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChan
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let mut pending = Vec::new();
-    for (request, set) in policies::asked_changes(&tx, waiting.keys().copied()).await? {
+    for (request, set) in policies::proposed_changes(&tx, waiting.keys().copied()).await? {
         let number = waiting.get(&request).copied().unwrap_or_default();
         let number = u64::try_from(number).or_internal()?;
-        let changes = set.changes.iter().filter_map(|change| in_words(change, &facts));
-        pending.extend(changes.map(|(policy, says)| PendingChange { policy, request, number, says }));
+        let changes = set.changes.iter().filter_map(|change| describe_change(change, &facts));
+        pending.extend(changes.map(|(policy, description)| PendingChange {
+            policy,
+            request,
+            number,
+            says: description,
+        }));
     }
     pending.sort_by_key(|change| change.number);
     Ok(pending)
@@ -51,20 +57,20 @@ pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChan
 
 /// Returns the policy that a change affects, and a description of the change. Returns `None` for changes to actions,
 /// and if the binding no longer exists.
-fn in_words(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
+fn describe_change(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
     let directory = &facts.directory;
-    let bound = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
+    let find_binding = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
     Some(match change {
         Change::Create { policy, .. } => (*policy, t!(policies.pending_create).to_owned()),
         Change::Save { policy, base, .. } => (*policy, t!(policies.pending_save, version = base + 1)),
         Change::Archive { policy } => (*policy, t!(policies.pending_archive).to_owned()),
         Change::Bind { policy, place, .. } => (*policy, t!(policies.pending_bind, target = place.name(directory))),
         Change::SetMode { binding, mode } => {
-            let binding = bound(*binding)?;
+            let binding = find_binding(*binding)?;
             (binding.policy, t!(policies.pending_mode, mode = mode.word(), target = binding.place.name(directory)))
         }
         Change::Unbind { binding } => {
-            let binding = bound(*binding)?;
+            let binding = find_binding(*binding)?;
             (binding.policy, t!(policies.pending_unbind, target = binding.place.name(directory)))
         }
         Change::CreateAction { .. }

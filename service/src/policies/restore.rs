@@ -2,7 +2,7 @@
 
 use super::ChangeReason;
 use super::change::change;
-use super::save::{Saved, saved};
+use super::save::{PolicySaveResult, load_save_result};
 use crate::store::policies;
 use crate::{Caller, Error, System};
 use governance::Permission;
@@ -20,23 +20,23 @@ pub async fn restore(
     caller: &Caller,
     id: TemplateId,
     number: u32,
-    why: impl Into<ChangeReason>,
-) -> Result<Saved, Error> {
-    let why = why.into();
+    reason: impl Into<ChangeReason>,
+) -> Result<PolicySaveResult, Error> {
+    let reason = reason.into();
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;
     let stored = policies::find(&read, caller.organization, id).await?;
-    let template = policies::version(&read, id, number).await?.template;
+    let template = policies::find_version(&read, id, number).await?.template;
     if stored.archived_at.is_some() {
         return Err(Error::Conflict(t!(policies.archived).to_owned()));
     }
     drop(read);
     let base = stored.current.version;
-    let outcome = change(system, caller, why, None, |facts| {
+    let outcome = change(system, caller, reason, None, |facts| {
         // Validate again, because the version can refer to something that has been deleted since.
-        PolicyBody::of(&template, &facts.roster).check_for_save(&facts.roster, facts.directory.actions())?;
+        PolicyBody::from_template(&template, &facts.roster).check_for_save(&facts.roster, facts.directory.actions())?;
         Ok(Change::Save { policy: id, base, template }.into())
     })
     .await?;
-    saved(system, caller, id, outcome).await
+    load_save_result(system, caller, id, outcome).await
 }

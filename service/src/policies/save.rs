@@ -2,7 +2,7 @@
 
 use super::ChangeReason;
 use super::change::change;
-use super::view::view;
+use super::view::policy_view;
 use crate::store::{facts, policies};
 use crate::{Caller, Error, System, bindings};
 use governance::Permission;
@@ -12,7 +12,7 @@ use governance::wire::policies::{Gated, PlaceBody, PolicyView, VersionBody};
 
 /// The result of saving a policy.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Saved {
+pub struct PolicySaveResult {
     /// The policy's current state.
     pub policy: PolicyView,
     /// Whether the change took effect or is waiting for approval. `None` if nothing changed.
@@ -26,7 +26,12 @@ pub struct Saved {
 /// Fails with [`Error::Conflict`] if the policy is archived or someone else has saved a version meanwhile, and with
 /// [`Error::Unconfirmed`] on an unconfirmed lockout.
 #[tracing::instrument(skip_all)]
-pub async fn save(system: &System, caller: &Caller, id: TemplateId, body: &VersionBody) -> Result<Saved, Error> {
+pub async fn save(
+    system: &System,
+    caller: &Caller,
+    id: TemplateId,
+    body: &VersionBody,
+) -> Result<PolicySaveResult, Error> {
     save_and_bind(system, caller, id, body, None).await
 }
 
@@ -37,8 +42,8 @@ pub async fn save_and_bind(
     caller: &Caller,
     id: TemplateId,
     body: &VersionBody,
-    also_at: Option<&PlaceBody>,
-) -> Result<Saved, Error> {
+    new_binding: Option<&PlaceBody>,
+) -> Result<PolicySaveResult, Error> {
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;
     let stored = policies::find(&read, caller.organization, id).await?;
@@ -49,29 +54,30 @@ pub async fn save_and_bind(
     let base = body.base_version.unwrap_or(stored.current.version);
     let outcome = change(system, caller, ChangeReason::new(&body.reason, body.confirm), None, |facts| {
         let template = body.policy.check_for_save(&facts.roster, facts.directory.actions())?;
-        let known = facts.policies.policy(id);
+        let current = facts.policies.policy(id);
         // An identical version isn't saved, so the version number stays the same.
-        let version = if known.is_some_and(|known| known.template == template) { base } else { base.saturating_add(1) };
+        let version =
+            if current.is_some_and(|current| current.template == template) { base } else { base.saturating_add(1) };
         let mut changes = vec![Change::Save { policy: id, base, template }];
-        if let Some(place) = also_at {
-            let (binding, place) = (system.new_id(), bindings::place(place, &facts.directory)?);
+        if let Some(place) = new_binding {
+            let (binding, place) = (system.new_id(), bindings::resolve_place(place, &facts.directory)?);
             changes.push(Change::Bind { binding, policy: id, version, place, mode: Mode::Enforce });
         }
         Ok(ChangeSet { changes })
     })
     .await?;
-    saved(system, caller, id, outcome).await
+    load_save_result(system, caller, id, outcome).await
 }
 
 /// Reloads a policy after a change, and builds the result.
-pub(super) async fn saved(
+pub(super) async fn load_save_result(
     system: &System,
     caller: &Caller,
     id: TemplateId,
     outcome: Option<Gated>,
-) -> Result<Saved, Error> {
+) -> Result<PolicySaveResult, Error> {
     let read = system.store.read().await?;
     let facts = facts::load(&read, caller.organization).await?;
     let stored = policies::find(&read, caller.organization, id).await?;
-    Ok(Saved { policy: view(&stored, &facts)?, outcome })
+    Ok(PolicySaveResult { policy: policy_view(&stored, &facts)?, outcome })
 }

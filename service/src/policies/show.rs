@@ -1,7 +1,7 @@
 //! Reads and lists policies.
 
-use super::view::view;
-use crate::page::Seek;
+use super::view::policy_view;
+use crate::page::PageRequest;
 use crate::store::{facts, policies};
 use crate::{Caller, Error, System};
 use governance::ids::TemplateId;
@@ -12,9 +12,14 @@ use governance::wire::{Page, Ref};
 
 /// Returns either the live or the archived policies, sorted by name. Every member can see them.
 #[tracing::instrument(skip_all)]
-pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek) -> Result<Page<PolicyView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
-    let after = seek.place::<TemplateId>()?;
+pub async fn list(
+    system: &System,
+    caller: &Caller,
+    archived: bool,
+    seek: &PageRequest,
+) -> Result<Page<PolicyView>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    let after = seek.parse_cursor::<TemplateId>()?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -22,16 +27,16 @@ pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek)
     let start = after.and_then(|after| stored.iter().position(|policy| policy.id == after)).map_or(0, |at| at + 1);
     let mut items = Vec::new();
     for policy in stored.iter().skip(start).take(usize::try_from(seek.limit() + 1).unwrap_or(usize::MAX)) {
-        items.push(view(policy, &facts)?);
+        items.push(policy_view(policy, &facts)?);
     }
-    let next = seek.cut(&mut items, |policy| policy.id.to_string());
+    let next = seek.truncate_to_page(&mut items, |policy| policy.id.to_string());
     Ok(Page { items, next })
 }
 
 /// Returns the IDs and names of the live policies, in display order.
 #[tracing::instrument(skip_all)]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let set = facts::policy_set(&tx, caller.organization).await?;
@@ -41,17 +46,21 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
 /// Returns a live or archived policy.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    view(&policies::find(&tx, caller.organization, id).await?, &facts)
+    policy_view(&policies::find(&tx, caller.organization, id).await?, &facts)
 }
 
 /// Returns the names of the policies that are meant for all production environments but wouldn't cover one with this
 /// name.
 #[tracing::instrument(skip_all)]
-pub async fn not_covering(system: &System, caller: &Caller, environment: &str) -> Result<Vec<String>, Error> {
+pub async fn production_policies_not_covering(
+    system: &System,
+    caller: &Caller,
+    environment: &str,
+) -> Result<Vec<String>, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let set = facts::policy_set(&tx, caller.organization).await?;

@@ -1,14 +1,14 @@
 //! Lists and compares the versions of a policy.
 
-use super::analysis::found;
+use super::analysis::analyze_cached;
 use super::view::version_view;
-use crate::page::Seek;
-use crate::store::policies::Stored;
+use crate::page::PageRequest;
+use crate::store::policies::PolicyRecord;
 use crate::store::{Tx, facts, policies};
 use crate::{Caller, Error, System};
 use governance::analysis;
 use governance::ids::TemplateId;
-use governance::policy::words::changes;
+use governance::policy::describe::changes;
 use governance::policy::{Place, PolicyBody, Template};
 use governance::wire::Page;
 use governance::wire::comparisons::ComparisonView;
@@ -22,26 +22,26 @@ pub async fn versions(
     system: &System,
     caller: &Caller,
     id: TemplateId,
-    seek: &Seek,
+    seek: &PageRequest,
 ) -> Result<Page<VersionView>, Error> {
-    let before = seek.place::<u32>()?;
-    let (tx, _) = reading(system, caller, id).await?;
+    let before = seek.parse_cursor::<u32>()?;
+    let (tx, _) = begin_read(system, caller, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     // The extra version beyond the page is also the base for the last item's changes.
     let all = policies::versions(&tx, id, before, seek.limit() + 1).await?;
     let views = all.iter().enumerate().map(|(index, version)| version_view(version, all.get(index + 1), &facts));
     let mut items = views.collect();
-    let next = seek.cut(&mut items, |version: &VersionView| version.version.to_string());
+    let next = seek.truncate_to_page(&mut items, |version: &VersionView| version.version.to_string());
     Ok(Page { items, next })
 }
 
 #[tracing::instrument(skip_all)]
 pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u32) -> Result<VersionView, Error> {
-    let (tx, _) = reading(system, caller, id).await?;
+    let (tx, _) = begin_read(system, caller, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let wanted = policies::version(&tx, id, number).await?;
+    let requested = policies::find_version(&tx, id, number).await?;
     let before = policies::versions(&tx, id, Some(number), 1).await?;
-    Ok(version_view(&wanted, before.first(), &facts))
+    Ok(version_view(&requested, before.first(), &facts))
 }
 
 /// Compares two versions of a policy, including whether the policy gets weaker or stronger for its current bindings.
@@ -54,13 +54,13 @@ pub async fn compare(
     from: Option<u32>,
     to: Option<u32>,
 ) -> Result<ComparisonView, Error> {
-    let (tx, stored) = reading(system, caller, id).await?;
+    let (tx, stored) = begin_read(system, caller, id).await?;
     let to = to.unwrap_or(stored.current.version);
     let from = from.unwrap_or_else(|| to.saturating_sub(1).max(1));
-    let (old, new) = (policies::version(&tx, id, from).await?, policies::version(&tx, id, to).await?);
+    let (old, new) = (policies::find_version(&tx, id, from).await?, policies::find_version(&tx, id, to).await?);
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    compared(system, id, (from, old.template), (Some(to), new.template), facts).await
+    build_comparison(system, id, (from, old.template), (Some(to), new.template), facts).await
 }
 
 /// Compares a draft with the current version of a policy. Writes nothing. Needs `policies.manage`.
@@ -78,29 +78,29 @@ pub async fn compare_draft(
     drop(tx);
     let draft = body.check_for_save(&facts.roster, facts.directory.actions())?;
     let mut found = if draft == current.template {
-        found(system, caller.organization, facts.clone()).await?
+        analyze_cached(system, caller.organization, facts.clone()).await?
     } else {
-        let (mut saved, now) = (facts.clone(), system.now());
-        if let Some(policy) = saved.policies.policies.iter_mut().find(|policy| policy.id == id) {
+        let (mut with_draft, now) = (facts.clone(), system.now());
+        if let Some(policy) = with_draft.policies.policies.iter_mut().find(|policy| policy.id == id) {
             policy.template = draft.clone();
         }
-        system.analyses().run(move || analysis::findings(&saved, now)).await?
+        system.analyses().run(move || analysis::findings(&with_draft, now)).await?
     };
     found.retain(|finding| finding.policy.id == id.0);
-    let compared = compared(system, id, (current.version, current.template), (None, draft), facts).await?;
+    let compared = build_comparison(system, id, (current.version, current.template), (None, draft), facts).await?;
     Ok(ComparisonView { findings: found, ..compared })
 }
 
 /// Begins a read transaction and loads a live or archived policy.
-async fn reading(system: &System, caller: &Caller, id: TemplateId) -> Result<(Tx, Stored), Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+async fn begin_read(system: &System, caller: &Caller, id: TemplateId) -> Result<(Tx, PolicyRecord), Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let stored = policies::find(&tx, caller.organization, id).await?;
     Ok((tx, stored))
 }
 
-async fn compared(
+async fn build_comparison(
     system: &System,
     id: TemplateId,
     (from, old): (u32, Template),
@@ -110,9 +110,9 @@ async fn compared(
     let now = system.now();
     let work = move || {
         // A version with a different scope matches no binding. Both versions are then compared as if bound everywhere.
-        let fits = |place: &Place| place.scope() == old.scope && place.scope() == new.scope;
+        let matches_scope = |place: &Place| place.scope() == old.scope && place.scope() == new.scope;
         let bound = facts.policies.bindings_of(id).map(|binding| binding.place);
-        let places: Vec<Place> = bound.filter(fits).collect();
+        let places: Vec<Place> = bound.filter(matches_scope).collect();
         let comparison = analysis::compare(&old, &new, &places, &facts, now);
         ComparisonView::new(from, to, comparison, changes(&old, &new, &facts.roster, facts.directory.actions()), &facts)
     };

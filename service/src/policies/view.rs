@@ -1,20 +1,20 @@
 //! Converts policies, versions and bindings to the views that the API and the pages show.
 
 use crate::Error;
-use crate::store::policies::{Stored, Version};
-use governance::evaluation::{Outlook, outlook};
+use crate::store::policies::{PolicyRecord, PolicyVersionRecord};
+use governance::evaluation::{FeasibilityOutlook, outlook};
 use governance::policy::approvers::eligible;
-use governance::policy::words::{changes, words};
+use governance::policy::describe::{changes, describe_fields};
 use governance::policy::{Policy, PolicyBody, Template};
 use governance::wire::Ref;
 use governance::wire::policies::{BindingView, PolicyView, VersionView};
 use governance::{Binding, Facts, Place};
 
-pub(super) fn view(stored: &Stored, facts: &Facts) -> Result<PolicyView, Error> {
+pub(super) fn policy_view(stored: &PolicyRecord, facts: &Facts) -> Result<PolicyView, Error> {
     let policy = Policy { id: stored.id, version: stored.current.version, template: stored.current.template.clone() };
     let template = &policy.template;
     let name = &template.name;
-    let Outlook { infeasible, in_vain } = outlook(&policy, &facts.roster);
+    let FeasibilityOutlook { infeasible, in_vain } = outlook(&policy, &facts.roster);
     Ok(PolicyView {
         id: stored.id,
         version: policy.version,
@@ -22,10 +22,10 @@ pub(super) fn view(stored: &Stored, facts: &Facts) -> Result<PolicyView, Error> 
         created_at: stored.created_at,
         saved_at: stored.current.saved_at,
         saved_by: Ref::new(stored.current.saved_by.0, facts.roster.member_name(stored.current.saved_by)),
-        body: PolicyBody::of(template, &facts.roster),
+        body: PolicyBody::from_template(template, &facts.roster),
         quorum_says: template.quorum.sentence(&facts.roster),
         conditions_say: template.conditions.sentence(facts.settings.timezone),
-        approvers_say: approvers(&policy, facts),
+        approvers_say: describe_approvers(&policy, facts),
         reminders_say: template.reminders.as_ref().map(|reminders| reminders.sentence(&facts.roster)),
         bindings: facts.policies.bindings_of(stored.id).map(|binding| binding_view(binding, name, facts)).collect(),
         infeasible,
@@ -34,16 +34,20 @@ pub(super) fn view(stored: &Stored, facts: &Facts) -> Result<PolicyView, Error> 
 }
 
 /// Builds the view of a version, with its changes from the `previous` one.
-pub(super) fn version_view(version: &Version, before: Option<&Version>, facts: &Facts) -> VersionView {
+pub(super) fn version_view(
+    version: &PolicyVersionRecord,
+    previous: Option<&PolicyVersionRecord>,
+    facts: &Facts,
+) -> VersionView {
     let (template, roster) = (&version.template, &facts.roster);
     VersionView {
         version: version.version,
         saved_at: version.saved_at,
         saved_by: Ref::new(version.saved_by.0, roster.member_name(version.saved_by)),
-        body: PolicyBody::of(template, roster),
-        fields: words(template, roster, facts.directory.actions()),
-        changes: before
-            .map(|before| changes(&before.template, template, roster, facts.directory.actions()))
+        body: PolicyBody::from_template(template, roster),
+        fields: describe_fields(template, roster, facts.directory.actions()),
+        changes: previous
+            .map(|previous| changes(&previous.template, template, roster, facts.directory.actions()))
             .unwrap_or_default(),
     }
 }
@@ -67,7 +71,7 @@ pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> Bi
 }
 
 /// Describes who can approve under a policy.
-pub(super) fn approvers(policy: &Policy, facts: &Facts) -> String {
+pub(super) fn describe_approvers(policy: &Policy, facts: &Facts) -> String {
     let count = eligible(policy, None, &facts.roster).count();
     match &policy.template {
         Template { approvers: None, .. } => t!(policies.approvers_everyone, count),

@@ -1,6 +1,6 @@
 //! Allows an older request to run after a newer one.
 
-use super::act::act;
+use super::transition::apply_transition;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
@@ -13,8 +13,8 @@ use governance::wire::requests::RequestView;
 /// Fails with [`Error::Conflict`] if no newer request blocks it.
 #[tracing::instrument(skip_all)]
 pub async fn allow_older(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
-    caller.scope(TokenScope::RequestsClaim)?;
-    act(system, caller, id, |request, facts| {
+    caller.require_scope(TokenScope::RequestsClaim)?;
+    apply_transition(system, caller, id, |request, facts| {
         let allowed = request.allow_older(facts, caller.actor(), system.now())?;
         allowed.ok_or_else(|| Error::Conflict(t!(requests.not_superseded).to_owned()))
     })

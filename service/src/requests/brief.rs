@@ -6,35 +6,35 @@ use crate::{Error, System};
 use governance::Facts;
 use governance::ids::OrganizationId;
 use governance::request::Request;
-use messages::brief::{Brief, PayloadBrief};
+use messages::brief::{PayloadBrief, RequestBrief};
 
 /// The largest payload whose changes are summarized. The limit is low because a summary is built for each recipient
 /// while other writers wait.
-const COMPARED: i64 = 128 * 1024;
+const MAX_DIFFED_PAYLOAD_BYTES: i64 = 128 * 1024;
 
 /// Builds the current summary of a request that was loaded in this transaction.
-pub(crate) async fn brief(
+pub(crate) async fn load_brief(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
     request: Request,
     facts: &Facts,
-) -> Result<Brief, Error> {
+) -> Result<RequestBrief, Error> {
     let token = match request.token {
         Some(id) => tokens::names(tx, organization, [id]).await?.remove(&id),
         None => None,
     };
     let (base_url, now) = (system.base_url().to_owned(), system.now());
-    let payload = if PayloadBrief::needed_for(request.action) {
+    let payload = if PayloadBrief::is_required_for(request.action) {
         requests::payload(tx, request.id).await?
     } else if message_settings::read(tx, organization).await?.show_changes {
-        payloads::small(tx, request.id, COMPARED).await?
+        payloads::find_if_small(tx, request.id, MAX_DIFFED_PAYLOAD_BYTES).await?
     } else {
         None
     };
     if payload.is_none() {
-        return Ok(Brief::of(&request, None, token, facts, &base_url, now));
+        return Ok(RequestBrief::new(&request, None, token, facts, &base_url, now));
     }
     let facts = facts.clone();
-    blocking(move || Brief::of(&request, payload.as_ref(), token, &facts, &base_url, now)).await
+    blocking(move || RequestBrief::new(&request, payload.as_ref(), token, &facts, &base_url, now)).await
 }

@@ -1,6 +1,6 @@
 //! Cancels a request.
 
-use super::act::act;
+use super::transition::apply_transition;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
@@ -10,7 +10,10 @@ use governance::wire::requests::{RequestView, check_text};
 /// [`governance::Refusal::Closed`] in any other state.
 #[tracing::instrument(skip_all)]
 pub async fn cancel(system: &System, caller: &Caller, id: RequestId, comment: &str) -> Result<RequestView, Error> {
-    caller.scope(TokenScope::RequestsClaim)?;
+    caller.require_scope(TokenScope::RequestsClaim)?;
     let comment = check_text("comment", comment)?;
-    act(system, caller, id, |request, facts| Ok(request.cancel(facts, caller.actor(), &comment, system.now())?)).await
+    apply_transition(system, caller, id, |request, facts| {
+        Ok(request.cancel(facts, caller.actor(), &comment, system.now())?)
+    })
+    .await
 }

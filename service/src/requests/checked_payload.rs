@@ -2,7 +2,7 @@
 //! slow, and on SQLite it would block all writers.
 
 use crate::store::facts;
-use crate::store::idempotency::recall;
+use crate::store::idempotency::find_created;
 use crate::{Caller, Error, Idempotency, System};
 use governance::action::Actions;
 use governance::payload::Payload;
@@ -13,13 +13,13 @@ use governance::{Directory, FieldErrors, Permission};
 pub(super) struct CheckedPayload {
     pub schema: Option<String>,
     /// The valid payload, if there is one, or the validation errors.
-    pub found: Result<Option<Payload>, FieldErrors>,
+    pub result: Result<Option<Payload>, FieldErrors>,
 }
 
 impl CheckedPayload {
     /// Validates the payload against the action's current schema. Fails with [`Error::Conflict`] if the idempotency key
     /// was used for a different call.
-    pub async fn read(
+    pub async fn with_current_schema(
         system: &System,
         caller: &Caller,
         body: &OpenBody,
@@ -27,32 +27,32 @@ impl CheckedPayload {
     ) -> Result<Self, Error> {
         // Built-in actions have no schema.
         if Actions::default().find(&body.action).is_ok() {
-            return Self::of(system, body, None).await;
+            return Self::with_schema(system, body, None).await;
         }
         let tx = system.store.read().await?;
         tx.authorize(caller, Permission::RequestsOpen).await?;
         let directory = facts::directory(&tx, caller.organization).await?;
         // A repeated call returns the request that its key opened, even if the schema has changed since.
-        let opened = recall(&tx, caller, key).await?.is_some();
+        let opened = find_created(&tx, caller, key).await?.is_some();
         drop(tx);
         let schema = schema_for(body, &directory).filter(|_| !opened);
-        Self::of(system, body, schema.map(str::to_owned)).await
+        Self::with_schema(system, body, schema.map(str::to_owned)).await
     }
 
     /// Validates the payload against `schema`.
-    pub async fn of(system: &System, body: &OpenBody, schema: Option<String>) -> Result<Self, Error> {
+    pub async fn with_schema(system: &System, body: &OpenBody, schema: Option<String>) -> Result<Self, Error> {
         let payload = match body.payload.clone().map(PayloadBody::check).transpose() {
             Ok(payload) => payload,
-            Err(errors) => return Ok(Self { schema, found: Err(errors) }),
+            Err(errors) => return Ok(Self { schema, result: Err(errors) }),
         };
-        let Some(text) = schema.clone() else { return Ok(Self { schema, found: Ok(payload) }) };
+        let Some(text) = schema.clone() else { return Ok(Self { schema, result: Ok(payload) }) };
         let found = system.schemas().check_payload(text, payload).await?;
-        Ok(Self { schema, found })
+        Ok(Self { schema, result: found })
     }
 }
 
 /// Returns the payload schema of the action that the body names, if it has one.
 pub(super) fn schema_for<'a>(body: &OpenBody, directory: &'a Directory) -> Option<&'a str> {
     let actions = directory.actions();
-    actions.own(actions.find(&body.action).ok()?)?.payload_schema.as_deref()
+    actions.custom_for(actions.find(&body.action).ok()?)?.payload_schema.as_deref()
 }

@@ -1,8 +1,8 @@
 //! Claims an approved request. A request can be claimed only once.
 
 use super::execute;
-use super::payload_digest::Presented;
-use crate::store::idempotency::{once, recall, remember};
+use super::payload_digest::PresentedDigest;
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{executions, requests};
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::{ClaimId, RequestId};
@@ -25,19 +25,19 @@ pub async fn claim(
     body: ClaimBody,
     key: Option<&Idempotency>,
 ) -> Result<ClaimView, Error> {
-    caller.scope(TokenScope::RequestsClaim)?;
-    let presented = Presented::of(system, caller, id, body.payload_digest).await?;
+    caller.require_scope(TokenScope::RequestsClaim)?;
+    let presented = PresentedDigest::resolve(system, caller, id, body.payload_digest).await?;
     let presented = &presented;
     let allow_older = body.allow_older;
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
-        if let Some(claimed) = recall(&tx, caller, key).await? {
+        if let Some(claimed) = find_created(&tx, caller, key).await? {
             return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }
-        if let Some(execution) = executions::attached(&tx, id, &loaded.attached).await? {
-            loaded.request.acts_for(caller.member, &facts)?;
-            return Err(Refusal::ExecutorInCharge(execution.of).into());
+        if let Some(execution) = executions::find_if_attached(&tx, id, &loaded.attachments).await? {
+            loaded.request.check_can_manage(caller.member, &facts)?;
+            return Err(Refusal::ExecutorInCharge(execution.executor_label).into());
         }
         let loaded = if allow_older {
             let allowed = loaded.request.clone().allow_older(&facts, caller.actor(), system.now())?;
@@ -49,17 +49,17 @@ pub async fn claim(
             loaded
         };
         let claim_id: ClaimId = system.new_id();
-        let by_us = loaded.request.action.executor() == Executor::Countersign;
-        let answer = if by_us && presented.digest == loaded.request.digest {
-            execute::run(&tx, system, loaded, facts, caller.actor(), claim_id).await?.1
+        let runs_in_countersign = loaded.request.action.executor() == Executor::Countersign;
+        let answer = if runs_in_countersign && presented.digest == loaded.request.digest {
+            execute::claim_and_run(&tx, system, loaded, facts, caller.actor(), claim_id).await?.1
         } else {
             let request = loaded.request.clone();
             let decision = request.claim(&facts, caller.actor(), claim_id, presented.digest, system.now())?;
             requests::record(&tx, &loaded, &decision.outcome, &facts).await?;
-            decision.answer.map(|_| ()).map_err(|refusal| presented.advise(refusal).into())
+            decision.answer.map(|_| ()).map_err(|refusal| presented.add_advice(refusal).into())
         };
         if answer.is_ok() {
-            remember(&tx, caller, key, claim_id.0, system.now()).await?;
+            record_created(&tx, caller, key, claim_id.0, system.now()).await?;
         }
         tx.commit().await?;
         answer.map(|()| ClaimView { claim_id })

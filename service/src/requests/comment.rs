@@ -1,6 +1,6 @@
 //! Adds a comment to a request without reviewing it.
 
-use super::act::add;
+use super::transition::apply_idempotent_transition;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::RequestId;
 use governance::wire::requests::{RequestView, check_text};
@@ -14,10 +14,13 @@ pub async fn comment(
     text: &str,
     key: Option<&Idempotency>,
 ) -> Result<RequestView, Error> {
-    caller.in_person(t!(errors.comment))?;
+    caller.require_in_person(t!(errors.comment))?;
     let text = check_text("comment", text)?;
     if text.is_empty() {
         return Err(Error::field("comment", t!(errors.required)));
     }
-    add(system, caller, id, key, |request, _| Ok(request.comment(caller.member, &text, system.now())?)).await
+    apply_idempotent_transition(system, caller, id, key, |request, _| {
+        Ok(request.comment(caller.member, &text, system.now())?)
+    })
+    .await
 }

@@ -9,7 +9,7 @@ use super::gated::frozen_environment;
 use crate::break_glass;
 use crate::policies::change::{ChangeAuthor, write_changes};
 use crate::store::requests::{self, LoadedRequest};
-use crate::store::{Attached, Tx, effects, events, facts, policies};
+use crate::store::{RequestAttachments, Tx, effects, events, facts, policies};
 use crate::{Error, System};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
@@ -21,18 +21,18 @@ use governance::{Action, Executor, Facts, Payload};
 /// A request and the facts, as they are after Countersign has run the request or left it unchanged.
 pub(crate) struct RequestAndFacts {
     pub request: Request,
-    pub attached: Attached,
+    pub attached: RequestAttachments,
     pub facts: Facts,
 }
 
 impl RequestAndFacts {
-    fn of(loaded: LoadedRequest, facts: Facts) -> Self {
-        Self { request: loaded.request, attached: loaded.attached, facts }
+    fn new(loaded: LoadedRequest, facts: Facts) -> Self {
+        Self { request: loaded.request, attached: loaded.attachments, facts }
     }
 }
 
 /// Runs the request if it's approved and Countersign is its executor.
-pub(super) async fn if_approved(
+pub(super) async fn run_if_approved(
     tx: &Tx,
     system: &System,
     loaded: LoadedRequest,
@@ -40,40 +40,40 @@ pub(super) async fn if_approved(
 ) -> Result<RequestAndFacts, Error> {
     let request = &loaded.request;
     if request.action.executor() != Executor::Countersign || request.state_at(system.now()) != StateName::Approved {
-        return Ok(RequestAndFacts::of(loaded, facts));
+        return Ok(RequestAndFacts::new(loaded, facts));
     }
-    run(tx, system, loaded, facts, Actor::System, system.new_id()).await.map(|(done, _)| done)
+    claim_and_run(tx, system, loaded, facts, Actor::System, system.new_id()).await.map(|(done, _)| done)
 }
 
 /// Claims a request on behalf of `actor` and runs it. The second value holds the refusal if the claim is refused.
 /// Refusals are recorded, so commit the transaction in either case.
-pub(super) async fn run(
+pub(super) async fn claim_and_run(
     tx: &Tx,
     system: &System,
     loaded: LoadedRequest,
     facts: Facts,
-    by: Actor,
+    actor: Actor,
     claim: ClaimId,
 ) -> Result<(RequestAndFacts, Result<(), Error>), Error> {
     let now = system.now();
     let organization = loaded.organization;
     let digest = loaded.request.digest;
-    let decision = loaded.request.clone().claim(&facts, by, claim, digest, now)?;
+    let decision = loaded.request.clone().claim(&facts, actor, claim, digest, now)?;
     let claimed = requests::record(tx, &loaded, &decision.outcome, &facts).await?;
     if let Err(refusal) = decision.answer {
-        return Ok((RequestAndFacts::of(claimed, facts), Err(refusal.into())));
+        return Ok((RequestAndFacts::new(claimed, facts), Err(refusal.into())));
     }
     // The action can change permissions, policies and resources, which makes the snapshots stale.
-    tx.release_snapshots();
-    let execution = Execution { tx, system, organization, request: &claimed.request, facts: &facts };
+    tx.clear_snapshots();
+    let execution = ActionRunner { tx, system, organization, request: &claimed.request, facts: &facts };
     let result = execution.run().await?;
     let outcome = claimed.request.clone().report(&facts, Actor::System, claim, result, now)?;
     let ended = requests::record(tx, &claimed, &outcome, &facts).await?;
-    Ok((RequestAndFacts::of(ended, facts::load(tx, organization).await?), Ok(())))
+    Ok((RequestAndFacts::new(ended, facts::load(tx, organization).await?), Ok(())))
 }
 
 /// The context in which Countersign runs a claimed request's action.
-struct Execution<'a> {
+struct ActionRunner<'a> {
     tx: &'a Tx,
     system: &'a System,
     organization: OrganizationId,
@@ -82,10 +82,10 @@ struct Execution<'a> {
 }
 
 /// The result of an action: a success message, or the reason why it's no longer possible.
-type Effect = Result<String, String>;
+type ActionResult = Result<String, String>;
 
-impl Execution<'_> {
-    async fn run(&self) -> Result<Effect, Error> {
+impl ActionRunner<'_> {
+    async fn run(&self) -> Result<ActionResult, Error> {
         let (tx, request) = (self.tx, self.request);
         let environment = request.target.environment.and_then(|id| self.facts.directory.environment(id));
         match (request.action, environment) {
@@ -98,7 +98,7 @@ impl Execution<'_> {
             (Action::EnvironmentFreeze, Some(environment)) => {
                 // Even if the clock went back, the freeze must not predate earlier requests, because a bypass reports
                 // later freezes.
-                let at = self.facts.sessions.instant(self.system.now());
+                let at = self.facts.sessions.effective_now(self.system.now());
                 effects::freeze(tx, environment.id, request.requester, &request.reason, at).await?;
                 let happening = Happening::EnvironmentFrozen { reason: request.reason.clone() };
                 self.record_event(t!(subjects.environment, name = request.target_name), happening).await?;
@@ -113,13 +113,13 @@ impl Execution<'_> {
             (Action::EnvironmentPolicyUpdate, _) => self.change_policies().await,
             (Action::ProjectDelete, _) => self.delete_project().await,
             (Action::BreakGlassInitiate, _) => {
-                break_glass::begin(tx, self.system, self.organization, request, self.facts).await
+                break_glass::activate_session(tx, self.system, self.organization, request, self.facts).await
             }
             _ => Ok(Err(t!(requests.result_cannot_run).to_owned())),
         }
     }
 
-    async fn delete_project(&self) -> Result<Effect, Error> {
+    async fn delete_project(&self) -> Result<ActionResult, Error> {
         let directory = &self.facts.directory;
         let Some(project) = self.request.target.project.and_then(|id| directory.project(id)) else {
             return Ok(Err(t!(requests.result_project_gone).to_owned()));
@@ -128,8 +128,8 @@ impl Execution<'_> {
             return Ok(Err(t!(requests.result_project_frozen, environment = frozen)));
         }
         let environments = directory.environments().filter(|environment| environment.project == project.id);
-        let bound: Vec<_> = environments.map(|environment| environment.id.0).chain([project.id.0]).collect();
-        policies::unbind_all(self.tx, bound).await?;
+        let resource_ids: Vec<_> = environments.map(|environment| environment.id.0).chain([project.id.0]).collect();
+        policies::unbind_all(self.tx, resource_ids).await?;
         if effects::delete_project(self.tx, project.id, self.system.now()).await? {
             self.record_event(t!(subjects.project_executor, project = project.slug), Happening::ExecutorDeleted)
                 .await?;
@@ -140,7 +140,7 @@ impl Execution<'_> {
 
     /// Applies the approved policy changes, if they're still possible and affect only the environments whose policies
     /// approved them.
-    async fn change_policies(&self) -> Result<Effect, Error> {
+    async fn change_policies(&self) -> Result<ActionResult, Error> {
         let Some(Payload::Json { json, .. }) = requests::payload(self.tx, self.request.id).await? else {
             return Ok(Err(t!(requests.result_no_change).to_owned()));
         };
@@ -148,23 +148,23 @@ impl Execution<'_> {
             return Ok(Err(t!(requests.result_outdated).to_owned()));
         };
         let facts = self.facts;
-        let approved = |target: &Target| self.request.touches.contains(target) || self.request.target == *target;
-        if let Some(other) = set.touches(facts).into_iter().find(|target| !approved(target)) {
+        let is_approved = |target: &Target| self.request.touches.contains(target) || self.request.target == *target;
+        if let Some(other) = set.affected_targets(facts).into_iter().find(|target| !is_approved(target)) {
             let place = facts.directory.name(&other);
             return Ok(Err(t!(requests.result_beyond_approval, target = place)));
         }
-        let applied = match set.applied(facts) {
+        let applied = match set.apply(facts) {
             Ok(applied) => applied,
-            Err(obstacle) => return Ok(Err(t!(requests.result_impossible, reason = obstacle.says()))),
+            Err(error) => return Ok(Err(t!(requests.result_impossible, reason = error.message()))),
         };
-        let by = ChangeAuthor {
+        let author = ChangeAuthor {
             organization: self.organization,
             actor: self.request.opener(),
             request: Some(self.request.id),
             session: self.request.session,
             at: self.system.now(),
         };
-        write_changes(self.tx, &by, &applied).await?;
+        write_changes(self.tx, &author, &applied).await?;
         Ok(Ok(t!(requests.result_policies_changed).to_owned()))
     }
 

@@ -1,7 +1,7 @@
 //! Filters for lists of requests, as given in URLs and API calls.
 
 use crate::Caller;
-use crate::store::search::{Criteria, Order, States, Text};
+use crate::store::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
 use governance::action::{ActionType, Actions};
 use governance::ids::TemplateId;
 use governance::insights::Age;
@@ -12,7 +12,7 @@ use std::str::FromStr;
 
 /// A filter on the state of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Status {
+pub enum StatusFilter {
     /// Requests that aren't decided yet.
     Pending,
     /// Requests in any state but pending.
@@ -21,7 +21,7 @@ pub enum Status {
     Only(StateName),
 }
 
-impl FromStr for Status {
+impl FromStr for StatusFilter {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
         match text {
@@ -32,12 +32,12 @@ impl FromStr for Status {
     }
 }
 
-impl Status {
-    fn states(self) -> States {
+impl StatusFilter {
+    fn states(self) -> RequestStateFilter {
         match self {
-            Self::Pending | Self::Only(StateName::Pending) => States::Pending,
-            Self::Decided => States::Decided,
-            Self::Only(state) => States::Only(state),
+            Self::Pending | Self::Only(StateName::Pending) => RequestStateFilter::Pending,
+            Self::Decided => RequestStateFilter::Decided,
+            Self::Only(state) => RequestStateFilter::Only(state),
         }
     }
 }
@@ -45,8 +45,8 @@ impl Status {
 /// A filter for lists of requests. Unset fields match every request, and an unknown name matches none. A resource
 /// matches the requests that target or affect it: a policy change, for example, can affect several environments.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
-    pub status: Option<Status>,
+pub struct RequestListFilter {
+    pub status: Option<StatusFilter>,
     pub kind: Option<ActionType>,
     /// Whether the caller can currently approve the request.
     pub can_approve: Option<bool>,
@@ -76,18 +76,18 @@ pub struct Filter {
     pub emergencies_first: bool,
 }
 
-impl Filter {
+impl RequestListFilter {
     /// Converts the filter to search criteria, except for `can_approve` and `needs_me`. Returns `None` if the filter
     /// names something that doesn't exist.
-    pub(super) fn criteria(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<Criteria> {
+    pub(super) fn criteria(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<RequestCriteria> {
         let Facts { roster, directory, .. } = facts;
-        let mut criteria = Criteria {
-            states: self.status.map(Status::states).unwrap_or_default(),
+        let mut criteria = RequestCriteria {
+            states: self.status.map(StatusFilter::states).unwrap_or_default(),
             kind: self.kind,
             number: self.number,
             stale_before: self.stale.then(|| now - STALE_AFTER),
             opened: self.age.map(|age| age.opened(now)).unwrap_or_default(),
-            ..Criteria::default()
+            ..RequestCriteria::default()
         };
         criteria.requester = match self.requester.as_deref() {
             Some("me") => Some(caller.member),
@@ -100,14 +100,14 @@ impl Filter {
         };
         if let Some(text) = &self.environment {
             // An environment implies its project, so the project needs no criterion of its own.
-            let named = environments(text, directory)
+            let named = matching_environments(text, directory)
                 .filter(|environment| project.is_none_or(|project| project == environment.project));
-            criteria.places.push(named.map(|environment| environment.id.0).collect());
+            criteria.resource_groups.push(named.map(|environment| environment.id.0).collect());
         } else if let Some(project) = project {
-            criteria.places.push(vec![project.0]);
+            criteria.resource_groups.push(vec![project.0]);
         }
         if let Some(text) = &self.cluster {
-            criteria.places.push(vec![directory.find_cluster(text)?.id.0]);
+            criteria.resource_groups.push(vec![directory.find_cluster(text)?.id.0]);
         }
         if let Some(text) = &self.policy {
             criteria.policy = Some(match text.parse::<TemplateId>() {
@@ -116,13 +116,13 @@ impl Filter {
             });
         }
         if let Some(text) = self.text.as_ref().filter(|text| !text.trim().is_empty()) {
-            criteria.text = Some(searched(text, roster, directory.actions())?);
+            criteria.text = Some(text_criteria(text, roster, directory.actions())?);
         }
         Some(criteria)
     }
 }
 
-fn environments<'a>(text: &'a str, directory: &'a Directory) -> impl Iterator<Item = &'a Environment> {
+fn matching_environments<'a>(text: &'a str, directory: &'a Directory) -> impl Iterator<Item = &'a Environment> {
     let id = text.parse().ok();
     directory.environments().filter(move |environment| {
         Some(environment.id) == id || directory.is_named(Place::Environment(environment.id), text)
@@ -130,17 +130,18 @@ fn environments<'a>(text: &'a str, directory: &'a Directory) -> impl Iterator<It
 }
 
 /// The maximum length of search text, which is roughly what fits in a URL.
-const TEXT_MOST: usize = 1_000;
+const MAX_SEARCH_CHARS: usize = 1_000;
 
 /// Builds the criteria for a text search, including the matching actions and requesters. Returns `None` if the text
 /// can't match anything.
-fn searched(text: &str, roster: &Roster, actions: &Actions) -> Option<Text> {
+fn text_criteria(text: &str, roster: &Roster, actions: &Actions) -> Option<TextQuery> {
     // Stored text never contains NUL, and PostgreSQL rejects it as a parameter.
     let part = text.trim();
-    if part.contains('\0') || part.chars().count() > TEXT_MOST {
+    if part.contains('\0') || part.chars().count() > MAX_SEARCH_CHARS {
         return None;
     }
-    let text = Text { part: part.to_owned(), number: part.trim_start_matches('#').parse().ok(), ..Text::default() };
+    let text =
+        TextQuery { input: part.to_owned(), number: part.trim_start_matches('#').parse().ok(), ..TextQuery::default() };
     let words = text.words();
     let matching =
         |names: &str| Some(names::search_key(names)).filter(|key| words.iter().any(|word| key.contains(word)));
@@ -150,5 +151,5 @@ fn searched(text: &str, roster: &Roster, actions: &Actions) -> Option<Text> {
         Some((definition.action, matching(&format!("{} {} {}", definition.action, definition.name, definition.verb))?))
     });
     let requesters = people.chain(accounts).filter_map(|(id, name)| Some((id, matching(name)?)));
-    Some(Text { actions: actions.collect(), requesters: requesters.collect(), ..text })
+    Some(TextQuery { actions: actions.collect(), requesters: requesters.collect(), ..text })
 }

@@ -1,6 +1,6 @@
 //! The gate check that pipelines poll before they claim a request.
 
-use super::show::may_follow;
+use super::show::require_read_or_open_scope;
 use crate::store::{executions, facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
@@ -10,18 +10,18 @@ use governance::{StateName, Violation};
 /// Returns the answer that a claim would get now, without claiming. Loads the facts only if the request is approved.
 #[tracing::instrument(skip_all)]
 pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<GateAnswer, Error> {
-    may_follow(caller)?;
+    require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let now = system.now();
-    let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, now).await?;
+    let (request, attached) = requests::read_with_attachments(&tx, caller.organization, id, now).await?;
     let state = request.state_at(now);
     if state != StateName::Approved {
-        return Ok(GateAnswer::of(state, Vec::new()));
+        return Ok(GateAnswer::new(state, Vec::new()));
     }
-    let violations = match executions::attached(&tx, id, &attached).await? {
-        Some(execution) => vec![Violation::executor_in_charge(&execution.of)],
+    let violations = match executions::find_if_attached(&tx, id, &attached).await? {
+        Some(execution) => vec![Violation::executor_in_charge(&execution.executor_label)],
         None => request.claim_violations(&facts::load(&tx, caller.organization).await?, now),
     };
-    Ok(GateAnswer::of(state, violations))
+    Ok(GateAnswer::new(state, violations))
 }

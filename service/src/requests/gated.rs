@@ -2,7 +2,7 @@
 //! run immediately if no policy applies, and otherwise once they're approved.
 
 use super::execute::RequestAndFacts;
-use super::open::{NewRequest, open_in};
+use super::open::{NewRequest, open_in_transaction};
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
@@ -16,33 +16,33 @@ use std::collections::BTreeSet;
 /// Freezes an environment. Fails with [`Error::Conflict`] if it's already frozen.
 #[tracing::instrument(skip_all)]
 pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
-    on_environment(system, caller, id, Action::EnvironmentFreeze, reason).await
+    request_freeze_change(system, caller, id, Action::EnvironmentFreeze, reason).await
 }
 
 /// Unfreezes an environment. Fails with [`Error::Conflict`] if it isn't frozen.
 #[tracing::instrument(skip_all)]
 pub async fn unfreeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
-    on_environment(system, caller, id, Action::EnvironmentUnfreeze, reason).await
+    request_freeze_change(system, caller, id, Action::EnvironmentUnfreeze, reason).await
 }
 
-async fn on_environment(
+async fn request_freeze_change(
     system: &System,
     caller: &Caller,
     id: EnvironmentId,
     action: Action,
     reason: &str,
 ) -> Result<Gated, Error> {
-    gated(system, caller, action, reason, |facts| {
+    open_resource_request(system, caller, action, reason, |facts| {
         let environment = facts.directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
         if environment.freeze.is_some() == (action == Action::EnvironmentFreeze) {
-            let says = if environment.freeze.is_some() {
+            let message = if environment.freeze.is_some() {
                 t!(directory.already_frozen, environment = environment.name)
             } else {
                 t!(directory.not_frozen, environment = environment.name)
             };
-            return Err(Error::Conflict(says));
+            return Err(Error::Conflict(message));
         }
-        Ok(Target::of(environment))
+        Ok(Target::for_environment(environment))
     })
     .await
 }
@@ -51,7 +51,7 @@ async fn on_environment(
 /// environments is frozen.
 #[tracing::instrument(skip_all)]
 pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
-    gated(system, caller, Action::ProjectDelete, reason, |facts| {
+    open_resource_request(system, caller, Action::ProjectDelete, reason, |facts| {
         let project = facts.directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
         if let Some(frozen) = frozen_environment(facts, project.id) {
             return Err(Error::Conflict(t!(directory.frozen, environment = frozen)));
@@ -69,8 +69,8 @@ pub(super) async fn authorize_end_of_bindings(
     target: &Target,
     facts: &Facts,
 ) -> Result<(), Error> {
-    let ends = |binding: &Binding| target.project.is_some_and(|id| belongs_to(&binding.place, id, facts));
-    if action == Action::ProjectDelete && facts.policies.bindings.iter().any(ends) {
+    let is_in_project = |binding: &Binding| target.project.is_some_and(|id| belongs_to(&binding.place, id, facts));
+    if action == Action::ProjectDelete && facts.policies.bindings.iter().any(is_in_project) {
         tx.authorize(caller, Permission::PoliciesManage).await?;
     }
     Ok(())
@@ -86,24 +86,26 @@ pub(super) fn frozen_environment(facts: &Facts, project: ProjectId) -> Option<&s
 fn belongs_to(place: &Place, project: ProjectId, facts: &Facts) -> bool {
     match place {
         Place::Project(id) => *id == project,
-        Place::Environment(id) => facts.directory.environment(*id).is_some_and(|there| there.project == project),
+        Place::Environment(id) => {
+            facts.directory.environment(*id).is_some_and(|environment| environment.project == project)
+        }
         Place::Organization | Place::Cluster(_) => false,
     }
 }
 
 /// Opens the request for an operation on a resource. `find_target` resolves the target from the facts.
-async fn gated(
+async fn open_resource_request(
     system: &System,
     caller: &Caller,
     action: Action,
     reason: &str,
-    aim: impl FnOnce(&Facts) -> Result<Target, Error>,
+    find_target: impl FnOnce(&Facts) -> Result<Target, Error>,
 ) -> Result<Gated, Error> {
     let reason = check_text("reason", reason)?;
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    let facts = facts::hold_for_change(&tx, caller.organization).await?;
-    let target = aim(&facts)?;
+    let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
+    let target = find_target(&facts)?;
     authorize_end_of_bindings(&tx, caller, action, &target, &facts).await?;
     let touches = BTreeSet::new();
     let new = NewRequest {
@@ -116,7 +118,7 @@ async fn gated(
         resubmission_of: None,
         triggered_by: None,
     };
-    let RequestAndFacts { request, .. } = open_in(&tx, system, caller, new, facts).await?;
+    let RequestAndFacts { request, .. } = open_in_transaction(&tx, system, caller, new, facts).await?;
     tx.commit().await?;
-    Ok(Gated::of(&request))
+    Ok(Gated::from_request(&request))
 }

@@ -1,8 +1,8 @@
 //! One-line summaries of requests, for the list beside an open request.
 
-use super::filter::Filter;
+use super::filter::RequestListFilter;
 use super::list::find;
-use crate::page::Seek;
+use crate::page::PageRequest;
 use crate::store::facts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
@@ -12,7 +12,7 @@ use governance::{Action, Request};
 
 /// A one-line summary of a request. Omits the policies' approval progress, which is slower to compute.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
+pub struct RequestLine {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
@@ -29,13 +29,18 @@ pub struct Line {
 
 /// Returns the same requests as [`list`](super::list()), as one-line summaries.
 #[tracing::instrument(skip_all)]
-pub async fn lines(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<Line>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn lines(
+    system: &System,
+    caller: &Caller,
+    filter: &RequestListFilter,
+    seek: &PageRequest,
+) -> Result<Page<RequestLine>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
     let Page { items, next } = find(&tx, caller, filter, seek, &facts, now).await?;
-    let line = |request: Request| Line {
+    let line = |request: Request| RequestLine {
         id: request.id,
         number: request.number,
         action: request.action,

@@ -1,10 +1,10 @@
 //! Lists requests for the inbox.
 
-use super::filter::Filter;
-use crate::blocking::blocking_if_many;
-use crate::page::Seek;
-use crate::store::cache::open_requests::{Approvable, look};
-use crate::store::search::{self, Criteria, Cursor, Order, Part, States};
+use super::filter::RequestListFilter;
+use crate::blocking::blocking_if_many_members;
+use crate::page::PageRequest;
+use crate::store::cache::open_requests::{ApprovablePolicies, with_open_requests};
+use crate::store::search::{self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter};
 use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, System};
 use governance::wire::Page;
@@ -16,8 +16,13 @@ use std::collections::BTreeMap;
 /// Returns the requests that match the filter, in the filter's order. A cursor is only valid for the order that
 /// produced it.
 #[tracing::instrument(skip_all)]
-pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<RequestView>, Error> {
-    list_as(system, caller, filter, seek, view_for(caller)).await
+pub async fn list(
+    system: &System,
+    caller: &Caller,
+    filter: &RequestListFilter,
+    seek: &PageRequest,
+) -> Result<Page<RequestView>, Error> {
+    list_with_builder(system, caller, filter, seek, view_builder_for(caller)).await
 }
 
 /// Like [`list`], but with the number of eligible approvers instead of their names.
@@ -25,141 +30,152 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
 pub async fn list_with_counts(
     system: &System,
     caller: &Caller,
-    filter: &Filter,
-    seek: &Seek,
+    filter: &RequestListFilter,
+    seek: &PageRequest,
 ) -> Result<Page<RequestView>, Error> {
-    list_as(system, caller, filter, seek, RequestView::with_counts).await
+    list_with_builder(system, caller, filter, seek, RequestView::with_counts).await
 }
 
-/// A function that builds a request's view, such as [`RequestView::of`].
-pub(super) type ViewOf = fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
+/// A function that builds a request's view, such as [`RequestView::new`].
+pub(super) type RequestViewBuilder = fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
 
 /// Returns the view builder for the caller's lists. Web pages don't list every eligible approver.
-pub(super) fn view_for(caller: &Caller) -> ViewOf {
-    if caller.on_page { RequestView::in_list } else { RequestView::of }
+pub(super) fn view_builder_for(caller: &Caller) -> RequestViewBuilder {
+    if caller.on_page { RequestView::in_list } else { RequestView::new }
 }
 
-async fn list_as(
+async fn list_with_builder(
     system: &System,
     caller: &Caller,
-    filter: &Filter,
-    seek: &Seek,
-    view_of: ViewOf,
+    filter: &RequestListFilter,
+    seek: &PageRequest,
+    view_of: RequestViewBuilder,
 ) -> Result<Page<RequestView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
     let Page { items: found, next } = find(&tx, caller, filter, seek, &facts, now).await?;
     // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);
-    let mut kinds = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
+    let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
     drop(tx);
     let (viewer, base_url) = (caller.viewer(), system.base_url().to_owned());
     let roster = facts.roster.clone();
     let view = move || {
-        let view = |request| view_of(request, kinds.remove(&request.id), &facts, viewer, &base_url, now);
+        let view = |request| view_of(request, media_types.remove(&request.id), &facts, viewer, &base_url, now);
         found.iter().map(view).collect()
     };
-    Ok(Page { items: blocking_if_many(&roster, view).await?, next })
+    Ok(Page { items: blocking_if_many_members(&roster, view).await?, next })
 }
 
 /// Loads one page of the stored requests that match the filter.
 pub(crate) async fn find(
     tx: &Tx,
     caller: &Caller,
-    filter: &Filter,
-    seek: &Seek,
+    filter: &RequestListFilter,
+    seek: &PageRequest,
     facts: &Facts,
     now: Timestamp,
 ) -> Result<Page<Request>, Error> {
-    let page = Part { order: filter.order, after: place(seek, filter.order)?, limit: seek.limit() + 1 };
+    let page = RequestPageSpec {
+        order: filter.order,
+        after: parse_cursor_for_order(seek, filter.order)?,
+        limit: seek.limit() + 1,
+    };
     let criteria = match filter.criteria(caller, facts, now) {
-        Some(criteria) => approvable(tx, caller, filter, criteria, facts).await?,
+        Some(criteria) => apply_can_approve(tx, caller, filter, criteria, facts).await?,
         None => None,
     };
     let criteria = match criteria {
-        Some(criteria) => needing(tx, caller, filter, criteria, facts, now).await?,
+        Some(criteria) => apply_needs_me(tx, caller, filter, criteria, facts, now).await?,
         None => None,
     };
     let Some(mut criteria) = criteria else { return Ok(Page { items: Vec::new(), next: None }) };
-    let emergencies = if filter.emergencies_first && matches!(criteria.states, States::All | States::Pending) {
-        look(tx, caller.organization, |all| all.emergencies(now)).await?
+    let emergencies = if filter.emergencies_first
+        && matches!(criteria.states, RequestStateFilter::All | RequestStateFilter::Pending)
+    {
+        with_open_requests(tx, caller.organization, |all| all.emergencies(now)).await?
     } else {
         Vec::new()
     };
     let mut items = if emergencies.is_empty() || page.after.is_some() {
         Vec::new()
     } else {
-        search::find_few(tx, caller.organization, &criteria, &emergencies, filter.order, now).await?
+        search::find_by_ids(tx, caller.organization, &criteria, &emergencies, filter.order, now).await?
     };
-    criteria.except = emergencies;
+    criteria.excluded = emergencies;
     let mut others = search::find(tx, caller.organization, &criteria, &page, now).await?;
-    let next =
-        seek.cut(&mut others, |request| filter.order.cursor(request.number, request.definition.risk).to_string());
+    let next = seek.truncate_to_page(&mut others, |request| {
+        filter.order.cursor(request.number, request.definition.risk).to_string()
+    });
     items.extend(others);
     Ok(Page { items, next })
 }
 
 /// Parses the cursor, and checks that it belongs to `order`.
-fn place(seek: &Seek, order: Order) -> Result<Option<Cursor>, Error> {
-    let place = seek.place::<Cursor>()?;
-    if place.is_some_and(|place| place.order() != order) {
+fn parse_cursor_for_order(seek: &PageRequest, order: Order) -> Result<Option<RequestCursor>, Error> {
+    let cursor = seek.parse_cursor::<RequestCursor>()?;
+    if cursor.is_some_and(|cursor| cursor.order() != order) {
         return Err(Error::field("after", t!(errors.page_of_other_order)));
     }
-    Ok(place)
+    Ok(cursor)
 }
 
 /// Adds the `can_approve` filter to the criteria, if it's set. Returns `None` if no request can match.
-async fn approvable(
+async fn apply_can_approve(
     tx: &Tx,
     caller: &Caller,
-    filter: &Filter,
-    mut criteria: Criteria,
+    filter: &RequestListFilter,
+    mut criteria: RequestCriteria,
     facts: &Facts,
-) -> Result<Option<Criteria>, Error> {
-    let Some(wanted) = filter.can_approve else { return Ok(Some(criteria)) };
+) -> Result<Option<RequestCriteria>, Error> {
+    let Some(expected) = filter.can_approve else { return Ok(Some(criteria)) };
     // Tokens never review.
     if caller.token.is_some() {
-        return Ok((!wanted).then_some(criteria));
+        return Ok((!expected).then_some(criteria));
     }
-    if wanted {
+    if expected {
         // Only pending requests can be approved, so the search can skip all others.
-        if !matches!(criteria.states, States::All | States::Pending) {
+        if !matches!(criteria.states, RequestStateFilter::All | RequestStateFilter::Pending) {
             return Ok(None);
         }
-        criteria.states = States::Pending;
+        criteria.states = RequestStateFilter::Pending;
     }
-    let approvable = Approvable::by(tx, caller.organization, caller.member, &facts.roster).await?;
-    criteria.can_approve = Some((wanted, approvable));
+    let approvable = ApprovablePolicies::for_member(tx, caller.organization, caller.member, &facts.roster).await?;
+    criteria.can_approve = Some((expected, approvable));
     Ok(Some(criteria))
 }
 
 /// Adds the `needs_me` filter to the criteria, if it's set. Returns `None` if no request can match.
-async fn needing(
+async fn apply_needs_me(
     tx: &Tx,
     caller: &Caller,
-    filter: &Filter,
-    mut criteria: Criteria,
+    filter: &RequestListFilter,
+    mut criteria: RequestCriteria,
     facts: &Facts,
     now: Timestamp,
-) -> Result<Option<Criteria>, Error> {
-    let Some(wanted) = filter.needs_me else { return Ok(Some(criteria)) };
+) -> Result<Option<RequestCriteria>, Error> {
+    let Some(expected) = filter.needs_me else { return Ok(Some(criteria)) };
     // Only pending requests need an approver, and tokens never review.
-    let possible = caller.token.is_none() && matches!(criteria.states, States::All | States::Pending);
+    let possible =
+        caller.token.is_none() && matches!(criteria.states, RequestStateFilter::All | RequestStateFilter::Pending);
     if !possible {
-        return Ok((!wanted).then_some(criteria));
+        return Ok((!expected).then_some(criteria));
     }
-    if wanted {
-        criteria.states = States::Pending;
+    if expected {
+        criteria.states = RequestStateFilter::Pending;
         if criteria.can_approve.is_none() {
             // A request that needs the caller is one that they can approve, which the database can filter on.
-            let approvable = Approvable::by(tx, caller.organization, caller.member, &facts.roster).await?;
+            let approvable =
+                ApprovablePolicies::for_member(tx, caller.organization, caller.member, &facts.roster).await?;
             criteria.can_approve = Some((true, approvable));
         }
     }
-    let mut needing = look(tx, caller.organization, |all| all.needing(caller.member, &facts.roster, now)).await?;
+    let mut needing =
+        with_open_requests(tx, caller.organization, |all| all.needing_approval_by(caller.member, &facts.roster, now))
+            .await?;
     needing.sort_unstable_by_key(|id| id.as_u128());
-    criteria.needs = Some((wanted, needing));
+    criteria.needs_approval = Some((expected, needing));
     Ok(Some(criteria))
 }

@@ -1,6 +1,6 @@
 //! Nudges the approvers of a stale request.
 
-use super::act::act;
+use super::transition::apply_transition;
 use crate::blocking::blocking;
 use crate::store::{facts, requests};
 use crate::{Caller, Error, System};
@@ -14,7 +14,7 @@ use governance::wire::requests::RequestView;
 /// Fails if the request is closed, isn't stale, was nudged recently, or can no longer reach its quorum.
 #[tracing::instrument(skip_all)]
 pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
-    caller.in_person(t!(errors.nudge))?;
+    caller.require_in_person(t!(errors.nudge))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;
@@ -22,11 +22,14 @@ pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<Re
     drop(tx);
     let now = system.now();
     if request.state_at(now) == StateName::Pending {
-        request.acts_for(caller.member, &facts)?;
-        request.nudge_due(now)?;
+        request.check_can_manage(caller.member, &facts)?;
+        request.check_nudge_timing(now)?;
     }
     // Compute the recipients before taking any lock.
-    let by = caller.member;
-    let whom = blocking(move || request.nudged(by, &facts.roster)).await?;
-    act(system, caller, id, |request, facts| Ok(request.nudge(facts, caller.member, whom, system.now())?)).await
+    let sender = caller.member;
+    let recipients = blocking(move || request.nudge_recipients(sender, &facts.roster)).await?;
+    apply_transition(system, caller, id, |request, facts| {
+        Ok(request.nudge(facts, caller.member, recipients, system.now())?)
+    })
+    .await
 }

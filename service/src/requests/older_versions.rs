@@ -1,6 +1,6 @@
 //! Counts pending requests that still use an older version of a policy.
 
-use crate::store::cache::open_requests::{Frozen, look};
+use crate::store::cache::open_requests::{PolicyVersionKey, with_open_requests};
 use crate::store::policies;
 use crate::{Caller, Error, System};
 use governance::StateName;
@@ -9,16 +9,19 @@ use governance::wire::directory::TokenScope;
 
 /// Returns the number of pending requests that await approval under an older version of the policy.
 #[tracing::instrument(skip_all)]
-pub async fn on_older_versions(system: &System, caller: &Caller, policy: TemplateId) -> Result<u64, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn count_on_older_versions(system: &System, caller: &Caller, policy: TemplateId) -> Result<u64, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let current = policies::find(&tx, caller.organization, policy).await?.current.version;
-    let is_older = |(id, version): &Frozen| *id == policy && version.unsigned_abs() < current;
+    let is_older = |(id, version): &PolicyVersionKey| *id == policy && version.unsigned_abs() < current;
     let now = system.now();
-    look(&tx, caller.organization, |all| {
-        all.iter().filter(|request| request.is(StateName::Pending, now) && request.awaits.iter().any(is_older)).count()
-            as u64
+    with_open_requests(&tx, caller.organization, |all| {
+        all.iter()
+            .filter(|request| {
+                request.is_in_state(StateName::Pending, now) && request.pending_policies.iter().any(is_older)
+            })
+            .count() as u64
     })
     .await
 }

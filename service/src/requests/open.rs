@@ -4,9 +4,9 @@ use super::checked_payload::{CheckedPayload, schema_for};
 use super::execute;
 use super::gated::authorize_end_of_bindings;
 use super::superseding::supersede;
-use super::trigger::Trigger;
+use super::trigger::RequesterAttribution;
 use super::view::ViewContext;
-use crate::store::idempotency::{once, recall, remember};
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{Tx, bound_inputs, events, executors, facts, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::ids::RequestId;
@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 
 /// A request that was opened by this call, or by an earlier call with the same idempotency key.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Opened {
+pub struct OpenedRequest {
     pub request: RequestView,
     /// Whether this call opened the request.
     pub created: bool,
@@ -35,7 +35,7 @@ pub async fn open(
     caller: &Caller,
     body: OpenBody,
     key: Option<&Idempotency>,
-) -> Result<Opened, Error> {
+) -> Result<OpenedRequest, Error> {
     open_bound(system, caller, body, &BoundInputs::default(), key).await
 }
 
@@ -47,71 +47,73 @@ pub async fn open_bound(
     body: OpenBody,
     bound: &BoundInputs,
     key: Option<&Idempotency>,
-) -> Result<Opened, Error> {
-    once(key, || open_checked(system, caller, &body, bound, key)).await
+) -> Result<OpenedRequest, Error> {
+    retry_on_conflict(key, || validate_and_open(system, caller, &body, bound, key)).await
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
-async fn open_checked(
+async fn validate_and_open(
     system: &System,
     caller: &Caller,
     body: &OpenBody,
     bound: &BoundInputs,
     key: Option<&Idempotency>,
-) -> Result<Opened, Error> {
-    let mut payload = CheckedPayload::read(system, caller, body, key).await?;
+) -> Result<OpenedRequest, Error> {
+    let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
     loop {
-        match open_once(system, caller, body, bound, &payload, key).await? {
+        match try_open(system, caller, body, bound, &payload, key).await? {
             Ok(opened) => return Ok(opened),
-            Err(OtherSchema(schema)) => payload = CheckedPayload::of(system, body, schema).await?,
+            Err(SchemaChanged(schema)) => payload = CheckedPayload::with_schema(system, body, schema).await?,
         }
     }
 }
 
 /// Signals that the action's schema changed after the payload was validated. Holds the new schema.
-struct OtherSchema(Option<String>);
+struct SchemaChanged(Option<String>);
 
-async fn open_once(
+async fn try_open(
     system: &System,
     caller: &Caller,
     body: &OpenBody,
     bound: &BoundInputs,
     payload: &CheckedPayload,
     key: Option<&Idempotency>,
-) -> Result<Result<Opened, OtherSchema>, Error> {
+) -> Result<Result<OpenedRequest, SchemaChanged>, Error> {
     let tx = system.store.write_as(caller).await?;
-    let facts = facts::hold_for_change(&tx, caller.organization).await?;
+    let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
+    if let Some(id) = find_created(&tx, caller, key).await? {
         let (request, attached) =
-            requests::read_with_attached(&tx, caller.organization, RequestId(id), system.now()).await?;
-        let context = ViewContext::read(&tx, system, caller, &request, attached).await?;
+            requests::read_with_attachments(&tx, caller.organization, RequestId(id), system.now()).await?;
+        let context = ViewContext::load(&tx, system, caller, &request, attached).await?;
         drop(tx);
-        return Ok(Ok(Opened { request: view(context, request, facts).await?, created: false }));
+        return Ok(Ok(OpenedRequest { request: requester_view(context, request, facts).await?, created: false }));
     }
     let schema = schema_for(body, &facts.directory);
     if schema != payload.schema.as_deref() {
-        return Ok(Err(OtherSchema(schema.map(str::to_owned))));
+        return Ok(Err(SchemaChanged(schema.map(str::to_owned))));
     }
-    let new =
-        NewRequest { bound: bound.clone(), ..check(&tx, system, caller, body, payload.found.clone(), &facts).await? };
-    check_bound(&tx, caller, &new, &facts).await?;
+    let new = NewRequest {
+        bound: bound.clone(),
+        ..validate(&tx, system, caller, body, payload.result.clone(), &facts).await?
+    };
+    check_bound_inputs(&tx, caller, &new, &facts).await?;
     // Requesting an action that Countersign runs needs the same permissions as making the change directly.
-    for needed in new.action.needs() {
+    for needed in new.action.required_permissions() {
         tx.authorize(caller, *needed).await?;
     }
     authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
-    let done = open_in(&tx, system, caller, new, facts).await?;
-    remember(&tx, caller, key, done.request.id.0, system.now()).await?;
-    let context = ViewContext::read(&tx, system, caller, &done.request, done.attached).await?;
+    let done = open_in_transaction(&tx, system, caller, new, facts).await?;
+    record_created(&tx, caller, key, done.request.id.0, system.now()).await?;
+    let context = ViewContext::load(&tx, system, caller, &done.request, done.attached).await?;
     tx.commit().await?;
-    Ok(Ok(Opened { request: view(context, done.request, done.facts).await?, created: true }))
+    Ok(Ok(OpenedRequest { request: requester_view(context, done.request, done.facts).await?, created: true }))
 }
 
 /// Builds the requester's view, which also names their break-glass session if it doesn't cover their token.
-async fn view(context: ViewContext, request: Request, facts: Facts) -> Result<RequestView, Error> {
+async fn requester_view(context: ViewContext, request: Request, facts: Facts) -> Result<RequestView, Error> {
     let session = request.session_without_token(&facts, context.now).map(|session| session.id);
-    Ok(RequestView { token_not_covered_by: session, ..context.finish(request, facts).await? })
+    Ok(RequestView { token_not_covered_by: session, ..context.build_view_async(request, facts).await? })
 }
 
 /// The validated input for opening a request.
@@ -129,7 +131,7 @@ pub(crate) struct NewRequest {
     pub triggered_by: Option<String>,
 }
 
-async fn check(
+async fn validate(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -138,43 +140,43 @@ async fn check(
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
     let mut errors = FieldErrors::default();
-    let mut keep = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
+    let mut collect_errors = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
     let action = facts.directory.actions().find(&body.action);
     let target = body.target.resolve(&facts.directory);
     match (&action, &target) {
         (Ok(action), Ok(target)) => {
-            let suits = facts.directory.check(*action, target);
-            keep(suits.and_then(|()| body.target.check_empty_names(*action, target, facts)));
+            let target_check = facts.directory.check(*action, target);
+            collect_errors(target_check.and_then(|()| body.target.check_empty_names(*action, target, facts)));
         }
         (action, target) => {
             if let Err(unknown) = action {
-                keep(Err(FieldErrors::one("action", unknown.to_string())));
+                collect_errors(Err(FieldErrors::one("action", unknown.to_string())));
             }
-            keep(target.as_ref().map(|_| ()).map_err(Clone::clone));
+            collect_errors(target.as_ref().map(|_| ()).map_err(Clone::clone));
         }
     }
     let reason = check_text("reason", &body.reason);
-    keep(reason.as_ref().map(|_| ()).map_err(Clone::clone));
-    keep(payload.as_ref().map(|_| ()).map_err(Clone::clone));
+    collect_errors(reason.as_ref().map(|_| ()).map_err(Clone::clone));
+    collect_errors(payload.as_ref().map(|_| ()).map_err(Clone::clone));
     if action == Ok(Action::BreakGlassInitiate) {
-        keep(Err(FieldErrors::one("action", t!(requests.break_glass_not_direct))));
+        collect_errors(Err(FieldErrors::one("action", t!(requests.break_glass_not_direct))));
     }
     if action == Ok(Action::EnvironmentPolicyUpdate) {
         // Countersign applies this action's payload, so only the policy operations can create it.
-        keep(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
+        collect_errors(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
     }
     let resubmission_of = match body.resubmission_of {
         Some(id) => match requests::read(tx, caller.organization, id, system.now()).await {
             Ok(earlier) => Some((id, earlier.number)),
             Err(Error::Refused(_)) => {
-                keep(Err(FieldErrors::one("resubmissionOf", t!(requests.not_found))));
+                collect_errors(Err(FieldErrors::one("resubmissionOf", t!(requests.not_found))));
                 None
             }
             Err(error) => return Err(error),
         },
         None => None,
     };
-    let triggered_by = Trigger::check(&mut errors, caller, body.triggered_by.as_deref());
+    let triggered_by = RequesterAttribution::validate_triggered_by(&mut errors, caller, body.triggered_by.as_deref());
     errors.or(())?;
     match (action, target, reason, payload) {
         (Ok(action), Ok(target), Ok(reason), Ok(payload)) => {
@@ -186,13 +188,13 @@ async fn check(
 }
 
 /// Rejects bound inputs unless the caller runs the request, because only the caller can verify them before the run.
-async fn check_bound(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) -> Result<(), Error> {
+async fn check_bound_inputs(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) -> Result<(), Error> {
     if new.bound.is_empty() {
         return Ok(());
     }
     new.bound.check()?;
     let executors = executors::list(tx, caller.organization).await?;
-    let has_executor = executors::in_charge_of(&executors, new.action, &new.target, &facts.directory).is_some();
+    let has_executor = executors::find_for_action(&executors, new.action, &new.target, &facts.directory).is_some();
     if has_executor || new.action.executor() == Executor::Countersign {
         return Err(Error::field("bound", t!(requests.bound_needs_caller)));
     }
@@ -201,7 +203,7 @@ async fn check_bound(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) 
 
 /// Opens a request inside a transaction and supersedes older requests. Runs it immediately if it needs no approval and
 /// Countersign is its executor.
-pub(crate) async fn open_in(
+pub(crate) async fn open_in_transaction(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -209,8 +211,8 @@ pub(crate) async fn open_in(
     facts: Facts,
 ) -> Result<execute::RequestAndFacts, Error> {
     let number = events::next_request_number(tx, caller.organization).await?;
-    let Trigger { requester, opened_by, triggered_by } =
-        Trigger::find(caller, new.triggered_by.as_deref(), &facts.roster)?;
+    let RequesterAttribution { requester, opened_by, triggered_by } =
+        RequesterAttribution::resolve(caller, new.triggered_by.as_deref(), &facts.roster)?;
     let input = RequestInput {
         id: system.new_id(),
         number: u64::try_from(number).or_internal()?,
@@ -229,5 +231,5 @@ pub(crate) async fn open_in(
     let recorded = requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), &facts).await?;
     bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;
     supersede(tx, &recorded, &facts, system.now()).await?;
-    execute::if_approved(tx, system, recorded, facts).await
+    execute::run_if_approved(tx, system, recorded, facts).await
 }

@@ -5,39 +5,44 @@ use crate::blocking::blocking;
 use crate::store::{Tx, bound_inputs, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::payload::same_content;
+use governance::payload::digest_to_compare;
 use governance::{Digest, Payload, Refusal, Request};
 
 /// The payload digest that a caller presents with a claim.
-pub(super) struct Presented {
+pub(super) struct PresentedDigest {
     /// The request's stored digest if the presented one denotes the same content, and otherwise the presented one.
     pub digest: Digest,
     /// Whether the presented digest is the approved payload's rounded digest, which other payloads can share.
-    rounded: bool,
+    is_rounded: bool,
 }
 
-impl Presented {
+impl PresentedDigest {
     /// Compares the presented digest with the payload if it differs from the stored digest. That can be slow, so it
     /// runs before anything is locked. It's safe because the payload and the stored digest never change.
-    pub(super) async fn of(system: &System, caller: &Caller, id: RequestId, digest: Digest) -> Result<Self, Error> {
-        let tx = system.store.read_single().await?;
+    pub(super) async fn resolve(
+        system: &System,
+        caller: &Caller,
+        id: RequestId,
+        digest: Digest,
+    ) -> Result<Self, Error> {
+        let tx = system.store.read_autocommit().await?;
         let approved = requests::digest(&tx, caller.organization, id).await?;
         // An unknown request is reported later, by the claim itself.
         let Some(approved) = approved.filter(|approved| *approved != digest) else {
-            return Ok(Self { digest, rounded: false });
+            return Ok(Self { digest, is_rounded: false });
         };
         let payload = requests::payload(&tx, id).await?;
         drop(tx);
         let compare = move || {
             let rounded = payload.as_ref().and_then(Payload::rounded_digest) == Some(digest);
-            Self { digest: same_content(approved, digest, payload.as_ref()), rounded }
+            Self { digest: digest_to_compare(approved, digest, payload.as_ref()), is_rounded: rounded }
         };
         blocking(compare).await
     }
 
     /// Adds advice to a payload mismatch if the client still rounds numbers when computing the digest.
-    pub(super) fn advise(&self, mut refusal: Refusal) -> Refusal {
-        if let (true, Refusal::Violations(violations)) = (self.rounded, &mut refusal) {
+    pub(super) fn add_advice(&self, mut refusal: Refusal) -> Refusal {
+        if let (true, Refusal::Violations(violations)) = (self.is_rounded, &mut refusal) {
             for violation in violations.iter_mut().filter(|violation| violation.code == "payload-mismatch") {
                 violation.message = t!(requests.digest_rounds_numbers).to_owned();
             }
@@ -48,9 +53,9 @@ impl Presented {
 
 /// Replaces each request's digest with the exact digest of its payload and bound inputs, so that requests can be
 /// compared.
-pub(super) async fn make_exact(tx: &Tx, chosen: &mut [Request]) -> Result<(), Error> {
-    let kinds = requests::media_types(tx, chosen.iter().map(|request| request.id)).await?;
-    let is_json = |request: &&mut Request| kinds.get(&request.id).is_some_and(|kind| kind == "application/json");
+pub(super) async fn recompute_exact_digests(tx: &Tx, chosen: &mut [Request]) -> Result<(), Error> {
+    let media_types = requests::media_types(tx, chosen.iter().map(|request| request.id)).await?;
+    let is_json = |request: &&mut Request| media_types.get(&request.id).is_some_and(|kind| kind == "application/json");
     for request in chosen.iter_mut().filter(is_json) {
         if let Some(payload) = requests::payload(tx, request.id).await? {
             let bound = bound_inputs::read(tx, request.id).await?;

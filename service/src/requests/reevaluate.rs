@@ -1,6 +1,6 @@
 //! Re-evaluates a request under the current policies.
 
-use super::act;
+use super::transition;
 use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::ids::RequestId;
@@ -13,5 +13,8 @@ pub async fn reevaluate(system: &System, caller: &Caller, id: RequestId) -> Resu
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;
     drop(read);
-    act::act(system, caller, id, |request, facts| Ok(request.reevaluate(facts, caller.actor(), system.now())?)).await
+    transition::apply_transition(system, caller, id, |request, facts| {
+        Ok(request.reevaluate(facts, caller.actor(), system.now())?)
+    })
+    .await
 }

@@ -6,16 +6,16 @@ use crate::store::{reminders as store, requests};
 use crate::{Error, System};
 use governance::ids::{OrganizationId, RequestId};
 
-const BATCH: u64 = 100;
+const REMINDER_BATCH_SIZE: u64 = 100;
 
 /// Sends each due reminder and escalation once, and returns for how many requests one was sent. A failure with one
 /// request is logged and doesn't affect the others.
 pub(super) async fn run(system: &System) -> Result<usize, Error> {
-    let due = store::due(&system.store.read().await?, system.now(), BATCH).await?;
-    let mut told = 0;
+    let due = store::due(&system.store.read().await?, system.now(), REMINDER_BATCH_SIZE).await?;
+    let mut sent_count = 0;
     for (organization, id) in due {
         match remind(system, organization, id).await {
-            Ok(was) => told += usize::from(was),
+            Ok(was_sent) => sent_count += usize::from(was_sent),
             Err(error) => {
                 error.log(&format!("failed to send the reminders of request {id}"));
                 if let Err(error) = postpone(system, id).await {
@@ -24,7 +24,7 @@ pub(super) async fn run(system: &System) -> Result<usize, Error> {
             }
         }
     }
-    Ok(told)
+    Ok(sent_count)
 }
 
 async fn postpone(system: &System, id: RequestId) -> Result<(), Error> {
@@ -44,7 +44,7 @@ async fn remind(system: &System, organization: OrganizationId, id: RequestId) ->
             requests::record(&tx, &loaded, outcome, &facts).await?;
         }
         None => {
-            store::postpone(&tx, id, loaded.request.look_again(now)).await?;
+            store::postpone(&tx, id, loaded.request.reminder_recheck_at(now)).await?;
         }
     }
     tx.commit().await?;

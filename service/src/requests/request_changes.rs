@@ -1,6 +1,6 @@
 //! Lets an approver request changes without deciding.
 
-use super::act::add;
+use super::transition::apply_idempotent_transition;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::RequestId;
 use governance::wire::requests::{RequestView, check_text};
@@ -15,12 +15,12 @@ pub async fn request_changes(
     text: &str,
     key: Option<&Idempotency>,
 ) -> Result<RequestView, Error> {
-    caller.in_person(t!(errors.comment))?;
+    caller.require_in_person(t!(errors.comment))?;
     let text = check_text("comment", text)?;
     if text.is_empty() {
         return Err(Error::field("comment", t!(errors.required)));
     }
-    add(system, caller, id, key, |request, facts| {
+    apply_idempotent_transition(system, caller, id, key, |request, facts| {
         Ok(request.request_changes(facts, caller.member, &text, system.now())?)
     })
     .await

@@ -1,10 +1,10 @@
 //! Reports the result of running a claimed request.
 
-use super::act::act;
+use super::transition::apply_transition;
 use crate::store::executions;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::machine_text::{Keep, storable};
+use governance::machine_text::{Truncation, storable};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestView, ResultBody, ResultStatus};
 use governance::{Permission, Refusal};
@@ -16,20 +16,20 @@ use governance::{Permission, Refusal};
 /// Fails with [`Refusal::ClaimNotFound`], [`Refusal::ExecutorInCharge`], or [`Refusal::Closed`] for a second report.
 #[tracing::instrument(skip_all)]
 pub async fn report(system: &System, caller: &Caller, id: RequestId, body: ResultBody) -> Result<RequestView, Error> {
-    caller.scope(TokenScope::RequestsClaim)?;
-    let detail = storable(body.detail.trim(), Keep::BothEnds);
+    caller.require_scope(TokenScope::RequestsClaim)?;
+    let detail = storable(body.detail.trim(), Truncation::BothEnds);
     let result = match body.status {
         ResultStatus::Succeeded => Ok(detail),
         ResultStatus::Failed => Err(detail),
     };
     // A claim never changes owner, so it's safe to read this before the write transaction.
-    let execution = executions::of_request(&system.store.read_single().await?, id).await?;
-    let executor = execution.filter(|execution| execution.claim.is_some()).map(|execution| execution.of);
-    act(system, caller, id, |request, facts| {
-        request.acts_for(caller.member, facts)?;
+    let execution = executions::find_by_request(&system.store.read_autocommit().await?, id).await?;
+    let executor = execution.filter(|execution| execution.claim.is_some()).map(|execution| execution.executor_label);
+    apply_transition(system, caller, id, |request, facts| {
+        request.check_can_manage(caller.member, facts)?;
         match executor {
-            Some(of) if !facts.roster.may(caller.member, Permission::RequestsManage) => {
-                Err(Refusal::ExecutorInCharge(of).into())
+            Some(executor_name) if !facts.roster.has_permission(caller.member, Permission::RequestsManage) => {
+                Err(Refusal::ExecutorInCharge(executor_name).into())
             }
             _ => Ok(request.report(facts, caller.actor(), body.claim_id, result, system.now())?),
         }

@@ -4,7 +4,7 @@ use super::view::ViewContext;
 use crate::blocking::blocking;
 use crate::store::{executions, requests};
 use crate::{Caller, Error, System};
-use governance::execution::{Course, ExecutionState};
+use governance::execution::{ExecutionProgress, ExecutionState};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
@@ -16,30 +16,30 @@ use governance::{Executor, StateName};
 /// Fails with [`Error::Conflict`] if the request isn't approved, has no executor, or is already being sent.
 #[tracing::instrument(skip_all)]
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
-    caller.scope(TokenScope::RequestsClaim)?;
+    caller.require_scope(TokenScope::RequestsClaim)?;
     let tx = system.store.write_as(caller).await?;
     let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
-    loaded.request.acts_for(caller.member, &facts)?;
-    let found = executions::of_request(&tx, id).await?;
+    loaded.request.check_can_manage(caller.member, &facts)?;
+    let found = executions::find_by_request(&tx, id).await?;
     let locked = match &found {
         Some(execution) => executions::lock(&tx, execution.id).await?,
         None => None,
     };
     let approved = loaded.request.state_at(system.now()) == StateName::Approved;
-    let stuck = |execution: &executions::Execution| {
+    let is_resumable = |execution: &executions::Execution| {
         execution.state == ExecutionState::Failed && execution.claim.is_none() && approved
     };
-    let Some(mut execution) = locked.filter(stuck) else {
-        let nobody = found.is_none() || loaded.request.action.executor() != Executor::Caller;
-        let says = if nobody { t!(requests.no_executor) } else { t!(requests.no_attempt_needed) };
-        return Err(Error::Conflict(says.to_owned()));
+    let Some(mut execution) = locked.filter(is_resumable) else {
+        let has_no_executor = found.is_none() || loaded.request.action.executor() != Executor::Caller;
+        let message = if has_no_executor { t!(requests.no_executor) } else { t!(requests.no_attempt_needed) };
+        return Err(Error::Conflict(message.to_owned()));
     };
-    execution.set_course(Course::waiting(execution.course().limit));
+    execution.set_progress(ExecutionProgress::waiting(execution.progress().limit));
     (execution.next_at, execution.ended_at, execution.last_error) = (Some(system.now()), None, None);
     executions::update(&tx, &execution).await?;
     let outcome = loaded.request.clone().resume(&facts, caller.actor(), system.now())?;
     let resumed = requests::record(&tx, &loaded, &outcome, &facts).await?;
-    let context = ViewContext::read(&tx, system, caller, &resumed.request, resumed.attached).await?;
+    let context = ViewContext::load(&tx, system, caller, &resumed.request, resumed.attachments).await?;
     tx.commit().await?;
-    blocking(move || context.view(&resumed.request, &facts)).await
+    blocking(move || context.build_view(&resumed.request, &facts)).await
 }

@@ -1,13 +1,13 @@
 //! Bulk review: one decision for several requests.
 
-use super::list::{ViewOf, view_for};
+use super::list::{RequestViewBuilder, view_builder_for};
 use super::payload_digest;
 use super::review::review;
 use crate::blocking::blocking;
 use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::request::{Request, TOGETHER_MOST, check_together};
+use governance::request::{MAX_BULK_REVIEW_REQUESTS, Request, check_bulk_review};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestRef, RequestView, ReviewBody, check_text};
 use std::collections::BTreeSet;
@@ -15,41 +15,45 @@ use std::collections::BTreeSet;
 type BulkReviewResult = (RequestRef, Result<RequestView, Error>);
 
 /// Returns the views of the requests selected for a bulk review, in the order of `ids` and without duplicates. Fails if
-/// any is unknown, or if there are more than [`TOGETHER_MOST`].
+/// any is unknown, or if there are more than [`MAX_BULK_REVIEW_REQUESTS`].
 #[tracing::instrument(skip_all)]
-pub async fn show_many(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn show_for_bulk_review(
+    system: &System,
+    caller: &Caller,
+    ids: &[RequestId],
+) -> Result<Vec<RequestView>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    show_in(tx, system, caller, once_each(ids)?, RequestView::of).await
+    load_views(tx, system, caller, dedupe_and_check_limit(ids)?, RequestView::new).await
 }
 
 /// Returns the list views of any number of requests, in the order of `ids`.
 #[tracing::instrument(skip_all)]
 pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    show_in(tx, system, caller, ids.iter().copied(), view_for(caller)).await
+    load_views(tx, system, caller, ids.iter().copied(), view_builder_for(caller)).await
 }
 
-async fn show_in(
+async fn load_views(
     tx: Tx,
     system: &System,
     caller: &Caller,
     ids: impl IntoIterator<Item = RequestId>,
-    view_of: ViewOf,
+    view_of: RequestViewBuilder,
 ) -> Result<Vec<RequestView>, Error> {
     let mut found: Vec<Request> = Vec::new();
     for id in ids {
         found.push(requests::read(&tx, caller.organization, id, system.now()).await?);
     }
     let facts = facts::load(&tx, caller.organization).await?;
-    let mut kinds = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
+    let mut media_types = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
     drop(tx);
     let (viewer, base_url, now) = (caller.viewer(), system.base_url().to_owned(), system.now());
     let view = move || {
-        let view = |request| view_of(request, kinds.remove(&request.id), &facts, viewer, &base_url, now);
+        let view = |request| view_of(request, media_types.remove(&request.id), &facts, viewer, &base_url, now);
         found.iter().map(view).collect()
     };
     blocking(view).await
@@ -59,7 +63,7 @@ async fn show_in(
 /// refusal doesn't affect the others. Returns each request's new state or its refusal, in the order of `ids`.
 ///
 /// An overall error means that nothing was reviewed, for example because the requests can't be decided together
-/// ([`check_together`]).
+/// ([`check_bulk_review`]).
 #[tracing::instrument(skip_all)]
 pub async fn review_many(
     system: &System,
@@ -67,19 +71,19 @@ pub async fn review_many(
     ids: &[RequestId],
     body: &ReviewBody,
 ) -> Result<Vec<BulkReviewResult>, Error> {
-    caller.in_person(t!(errors.review_requests))?;
+    caller.require_in_person(t!(errors.review_requests))?;
     check_text("comment", &body.comment)?;
     let mut chosen: Vec<Request> = Vec::new();
     {
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
-        for id in once_each(ids)? {
+        for id in dedupe_and_check_limit(ids)? {
             chosen.push(requests::read(&tx, caller.organization, id, system.now()).await?);
         }
-        payload_digest::make_exact(&tx, &mut chosen).await?;
+        payload_digest::recompute_exact_digests(&tx, &mut chosen).await?;
     }
     // A request's action and payload never change, so this check still holds when each is reviewed.
-    check_together(&chosen)?;
+    check_bulk_review(&chosen)?;
     let mut done = Vec::new();
     for request in chosen {
         let reviewed = review(system, caller, request.id, body.clone()).await;
@@ -89,11 +93,11 @@ pub async fn review_many(
 }
 
 /// Removes duplicate IDs, and enforces the bulk review limit so that loading stays fast.
-fn once_each(ids: &[RequestId]) -> Result<Vec<RequestId>, Error> {
+fn dedupe_and_check_limit(ids: &[RequestId]) -> Result<Vec<RequestId>, Error> {
     let mut seen = BTreeSet::new();
     let ids: Vec<RequestId> = ids.iter().copied().filter(|id| seen.insert(*id)).collect();
-    if ids.len() > TOGETHER_MOST {
-        return Err(Error::field("requests", t!(requests.too_many_selected, most = TOGETHER_MOST)));
+    if ids.len() > MAX_BULK_REVIEW_REQUESTS {
+        return Err(Error::field("requests", t!(requests.too_many_selected, most = MAX_BULK_REVIEW_REQUESTS)));
     }
     Ok(ids)
 }

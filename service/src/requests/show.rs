@@ -5,7 +5,7 @@ use crate::blocking::blocking;
 use crate::store::{Tx, bound_inputs, executors, facts, log, requests, tokens};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
-use governance::evaluation::{Finding, feasibility, finish};
+use governance::evaluation::{Finding, feasibility, suggest_approvers};
 use governance::event::Actor;
 use governance::gate::{self, Gate};
 use governance::ids::{MemberId, RequestId};
@@ -14,7 +14,7 @@ use governance::payload::Payload;
 use governance::policy::Mode;
 use governance::policy::approvers::eligible;
 use governance::policy_file::Planned;
-use governance::request::{Request, Since};
+use governance::request::{Request, ResubmissionChanges};
 use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::directory::TokenScope;
@@ -26,7 +26,7 @@ use std::collections::BTreeSet;
 
 /// A request with its payload and its timeline.
 #[derive(Clone, Debug)]
-pub struct Detail {
+pub struct RequestDetail {
     pub request: RequestView,
     pub payload: Option<Payload>,
     /// The files and the command line that the approval covers.
@@ -36,7 +36,7 @@ pub struct Detail {
     /// The request's events, oldest first.
     pub timeline: Vec<EventView>,
     /// The earlier request that this one resubmits.
-    pub earlier: Option<Earlier>,
+    pub earlier: Option<ResubmittedRequest>,
     /// The requests that resubmit this one, oldest first.
     pub resubmissions: Vec<RequestRef>,
     /// The last use of the API token that opened this pending request, if its pipeline seems to have stopped. A waiting
@@ -46,11 +46,11 @@ pub struct Detail {
 
 /// The time without token use after which a pipeline counts as stopped. Token use is recorded once a minute, and a
 /// pipeline retries for a few minutes if it can't reach the server.
-const SILENT_AFTER: TimeDelta = TimeDelta::minutes(6);
+const PIPELINE_IDLE_TIMEOUT: TimeDelta = TimeDelta::minutes(6);
 
 /// The earlier request that a resubmission replaces.
 #[derive(Clone, Debug)]
-pub struct Earlier {
+pub struct ResubmittedRequest {
     pub request: RequestRef,
     pub action: Action,
     /// The target's name.
@@ -59,46 +59,46 @@ pub struct Earlier {
     pub payload: Option<Payload>,
     pub bound: BoundInputs,
     /// The changes between this request and its resubmission.
-    pub since: Since,
+    pub since: ResubmissionChanges,
 }
 
 /// Returns the caller's view of a request.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
-    may_follow(caller)?;
+    require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, system.now()).await?;
+    let (request, attached) = requests::read_with_attachments(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let context = ViewContext::read(&tx, system, caller, &request, attached).await?;
+    let context = ViewContext::load(&tx, system, caller, &request, attached).await?;
     drop(tx);
-    context.finish(request, facts).await
+    context.build_view_async(request, facts).await
 }
 
 /// Requires the scope `requests.read` or `requests.open`, because a token that opens requests can follow their outcome.
-pub(super) fn may_follow(caller: &Caller) -> Result<(), Error> {
-    caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::RequestsOpen))
+pub(super) fn require_read_or_open_scope(caller: &Caller) -> Result<(), Error> {
+    caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::RequestsOpen))
 }
 
 /// Returns a request with its payload and timeline. Every member can see it.
 #[tracing::instrument(skip_all)]
-pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<Detail, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<RequestDetail, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, system.now()).await?;
+    let (request, attached) = requests::read_with_attachments(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let payload = requests::payload(&tx, id).await?;
     let bound = bound_inputs::read(&tx, id).await?;
-    let timeline = log::of_request(&tx, caller.organization, id, &facts.roster).await?;
-    let earlier = earlier(&tx, caller, &request, system.now()).await?;
+    let timeline = log::for_request(&tx, caller.organization, id, &facts.roster).await?;
+    let earlier = load_resubmitted_request(&tx, caller, &request, system.now()).await?;
     let resubmissions = requests::resubmissions(&tx, caller.organization, id).await?;
-    let silent_since = silent_since(&tx, &request, system.now()).await?;
-    let context = ViewContext::read(&tx, system, caller, &request, attached).await?;
+    let silent_since = pipeline_idle_since(&tx, &request, system.now()).await?;
+    let context = ViewContext::load(&tx, system, caller, &request, attached).await?;
     drop(tx);
-    let compose = move || Detail {
-        changes: changes(&request, payload.as_ref(), &facts, context.now),
-        request: context.view(&request, &facts),
+    let compose = move || RequestDetail {
+        changes: planned_policy_changes(&request, payload.as_ref(), &facts, context.now),
+        request: context.build_view(&request, &facts),
         payload,
         bound,
         timeline,
@@ -109,28 +109,41 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<D
     blocking(compose).await
 }
 
-async fn silent_since(tx: &Tx, request: &Request, now: Timestamp) -> Result<Option<Timestamp>, Error> {
+async fn pipeline_idle_since(tx: &Tx, request: &Request, now: Timestamp) -> Result<Option<Timestamp>, Error> {
     let pending = request.state_at(now) == StateName::Pending;
     let Some(token) = request.token.filter(|_| pending) else { return Ok(None) };
-    Ok(tokens::last_used(tx, token).await?.filter(|last| now - *last > SILENT_AFTER))
+    Ok(tokens::last_used(tx, token).await?.filter(|last| now - *last > PIPELINE_IDLE_TIMEOUT))
 }
 
-async fn earlier(tx: &Tx, caller: &Caller, request: &Request, now: Timestamp) -> Result<Option<Earlier>, Error> {
+async fn load_resubmitted_request(
+    tx: &Tx,
+    caller: &Caller,
+    request: &Request,
+    now: Timestamp,
+) -> Result<Option<ResubmittedRequest>, Error> {
     let Some((id, number)) = request.resubmission_of else {
         return Ok(None);
     };
     let earlier = requests::read(tx, caller.organization, id, now).await?;
     let payload = requests::payload(tx, id).await?;
     let bound = bound_inputs::read(tx, id).await?;
-    let since = request.since(&earlier);
+    let since = request.changes_since(&earlier);
     let Request { action, target_name, reason, .. } = earlier;
-    Ok(Some(Earlier { request: RequestRef { id, number }, action, target: target_name, reason, payload, bound, since }))
+    Ok(Some(ResubmittedRequest {
+        request: RequestRef { id, number },
+        action,
+        target: target_name,
+        reason,
+        payload,
+        bound,
+        since,
+    }))
 }
 
 /// Returns a request's number and its stored payload. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<(u64, Option<Payload>), Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;
@@ -139,14 +152,14 @@ pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<
 
 /// Returns the changes that a policy change request proposes, while they can still be compared with the current
 /// policies.
-fn changes(request: &Request, payload: Option<&Payload>, facts: &Facts, now: Timestamp) -> Vec<Planned> {
-    let set = payload.and_then(|payload| request.asked_changes(payload, now));
+fn planned_policy_changes(request: &Request, payload: Option<&Payload>, facts: &Facts, now: Timestamp) -> Vec<Planned> {
+    let set = payload.and_then(|payload| request.requested_changes(payload, now));
     set.map(|set| set.planned(facts, now)).unwrap_or_default()
 }
 
 /// The predicted result of opening a request.
 #[derive(Clone, Debug)]
-pub struct Preview {
+pub struct RequestPreview {
     pub gate: Gate,
     pub policies: Vec<PreviewPolicy>,
     /// A suggested set of approvers, if the request would be pending and its quorum can be reached.
@@ -182,7 +195,7 @@ pub async fn preview(
     action: &str,
     target: &TargetBody,
     reason: &str,
-) -> Result<Preview, Error> {
+) -> Result<RequestPreview, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -192,24 +205,24 @@ pub async fn preview(
     facts.directory.check(action, &target)?;
     let executors = executors::list(&tx, caller.organization).await?;
     drop(tx);
-    let executor = executors::in_charge_of(&executors, action, &target, &facts.directory);
-    let executor = executor.map(|executor| executor.named(&facts.directory));
+    let executor = executors::find_for_action(&executors, action, &target, &facts.directory);
+    let executor = executor.map(|executor| executor.to_ref(&facts.directory));
     let (requester, reason, now) = (caller.member, reason.to_owned(), system.now());
-    let by = caller.actor();
-    let foreseen = blocking(move || foresee(&facts, requester, &by, action, &target, &reason, now)).await?;
-    Ok(Preview { executor, ..foreseen })
+    let actor = caller.actor();
+    let predicted = blocking(move || build_preview(&facts, requester, &actor, action, &target, &reason, now)).await?;
+    Ok(RequestPreview { executor, ..predicted })
 }
 
-fn foresee(
+fn build_preview(
     facts: &Facts,
     requester: MemberId,
-    by: &Actor,
+    actor: &Actor,
     action: Action,
     target: &Target,
     reason: &str,
     now: Timestamp,
-) -> Preview {
-    let decision = gate::decide(facts, by, action, target, reason, now);
+) -> RequestPreview {
+    let decision = gate::decide(facts, actor, action, target, reason, now);
     let requester = Some(requester);
     let policies = decision.matched.iter().map(|matched| PreviewPolicy {
         policy: Ref::new(matched.policy.id.0, &matched.policy.template.name),
@@ -218,16 +231,17 @@ fn foresee(
         eligible: eligible(&matched.policy, requester, &facts.roster)
             .map(|(member, _)| Ref::new(member.id.0, &member.name))
             .collect(),
-        away: Absence::among(&matched.policy, requester, &[], &facts.roster),
+        away: Absence::for_policy(&matched.policy, requester, &[], &facts.roster),
         infeasible: feasibility(&matched.policy, requester, &facts.roster).reasons,
     });
     let enforced = decision.matched.iter().filter(|matched| matched.enforced()).map(|matched| &matched.policy);
     let enforced: Vec<&Policy> = enforced.filter(|_| decision.gate == Gate::Pending).collect();
-    let found = finish(&enforced, &BTreeSet::new(), requester, &facts.roster).filter(|_| !enforced.is_empty());
-    Preview {
+    let found =
+        suggest_approvers(&enforced, &BTreeSet::new(), requester, &facts.roster).filter(|_| !enforced.is_empty());
+    RequestPreview {
         gate: decision.gate,
         policies: policies.collect(),
-        finish: found.map(|found| FinishView::of(&found, &facts.roster)),
+        finish: found.map(|found| FinishView::new(&found, &facts.roster)),
         freezes: decision.bypass.into_iter().flat_map(|bypass| bypass.freezes).map(|freeze| freeze.message).collect(),
         violations: decision.violations,
         findings: decision.findings,

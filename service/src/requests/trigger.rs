@@ -9,7 +9,7 @@ use governance::{FieldErrors, Member, Roster};
 
 /// The member who counts as the requester, and the member whose token opened the request.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Trigger {
+pub(super) struct RequesterAttribution {
     pub requester: MemberId,
     /// The owner of the API token, if the member who started the job is known.
     pub opened_by: Option<MemberId>,
@@ -17,46 +17,48 @@ pub(super) struct Trigger {
     pub triggered_by: Option<TriggerRef>,
 }
 
-impl Trigger {
+impl RequesterAttribution {
     /// Validates the `triggeredBy` name that the caller reports, if any. Only tokens can report one.
-    pub fn check(errors: &mut FieldErrors, caller: &Caller, told: Option<&str>) -> Option<String> {
-        let told = told.map(str::trim).filter(|told| !told.is_empty())?;
+    pub fn validate_triggered_by(errors: &mut FieldErrors, caller: &Caller, reported: Option<&str>) -> Option<String> {
+        let reported = reported.map(str::trim).filter(|reported| !reported.is_empty())?;
         if caller.token.is_none() {
             errors.add("triggeredBy", t!(requests.trigger_only_for_tokens));
         }
-        Some(required_line(errors, "triggeredBy", told, 600))
+        Some(required_line(errors, "triggeredBy", reported, 600))
     }
 
     /// Determines the requester. Fails with [`Error::Invalid`] if the `reported` name contradicts what an ID token
     /// proved.
-    pub fn find(caller: &Caller, told: Option<&str>, roster: &Roster) -> Result<Self, Error> {
-        let in_person = Self { requester: caller.member, opened_by: None, triggered_by: None };
-        let Some(token) = &caller.token else { return Ok(in_person) };
+    pub fn resolve(caller: &Caller, reported: Option<&str>, roster: &Roster) -> Result<Self, Error> {
+        let as_caller = Self { requester: caller.member, opened_by: None, triggered_by: None };
+        let Some(token) = &caller.token else { return Ok(as_caller) };
         let Some(proved) = &token.started_by else {
-            let Some(told) = told else { return Ok(in_person) };
-            return Ok(Self::of(caller, roster.who_started(told), told, false));
+            let Some(reported) = reported else { return Ok(as_caller) };
+            return Ok(Self::for_job_starter(caller, roster.find_job_starter(reported), reported, false));
         };
-        let member = proved.iter().find_map(|name| roster.who_is(name));
-        let same = |told: &str| match member {
-            Some(member) => roster.who_started(told).is_some_and(|other| other.id == member.id),
-            None => told.split(',').any(|told| proved.iter().any(|name| governance::names::same(name, told.trim()))),
+        let member = proved.iter().find_map(|name| roster.find_by_identity(name));
+        let matches_proof = |reported: &str| match member {
+            Some(member) => roster.find_job_starter(reported).is_some_and(|other| other.id == member.id),
+            None => reported
+                .split(',')
+                .any(|reported| proved.iter().any(|name| governance::names::same(name, reported.trim()))),
         };
-        if told.is_some_and(|told| !same(told)) {
+        if reported.is_some_and(|reported| !matches_proof(reported)) {
             return Err(Error::field("triggeredBy", t!(requests.trigger_differs)));
         }
-        Ok(Self::of(caller, member, proved.first().map_or("", String::as_str), true))
+        Ok(Self::for_job_starter(caller, member, proved.first().map_or("", String::as_str), true))
     }
 
-    fn of(caller: &Caller, member: Option<&Member>, told: &str, verified: bool) -> Self {
+    fn for_job_starter(caller: &Caller, member: Option<&Member>, starter: &str, verified: bool) -> Self {
         let Some(member) = member else {
-            let unknown = TriggerRef { id: None, name: told.to_owned(), verified };
+            let unknown = TriggerRef { id: None, name: starter.to_owned(), verified };
             return Self { requester: caller.member, opened_by: None, triggered_by: Some(unknown) };
         };
-        let told = TriggerRef { id: Some(member.id), name: member.name.clone(), verified };
+        let starter = TriggerRef { id: Some(member.id), name: member.name.clone(), verified };
         Self {
             requester: member.id,
             opened_by: Some(caller.member),
-            triggered_by: Some(told).filter(|_| member.id != caller.member),
+            triggered_by: Some(starter).filter(|_| member.id != caller.member),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Updates requests as deadlines pass and memberships change. A worker runs it every few seconds. Decisions don't
 //! depend on it, because they check the clock and the roster themselves.
 
-use super::act::act_alone;
 use super::reminders;
+use super::transition::apply_system_transition;
 use crate::store::cache::quorums;
 use crate::store::{Tx, facts, requests};
 use crate::{Error, System, break_glass, delegations, notifications};
@@ -10,10 +10,10 @@ use governance::ids::{OrganizationId, RequestId};
 use governance::{Facts, Request, StateName, Timestamp};
 
 /// The maximum number of passed deadlines recorded in one round.
-const BATCH: u64 = 200;
+const DEADLINE_BATCH_SIZE: u64 = 200;
 
 /// The number of requests loaded at once to recheck their quorums.
-const IN_MEMORY: usize = 200;
+const QUORUM_BATCH_SIZE: usize = 200;
 
 /// Runs one round, and returns the number of requests that changed. A failure with one request is logged and doesn't
 /// affect the others. A round:
@@ -26,19 +26,23 @@ const IN_MEMORY: usize = 200;
 pub async fn run(system: &System) -> Result<usize, Error> {
     let (due, outdated) = {
         let (tx, now) = (system.store.read().await?, system.now());
-        (requests::due(&tx, now, BATCH).await?, outdated(&tx, system, now).await?)
+        (requests::due(&tx, now, DEADLINE_BATCH_SIZE).await?, find_quorum_mismatches(&tx, system, now).await?)
     };
     let mut changed = 0;
     for (organization, id) in due {
         let expire = |request: Request, facts: &Facts| request.expire(facts, system.now());
-        changed += usize::from(changed_or_logged(id, act_alone(system, organization, id, expire).await));
+        changed +=
+            usize::from(changed_or_log_error(id, apply_system_transition(system, organization, id, expire).await));
     }
     for (organization, id) in outdated {
-        let follow = |request: Request, facts: &Facts| match request.state.name() {
+        let sync_with_quorum = |request: Request, facts: &Facts| match request.state.name() {
             StateName::Pending => request.reconsider(facts, system.now()),
             _ => request.reopen(facts, system.now()),
         };
-        changed += usize::from(changed_or_logged(id, act_alone(system, organization, id, follow).await));
+        changed += usize::from(changed_or_log_error(
+            id,
+            apply_system_transition(system, organization, id, sync_with_quorum).await,
+        ));
     }
     changed += reminders::run(system).await?;
     break_glass::upkeep::run(system).await?;
@@ -49,13 +53,17 @@ pub async fn run(system: &System) -> Result<usize, Error> {
 
 /// Finds pending requests whose quorum is met, and approved ones whose quorum isn't. They're rare, so the search uses a
 /// read transaction and doesn't block writers.
-async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
+async fn find_quorum_mismatches(
+    tx: &Tx,
+    system: &System,
+    now: Timestamp,
+) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     let mut found = Vec::new();
-    for mark in quorums::marks(tx).await? {
+    for mark in quorums::current_watermarks(tx).await? {
         let mut all_agree = true;
-        for ids in system.store.caches.quorums.since(tx, mark).await?.chunks(IN_MEMORY) {
+        for ids in system.store.caches.quorums.requests_to_check(tx, mark).await?.chunks(QUORUM_BATCH_SIZE) {
             let roster = facts::roster(tx, mark.organization).await?;
-            for request in quorums::reviewed(tx, ids, now).await? {
+            for request in quorums::load_reviewed(tx, ids, now).await? {
                 let is_approved = request.state.name() == StateName::Approved;
                 if request.session.is_none() && request.quorum_holds(&roster) != is_approved {
                     // Check again in the next round, because the update can fail, and a superseding request can end.
@@ -65,14 +73,14 @@ async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(Organ
             }
         }
         if all_agree {
-            system.store.caches.quorums.note(mark);
+            system.store.caches.quorums.mark_checked(mark);
         }
     }
     Ok(found)
 }
 
 /// Returns whether the request changed. Logs an error and treats it as no change.
-fn changed_or_logged(id: RequestId, result: Result<bool, Error>) -> bool {
+fn changed_or_log_error(id: RequestId, result: Result<bool, Error>) -> bool {
     result.unwrap_or_else(|error| {
         tracing::error!(request = %id, error = &error as &dyn std::error::Error, "failed to expire or recheck a request");
         false

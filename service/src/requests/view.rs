@@ -1,11 +1,11 @@
 //! Builds the caller's view of a request in two steps. The data is loaded in the transaction, and the view is computed
 //! afterwards, on a blocking thread if it's expensive and with no lock held.
 
-use crate::blocking::blocking_if_many;
+use crate::blocking::blocking_if_many_members;
 use crate::executors;
 use crate::store::executions::{self, Execution};
 use crate::store::executors::{self as store, Executor};
-use crate::store::{Attached, Tx, log, retention};
+use crate::store::{RequestAttachments, Tx, log, retention};
 use crate::{Caller, Error, System};
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
@@ -17,11 +17,11 @@ use governance::{Facts, StateName, Timestamp};
 pub(super) struct ViewContext {
     media_type: Option<String>,
     /// The record of the payload's removal, if it was removed.
-    removed: Option<PayloadRemoved>,
+    payload_removal: Option<PayloadRemoved>,
     /// The request's execution, if it was handed to an executor.
     execution: Option<Execution>,
     /// The comment given on cancellation, or empty.
-    cancelled: String,
+    cancellation_comment: String,
     /// The organization's executors, to predict which one will run a pending request.
     executors: Vec<Executor>,
     viewer: Viewer,
@@ -30,24 +30,24 @@ pub(super) struct ViewContext {
 }
 
 impl ViewContext {
-    pub(super) async fn read(
+    pub(super) async fn load(
         tx: &Tx,
         system: &System,
         caller: &Caller,
         request: &Request,
-        attached: Attached,
+        attached: RequestAttachments,
     ) -> Result<Self, Error> {
         let id = request.id;
-        let over = attached.media_type.is_none() && request.state.name().is_final();
+        let payload_can_be_removed = attached.media_type.is_none() && request.state.name().is_final();
         let cancelled = match request.state.name() {
-            StateName::Cancelled => log::cancelled(tx, caller.organization, id).await?,
+            StateName::Cancelled => log::cancellation_reason(tx, caller.organization, id).await?,
             _ => String::new(),
         };
         Ok(Self {
-            removed: if over { retention::removed(tx, id).await? } else { None },
-            execution: executions::attached(tx, id, &attached).await?,
+            payload_removal: if payload_can_be_removed { retention::find_removal(tx, id).await? } else { None },
+            execution: executions::find_if_attached(tx, id, &attached).await?,
             media_type: attached.media_type,
-            cancelled,
+            cancellation_comment: cancelled,
             executors: store::list(tx, caller.organization).await?,
             viewer: caller.viewer(),
             base_url: system.base_url().to_owned(),
@@ -56,15 +56,24 @@ impl ViewContext {
     }
 
     /// Calls [`Self::build_view`], on a blocking thread if the organization is large.
-    pub(super) async fn finish(self, request: Request, facts: Facts) -> Result<RequestView, Error> {
-        blocking_if_many(&facts.roster.clone(), move || self.view(&request, &facts)).await
+    pub(super) async fn build_view_async(self, request: Request, facts: Facts) -> Result<RequestView, Error> {
+        blocking_if_many_members(&facts.roster.clone(), move || self.build_view(&request, &facts)).await
     }
 
     /// Builds the caller's view. Searching for suggested approvers can be slow, so don't call this while holding a
     /// lock.
-    pub(super) fn view(self, request: &Request, facts: &Facts) -> RequestView {
-        let Self { media_type, removed, execution, cancelled, executors, viewer, base_url, now } = self;
-        let view = RequestView::of(request, media_type, facts, viewer, &base_url, now);
+    pub(super) fn build_view(self, request: &Request, facts: &Facts) -> RequestView {
+        let Self {
+            media_type,
+            payload_removal: removed,
+            execution,
+            cancellation_comment: cancelled,
+            executors,
+            viewer,
+            base_url,
+            now,
+        } = self;
+        let view = RequestView::new(request, media_type, facts, viewer, &base_url, now);
         let mut view = view.with_finish(request, viewer.member, &facts.roster).with_violations(request, facts, now);
         view.payload.removed = removed;
         if let Some(cancellation) = &mut view.cancellation {
@@ -72,13 +81,17 @@ impl ViewContext {
         }
         match execution {
             Some(execution) => {
-                let mut shown = executors::execution_view(&execution);
-                let stuck = execution.claim.is_none() && shown.state.is_final() && view.state == StateName::Approved;
-                shown.can_resume = stuck && request.acts_for(viewer.member, facts).is_ok();
-                view.execution = Some(shown);
-                view.executor = Some(ExecutorRef { id: execution.executor, of: execution.of, host: execution.host });
+                let mut execution_details = executors::execution_view(&execution);
+                let claim_was_refused = execution.claim.is_none()
+                    && execution_details.state.is_final()
+                    && view.state == StateName::Approved;
+                execution_details.can_resume =
+                    claim_was_refused && request.check_can_manage(viewer.member, facts).is_ok();
+                view.execution = Some(execution_details);
+                view.executor =
+                    Some(ExecutorRef { id: execution.executor, of: execution.executor_label, host: execution.host });
             }
-            None if view.state == StateName::Pending => view.executor = expected(&executors, request, facts),
+            None if view.state == StateName::Pending => view.executor = expected_executor(&executors, request, facts),
             None => {}
         }
         view
@@ -86,7 +99,7 @@ impl ViewContext {
 }
 
 /// Returns the executor that would run the request if it were approved now.
-fn expected(executors: &[Executor], request: &Request, facts: &Facts) -> Option<ExecutorRef> {
-    let executor = store::in_charge(executors, request, &facts.directory)?;
-    Some(executor.named(&facts.directory))
+fn expected_executor(executors: &[Executor], request: &Request, facts: &Facts) -> Option<ExecutorRef> {
+    let executor = store::find_for_request(executors, request, &facts.directory)?;
+    Some(executor.to_ref(&facts.directory))
 }

@@ -1,6 +1,6 @@
 //! Long polling for a change of a request's state.
 
-use super::show::{may_follow, show};
+use super::show::{require_read_or_open_scope, show};
 use crate::store::requests;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
@@ -8,7 +8,7 @@ use governance::wire::requests::RequestView;
 use governance::{StateName, Timestamp};
 use std::time::Duration;
 
-pub const LONGEST_WAIT: Duration = Duration::from_secs(60);
+pub const MAX_WAIT: Duration = Duration::from_secs(60);
 
 /// The state of a request as the caller last saw it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -28,19 +28,22 @@ pub async fn wait(
     caller: &Caller,
     id: RequestId,
     known: KnownState,
-    patience: Duration,
-    closing: impl Future<Output = ()>,
+    max_wait: Duration,
+    shutdown: impl Future<Output = ()>,
 ) -> Result<RequestView, Error> {
     let subscription = system.watcher().subscribe(system, caller, id);
     let mut status = read_status(system, caller, id).await?;
-    let was = known.state.unwrap_or(status.state);
-    let timeout = tokio::time::sleep(patience.min(LONGEST_WAIT));
-    tokio::pin!(timeout, closing);
-    while status.state == was && !was.is_final() && known.reviews.is_none_or(|known| known == status.reviews) {
+    let known_state = known.state.unwrap_or(status.state);
+    let timeout = tokio::time::sleep(max_wait.min(MAX_WAIT));
+    tokio::pin!(timeout, shutdown);
+    while status.state == known_state
+        && !known_state.is_final()
+        && known.reviews.is_none_or(|known| known == status.reviews)
+    {
         tokio::select! {
             () = &mut timeout => break,
-            () = &mut closing => break,
-            () = subscription.woken(status.deadline) => {}
+            () = &mut shutdown => break,
+            () = subscription.wait_for_wakeup(status.deadline) => {}
         }
         status = read_status(system, caller, id).await?;
     }
@@ -55,7 +58,7 @@ struct RequestStatus {
 }
 
 async fn read_status(system: &System, caller: &Caller, id: RequestId) -> Result<RequestStatus, Error> {
-    may_follow(caller)?;
+    require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;

@@ -3,8 +3,8 @@
 //! After each commit, the task reads which requests have new events, and wakes only their polls. It also checks once a
 //! second, for deadlines and lost change notifications. The task runs only while a poll is waiting.
 
-use crate::store::watch::{self, Position};
-use crate::store::{Following, facts};
+use crate::store::watch::{self, WatchPosition};
+use crate::store::{ChangeSubscription, facts};
 use crate::{Caller, Error, System};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, RequestId};
@@ -17,10 +17,10 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A handle to this process's long polls. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Watcher(Arc<Mutex<Registry>>);
+pub(crate) struct LongPollWatcher(Arc<Mutex<PollRegistry>>);
 
 #[derive(Debug, Default)]
-struct Registry {
+struct PollRegistry {
     polls: BTreeMap<OrganizationId, BTreeMap<u64, LongPoll>>,
     next_key: u64,
     is_running: bool,
@@ -35,16 +35,16 @@ struct LongPoll {
 }
 
 /// A registered long poll. Dropping it ends the registration.
-pub(super) struct Subscription {
-    watcher: Watcher,
+pub(super) struct PollSubscription {
+    watcher: LongPollWatcher,
     organization: OrganizationId,
     key: u64,
     wake: Arc<Notify>,
 }
 
-impl Watcher {
+impl LongPollWatcher {
     /// Registers a poll. Read the request only afterwards, so that no change is missed.
-    pub(super) fn subscribe(&self, system: &System, caller: &Caller, request: RequestId) -> Subscription {
+    pub(super) fn subscribe(&self, system: &System, caller: &Caller, request: RequestId) -> PollSubscription {
         let (organization, wake) = (caller.organization, Arc::new(Notify::new()));
         let mut registry = self.lock();
         let key = registry.next_key;
@@ -52,12 +52,12 @@ impl Watcher {
         let poll = LongPoll { request, caller: caller.clone(), deadline: None, wake: wake.clone() };
         registry.polls.entry(organization).or_default().insert(key, poll);
         if !std::mem::replace(&mut registry.is_running, true) {
-            tokio::spawn(self.clone().run(system.clone(), system.store.changes().follow_all()));
+            tokio::spawn(self.clone().run(system.clone(), system.store.changes().subscribe_all()));
         }
-        Subscription { watcher: self.clone(), organization, key, wake }
+        PollSubscription { watcher: self.clone(), organization, key, wake }
     }
 
-    async fn run(self, system: System, mut changes: Following) {
+    async fn run(self, system: System, mut changes: ChangeSubscription) {
         let mut positions = BTreeMap::new();
         loop {
             let _ = tokio::time::timeout(CHECK_INTERVAL, changes.changed()).await;
@@ -70,7 +70,7 @@ impl Watcher {
                 }
                 registry.polls.keys().copied().collect()
             };
-            positions = match self.check(&system, &organizations, &positions).await {
+            positions = match self.wake_changed_polls(&system, &organizations, &positions).await {
                 Ok(positions) => positions,
                 // Wake all polls. Each then reads for itself, and returns the error if it persists.
                 Err(_) => {
@@ -82,13 +82,13 @@ impl Watcher {
     }
 
     /// Wakes the polls affected by changes since the `known` audit log positions, and returns the new positions.
-    async fn check(
+    async fn wake_changed_polls(
         &self,
         system: &System,
         organizations: &[OrganizationId],
-        known: &BTreeMap<OrganizationId, Position>,
-    ) -> Result<BTreeMap<OrganizationId, Position>, Error> {
-        let tx = system.store.read_single().await?;
+        known: &BTreeMap<OrganizationId, WatchPosition>,
+    ) -> Result<BTreeMap<OrganizationId, WatchPosition>, Error> {
+        let tx = system.store.read_autocommit().await?;
         let positions = watch::positions(&tx, organizations).await?;
         for &(organization, position) in &positions {
             // The sequence number decreases when a backup is restored.
@@ -111,20 +111,20 @@ impl Watcher {
         Ok(positions.into_iter().collect())
     }
 
-    fn wake(&self, organization: OrganizationId, is_concerned: impl Fn(&LongPoll) -> bool) {
+    fn wake(&self, organization: OrganizationId, is_affected: impl Fn(&LongPoll) -> bool) {
         let registry = self.lock();
         let polls = registry.polls.get(&organization).into_iter().flat_map(BTreeMap::values);
-        polls.filter(|poll| is_concerned(poll)).for_each(|poll| poll.wake.notify_one());
+        polls.filter(|poll| is_affected(poll)).for_each(|poll| poll.wake.notify_one());
     }
 
-    fn lock(&self) -> MutexGuard<'_, Registry> {
+    fn lock(&self) -> MutexGuard<'_, PollRegistry> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Subscription {
+impl PollSubscription {
     /// Waits until the request might have changed, `deadline` has passed, or the caller is no longer authenticated.
-    pub(super) async fn woken(&self, deadline: Option<Timestamp>) {
+    pub(super) async fn wait_for_wakeup(&self, deadline: Option<Timestamp>) {
         if let Some(poll) = self.watcher.lock().polls.get_mut(&self.organization).and_then(|all| all.get_mut(&self.key))
         {
             poll.deadline = deadline;
@@ -133,7 +133,7 @@ impl Subscription {
     }
 }
 
-impl Drop for Subscription {
+impl Drop for PollSubscription {
     fn drop(&mut self) {
         let mut registry = self.watcher.lock();
         let Some(polls) = registry.polls.get_mut(&self.organization) else { return };

@@ -2,10 +2,10 @@
 //!
 //! Requests are searched with the text filter of request lists. Everything else is searched in the cached facts.
 
-mod words;
+mod terms;
 
-use crate::page::Seek;
-use crate::requests::{Filter, find};
+use crate::page::PageRequest;
+use crate::requests::{RequestListFilter, find};
 use crate::store::{facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId, TeamId, TemplateId};
@@ -15,14 +15,14 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
 use governance::{Facts, Place};
 
-pub use words::Words;
+pub use terms::SearchTerms;
 
 /// The maximum number of results of each kind, such as requests or members.
-pub const MOST: usize = 8;
+pub const MAX_RESULTS_PER_KIND: usize = 8;
 
 /// The results of a search, grouped by kind. All but the requests are sorted by name.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Found {
+pub struct SearchResults {
     /// The request whose number was searched for, if any, followed by the newest matches.
     pub requests: Vec<RequestView>,
     pub policies: Vec<(TemplateId, String)>,
@@ -41,99 +41,107 @@ pub struct FoundMember {
     pub active: bool,
 }
 
-const TEXT_MOST: usize = 200;
+const MAX_QUERY_CHARS: usize = 200;
 
 /// Finds everything that contains all words of `text`. Requests match on their action, target, reason and requester,
 /// and everything else on its names. All members get the same results.
 #[tracing::instrument(skip_all)]
-pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Found, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
-    let words = Words::of(text);
-    if words.is_empty() || text.chars().count() > TEXT_MOST {
-        return Ok(Found::default());
+pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<SearchResults, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    let words = SearchTerms::parse(text);
+    if words.is_empty() || text.chars().count() > MAX_QUERY_CHARS {
+        return Ok(SearchResults::default());
     }
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let mut ids: Vec<RequestId> = Vec::new();
-    if let Some(number) = number(text) {
-        ids.extend(requests::numbered(&tx, caller.organization, number).await?);
+    if let Some(number) = parse_request_number(text) {
+        ids.extend(requests::find_by_number(&tx, caller.organization, number).await?);
     }
     let facts = facts::load(&tx, caller.organization).await?;
-    let (filter, first) =
-        (Filter { text: Some(text.to_owned()), ..Filter::default() }, Seek { after: None, limit: Some(MOST as u64) });
+    let (filter, first) = (
+        RequestListFilter { text: Some(text.to_owned()), ..RequestListFilter::default() },
+        PageRequest { after: None, limit: Some(MAX_RESULTS_PER_KIND as u64) },
+    );
     for request in find(&tx, caller, &filter, &first, &facts, system.now()).await?.items {
-        if !ids.contains(&request.id) && ids.len() < MOST {
+        if !ids.contains(&request.id) && ids.len() < MAX_RESULTS_PER_KIND {
             ids.push(request.id);
         }
     }
     drop(tx);
     let requests = if ids.is_empty() { Vec::new() } else { crate::requests::show_all(system, caller, &ids).await? };
-    Ok(Found { requests, ..among(&facts, &words) })
+    Ok(SearchResults { requests, ..search_facts(&facts, &words) })
 }
 
 /// Parses `48` or `#48` as a request number.
-fn number(text: &str) -> Option<i64> {
+fn parse_request_number(text: &str) -> Option<i64> {
     let text = text.trim();
     text.strip_prefix('#').unwrap_or(text).parse().ok()
 }
 
-fn among(facts: &Facts, words: &Words) -> Found {
+fn search_facts(facts: &Facts, words: &SearchTerms) -> SearchResults {
     let Facts { roster, directory, policies, .. } = facts;
     let policies = policies.policies.iter().map(|policy| (policy.id, policy.template.name.clone()));
-    let members = roster.members().filter(|member| words.are_in_any(&[&member.name, &member.email]));
+    let members = roster.members().filter(|member| words.matches_across(&[&member.name, &member.email]));
     // Inactive members come last.
-    let members = best(members, |member| (!member.active, member.name.clone()));
+    let members = top_results(members, |member| (!member.active, member.name.clone()));
     let members = members.into_iter().map(|member| FoundMember {
         id: member.id,
         name: member.name.clone(),
         email: member.email.clone(),
         active: member.active,
     });
-    let teams = roster.teams().filter(|team| words.are_in_any(&[&team.name])).map(|team| (team.id, team.name.clone()));
-    Found {
+    let teams =
+        roster.teams().filter(|team| words.matches_across(&[&team.name])).map(|team| (team.id, team.name.clone()));
+    SearchResults {
         requests: Vec::new(),
-        policies: best(policies.filter(|(_, name)| words.are_in_any(&[name])), |(_, name)| (false, name.clone())),
+        policies: top_results(policies.filter(|(_, name)| words.matches_across(&[name])), |(_, name)| {
+            (false, name.clone())
+        }),
         members: members.collect(),
-        teams: best(teams, |(_, name)| (false, name.clone())),
-        places: best(places(directory, words).into_iter(), |(_, name)| (false, name.clone())),
+        teams: top_results(teams, |(_, name)| (false, name.clone())),
+        places: top_results(search_places(directory, words).into_iter(), |(_, name)| (false, name.clone())),
     }
 }
 
 /// Returns the projects, environments and clusters whose names and aliases contain all words.
-fn places(directory: &Directory, words: &Words) -> Vec<(Place, String)> {
+fn search_places(directory: &Directory, words: &SearchTerms) -> Vec<(Place, String)> {
     let projects = directory.projects().map(|project| (Place::Project(project.id), project.name.as_str()));
     let clusters = directory.clusters().map(|cluster| (Place::Cluster(cluster.id), cluster.name.as_str()));
     let environments = directory.environments().map(|environment| (Place::Environment(environment.id), ""));
     let named = projects.chain(environments).chain(clusters).filter_map(|(place, title)| {
         let name = place.name(directory);
         let aliases = directory.aliases(place).join(" ");
-        words.are_in_any(&[&name, title, &aliases]).then_some((place, name))
+        words.matches_across(&[&name, title, &aliases]).then_some((place, name))
     });
     named.collect()
 }
 
 /// Sorts the matches and keeps the first [`MAX_RESULTS_PER_KIND`]. `key` returns whether a match sorts last, and its
 /// name.
-fn best<T>(found: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, String)) -> Vec<T> {
-    let mut found: Vec<T> = found.collect();
-    found.sort_by_cached_key(|one| {
-        let (last, name) = key(one);
-        (last, sort_key(&name))
+fn top_results<T>(results: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, String)) -> Vec<T> {
+    let mut results: Vec<T> = results.collect();
+    results.sort_by_cached_key(|result| {
+        let (sorts_last, name) = key(result);
+        (sorts_last, sort_key(&name))
     });
-    found.truncate(MOST);
-    found
+    results.truncate(MAX_RESULTS_PER_KIND);
+    results
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::search::*;
 
 #[cfg(test)]
 mod tests {
-    use super::number;
+    use super::parse_request_number;
 
     #[test]
-    fn a_number_is_one_with_and_without_its_mark() {
-        assert_eq!(number(" #48 "), Some(48));
-        assert_eq!(number("48"), Some(48));
+    fn request_number_parses_with_and_without_hash_sign() {
+        assert_eq!(parse_request_number(" #48 "), Some(48));
+        assert_eq!(parse_request_number("48"), Some(48));
         for other in ["", "#", "48a", "##48", "release 48"] {
-            assert_eq!(number(other), None, "{other}");
+            assert_eq!(parse_request_number(other), None, "{other}");
         }
     }
 }

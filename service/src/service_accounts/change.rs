@@ -1,7 +1,7 @@
 //! Updates a service account.
 
-use super::{checked, may_give, subject, view, writing};
-use crate::store::service_accounts::{self as store, Account};
+use super::{begin_authorized_write, build_view, check_can_grant_scopes, event_subject, validate_and_apply};
+use crate::store::service_accounts::{self as store, ServiceAccountRecord};
 use crate::store::{events, tokens};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
@@ -18,28 +18,28 @@ pub async fn change(
     id: MemberId,
     body: &ServiceAccountBody,
 ) -> Result<ServiceAccountView, Error> {
-    let (tx, roster) = writing(system, caller).await?;
+    let (tx, roster) = begin_authorized_write(system, caller).await?;
     let before = store::find(&tx, caller.organization, id).await?;
-    let after = checked(before.clone(), body, &roster)?;
+    let after = validate_and_apply(before.clone(), body, &roster)?;
     // An inactive account's scopes have no effect, so reactivating it grants all of them again.
-    let new = after.scopes.iter().copied().filter(|scope| !before.active || !before.scopes.contains(scope));
+    let granted = after.scopes.iter().copied().filter(|scope| !before.active || !before.scopes.contains(scope));
     if after.active {
-        may_give(caller, &new.collect::<Vec<_>>(), &roster)?;
+        check_can_grant_scopes(caller, &granted.collect::<Vec<_>>(), &roster)?;
     }
-    let changes = changes(&before, &after, &roster);
+    let changes = describe_changes(&before, &after, &roster);
     store::update(&tx, &after).await?;
     if !changes.is_empty() {
         let happening = Happening::ServiceAccountChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, subject(&after.name), happening).await?;
+        events::record(&tx, system, caller, event_subject(&after.name), happening).await?;
     }
     let tokens = tokens::list(&tx, caller.organization).await?;
-    let view = view(after, &tokens, &roster, system);
+    let view = build_view(after, &tokens, &roster, system);
     tx.commit().await?;
     Ok(view)
 }
 
 /// Describes each difference for the audit log.
-fn changes(before: &Account, after: &Account, roster: &Roster) -> Vec<String> {
+fn describe_changes(before: &ServiceAccountRecord, after: &ServiceAccountRecord, roster: &Roster) -> Vec<String> {
     let name = &after.name;
     let mut changes = Vec::new();
     if before.name != after.name {

@@ -1,7 +1,7 @@
 //! Pins GitHub and GitLab names to their ids. A stranger can take over a name, so each name stays tied to the id in its
 //! first ID token.
 
-use super::{authorize, writing};
+use super::{authorize, begin_authorized_write};
 use crate::store::{Tx, code_host_ids as store, events, organizations};
 use crate::{Caller, Error, System};
 use governance::Timestamp;
@@ -24,7 +24,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView
 /// Deletes a pinned id and returns it. The next job with that name pins a new one.
 #[tracing::instrument(skip_all)]
 pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHostIdView, Error> {
-    let (tx, roster) = writing(system, caller).await?;
+    let (tx, roster) = begin_authorized_write(system, caller).await?;
     let old = store::delete(&tx, caller.organization, id).await?;
     // Record a member's name as a member event, so that an erasure finds it.
     let (subject, happening) = match roster.member_at(old.host, &old.name).filter(|_| old.kind == NameKind::Actor) {
@@ -38,7 +38,7 @@ pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHos
             (t!(subjects.organization, name), Happening::OrganizationChanged { change })
         }
     };
-    events::tell(&tx, system, caller, subject, happening).await?;
+    events::record(&tx, system, caller, subject, happening).await?;
     tx.commit().await?;
     Ok(old)
 }
@@ -46,7 +46,7 @@ pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHos
 /// Pins the ids of a job's repository owner and actor, or compares them with the pinned ones.
 ///
 /// Fails with [`Error::IdToken`] if a pinned id differs or is missing from the claims.
-pub(super) async fn check(
+pub(super) async fn pin_or_verify(
     tx: &Tx,
     organization: OrganizationId,
     pipeline: &TrustedPipeline,

@@ -1,7 +1,9 @@
 //! Creates a service account.
 
-use super::{blank, checked, may_give, subject, view, writing};
-use crate::store::idempotency::{once, recall, remember};
+use super::{
+    begin_authorized_write, blank_account, build_view, check_can_grant_scopes, event_subject, validate_and_apply,
+};
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{events, service_accounts as store, tokens};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
@@ -17,20 +19,21 @@ pub async fn create(
     key: Option<&Idempotency>,
 ) -> Result<ServiceAccountView, Error> {
     let body = &body;
-    once(key, || async {
-        let (tx, roster) = writing(system, caller).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+    retry_on_conflict(key, || async {
+        let (tx, roster) = begin_authorized_write(system, caller).await?;
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let account = store::find(&tx, caller.organization, MemberId(id)).await?;
-            return Ok(view(account, &tokens::list(&tx, caller.organization).await?, &roster, system));
+            return Ok(build_view(account, &tokens::list(&tx, caller.organization).await?, &roster, system));
         }
-        let account = checked(blank(system), body, &roster)?;
-        may_give(caller, &account.scopes, &roster)?;
+        let account = validate_and_apply(blank_account(system), body, &roster)?;
+        check_can_grant_scopes(caller, &account.scopes, &roster)?;
         store::insert(&tx, caller.organization, &account).await?;
         let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
-        events::tell(&tx, system, caller, subject(&account.name), Happening::ServiceAccountCreated { scopes }).await?;
-        remember(&tx, caller, key, account.id.0, system.now()).await?;
+        events::record(&tx, system, caller, event_subject(&account.name), Happening::ServiceAccountCreated { scopes })
+            .await?;
+        record_created(&tx, caller, key, account.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(view(account, &[], &roster, system))
+        Ok(build_view(account, &[], &roster, system))
     })
     .await
 }

@@ -16,26 +16,26 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 /// The minimum lifetime of a job's API token. Waiting for approvals takes longer than an ID token lasts.
-const LEAST: TimeDelta = TimeDelta::hours(1);
+const MIN_TOKEN_TTL: TimeDelta = TimeDelta::hours(1);
 
 /// Counts a failed token exchange against the rate limit of an IP address. Logins of people have a separate limit.
 ///
 /// Fails with [`Error::TooMany`] once the limit is reached.
-pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
-    system.attempts().by_job(address)
+pub fn count_failed_attempt(system: &System, address: IpAddr) -> Result<(), Error> {
+    system.login_attempts().count_rejected_job_token(address)
 }
 
 /// Whether any service account trusts ID tokens from `issuer`. The server fetches keys only from trusted issuers.
 #[tracing::instrument(skip_all)]
-pub async fn trusts(system: &System, issuer: &str) -> Result<bool, Error> {
+pub async fn is_trusted_issuer(system: &System, issuer: &str) -> Result<bool, Error> {
     let tx = system.store.read().await?;
-    let all = tokens::of_pipelines(&tx).await?;
+    let all = tokens::list_pipeline_tokens(&tx).await?;
     Ok(all.iter().any(|(token, _)| token.pipeline.as_ref().is_some_and(|pipeline| pipeline.is_issued_by(issuer))))
 }
 
 /// Selects a service account if several trust the same job.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Wanted<'a> {
+pub struct RequestedServiceAccount<'a> {
     /// The organization, by slug or id.
     pub organization: Option<&'a str>,
     /// The service account, by id or name.
@@ -53,17 +53,17 @@ pub async fn sign_in(
     system: &System,
     claims: &JobClaims,
     until: Timestamp,
-    wanted: Wanted<'_>,
+    requested: RequestedServiceAccount<'_>,
 ) -> Result<PipelineSession, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     let id_token_hash = fingerprint(&format!("{}\n{}", claims.iss, claims.jti));
-    if pipeline_sessions::is_taken(&tx, &id_token_hash).await? {
-        return Err(taken());
+    if pipeline_sessions::is_id_token_used(&tx, &id_token_hash).await? {
+        return Err(id_token_used_error());
     }
-    let (token, name, started_by) = trusting(&tx, claims, wanted, now).await?;
+    let (token, name, started_by) = find_trusting_token(&tx, claims, requested, now).await?;
     if let Some(pipeline) = &token.pipeline {
-        code_host_ids::check(&tx, token.organization, pipeline, claims, now).await?;
+        code_host_ids::pin_or_verify(&tx, token.organization, pipeline, claims, now).await?;
     }
     let secret = new_secret();
     let session = Kept {
@@ -72,59 +72,59 @@ pub async fn sign_in(
         secret_hash: fingerprint(&secret),
         id_token_hash,
         started_by,
-        expires_at: until.max(now + LEAST),
+        expires_at: until.max(now + MIN_TOKEN_TTL),
     };
     match pipeline_sessions::insert(&tx, &session, now).await {
-        Err(Error::Conflict(_)) => return Err(taken()),
+        Err(Error::Conflict(_)) => return Err(id_token_used_error()),
         inserted => inserted?,
     }
     let roster = facts::roster(&tx, token.organization).await?;
     tx.commit().await?;
-    let started = session.started_by.iter().find_map(|name| roster.who_is(name));
+    let starter = session.started_by.iter().find_map(|name| roster.find_by_identity(name));
     Ok(PipelineSession {
         token: secret,
         expires_at: session.expires_at,
         service_account: Ref::new(token.owner.0, &name),
-        triggered_by: started.map(|member| Ref::new(member.id.0, &member.name)),
+        triggered_by: starter.map(|member| Ref::new(member.id.0, &member.name)),
     })
 }
 
 /// Finds the token that trusts a job. Also returns its service account's name and the names of the job's starter.
-async fn trusting(
+async fn find_trusting_token(
     tx: &Tx,
     claims: &JobClaims,
-    wanted: Wanted<'_>,
+    requested: RequestedServiceAccount<'_>,
     now: Timestamp,
 ) -> Result<(Token, String, Vec<String>), Error> {
-    let organization = wanted.organization.map(str::trim).filter(|text| !text.is_empty());
-    let account = wanted.service_account.map(str::trim).filter(|text| !text.is_empty());
-    let within = match organization {
-        Some(text) => Some(organizations::named(tx, text).await?),
+    let organization = requested.organization.map(str::trim).filter(|text| !text.is_empty());
+    let account = requested.service_account.map(str::trim).filter(|text| !text.is_empty());
+    let organization_filter = match organization {
+        Some(text) => Some(organizations::find_by_slug_or_id(tx, text).await?),
         None => None,
     };
-    let mut found = Vec::new();
-    for (token, name) in tokens::of_pipelines(tx).await? {
+    let mut matching = Vec::new();
+    for (token, name) in tokens::list_pipeline_tokens(tx).await? {
         let started_by = token.pipeline.as_ref().and_then(|pipeline| pipeline.admits(claims));
-        if let Some(started_by) =
-            started_by.filter(|_| token.usable(now) && within.is_none_or(|id| id == Some(token.organization)))
+        if let Some(started_by) = started_by
+            .filter(|_| token.is_usable(now) && organization_filter.is_none_or(|id| id == Some(token.organization)))
         {
-            found.push((token, name, started_by));
+            matching.push((token, name, started_by));
         }
     }
     // Check this before filtering by service account, because another organization can have one with the same name.
-    let organizations: BTreeSet<_> = found.iter().map(|(token, ..)| token.organization).collect();
+    let organizations: BTreeSet<_> = matching.iter().map(|(token, ..)| token.organization).collect();
     if organizations.len() > 1 {
-        let says = t!(tokens.several_organizations);
-        return Err(Error::field("organization", says));
+        let message = t!(tokens.several_organizations);
+        return Err(Error::field("organization", message));
     }
     if let Some(text) = account {
-        found.retain(|(token, name, _)| token.owner.to_string() == text || names::same(name, text));
+        matching.retain(|(token, name, _)| token.owner.to_string() == text || names::same(name, text));
     }
-    let accounts: BTreeSet<_> = found.iter().map(|(token, ..)| token.owner).collect();
+    let accounts: BTreeSet<_> = matching.iter().map(|(token, ..)| token.owner).collect();
     if accounts.len() > 1 {
         return Err(Error::field("serviceAccount", t!(tokens.several_accounts)));
     }
-    found.into_iter().min_by_key(|(token, ..)| token.id).ok_or_else(|| {
+    matching.into_iter().min_by_key(|(token, ..)| token.id).ok_or_else(|| {
         let part = |text: &Option<String>| text.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
         let (repository, branch) = (part(&repository), part(&claims.git_ref));
@@ -140,6 +140,9 @@ async fn trusting(
     })
 }
 
-fn taken() -> Error {
+fn id_token_used_error() -> Error {
     Error::IdToken(t!(tokens.id_token_used).to_owned())
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::service_accounts_job::*;

@@ -1,6 +1,6 @@
 //! Lists and shows an organization's service accounts.
 
-use super::{authorize, view};
+use super::{authorize, build_view};
 use crate::store::{facts, service_accounts as store, tokens};
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
@@ -17,13 +17,13 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccount
     let roster = facts::roster(&tx, caller.organization).await?;
     let tokens = tokens::list(&tx, caller.organization).await?;
     let accounts = store::list(&tx, caller.organization).await?;
-    Ok(accounts.into_iter().map(|account| view(account, &tokens, &roster, system)).collect())
+    Ok(accounts.into_iter().map(|account| build_view(account, &tokens, &roster, system)).collect())
 }
 
 /// Returns the sorted names of all service accounts, including inactive ones. Every member can read them.
 #[tracing::instrument(skip_all)]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
-    caller.scope(TokenScope::RequestsRead)?;
+    caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -39,5 +39,5 @@ pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<Serv
     authorize(&tx, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let account = store::find(&tx, caller.organization, id).await?;
-    Ok(view(account, &tokens::list(&tx, caller.organization).await?, &roster, system))
+    Ok(build_view(account, &tokens::list(&tx, caller.organization).await?, &roster, system))
 }

@@ -19,7 +19,7 @@ pub use create::create;
 pub use list::{list, names, show};
 pub use tokens::{issue, trust, trust_pipeline};
 
-use crate::store::service_accounts::Account;
+use crate::store::service_accounts::ServiceAccountRecord;
 use crate::store::tokens::Token;
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System, input};
@@ -32,7 +32,7 @@ use governance::{FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// Begins a write transaction, checks that the caller can manage service accounts, and loads the roster.
-async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Roster), Error> {
+async fn begin_authorized_write(system: &System, caller: &Caller) -> Result<(Tx, Roster), Error> {
     let tx = system.store.write_as(caller).await?;
     authorize(&tx, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -45,7 +45,11 @@ async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
 }
 
 /// Validates `body` and returns the service account `before` with the body's values applied.
-fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Result<Account, FieldErrors> {
+fn validate_and_apply(
+    before: ServiceAccountRecord,
+    body: &ServiceAccountBody,
+    roster: &Roster,
+) -> Result<ServiceAccountRecord, FieldErrors> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
     if roster.service_accounts().any(|other| other.id != before.id && governance::names::same(&other.name, &name)) {
@@ -56,7 +60,7 @@ fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Resul
     let team = body.team.as_deref().map(str::trim).filter(|team| !team.is_empty()).and_then(|text| {
         let team = roster.find_team(text).map(|team| team.id);
         if team.is_none() {
-            errors.add("team", roster.no_team(text));
+            errors.add("team", roster.team_lookup_error(text));
         }
         team
     });
@@ -69,25 +73,25 @@ fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Resul
     if scopes.contains(&TokenScope::TokensManage) {
         errors.add("scopes", t!(tokens.account_cannot_manage));
     }
-    errors.or(Account { name, team, scopes: scopes.into_iter().collect(), active: body.active, ..before })
+    errors.or(ServiceAccountRecord { name, team, scopes: scopes.into_iter().collect(), active: body.active, ..before })
 }
 
 /// Checks that the caller's token has all of `scopes`, and that the caller has the permissions they carry.
-pub(crate) fn may_give(caller: &Caller, scopes: &[TokenScope], roster: &Roster) -> Result<(), Error> {
-    if let Some(acting) = &caller.token
-        && scopes.iter().any(|scope| !acting.scopes.contains(scope))
+pub(crate) fn check_can_grant_scopes(caller: &Caller, scopes: &[TokenScope], roster: &Roster) -> Result<(), Error> {
+    if let Some(caller_token) = &caller.token
+        && scopes.iter().any(|scope| !caller_token.scopes.contains(scope))
     {
-        let says = t!(tokens.account_more_scopes);
-        return Err(Error::TokenForbidden(says.to_owned()));
+        let message = t!(tokens.account_more_scopes);
+        return Err(Error::TokenForbidden(message.to_owned()));
     }
     let held = roster.permissions(caller.member);
     let needed = scopes.iter().flat_map(|scope| scope.permissions()).copied();
-    let lacking = needed.into_iter().find(|needed| !held.contains(needed));
-    lacking.map_or(Ok(()), |lacking| Err(Error::Forbidden(lacking)))
+    let missing = needed.into_iter().find(|needed| !held.contains(needed));
+    missing.map_or(Ok(()), |missing| Err(Error::Forbidden(missing)))
 }
 
 /// Builds the view of a service account, including its unrevoked tokens from `tokens`.
-fn view(account: Account, tokens: &[Token], roster: &Roster, system: &System) -> ServiceAccountView {
+fn build_view(account: ServiceAccountRecord, tokens: &[Token], roster: &Roster, system: &System) -> ServiceAccountView {
     let own = tokens.iter().filter(|token| token.owner == account.id && token.revoked_at.is_none());
     ServiceAccountView {
         id: account.id.0,
@@ -96,18 +100,18 @@ fn view(account: Account, tokens: &[Token], roster: &Roster, system: &System) ->
         team: account.team.map(|id| Ref::new(id.0, roster.team_name(id))),
         scopes: account.scopes,
         created_at: account.created_at,
-        tokens: own.map(|token| token.clone().view(roster, system.now())).collect(),
+        tokens: own.map(|token| token.clone().into_view(roster, system.now())).collect(),
     }
 }
 
 /// Returns the subject of audit events about a service account.
-fn subject(name: &str) -> String {
+fn event_subject(name: &str) -> String {
     t!(subjects.service_account, name)
 }
 
 /// Returns an active service account with a new id and no name, team or scopes.
-fn blank(system: &System) -> Account {
-    Account {
+fn blank_account(system: &System) -> ServiceAccountRecord {
+    ServiceAccountRecord {
         id: system.new_id::<MemberId>(),
         name: String::new(),
         active: true,

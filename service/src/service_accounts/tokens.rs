@@ -1,11 +1,11 @@
 //! Issues a service account's API tokens: tokens with a secret, and tokens that trust a pipeline's ID tokens.
 
-use super::{may_give, subject, writing};
-use crate::store::idempotency::{once, recall, remember};
-use crate::store::service_accounts::{self as store, Account};
+use super::{begin_authorized_write, check_can_grant_scopes, event_subject};
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::service_accounts::{self as store, ServiceAccountRecord};
 use crate::store::tokens::Token;
 use crate::store::{Tx, events, tokens as kept};
-use crate::tokens::{check_life, keep, new_secret, no_more_than_caller, token};
+use crate::tokens::{build_token, ensure_no_escalation, insert_and_record, new_secret, validate_lifetime};
 use crate::{Caller, Error, Idempotency, System, input};
 use chrono::TimeDelta;
 use governance::event::Happening;
@@ -30,25 +30,25 @@ pub async fn issue(
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
     let body = &body;
-    once(key, || async {
-        let (tx, roster) = writing(system, caller).await?;
+    retry_on_conflict(key, || async {
+        let (tx, roster) = begin_authorized_write(system, caller).await?;
         let account = store::find(&tx, caller.organization, id).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
-            let says = t!(tokens.account_token_already_created, id);
-            return Err(Error::Conflict(says));
+        if let Some(id) = find_created(&tx, caller, key).await? {
+            let message = t!(tokens.account_token_already_created, id);
+            return Err(Error::Conflict(message));
         }
         let mut errors = FieldErrors::default();
         let name = input::name(&mut errors, "name", &body.name);
-        check_life(&mut errors, body.expires_in_days);
+        validate_lifetime(&mut errors, body.expires_in_days);
         errors.or(())?;
         let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
-        may_issue(&tx, caller, &account, expires_at, &roster).await?;
+        check_can_issue(&tx, caller, &account, expires_at, &roster).await?;
         let secret = new_secret();
-        let token = token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
-        keep(&tx, system, caller.actor(), &token).await?;
-        remember(&tx, caller, key, token.id.0, system.now()).await?;
+        let token = build_token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
+        insert_and_record(&tx, system, caller.actor(), &token).await?;
+        record_created(&tx, caller, key, token.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(TokenIssued { token: token.view(&roster, system.now()), secret })
+        Ok(TokenIssued { token: token.into_view(&roster, system.now()), secret })
     })
     .await
 }
@@ -64,28 +64,30 @@ pub async fn trust_pipeline(
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
     let body = &body;
-    once(key, || async {
-        let (tx, roster) = writing(system, caller).await?;
+    retry_on_conflict(key, || async {
+        let (tx, roster) = begin_authorized_write(system, caller).await?;
         let account = store::find(&tx, caller.organization, id).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
+        if let Some(id) = find_created(&tx, caller, key).await? {
             let token = kept::lock(&tx, caller.organization, TokenId(id)).await?;
-            return Ok(token.view(&roster, system.now()));
+            return Ok(token.into_view(&roster, system.now()));
         }
         let pipeline = body.check()?;
         // The server fetches keys from the issuer, so the egress rules apply.
-        Endpoint::check("issuer", &pipeline.issuer, system.egress())?;
-        may_issue(&tx, caller, &account, None, &roster).await?;
-        let says = pipeline.says();
+        Endpoint::validate("issuer", &pipeline.issuer, system.egress())?;
+        check_can_issue(&tx, caller, &account, None, &roster).await?;
+        let description = pipeline.describe();
         // The secret is discarded, so no one can authenticate with it.
-        let plain = token(system, caller.organization, id, says.clone(), &new_secret(), account.scopes, None);
-        let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..plain };
+        let base =
+            build_token(system, caller.organization, id, description.clone(), &new_secret(), account.scopes, None);
+        let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..base };
         kept::insert(&tx, &token).await?;
-        let happening =
-            Happening::ServiceAccountChanged { change: t!(tokens.trusted_jobs, name = account.name, pipeline = says) };
-        events::tell(&tx, system, caller, subject(&account.name), happening).await?;
-        remember(&tx, caller, key, token.id.0, system.now()).await?;
+        let happening = Happening::ServiceAccountChanged {
+            change: t!(tokens.trusted_jobs, name = account.name, pipeline = description),
+        };
+        events::record(&tx, system, caller, event_subject(&account.name), happening).await?;
+        record_created(&tx, caller, key, token.id.0, system.now()).await?;
         tx.commit().await?;
-        Ok(token.view(&roster, system.now()))
+        Ok(token.into_view(&roster, system.now()))
     })
     .await
 }
@@ -103,16 +105,16 @@ pub async fn trust(
 }
 
 /// Checks that the service account is active, and that its new token grants no more access than the caller has.
-async fn may_issue(
+async fn check_can_issue(
     tx: &Tx,
     caller: &Caller,
-    account: &Account,
+    account: &ServiceAccountRecord,
     expires_at: Option<Timestamp>,
     roster: &Roster,
 ) -> Result<(), Error> {
     if !account.active {
         return Err(Error::Conflict(t!(tokens.account_inactive, name = account.name)));
     }
-    may_give(caller, &account.scopes, roster)?;
-    no_more_than_caller(tx, caller, &account.scopes, expires_at).await
+    check_can_grant_scopes(caller, &account.scopes, roster)?;
+    ensure_no_escalation(tx, caller, &account.scopes, expires_at).await
 }

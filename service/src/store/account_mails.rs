@@ -15,7 +15,7 @@ use uuid::Uuid;
 /// The kind of an account mail, with the data needed to compose it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "about", rename_all = "snake_case")]
-pub enum About {
+pub enum AccountMailKind {
     /// Someone requested a password reset for the address. Its login, if any, is looked up when the mail is composed.
     PasswordReset,
     PasswordChanged,
@@ -56,7 +56,7 @@ pub struct AccountMail {
     /// The login that the mail concerns, if known.
     pub login: Option<LoginId>,
     pub address: String,
-    pub about: About,
+    pub kind: AccountMailKind,
     /// The number of attempts started.
     pub attempts: u32,
     pub created_at: Timestamp,
@@ -67,17 +67,17 @@ pub async fn enqueue(
     tx: &Tx,
     login: Option<LoginId>,
     address: &str,
-    about: &About,
+    kind: &AccountMailKind,
     now: Timestamp,
 ) -> Result<(), Error> {
-    if !tx.mails() {
+    if !tx.is_mail_enabled() {
         return Ok(());
     }
     let row = account_mails::ActiveModel {
         id: Set(Uuid::now_v7()),
         login_id: Set(login.map(|id| id.0)),
         address: Set(address.to_owned()),
-        about: Set(json::write(about)?),
+        about: Set(json::serialize(kind)?),
         attempts: Set(0),
         created_at: Set(now),
         next_at: Set(now),
@@ -87,11 +87,11 @@ pub async fn enqueue(
 }
 
 /// Queues a mail in place of any identical queued mail to the address, so repeated requests leave only one.
-pub async fn enqueue_alone(tx: &Tx, address: &str, about: &About, now: Timestamp) -> Result<(), Error> {
-    let same =
-        account_mails::Entity::delete_many().filter(C::Address.eq(address)).filter(C::About.eq(json::write(about)?));
-    same.exec(&**tx).await?;
-    enqueue(tx, None, address, about, now).await
+pub async fn enqueue_deduplicated(tx: &Tx, address: &str, kind: &AccountMailKind, now: Timestamp) -> Result<(), Error> {
+    let duplicates =
+        account_mails::Entity::delete_many().filter(C::Address.eq(address)).filter(C::About.eq(json::serialize(kind)?));
+    duplicates.exec(&**tx).await?;
+    enqueue(tx, None, address, kind, now).await
 }
 
 /// Returns the address and id of due mails, the longest due first, except those to `busy` addresses.
@@ -115,7 +115,7 @@ pub async fn lock_due(tx: &Tx, id: Uuid, now: Timestamp) -> Result<Option<Accoun
             id: row.id,
             login: row.login_id.map(LoginId),
             address: row.address,
-            about: json::read(&row.about)?,
+            kind: json::deserialize(&row.about)?,
             attempts: row.attempts.unsigned_abs(),
             created_at: row.created_at,
         })

@@ -14,7 +14,7 @@ pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Action
     let rows = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let action = |row: rows::Model| -> Result<CustomAction, Error> {
         Ok(CustomAction {
-            definition: json::read(&row.definition)?,
+            definition: json::deserialize(&row.definition)?,
             payload_schema: row.payload_schema,
             archived: row.archived_at.is_some(),
         })
@@ -24,11 +24,11 @@ pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Action
 
 /// Parses a request's action and the definition stored when the request was opened. Built-in actions store no
 /// definition.
-pub(super) fn meant(key: &str, definition: Option<&str>) -> Result<(Action, Definition), Error> {
+pub(super) fn parse_with_definition(key: &str, definition: Option<&str>) -> Result<(Action, Definition), Error> {
     let action: Action = key.parse().or_internal()?;
     let definition = match definition {
-        Some(definition) => json::read(definition)?,
-        None => Definition::of_built_in(action).cloned().unwrap_or_else(|| Definition::plain(action)),
+        Some(definition) => json::deserialize(definition)?,
+        None => Definition::for_built_in(action).cloned().unwrap_or_else(|| Definition::placeholder(action)),
     };
     Ok((action, definition))
 }
@@ -37,7 +37,7 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, action: &CustomAction
     let row = rows::ActiveModel {
         organization_id: Set(organization.0),
         key: Set(action.definition.action.to_string()),
-        definition: Set(json::write(&action.definition)?),
+        definition: Set(json::serialize(&action.definition)?),
         payload_schema: Set(action.payload_schema.clone()),
         archived_at: Set(None),
     };
@@ -48,7 +48,7 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, action: &CustomAction
 /// Updates an action's definition and payload schema. The key can't change.
 pub async fn update(tx: &Tx, organization: OrganizationId, action: &CustomAction) -> Result<(), Error> {
     rows::Entity::update_many()
-        .col_expr(C::Definition, Expr::value(json::write(&action.definition)?))
+        .col_expr(C::Definition, Expr::value(json::serialize(&action.definition)?))
         .col_expr(C::PayloadSchema, Expr::value(action.payload_schema.clone()))
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::Key.eq(action.definition.action.key()))

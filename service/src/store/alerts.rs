@@ -6,7 +6,7 @@ use super::{Tx, facts, log, mails};
 use crate::{Caller, Error};
 use alerts::Column as C;
 use governance::Timestamp;
-use governance::event::{Alert, Event, alerted, concerned};
+use governance::event::{Alert, Event, affected_members, alert_recipients};
 use governance::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId};
 use governance::wire::notifications::AlertView;
 use sea_orm::sea_query::Expr;
@@ -20,19 +20,19 @@ pub(super) async fn raise(
     organization: OrganizationId,
     appended: impl Iterator<Item = (&Event, EventId, i64)>,
 ) -> Result<(), Error> {
-    let told = |event: &Event| {
+    let can_alert = |event: &Event| {
         let Event { concerns, happening, .. } = event;
-        concerns.is_some() || !happening.parties().is_empty() || Alert::of(happening.kind()).is_some()
+        concerns.is_some() || !happening.parties().is_empty() || Alert::for_kind(happening.kind()).is_some()
     };
-    let appended: Vec<_> = appended.filter(|(event, _, _)| told(event)).collect();
+    let appended: Vec<_> = appended.filter(|(event, _, _)| can_alert(event)).collect();
     if appended.is_empty() {
         return Ok(());
     }
     let roster = facts::roster(tx, organization).await?;
     let mut mailed = Vec::new();
     let rows = appended.into_iter().flat_map(|(event, id, sequence)| {
-        let mut members = alerted(event.happening.kind(), &roster);
-        members.extend(concerned(event, &roster));
+        let mut members = alert_recipients(event.happening.kind(), &roster);
+        members.extend(affected_members(event, &roster));
         mailed.extend(members.iter().map(|member| (*member, id, event.at)));
         members.into_iter().map(move |member| alerts::ActiveModel {
             organization_id: Set(organization.0),
@@ -43,7 +43,7 @@ pub(super) async fn raise(
         })
     });
     let rows: Vec<_> = rows.collect();
-    for rows in rows.chunks(super::CHUNK) {
+    for rows in rows.chunks(super::MAX_ROWS_PER_STATEMENT) {
         alerts::Entity::insert_many(rows.to_vec()).exec_without_returning(&**tx).await?;
     }
     mails::enqueue_alerts(tx, organization, &mailed).await
@@ -53,12 +53,12 @@ pub(super) async fn raise(
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
-    unread: bool,
+    only_unread: bool,
     before: Option<i64>,
     limit: u64,
 ) -> Result<Vec<AlertView>, Error> {
-    let mut query = own(caller);
-    if unread {
+    let mut query = select_for_caller(caller);
+    if only_unread {
         query = query.filter(C::ReadAt.is_null());
     }
     if let Some(before) = before {
@@ -67,12 +67,12 @@ pub async fn find(
     let rows = query.order_by_desc(C::Sequence).limit(limit).all(&**tx).await?;
     let read: BTreeMap<Uuid, Option<Timestamp>> = rows.iter().map(|row| (row.event_id, row.read_at)).collect();
     let roster = facts::roster(tx, caller.organization).await?;
-    let views = log::of_ids(tx, rows.iter().map(|row| row.event_id), &roster).await?;
+    let views = log::list_by_ids(tx, rows.iter().map(|row| row.event_id), &roster).await?;
     Ok(views.into_iter().map(|event| AlertView { read_at: read.get(&event.id).copied().flatten(), event }).collect())
 }
 
 /// Returns each member who was alerted about a break-glass session, with their total and read alert counts.
-pub async fn of_session(
+pub async fn counts_for_session(
     tx: &Tx,
     organization: OrganizationId,
     session: BreakGlassSessionId,
@@ -82,7 +82,7 @@ pub async fn of_session(
         .column(C::MemberId)
         .column_as(C::EventId.count(), "alerts")
         .column_as(C::ReadAt.count(), "read")
-        .filter(C::EventId.in_subquery(told_of(organization, session)))
+        .filter(C::EventId.in_subquery(select_session_event_ids(organization, session)))
         .group_by(C::MemberId)
         .order_by_asc(C::MemberId)
         .into_tuple()
@@ -93,16 +93,16 @@ pub async fn of_session(
 
 /// Builds the query for the caller's unread alerts.
 pub(super) fn select_unread(caller: &Caller) -> sea_orm::Select<alerts::Entity> {
-    own(caller).filter(C::ReadAt.is_null())
+    select_for_caller(caller).filter(C::ReadAt.is_null())
 }
 
 /// Returns the events of a break-glass session for which the caller has unread alerts.
-pub async fn unread_of_session(tx: &Tx, caller: &Caller, session: BreakGlassSessionId) -> Result<Vec<EventId>, Error> {
-    let ids: Vec<Uuid> = own(caller)
+pub async fn unread_for_session(tx: &Tx, caller: &Caller, session: BreakGlassSessionId) -> Result<Vec<EventId>, Error> {
+    let ids: Vec<Uuid> = select_for_caller(caller)
         .select_only()
         .column(C::EventId)
         .filter(C::ReadAt.is_null())
-        .filter(C::EventId.in_subquery(told_of(caller.organization, session)))
+        .filter(C::EventId.in_subquery(select_session_event_ids(caller.organization, session)))
         .into_tuple()
         .all(&**tx)
         .await?;
@@ -110,17 +110,17 @@ pub async fn unread_of_session(tx: &Tx, caller: &Caller, session: BreakGlassSess
 }
 
 /// Marks the selected alerts of the caller as read.
-pub async fn mark_read(tx: &Tx, caller: &Caller, which: Which<'_>, now: Timestamp) -> Result<(), Error> {
+pub async fn mark_read(tx: &Tx, caller: &Caller, selection: AlertSelection<'_>, now: Timestamp) -> Result<(), Error> {
     // Lets the caller's other tabs refresh their unread count.
-    tx.changed(caller.organization);
+    tx.mark_changed(caller.organization);
     let update = alerts::Entity::update_many()
         .col_expr(C::ReadAt, Expr::value(now))
         .filter(C::MemberId.eq(caller.member.0))
         .filter(C::OrganizationId.eq(caller.organization.0))
         .filter(C::ReadAt.is_null());
-    let update = match which {
-        Which::Events(ids) => update.filter(C::EventId.is_in(ids.iter().map(|id| id.0))),
-        Which::Until(sequence) => update.filter(C::Sequence.lte(sequence)),
+    let update = match selection {
+        AlertSelection::Events(ids) => update.filter(C::EventId.is_in(ids.iter().map(|id| id.0))),
+        AlertSelection::Until(sequence) => update.filter(C::Sequence.lte(sequence)),
     };
     update.exec(&**tx).await?;
     Ok(())
@@ -128,18 +128,21 @@ pub async fn mark_read(tx: &Tx, caller: &Caller, which: Which<'_>, now: Timestam
 
 /// The alerts to mark as read.
 #[derive(Clone, Copy, Debug)]
-pub enum Which<'a> {
+pub enum AlertSelection<'a> {
     Events(&'a [EventId]),
     /// The alerts of all events up to and including this sequence.
     Until(i64),
 }
 
-fn own(caller: &Caller) -> sea_orm::Select<alerts::Entity> {
+fn select_for_caller(caller: &Caller) -> sea_orm::Select<alerts::Entity> {
     alerts::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::OrganizationId.eq(caller.organization.0))
 }
 
 /// Builds a subquery for the ids of a break-glass session's events.
-fn told_of(organization: OrganizationId, session: BreakGlassSessionId) -> sea_orm::sea_query::SelectStatement {
+fn select_session_event_ids(
+    organization: OrganizationId,
+    session: BreakGlassSessionId,
+) -> sea_orm::sea_query::SelectStatement {
     events::Entity::find()
         .select_only()
         .column(events::Column::Id)

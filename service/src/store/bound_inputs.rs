@@ -10,7 +10,7 @@ use sea_orm::{EntityTrait, Set};
 /// Stores nothing for empty inputs.
 pub async fn insert(tx: &Tx, request: RequestId, bound: &BoundInputs) -> Result<(), Error> {
     if !bound.is_empty() {
-        let row = rows::ActiveModel { request_id: Set(request.0), inputs: Set(json::write(bound)?) };
+        let row = rows::ActiveModel { request_id: Set(request.0), inputs: Set(json::serialize(bound)?) };
         rows::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
     Ok(())
@@ -18,5 +18,5 @@ pub async fn insert(tx: &Tx, request: RequestId, bound: &BoundInputs) -> Result<
 
 pub async fn read(tx: &Tx, request: RequestId) -> Result<BoundInputs, Error> {
     let row = rows::Entity::find_by_id(request.0).one(&**tx).await?;
-    row.map_or_else(|| Ok(BoundInputs::default()), |row| json::read(&row.inputs))
+    row.map_or_else(|| Ok(BoundInputs::default()), |row| json::deserialize(&row.inputs))
 }

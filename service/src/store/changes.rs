@@ -18,71 +18,75 @@ use uuid::Uuid;
 const CHANNEL: &str = "countersign_changes";
 
 /// The number of notifications that a subscriber can lag behind. After that, it only learns that something changed.
-const BEHIND: usize = 256;
+const BROADCAST_CAPACITY: usize = 256;
 
 /// Broadcasts change notifications within one process. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Changes {
+pub struct ChangeNotifier {
     /// Changes from all processes. `None` means that any organization can have changed.
-    told: Sender<Option<OrganizationId>>,
+    all_changes: Sender<Option<OrganizationId>>,
     /// Commits of this process, to be relayed to other processes.
-    committed: Sender<OrganizationId>,
+    local_commits: Sender<OrganizationId>,
     /// Distinguishes this process's messages from those of other processes.
-    process: Uuid,
+    process_id: Uuid,
 }
 
-impl Default for Changes {
+impl Default for ChangeNotifier {
     fn default() -> Self {
-        Self { told: Sender::new(BEHIND), committed: Sender::new(BEHIND), process: Uuid::now_v7() }
+        Self {
+            all_changes: Sender::new(BROADCAST_CAPACITY),
+            local_commits: Sender::new(BROADCAST_CAPACITY),
+            process_id: Uuid::now_v7(),
+        }
     }
 }
 
-impl Changes {
+impl ChangeNotifier {
     /// Subscribes to future changes of one organization.
-    pub fn follow(&self, organization: OrganizationId) -> Following {
-        Following { told: self.told.subscribe(), organization: Some(organization) }
+    pub fn subscribe(&self, organization: OrganizationId) -> ChangeSubscription {
+        ChangeSubscription { receiver: self.all_changes.subscribe(), organization: Some(organization) }
     }
 
     /// Subscribes to future changes of all organizations.
-    pub(crate) fn follow_all(&self) -> Following {
-        Following { told: self.told.subscribe(), organization: None }
+    pub(crate) fn subscribe_all(&self) -> ChangeSubscription {
+        ChangeSubscription { receiver: self.all_changes.subscribe(), organization: None }
     }
 
     /// Announces a commit of this process.
-    pub(super) fn committed(&self, organization: OrganizationId) {
+    pub(super) fn notify_commit(&self, organization: OrganizationId) {
         // Sending only fails if there are no subscribers.
-        let _ = self.told.send(Some(organization));
-        let _ = self.committed.send(organization);
+        let _ = self.all_changes.send(Some(organization));
+        let _ = self.local_commits.send(organization);
     }
 
-    fn message(&self, organization: OrganizationId) -> String {
-        format!("{}:{organization}", self.process)
+    fn format_message(&self, organization: OrganizationId) -> String {
+        format!("{}:{organization}", self.process_id)
     }
 
     /// Forwards another process's message to local subscribers. Ignores echoes of this process's own messages.
-    fn heard(&self, message: &str) {
+    fn handle_message(&self, message: &str) {
         let Some((process, organization)) = message.split_once(':') else { return };
-        if process != self.process.to_string()
+        if process != self.process_id.to_string()
             && let Ok(organization) = organization.parse()
         {
-            let _ = self.told.send(Some(organization));
+            let _ = self.all_changes.send(Some(organization));
         }
     }
 }
 
 /// A subscription to the changes of one organization, or of all.
 #[derive(Debug)]
-pub struct Following {
-    told: Receiver<Option<OrganizationId>>,
+pub struct ChangeSubscription {
+    receiver: Receiver<Option<OrganizationId>>,
     /// `None` for all organizations.
     organization: Option<OrganizationId>,
 }
 
-impl Following {
+impl ChangeSubscription {
     /// Waits until something can have changed since the last call.
     pub async fn changed(&mut self) {
         loop {
-            match self.told.recv().await {
+            match self.receiver.recv().await {
                 Ok(Some(other)) if self.organization.is_some_and(|own| own != other) => {}
                 Ok(_) | Err(RecvError::Lagged(_)) => return,
                 // The process is shutting down, and the waiting task is stopped elsewhere.
@@ -93,13 +97,13 @@ impl Following {
 
     /// Skips the notifications that have arrived so far. Call it before reading the current state.
     pub(crate) fn skip_pending(&mut self) {
-        self.told = self.told.resubscribe();
+        self.receiver = self.receiver.resubscribe();
     }
 }
 
 impl Store {
     /// Returns this process's change notifier.
-    pub fn changes(&self) -> &Changes {
+    pub fn changes(&self) -> &ChangeNotifier {
         &self.changes
     }
 
@@ -112,25 +116,25 @@ impl Store {
         if self.database.get_database_backend() != DatabaseBackend::Postgres {
             return std::future::pending().await;
         }
-        tokio::try_join!(self.hear(), self.announce()).map(|_| ())
+        tokio::try_join!(self.listen_to_other_processes(), self.notify_other_processes()).map(|_| ())
     }
 
-    async fn hear(&self) -> Result<(), Error> {
+    async fn listen_to_other_processes(&self) -> Result<(), Error> {
         let pool = self.database.get_postgres_connection_pool();
         let mut listener = PgListener::connect_with(pool).await.or_internal()?;
         listener.listen(CHANNEL).await.or_internal()?;
         // Notifications can have been missed before listening began, and during each reconnect.
-        let _ = self.changes.told.send(None);
+        let _ = self.changes.all_changes.send(None);
         loop {
             match listener.try_recv().await.or_internal()? {
-                Some(told) => self.changes.heard(told.payload()),
-                None => drop(self.changes.told.send(None)),
+                Some(notification) => self.changes.handle_message(notification.payload()),
+                None => drop(self.changes.all_changes.send(None)),
             }
         }
     }
 
-    async fn announce(&self) -> Result<(), Error> {
-        let mut committed = self.changes.committed.subscribe();
+    async fn notify_other_processes(&self) -> Result<(), Error> {
+        let mut committed = self.changes.local_commits.subscribe();
         loop {
             let mut changed = BTreeSet::new();
             match committed.recv().await {
@@ -143,7 +147,7 @@ impl Store {
                 changed.insert(organization);
             }
             for organization in changed {
-                let values = [CHANNEL.into(), self.changes.message(organization).into()];
+                let values = [CHANNEL.into(), self.changes.format_message(organization).into()];
                 let statement =
                     Statement::from_sql_and_values(DatabaseBackend::Postgres, "SELECT pg_notify($1, $2)", values);
                 self.database.execute_raw(statement).await?;
@@ -158,42 +162,42 @@ mod tests {
     use std::time::Duration;
     use tokio::time::timeout;
 
-    async fn hears(following: &mut Following) -> bool {
-        timeout(Duration::from_millis(20), following.changed()).await.is_ok()
+    async fn is_notified(subscription: &mut ChangeSubscription) -> bool {
+        timeout(Duration::from_millis(20), subscription.changed()).await.is_ok()
     }
 
     #[tokio::test]
-    async fn a_follower_hears_of_its_organization_and_of_no_other() {
-        let changes = Changes::default();
-        let (ours, theirs) = (OrganizationId(Uuid::from_u128(1)), OrganizationId(Uuid::from_u128(2)));
-        let mut following = changes.follow(ours);
-        changes.committed(theirs);
-        assert!(!hears(&mut following).await);
-        changes.committed(ours);
-        assert!(hears(&mut following).await);
-        assert!(!hears(&mut following).await, "once is enough");
+    async fn subscriber_is_notified_only_for_its_organization() {
+        let changes = ChangeNotifier::default();
+        let (subscribed, unrelated) = (OrganizationId(Uuid::from_u128(1)), OrganizationId(Uuid::from_u128(2)));
+        let mut subscription = changes.subscribe(subscribed);
+        changes.notify_commit(unrelated);
+        assert!(!is_notified(&mut subscription).await);
+        changes.notify_commit(subscribed);
+        assert!(is_notified(&mut subscription).await);
+        assert!(!is_notified(&mut subscription).await, "once is enough");
     }
 
     #[tokio::test]
-    async fn what_another_process_says_is_told_and_an_echo_is_not() {
-        let (changes, other) = (Changes::default(), Changes::default());
-        let ours = OrganizationId(Uuid::from_u128(1));
-        let mut following = changes.follow(ours);
-        changes.heard(&changes.message(ours));
-        changes.heard("nonsense");
-        assert!(!hears(&mut following).await);
-        changes.heard(&other.message(ours));
-        assert!(hears(&mut following).await);
+    async fn message_from_other_process_is_forwarded_but_echo_is_ignored() {
+        let (changes, other) = (ChangeNotifier::default(), ChangeNotifier::default());
+        let subscribed = OrganizationId(Uuid::from_u128(1));
+        let mut subscription = changes.subscribe(subscribed);
+        changes.handle_message(&changes.format_message(subscribed));
+        changes.handle_message("nonsense");
+        assert!(!is_notified(&mut subscription).await);
+        changes.handle_message(&other.format_message(subscribed));
+        assert!(is_notified(&mut subscription).await);
     }
 
     #[tokio::test]
-    async fn who_is_too_far_behind_is_told_that_there_was_something() {
-        let changes = Changes::default();
-        let (ours, theirs) = (OrganizationId(Uuid::from_u128(1)), OrganizationId(Uuid::from_u128(2)));
-        let mut following = changes.follow(ours);
-        for _ in 0..=BEHIND {
-            changes.committed(theirs);
+    async fn lagging_subscriber_is_notified_of_a_possible_change() {
+        let changes = ChangeNotifier::default();
+        let (subscribed, unrelated) = (OrganizationId(Uuid::from_u128(1)), OrganizationId(Uuid::from_u128(2)));
+        let mut subscription = changes.subscribe(subscribed);
+        for _ in 0..=BROADCAST_CAPACITY {
+            changes.notify_commit(unrelated);
         }
-        assert!(hears(&mut following).await);
+        assert!(is_notified(&mut subscription).await);
     }
 }

@@ -12,7 +12,7 @@ use sea_orm::sea_query::OnConflict;
 use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, Select};
 use uuid::Uuid;
 
-const fn word(kind: NameKind) -> &'static str {
+const fn kind_to_str(kind: NameKind) -> &'static str {
     match kind {
         NameKind::Owner => "owner",
         NameKind::Actor => "actor",
@@ -23,12 +23,12 @@ fn select(organization: OrganizationId) -> Select<Entity> {
     Entity::find().filter(C::OrganizationId.eq(organization.0))
 }
 
-fn view(row: Model) -> Result<CodeHostIdView, Error> {
+fn view_from_row(row: Model) -> Result<CodeHostIdView, Error> {
     Ok(CodeHostIdView {
         id: row.id,
-        host: json::word(&row.host)?,
+        host: json::parse_variant(&row.host)?,
         issuer: row.issuer,
-        kind: json::word(&row.kind)?,
+        kind: json::parse_variant(&row.kind)?,
         name: row.name,
         host_id: row.host_id,
         first_seen_at: row.first_seen_at,
@@ -49,20 +49,21 @@ pub async fn pin(
             organization_id: organization.0,
             host: pipeline.host.word().to_owned(),
             issuer: pipeline.issuer.clone(),
-            kind: word(named.kind).to_owned(),
+            kind: kind_to_str(named.kind).to_owned(),
             name: named.name.clone(),
             host_id: host_id.clone(),
             first_seen_at: now,
         };
-        let keep = OnConflict::columns([C::OrganizationId, C::Issuer, C::Kind, C::Name]).do_nothing().to_owned();
-        Entity::insert(row.into_active_model()).on_conflict(keep).exec_without_returning(&**tx).await?;
+        let keep_existing =
+            OnConflict::columns([C::OrganizationId, C::Issuer, C::Kind, C::Name]).do_nothing().to_owned();
+        Entity::insert(row.into_active_model()).on_conflict(keep_existing).exec_without_returning(&**tx).await?;
     }
-    let query = select(organization).filter(C::Issuer.eq(&pipeline.issuer)).filter(C::Kind.eq(word(named.kind)));
+    let query = select(organization).filter(C::Issuer.eq(&pipeline.issuer)).filter(C::Kind.eq(kind_to_str(named.kind)));
     Ok(query.filter(C::Name.eq(&named.name)).one(&**tx).await?.map(|row| row.host_id))
 }
 
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<CodeHostIdView>, Error> {
-    select(organization).all(&**tx).await?.into_iter().map(view).collect()
+    select(organization).all(&**tx).await?.into_iter().map(view_from_row).collect()
 }
 
 /// Deletes a pinned id and returns it.
@@ -70,13 +71,13 @@ pub async fn delete(tx: &Tx, organization: OrganizationId, id: Uuid) -> Result<C
     let row = select(organization).filter(C::Id.eq(id)).one(&**tx).await?;
     let row = row.ok_or(Error::NotFound(t!(errors.code_host_id)))?;
     Entity::delete_by_id(id).exec(&**tx).await?;
-    view(row)
+    view_from_row(row)
 }
 
 /// Deletes the ids pinned to a person's names as the starter of jobs.
 pub(super) async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
-    for row in select(organization).filter(C::Kind.eq(word(NameKind::Actor))).all(&**tx).await? {
-        if person.started(&format!("{}:{}", row.host, row.name)) {
+    for row in select(organization).filter(C::Kind.eq(kind_to_str(NameKind::Actor))).all(&**tx).await? {
+        if person.is_job_starter(&format!("{}:{}", row.host, row.name)) {
             Entity::delete_by_id(row.id).exec(&**tx).await?;
         }
     }

@@ -2,9 +2,9 @@
 
 use super::cache::Caches;
 use super::cancellation::run_to_completion;
-use super::group_commit::{Earlier, Turns};
-use super::tx::Purpose;
-use super::{Changes, Outage, Statements, Tx, outage};
+use super::group_commit::{EarlierWrites, GroupCommit};
+use super::tx::TxMode;
+use super::{ChangeNotifier, Outage, Tx, TxConnection, outage};
 use crate::{Error, OrInternal};
 use sea_orm::sqlx::Connection;
 use sea_orm::{
@@ -23,29 +23,29 @@ use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
 pub struct Store {
     pub(super) database: DatabaseConnection,
     /// Queues writers fairly. SQLite allows one writer at a time, and its own lock isn't fair.
-    pub(super) turns: Turns,
-    pub(super) changes: Changes,
+    pub(super) group_commit: GroupCommit,
+    pub(super) changes: ChangeNotifier,
     /// Whether notifications are also sent by email.
-    pub(super) mails: bool,
+    pub(super) mail_enabled: bool,
     pub(crate) caches: Caches,
     /// The shared read transaction, if this store serves a single page render.
-    pub(super) page: Option<Page>,
+    pub(super) page_transaction: Option<PageTransaction>,
     /// Limits the number of page renders that hold on to a connection.
-    places: Arc<Semaphore>,
+    page_permits: Arc<Semaphore>,
     pub(super) in_memory: bool,
-    statements: Arc<AtomicU64>,
+    statement_count: Arc<AtomicU64>,
 }
 
 /// The read transaction that all queries of one page render share. Empty until a read gets a permit.
-pub(super) type Page = Arc<Mutex<Option<(Tx, OwnedSemaphorePermit)>>>;
+pub(super) type PageTransaction = Arc<Mutex<Option<(Tx, OwnedSemaphorePermit)>>>;
 
 impl Store {
     /// Connects to `sqlite://path` or `postgres://…`. Creates the SQLite file if it's missing.
     pub async fn connect(url: &str) -> Result<Self, Error> {
         let mut options = ConnectOptions::new(url);
         let sqlite = url.starts_with("sqlite:");
-        let patience = if sqlite { SQLITE_PATIENCE } else { POSTGRES_PATIENCE };
-        options.sqlx_logging(false).acquire_timeout(patience).max_connections(CONNECTIONS);
+        let acquire_timeout = if sqlite { SQLITE_ACQUIRE_TIMEOUT } else { POSTGRES_ACQUIRE_TIMEOUT };
+        options.sqlx_logging(false).acquire_timeout(acquire_timeout).max_connections(MAX_CONNECTIONS);
         // A connection to a file doesn't break while it's idle.
         options.test_before_acquire(!sqlite);
         options.map_sqlx_sqlite_opts(|sqlite| {
@@ -73,7 +73,7 @@ impl Store {
             // Each in-memory connection would get a separate database.
             options.max_connections(1).min_connections(1);
         }
-        let mut database = open(&options).await.or_internal()?;
+        let mut database = open_with_retry(&options).await.or_internal()?;
         let statements = Arc::new(AtomicU64::new(0));
         let count = statements.clone();
         database.set_metric_callback(move |sent| {
@@ -81,39 +81,39 @@ impl Store {
             tracing::trace!(target: "sql", took = ?sent.elapsed, "{}", sent.statement.sql);
         });
         Ok(Self {
-            statements,
+            statement_count: statements,
             database,
-            turns: Turns::default(),
-            changes: Changes::default(),
-            mails: false,
+            group_commit: GroupCommit::default(),
+            changes: ChangeNotifier::default(),
+            mail_enabled: false,
             caches: Caches::default(),
-            page: None,
-            places: Arc::new(Semaphore::new(PLACES)),
+            page_transaction: None,
+            page_permits: Arc::new(Semaphore::new(MAX_PAGE_CONNECTIONS)),
             in_memory,
         })
     }
 
     /// Returns a store that also sends notifications by email.
     #[must_use]
-    pub(crate) fn with_mails(self) -> Self {
-        Self { mails: true, ..self }
+    pub(crate) fn with_mail_enabled(self) -> Self {
+        Self { mail_enabled: true, ..self }
     }
 
     /// Begins a write transaction without a [`Caller`](crate::Caller), for workers, account operations and server
     /// commands. Other writes use [`Store::write_as`].
     pub async fn write(&self) -> Result<Tx, Error> {
-        self.begin_writing(Earlier::Shared).await
+        self.begin_writing(EarlierWrites::MaybeUncommitted).await
     }
 
     /// Like [`Store::write`], for work that is likely to fail. On SQLite, it commits earlier writers' work first, so
     /// that a failure can't roll that back.
-    pub(super) async fn write_apart(&self) -> Result<Tx, Error> {
-        self.begin_writing(Earlier::Committed).await
+    pub(super) async fn write_isolated(&self) -> Result<Tx, Error> {
+        self.begin_writing(EarlierWrites::Committed).await
     }
 
-    async fn begin_writing(&self, earlier: Earlier) -> Result<Tx, Error> {
+    async fn begin_writing(&self, earlier: EarlierWrites) -> Result<Tx, Error> {
         // End the page's read transaction, so that the page doesn't hold two connections.
-        if let Some(page) = &self.page {
+        if let Some(page) = &self.page_transaction {
             *page.lock().await = None;
         }
         let options = TransactionOptions {
@@ -122,33 +122,33 @@ impl Store {
         };
         let begin = self.begin(options);
         if !self.is_sqlite() {
-            return Ok(Tx::new(Statements::InTransaction(begin.await?.into()), Purpose::Write(None), self));
+            return Ok(Tx::new(TxConnection::InTransaction(begin.await?.into()), TxMode::Write(None), self));
         }
-        let (transaction, turn) = self.turns.next(earlier, &self.changes, begin).await?;
-        Ok(Tx::new(Statements::InTransaction(transaction), Purpose::Write(Some(turn)), self))
+        let (transaction, turn) = self.group_commit.wait_for_turn(earlier, &self.changes, begin).await?;
+        Ok(Tx::new(TxConnection::InTransaction(transaction), TxMode::Write(Some(turn)), self))
     }
 
     /// Begins a read transaction with a consistent snapshot.
     pub async fn read(&self) -> Result<Tx, Error> {
-        let Some(page) = &self.page else { return self.begin_reading().await };
+        let Some(page) = &self.page_transaction else { return self.begin_reading().await };
         let mut page = page.lock().await;
         if let Some((tx, _)) = &*page {
             return Ok(tx.share());
         }
         let tx = self.begin_reading().await?;
-        if let Ok(place) = self.places.clone().try_acquire_owned() {
-            *page = Some((tx.share(), place));
+        if let Ok(permit) = self.page_permits.clone().try_acquire_owned() {
+            *page = Some((tx.share(), permit));
         }
         Ok(tx)
     }
 
     /// Reads without a transaction, for independent statements. Beginning and ending a transaction costs more than most
     /// statements. A page render still uses its shared transaction.
-    pub(crate) async fn read_single(&self) -> Result<Tx, Error> {
-        if self.page.is_some() {
+    pub(crate) async fn read_autocommit(&self) -> Result<Tx, Error> {
+        if self.page_transaction.is_some() {
             return self.read().await;
         }
-        Ok(Tx::new(Statements::Single(self.database.clone()), Purpose::Read, self))
+        Ok(Tx::new(TxConnection::Pool(self.database.clone()), TxMode::Read, self))
     }
 
     async fn begin_reading(&self) -> Result<Tx, Error> {
@@ -161,7 +161,7 @@ impl Store {
                 sqlite_transaction_mode: None,
             }
         };
-        Ok(Tx::new(Statements::InTransaction(self.begin(options).await?.into()), Purpose::Read, self))
+        Ok(Tx::new(TxConnection::InTransaction(self.begin(options).await?.into()), TxMode::Read, self))
     }
 
     /// Returns a store for one page render. Its reads share one transaction, which ends when the store is dropped or
@@ -169,7 +169,7 @@ impl Store {
     #[must_use]
     pub(crate) fn for_one_page(&self) -> Self {
         // An in-memory database has only one connection, so a page that held it would deadlock.
-        Self { page: (!self.in_memory).then(Arc::default), ..self.clone() }
+        Self { page_transaction: (!self.in_memory).then(Arc::default), ..self.clone() }
     }
 
     /// Begins a transaction, and finishes doing so even if cancelled. The driver only tracks a transaction once `BEGIN`
@@ -177,7 +177,8 @@ impl Store {
     /// back.
     async fn begin(&self, options: TransactionOptions) -> Result<DatabaseTransaction, DbErr> {
         let database = self.database.clone();
-        run_to_completion(async move { outage::again_if_broken(|| database.begin_with_options(options)).await }).await
+        run_to_completion(async move { outage::retry_if_disconnected(|| database.begin_with_options(options)).await })
+            .await
     }
 
     /// Writes a consistent copy of a SQLite database to `path`, even during writes. Fails with [`Error::Conflict`] on
@@ -194,8 +195,8 @@ impl Store {
     }
 
     /// Returns the number of statements that this process has sent to the database.
-    pub fn statements(&self) -> u64 {
-        self.statements.load(Ordering::Relaxed)
+    pub fn statement_count(&self) -> u64 {
+        self.statement_count.load(Ordering::Relaxed)
     }
 
     /// Returns the number of open SQLite connections, or `None` on PostgreSQL.
@@ -210,7 +211,7 @@ impl Store {
             return Ok(());
         }
         let pool = self.database.get_sqlite_connection_pool();
-        for _ in IDLE..pool.num_idle().min(CONNECTIONS as usize) {
+        for _ in MAX_IDLE_SQLITE_CONNECTIONS..pool.num_idle().min(MAX_CONNECTIONS as usize) {
             let Some(connection) = pool.try_acquire() else { break };
             connection.close().await.or_internal()?;
         }
@@ -238,32 +239,32 @@ impl Store {
     }
 }
 
-const CONNECTIONS: u32 = 16;
+const MAX_CONNECTIONS: u32 = 16;
 /// The number of connections that page renders can hold between their queries.
-const PLACES: usize = 8;
+const MAX_PAGE_CONNECTIONS: usize = 8;
 
 /// The time that [`Store::close`] waits for connections to return to the pool.
 const RETURN_TIMEOUT: Duration = Duration::from_millis(500);
 
-const IDLE: usize = 4;
+const MAX_IDLE_SQLITE_CONNECTIONS: usize = 4;
 
 /// The time to wait for a connection. SQLite is never unreachable, so a call only waits for its turn.
-const SQLITE_PATIENCE: Duration = Duration::from_secs(30);
+const SQLITE_ACQUIRE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Short, so that an outage is reported before the client gives up.
-const POSTGRES_PATIENCE: Duration = Duration::from_secs(3);
+const POSTGRES_ACQUIRE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The delay between attempts to open the database, and the maximum number of retries.
-const AGAIN: (Duration, u32) = (Duration::from_millis(50), 100);
+const OPEN_RETRY_POLICY: (Duration, u32) = (Duration::from_millis(50), 100);
 
 /// Opens the database, retrying while it's busy. If another process begins to write to a new SQLite file, changing the
 /// journal mode fails immediately, regardless of the busy timeout.
-async fn open(options: &ConnectOptions) -> Result<DatabaseConnection, DbErr> {
-    let (pause, mut left) = AGAIN;
+async fn open_with_retry(options: &ConnectOptions) -> Result<DatabaseConnection, DbErr> {
+    let (delay, mut retries_left) = OPEN_RETRY_POLICY;
     loop {
         match Database::connect(options.clone()).await {
-            Err(error) if left > 0 && Outage::of(&error) == Some(Outage::Busy) => left -= 1,
+            Err(error) if retries_left > 0 && Outage::from_db_error(&error) == Some(Outage::Busy) => retries_left -= 1,
             other => return other,
         }
-        tokio::time::sleep(pause).await;
+        tokio::time::sleep(delay).await;
     }
 }

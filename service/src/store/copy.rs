@@ -3,7 +3,7 @@
 //! append-only and to update the version of the [`facts`](super::facts).
 
 use super::entities::{self, audit_keys, organizations, setup_links, web_sessions};
-use super::{CHUNK, Tx};
+use super::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::Error;
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
@@ -12,10 +12,10 @@ use sea_orm::{
 };
 
 /// Slightly below SQLite's limit on bound values.
-const VALUES: usize = 32_000;
+const MAX_VALUES_PER_STATEMENT: usize = 32_000;
 
 /// The tables whose rows can hold whole payloads, and the smaller batch size for them.
-const LARGE: ([&str; 3], usize) = (["payloads", "deliveries", "executions"], 8);
+const LARGE_ROW_TABLES: ([&str; 3], usize) = (["payloads", "deliveries", "executions"], 8);
 
 /// Generates `tables` and `copy_all_tables` from one list of tables. List each table after the tables that it refers
 /// to. Rows are copied in primary key order, or `by` other columns if they refer to rows of the same table.
@@ -23,22 +23,22 @@ macro_rules! tables {
     ($($table:ident $(by $($key:ident)+)?,)*) => {
         /// Returns the name and columns of each table that is copied.
         pub fn tables() -> Vec<(&'static str, Vec<&'static str>)> {
-            vec![$(described::<entities::$table::Entity>()),*]
+            vec![$(table_and_column_names::<entities::$table::Entity>()),*]
         }
 
         /// Copies all rows and returns their number. Fails with [`Error::Conflict`] if the target already contains
         /// data.
-        pub async fn everything(from: &Tx, to: &Tx) -> Result<u64, Error> {
+        pub async fn copy_all_tables(from: &Tx, to: &Tx) -> Result<u64, Error> {
             let mut rows = 0;
-            leave_first_start(to).await?;
-            renewing(to, "DISABLE").await?;
+            delete_first_start_rows(to).await?;
+            toggle_facts_triggers(to, "DISABLE").await?;
             $({
                 use entities::$table::{Column, Entity};
                 let key: &[Column] = &[$($(Column::$key),+)?];
-                rows += Box::pin(table::<Entity>(from, to, key)).await?;
+                rows += Box::pin(copy_table::<Entity>(from, to, key)).await?;
             })*
-            renewing(to, "ENABLE").await?;
-            keep_versions(from, to).await?;
+            toggle_facts_triggers(to, "ENABLE").await?;
+            restore_facts_versions(from, to).await?;
             Ok(rows)
         }
     };
@@ -118,13 +118,13 @@ tables! {
     insight_requests,
 }
 
-fn described<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {
+fn table_and_column_names<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {
     (E::default().table_name(), E::Column::iter().map(|column| column.as_str()).collect())
 }
 
 /// Deletes the leftovers of a server that was started but never set up: an unused signing key, the setup link and
 /// anonymous browser sessions.
-async fn leave_first_start(to: &Tx) -> Result<(), Error> {
+async fn delete_first_start_rows(to: &Tx) -> Result<(), Error> {
     if organizations::Entity::find().count(&**to).await? == 0 {
         audit_keys::Entity::delete_many().exec(&**to).await?;
         setup_links::Entity::delete_many().exec(&**to).await?;
@@ -134,7 +134,7 @@ async fn leave_first_start(to: &Tx) -> Result<(), Error> {
 }
 
 /// Copies a table in batches, then checks that the row counts match.
-async fn table<E>(from: &Tx, to: &Tx, key: &[E::Column]) -> Result<u64, Error>
+async fn copy_table<E>(from: &Tx, to: &Tx, key: &[E::Column]) -> Result<u64, Error>
 where
     E: EntityTrait,
     E::Model: IntoActiveModel<E::ActiveModel> + Sync + 'static,
@@ -143,22 +143,26 @@ where
     if E::find().count(&**to).await? > 0 {
         return Err(Error::Conflict(t!(database.table_not_empty, table = name)));
     }
-    let failed = |error: DbErr| Error::internal(format!("failed to copy the table {name}: {error}"));
+    let copy_error = |error: DbErr| Error::internal(format!("failed to copy the table {name}: {error}"));
     let primary: Vec<_> = E::PrimaryKey::iter().map(PrimaryKeyToColumn::into_column).collect();
     let key: &[E::Column] = if key.is_empty() { &primary } else { key };
-    let place = || Expr::tuple(key.iter().map(|column| Expr::col(column.as_column_ref())));
-    let most = if LARGE.0.contains(&name) { LARGE.1 } else { CHUNK.min(VALUES / E::Column::iter().count()) };
+    let sort_key = || Expr::tuple(key.iter().map(|column| Expr::col(column.as_column_ref())));
+    let batch_size = if LARGE_ROW_TABLES.0.contains(&name) {
+        LARGE_ROW_TABLES.1
+    } else {
+        MAX_ROWS_PER_STATEMENT.min(MAX_VALUES_PER_STATEMENT / E::Column::iter().count())
+    };
     let mut query = E::find();
     loop {
         for column in key {
             query = query.order_by_asc(*column);
         }
-        let rows = query.limit(most as u64).all(&**from).await.map_err(failed)?;
+        let rows = query.limit(batch_size as u64).all(&**from).await.map_err(copy_error)?;
         let Some(last) = rows.last() else { break };
         let last = Expr::tuple(key.iter().map(|column| Expr::val(last.get(*column))));
-        query = E::find().filter(place().gt(last));
+        query = E::find().filter(sort_key().gt(last));
         let rows = rows.into_iter().map(|row| -> E::ActiveModel { row.into_active_model() });
-        E::insert_many(rows).exec_without_returning(&**to).await.map_err(failed)?;
+        E::insert_many(rows).exec_without_returning(&**to).await.map_err(copy_error)?;
     }
     let (before, now) = (E::find().count(&**from).await?, E::find().count(&**to).await?);
     if before != now {
@@ -173,7 +177,7 @@ where
 ///
 /// Each trigger run leaves a dead version of the organization's row until the transaction ends, and every later foreign
 /// key check has to scan all of them.
-async fn renewing(to: &Tx, turn: &str) -> Result<(), Error> {
+async fn toggle_facts_triggers(to: &Tx, turn: &str) -> Result<(), Error> {
     if to.get_database_backend() == DatabaseBackend::Postgres {
         let statement = format!(
             "DO $$ DECLARE t record; BEGIN \
@@ -187,12 +191,12 @@ async fn renewing(to: &Tx, turn: &str) -> Result<(), Error> {
 }
 
 /// Restores each organization's `facts_version`, which triggers changed while later tables were copied.
-async fn keep_versions(from: &Tx, to: &Tx) -> Result<(), Error> {
+async fn restore_facts_versions(from: &Tx, to: &Tx) -> Result<(), Error> {
     use organizations::{Column, Entity};
     for organization in Entity::find().all(&**from).await? {
         let version = Expr::val(organization.facts_version);
-        let kept = Entity::update_many().col_expr(Column::FactsVersion, version);
-        kept.filter(Column::Id.eq(organization.id)).exec(&**to).await?;
+        let update = Entity::update_many().col_expr(Column::FactsVersion, version);
+        update.filter(Column::Id.eq(organization.id)).exec(&**to).await?;
     }
     Ok(())
 }

@@ -37,27 +37,27 @@ impl From<rows::Model> for StoredDelegation {
 }
 
 /// Returns an organization's delegations that haven't ended, ordered by their first day.
-pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<StoredDelegation>, Error> {
-    unended_where(tx, organization, Condition::all()).await
+pub async fn list_unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<StoredDelegation>, Error> {
+    list_unended_where(tx, organization, Condition::all()).await
 }
 
 /// Like [`list_unended`], but only the delegations from or to `member`.
-pub async fn unended_with(
+pub async fn list_unended_for_member(
     tx: &Tx,
     organization: OrganizationId,
     member: MemberId,
 ) -> Result<Vec<StoredDelegation>, Error> {
-    let of_member = Condition::any().add(C::MemberId.eq(member.0)).add(C::DelegateId.eq(member.0));
-    unended_where(tx, organization, of_member).await
+    let involves_member = Condition::any().add(C::MemberId.eq(member.0)).add(C::DelegateId.eq(member.0));
+    list_unended_where(tx, organization, involves_member).await
 }
 
-async fn unended_where(
+async fn list_unended_where(
     tx: &Tx,
     organization: OrganizationId,
-    which: Condition,
+    condition: Condition,
 ) -> Result<Vec<StoredDelegation>, Error> {
     let query = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::EndedAt.is_null());
-    let rows = query.filter(which).order_by_asc(C::FirstDay).order_by_asc(C::Id).all(&**tx).await?;
+    let rows = query.filter(condition).order_by_asc(C::FirstDay).order_by_asc(C::Id).all(&**tx).await?;
     Ok(rows.into_iter().map(StoredDelegation::from).collect())
 }
 
@@ -77,7 +77,7 @@ pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
     delegation: &Delegation,
-    starts: bool,
+    starts_now: bool,
     now: Timestamp,
 ) -> Result<(), Error> {
     let row = rows::ActiveModel {
@@ -89,7 +89,7 @@ pub async fn insert(
         last_day: Set(delegation.last),
         note: Set(delegation.note.clone()),
         created_at: Set(now),
-        started_at: Set(starts.then_some(now)),
+        started_at: Set(starts_now.then_some(now)),
         ended_at: Set(None),
     };
     row.insert(&**tx).await?;
@@ -98,15 +98,15 @@ pub async fn insert(
 
 /// Records that a delegation has started.
 pub async fn start(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
-    mark(tx, id, C::StartedAt, now).await
+    set_timestamp(tx, id, C::StartedAt, now).await
 }
 
 /// Records that a delegation has ended.
 pub async fn end(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
-    mark(tx, id, C::EndedAt, now).await
+    set_timestamp(tx, id, C::EndedAt, now).await
 }
 
-async fn mark(tx: &Tx, id: DelegationId, column: C, now: Timestamp) -> Result<(), Error> {
+async fn set_timestamp(tx: &Tx, id: DelegationId, column: C, now: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many().col_expr(column, Expr::value(now)).filter(C::Id.eq(id.0)).exec(&**tx).await?;
     Ok(())
 }

@@ -10,11 +10,11 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFi
 pub async fn is_demo(tx: &Tx, domain: &str) -> bool {
     let tables = Statement::from_string(tx.get_database_backend(), "SELECT 1 FROM sqlite_master");
     tx.query_one_raw(tables).await.is_ok_and(|table| table.is_none())
-        || has_people_at(tx, domain).await.unwrap_or(false)
-        || organizations::any(tx).await.is_ok_and(|any| !any)
+        || has_logins_at_domain(tx, domain).await.unwrap_or(false)
+        || organizations::has_any(tx).await.is_ok_and(|any| !any)
 }
 
-async fn has_people_at(tx: &Tx, domain: &str) -> Result<bool, Error> {
+async fn has_logins_at_domain(tx: &Tx, domain: &str) -> Result<bool, Error> {
     let people = logins::Entity::find().filter(logins::Column::Email.ends_with(format!("@{domain}")));
     Ok(people.limit(1).count(&**tx).await? > 0)
 }

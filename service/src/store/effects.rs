@@ -35,7 +35,7 @@ pub async fn delete_project(tx: &Tx, id: ProjectId, now: Timestamp) -> Result<bo
         .filter(environments::Column::DeletedAt.is_null())
         .exec(&**tx)
         .await?;
-    let executor = executors::delete_of(tx, Place::Project(id)).await?;
+    let executor = executors::delete_for_place(tx, Place::Project(id)).await?;
     projects::Entity::update_many()
         .col_expr(projects::Column::DeletedAt, Expr::value(now))
         .filter(projects::Column::Id.eq(id.0))

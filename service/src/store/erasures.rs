@@ -32,10 +32,10 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// The number of events per batch.
-const PIECE: i64 = 1_000;
+const SCAN_BATCH_SIZE: i64 = 1_000;
 
 /// The tables and columns that refer to events by id.
-const REFERRING: [(&str, &str); 6] = [
+const EVENT_ID_REFERENCES: [(&str, &str); 6] = [
     ("alerts", "event_id"),
     ("deliveries", "event_id"),
     ("late_notifications", "event_id"),
@@ -50,18 +50,18 @@ pub struct OpenErasure {
     pub organization: OrganizationId,
     pub person: Person,
     /// The sequence of the last event scanned.
-    searched: i64,
+    scanned_through: i64,
 }
 
 /// The result of scanning one batch of the audit log.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct ErasureScanResult {
     /// The ids of the events that contain the person's data.
     events: Vec<Uuid>,
     /// The sequence of the last event scanned.
-    searched: i64,
+    scanned_through: i64,
     /// Whether the scan reached the newest event.
-    pub all: bool,
+    pub is_complete: bool,
 }
 
 /// Whether a member's personal data was erased.
@@ -113,13 +113,13 @@ async fn erase_results(tx: &Tx, member: MemberId) -> Result<(), Error> {
     let states = requests::Entity::find().select_only().columns([requests::Column::Id, requests::Column::StateDetail]);
     let states = states.filter(requests::Column::Id.in_subquery(reported.into_query()));
     for (id, state) in states.into_tuple::<(Uuid, String)>().all(&**tx).await? {
-        let mut state: State = json::read(&state)?;
+        let mut state: State = json::deserialize(&state)?;
         if let State::Succeeded { detail, .. } | State::Failed { detail, .. } = &mut state
             && !detail.is_empty()
         {
             ERASED_TEXT.clone_into(detail);
-            let erased =
-                requests::Entity::update_many().col_expr(requests::Column::StateDetail, json::write(&state)?.into());
+            let erased = requests::Entity::update_many()
+                .col_expr(requests::Column::StateDetail, json::serialize(&state)?.into());
             erased.filter(requests::Column::Id.eq(id)).exec(&**tx).await?;
         }
     }
@@ -133,24 +133,24 @@ pub async fn begin(
     organization: OrganizationId,
     member: &Member,
     roster: &Roster,
-    texts: bool,
+    includes_texts: bool,
     now: Timestamp,
 ) -> Result<Person, Error> {
     let mut person = Person {
         member: member.id,
-        number: count(tx, organization).await?,
+        number: next_erasure_number(tx, organization).await?,
         names: vec![member.name.clone()],
         emails: vec![member.email.clone()],
         accounts: BTreeSet::new(),
         others: Vec::new(),
-        texts,
+        texts: includes_texts,
     };
-    for (by, change) in changes_of_members(tx, organization).await? {
-        person.learn(&change);
-        if by == Some(member.id.0) {
-            person.learn_own(&change);
-        } else if by.is_none() {
-            person.learn_address(&change);
+    for (actor, change) in load_member_changes(tx, organization).await? {
+        person.collect_former_name(&change);
+        if actor == Some(member.id.0) {
+            person.collect_former_identities(&change);
+        } else if actor.is_none() {
+            person.collect_former_email(&change);
         }
     }
     let others = roster.members().filter(|other| other.id != member.id).map(|other| &other.name);
@@ -160,7 +160,7 @@ pub async fn begin(
     erase_login(tx, member.id, now).await?;
     members::Entity::update_many()
         .col_expr(members::Column::Name, Expr::value(person.alias()))
-        .col_expr(members::Column::Email, Expr::value(person.address()))
+        .col_expr(members::Column::Email, Expr::value(person.alias_email()))
         .col_expr(members::Column::GithubName, Expr::value(None::<String>))
         .col_expr(members::Column::GitlabName, Expr::value(None::<String>))
         .filter(members::Column::Id.eq(member.id.0))
@@ -176,7 +176,7 @@ pub async fn begin(
         super::members::set_duplicate_of(tx, duplicate, None).await?;
     }
     erase_delegations(tx, member.id).await?;
-    erase_sessions(tx, &person).await?;
+    erase_session_end_reasons(tx, &person).await?;
     erase_settings(tx, member.id).await?;
     scim::users::erase(tx, member.id).await?;
     let row = rows::Model {
@@ -184,7 +184,7 @@ pub async fn begin(
         number: i64::try_from(person.number).or_internal()?,
         member_id: member.id.0,
         at: now,
-        person: Some(json::write(&person)?),
+        person: Some(json::serialize(&person)?),
         searched: 0,
     };
     row.into_active_model().insert(&**tx).await?;
@@ -192,7 +192,7 @@ pub async fn begin(
 }
 
 /// Increments the organization's count of erased people and returns the new value.
-async fn count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
+async fn next_erasure_number(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
     let counter = organizations::Column::ErasedPeople;
     let update = organizations::Entity::update_many()
         .col_expr(counter, Expr::col(counter).add(1))
@@ -203,7 +203,7 @@ async fn count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
 }
 
 /// Returns the actor and description of each member change in the audit log, newest first.
-async fn changes_of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<(Option<Uuid>, String)>, Error> {
+async fn load_member_changes(tx: &Tx, organization: OrganizationId) -> Result<Vec<(Option<Uuid>, String)>, Error> {
     let happenings: Vec<(Option<Uuid>, String)> = events::Entity::find()
         .select_only()
         .columns([events::Column::ActorId, events::Column::Happening])
@@ -213,8 +213,8 @@ async fn changes_of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec
         .into_tuple()
         .all(&**tx)
         .await?;
-    let change = |(by, happening): (Option<Uuid>, String)| match json::read(&happening) {
-        Ok(Happening::MemberChanged { change } | Happening::MemberSynced { change, .. }) => Some((by, change)),
+    let change = |(actor, happening): (Option<Uuid>, String)| match json::deserialize(&happening) {
+        Ok(Happening::MemberChanged { change } | Happening::MemberSynced { change, .. }) => Some((actor, change)),
         _ => None,
     };
     Ok(happenings.into_iter().filter_map(change).collect())
@@ -225,13 +225,13 @@ async fn changes_of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec
 async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Error> {
     let row = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound(t!(errors.member)))?;
     // Service accounts have no login and can't be erased.
-    let known = row.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
-    let elsewhere = members::Entity::find()
-        .filter(members::Column::LoginId.eq(known))
+    let current_login = row.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
+    let other_memberships = members::Entity::find()
+        .filter(members::Column::LoginId.eq(current_login))
         .filter(members::Column::Id.ne(row.id))
         .count(&**tx)
         .await?;
-    let id = if elsewhere > 0 { Uuid::now_v7() } else { known };
+    let id = if other_memberships > 0 { Uuid::now_v7() } else { current_login };
     // No one can log in with an empty password hash.
     let login = Login {
         id: LoginId(id),
@@ -239,10 +239,10 @@ async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Er
         name: t!(accounts.erased_name).to_owned(),
         password_hash: String::new(),
     };
-    if elsewhere > 0 {
+    if other_memberships > 0 {
         super::logins::insert(tx, &login, now).await?;
-        let own = members::Entity::update_many().col_expr(members::Column::LoginId, Expr::value(id));
-        own.filter(members::Column::Id.eq(row.id)).exec(&**tx).await?;
+        let update = members::Entity::update_many().col_expr(members::Column::LoginId, Expr::value(id));
+        update.filter(members::Column::Id.eq(row.id)).exec(&**tx).await?;
         return Ok(());
     }
     logins::Entity::update_many()
@@ -253,21 +253,21 @@ async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Er
         .filter(logins::Column::Id.eq(id))
         .exec(&**tx)
         .await?;
-    erase_access(tx, login.id, &row.email).await
+    erase_sign_in_data(tx, login.id, &row.email).await
 }
 
 /// Deletes a login's second factors, provider links, one-time links, known browsers, queued account mails and browser
 /// sessions, including their IP addresses.
-async fn erase_access(tx: &Tx, login: LoginId, email: &str) -> Result<(), Error> {
+async fn erase_sign_in_data(tx: &Tx, login: LoginId, email: &str) -> Result<(), Error> {
     let id = login.0;
     factors::Entity::delete_many().filter(factors::Column::LoginId.eq(id)).exec(&**tx).await?;
     recovery_codes::Entity::delete_many().filter(recovery_codes::Column::LoginId.eq(id)).exec(&**tx).await?;
     provider_links::Entity::delete_many().filter(provider_links::Column::LoginId.eq(id)).exec(&**tx).await?;
     account_links::Entity::delete_many().filter(account_links::Column::LoginId.eq(id)).exec(&**tx).await?;
     known_browsers::Entity::delete_many().filter(known_browsers::Column::LoginId.eq(id)).exec(&**tx).await?;
-    let theirs = account_mails::Column::LoginId.eq(id).or(account_mails::Column::Address.eq(email));
-    account_mails::Entity::delete_many().filter(theirs).exec(&**tx).await?;
-    sessions::delete_of(tx, login, None).await
+    let for_login = account_mails::Column::LoginId.eq(id).or(account_mails::Column::Address.eq(email));
+    account_mails::Entity::delete_many().filter(for_login).exec(&**tx).await?;
+    sessions::delete_all_for_login(tx, login, None).await
 }
 
 async fn erase_invitations(
@@ -277,24 +277,34 @@ async fn erase_invitations(
     now: Timestamp,
 ) -> Result<(), Error> {
     use invitations::{Column as C, Entity};
-    let theirs = || C::OrganizationId.eq(organization.0).and(C::Email.is_in(person.emails.iter().map(String::as_str)));
+    let for_person =
+        || C::OrganizationId.eq(organization.0).and(C::Email.is_in(person.emails.iter().map(String::as_str)));
     let waiting = C::AcceptedAt.is_null().and(C::RevokedAt.is_null());
-    Entity::update_many().col_expr(C::RevokedAt, Expr::value(now)).filter(theirs()).filter(waiting).exec(&**tx).await?;
-    Entity::update_many().col_expr(C::Email, Expr::value(person.address())).filter(theirs()).exec(&**tx).await?;
+    Entity::update_many()
+        .col_expr(C::RevokedAt, Expr::value(now))
+        .filter(for_person())
+        .filter(waiting)
+        .exec(&**tx)
+        .await?;
+    Entity::update_many()
+        .col_expr(C::Email, Expr::value(person.alias_email()))
+        .filter(for_person())
+        .exec(&**tx)
+        .await?;
     Ok(())
 }
 
 /// Revokes the person's API tokens and removes their name from token names.
 async fn erase_tokens(tx: &Tx, person: &Person, now: Timestamp) -> Result<(), Error> {
     use tokens::{Column as C, Entity};
-    let theirs = || C::OwnerId.eq(person.member.0);
-    let valid = theirs().and(C::RevokedAt.is_null());
+    let owned = || C::OwnerId.eq(person.member.0);
+    let valid = owned().and(C::RevokedAt.is_null());
     Entity::update_many().col_expr(C::RevokedAt, Expr::value(now)).filter(valid).exec(&**tx).await?;
-    for token in Entity::find().filter(theirs()).all(&**tx).await? {
-        let name = person.line(&token.name);
+    for token in Entity::find().filter(owned()).all(&**tx).await? {
+        let name = person.redact_names(&token.name);
         if name != token.name {
-            let named = Entity::update_many().col_expr(C::Name, Expr::value(name));
-            named.filter(C::Id.eq(token.id)).exec(&**tx).await?;
+            let update = Entity::update_many().col_expr(C::Name, Expr::value(name));
+            update.filter(C::Id.eq(token.id)).exec(&**tx).await?;
         }
     }
     Ok(())
@@ -304,11 +314,11 @@ async fn erase_tokens(tx: &Tx, person: &Person, now: Timestamp) -> Result<(), Er
 async fn erase_jobs(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     use pipeline_sessions::{Column as C, Entity};
     for session in Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await? {
-        let started_by: Vec<String> = json::read(&session.started_by)?;
-        if started_by.iter().any(|name| person.started(name)) {
-            let erased = json::write(&[person.alias()])?;
-            let named = Entity::update_many().col_expr(C::StartedBy, Expr::value(erased));
-            named.filter(C::Id.eq(session.id)).exec(&**tx).await?;
+        let started_by: Vec<String> = json::deserialize(&session.started_by)?;
+        if started_by.iter().any(|name| person.is_job_starter(name)) {
+            let erased = json::serialize(&[person.alias()])?;
+            let update = Entity::update_many().col_expr(C::StartedBy, Expr::value(erased));
+            update.filter(C::Id.eq(session.id)).exec(&**tx).await?;
         }
     }
     Ok(())
@@ -317,20 +327,20 @@ async fn erase_jobs(tx: &Tx, organization: OrganizationId, person: &Person) -> R
 /// Deletes the delegations from or to the member. All have ended by now, and the audit log still records them.
 async fn erase_delegations(tx: &Tx, member: MemberId) -> Result<(), Error> {
     use delegations::{Column as C, Entity};
-    let theirs = C::MemberId.eq(member.0).or(C::DelegateId.eq(member.0));
-    Entity::delete_many().filter(theirs).exec(&**tx).await?;
+    let involves_member = C::MemberId.eq(member.0).or(C::DelegateId.eq(member.0));
+    Entity::delete_many().filter(involves_member).exec(&**tx).await?;
     Ok(())
 }
 
 /// Removes the person's name from the reasons for ending their break-glass sessions.
-async fn erase_sessions(tx: &Tx, person: &Person) -> Result<(), Error> {
+async fn erase_session_end_reasons(tx: &Tx, person: &Person) -> Result<(), Error> {
     use break_glass_sessions::{Column as C, Entity};
     let ended = Entity::find().filter(C::HolderId.eq(person.member.0)).filter(C::RevokedBecause.ne(""));
     for session in ended.all(&**tx).await? {
-        let because = person.end(&session.revoked_because);
-        if because != session.revoked_because {
-            let named = Entity::update_many().col_expr(C::RevokedBecause, Expr::value(because));
-            named.filter(C::Id.eq(session.id)).exec(&**tx).await?;
+        let reason = person.redact_session_end_reason(&session.revoked_because);
+        if reason != session.revoked_because {
+            let update = Entity::update_many().col_expr(C::RevokedBecause, Expr::value(reason));
+            update.filter(C::Id.eq(session.id)).exec(&**tx).await?;
         }
     }
     Ok(())
@@ -352,55 +362,65 @@ async fn erase_settings(tx: &Tx, member: MemberId) -> Result<(), Error> {
 }
 
 /// Returns the unfinished erasures of all organizations.
-pub async fn open(tx: &Tx) -> Result<Vec<OpenErasure>, Error> {
+pub async fn list_open(tx: &Tx) -> Result<Vec<OpenErasure>, Error> {
     let begun = rows::Entity::find().filter(rows::Column::Person.is_not_null()).all(&**tx).await?;
     let read = |row: rows::Model| {
-        let person = json::read(row.person.as_deref().unwrap_or_default())?;
-        Ok(OpenErasure { organization: OrganizationId(row.organization_id), person, searched: row.searched })
+        let person = json::deserialize(row.person.as_deref().unwrap_or_default())?;
+        Ok(OpenErasure { organization: OrganizationId(row.organization_id), person, scanned_through: row.searched })
     };
     begun.into_iter().map(read).collect()
 }
 
 /// Scans the next batch of the audit log for the person's data. Skips unreadable events.
-pub async fn look(tx: &Tx, open: &OpenErasure) -> Result<Found, Error> {
-    let newest = snapshot(tx, open.organization).await?.row.event_sequence;
-    let searched = std::cmp::min(newest, open.searched + PIECE);
-    let piece = events::Entity::find()
-        .filter(events::Column::OrganizationId.eq(open.organization.0))
-        .filter(events::Column::Sequence.gt(open.searched))
+pub async fn scan_next_batch(tx: &Tx, erasure: &OpenErasure) -> Result<ErasureScanResult, Error> {
+    let newest = snapshot(tx, erasure.organization).await?.row.event_sequence;
+    let searched = std::cmp::min(newest, erasure.scanned_through + SCAN_BATCH_SIZE);
+    let batch = events::Entity::find()
+        .filter(events::Column::OrganizationId.eq(erasure.organization.0))
+        .filter(events::Column::Sequence.gt(erasure.scanned_through))
         .filter(events::Column::Sequence.lte(searched));
-    let found = tx.query_all(piece.as_query()).await?;
+    let found = tx.query_all(batch.as_query()).await?;
     let readable = found.iter().filter_map(|row| events::Model::from_query_result(row, "").ok());
-    let theirs = readable.filter(|row| words_without(&open.person, row).is_some());
-    Ok(Found { events: theirs.map(|row| row.id).collect(), searched, all: searched == newest })
+    let matching = readable.filter(|row| redacted_content(&erasure.person, row).is_some());
+    Ok(ErasureScanResult {
+        events: matching.map(|row| row.id).collect(),
+        scanned_through: searched,
+        is_complete: searched == newest,
+    })
 }
 
 /// Returns an event's subject and detail without the person's data, or `None` if they contain none.
-fn words_without(person: &Person, row: &events::Model) -> Option<(String, Value)> {
-    let entry = audit::entry(row).ok()?;
+fn redacted_content(person: &Person, row: &events::Model) -> Option<(String, Value)> {
+    let entry = audit::parse_entry(row).ok()?;
     person.erase(&entry.subject, &entry.detail, entry.actor)
 }
 
 /// Erases the person's data from the scanned events. Reloads each event, because another erasure can have changed it
 /// since the scan.
-pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &SigningKey) -> Result<(), Error> {
-    let ids = found.events.iter().copied();
+pub async fn erase_from_events(
+    tx: &Tx,
+    pending: &mut OpenErasure,
+    scan: &ErasureScanResult,
+    key: &SigningKey,
+) -> Result<(), Error> {
+    let ids = scan.events.iter().copied();
     // `FOR UPDATE` would deadlock with a webhook worker, which locks its delivery and then checks the event's foreign key.
-    let theirs = events::Entity::find().filter(events::Column::Id.is_in(ids)).lock(LockType::NoKeyUpdate);
-    let theirs = theirs.all(&**tx).await?;
-    let renewed = theirs.iter().any(|row| row.salt.is_none() && row.erased.is_none());
-    if renewed {
+    let matching = events::Entity::find().filter(events::Column::Id.is_in(ids)).lock(LockType::NoKeyUpdate);
+    let matching = matching.all(&**tx).await?;
+    let changes_ids = matching.iter().any(|row| row.salt.is_none() && row.erased.is_none());
+    if changes_ids {
         let postgres = tx.get_database_backend() == DatabaseBackend::Postgres;
-        let later = if postgres { "SET CONSTRAINTS ALL DEFERRED" } else { "PRAGMA defer_foreign_keys = ON" };
-        tx.execute_unprepared(later).await?;
+        let defer_constraints =
+            if postgres { "SET CONSTRAINTS ALL DEFERRED" } else { "PRAGMA defer_foreign_keys = ON" };
+        tx.execute_unprepared(defer_constraints).await?;
     }
-    let known = audit::known_keys(tx).await?;
+    let keys = audit::known_keys(tx).await?;
     let mut ids = Vec::new();
-    for row in theirs {
-        let Some((subject, detail)) = words_without(&open.person, &row) else { continue };
-        let entry = audit::entry(&row).or_internal()?;
+    for row in matching {
+        let Some((subject, detail)) = redacted_content(&pending.person, &row) else { continue };
+        let entry = audit::parse_entry(&row).or_internal()?;
         // Never sign text that someone has tampered with. Leave it in place, so that verification finds it.
-        if known.verify_erasure(&entry).is_err() {
+        if keys.verify_erasure(&entry).is_err() {
             continue;
         }
         let entry = entry.erased(subject, detail, EventId(Uuid::now_v7()), key);
@@ -419,24 +439,24 @@ pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &Signing
             .col_expr(events::Column::Subject, Expr::value(entry.subject.as_str()))
             .col_expr(events::Column::Happening, Expr::value(happening.to_string()))
             .col_expr(events::Column::Salt, Expr::value(None::<String>))
-            .col_expr(events::Column::Erased, Expr::value(json::write(erasure)?))
+            .col_expr(events::Column::Erased, Expr::value(json::serialize(erasure)?))
             .filter(events::Column::Id.eq(row.id))
             .exec(&**tx)
             .await?;
     }
-    refer(tx, &ids).await?;
-    open.searched = found.searched;
-    let searched = rows::Entity::update_many().col_expr(rows::Column::Searched, Expr::value(found.searched));
-    searched.filter(rows::Column::MemberId.eq(open.person.member.0)).exec(&**tx).await?;
+    update_event_references(tx, &ids).await?;
+    pending.scanned_through = scan.scanned_through;
+    let searched = rows::Entity::update_many().col_expr(rows::Column::Searched, Expr::value(scan.scanned_through));
+    searched.filter(rows::Column::MemberId.eq(pending.person.member.0)).exec(&**tx).await?;
     Ok(())
 }
 
 /// Updates all references to events, given pairs of old and new ids.
-async fn refer(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
+async fn update_event_references(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
     if ids.is_empty() {
         return Ok(());
     }
-    for (table, column) in REFERRING {
+    for (table, column) in EVENT_ID_REFERENCES {
         let renamed = |case: CaseStatement, (old, new): &(Uuid, Uuid)| {
             case.case(Expr::col(column).eq(Expr::value(*old)), Expr::value(*new))
         };
@@ -450,11 +470,11 @@ async fn refer(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
 }
 
 /// Finishes an erasure after the whole log is scanned: erases webhook deliveries and deletes the search terms.
-pub async fn finish(tx: &Tx, open: &OpenErasure) -> Result<(), Error> {
-    let OpenErasure { organization, person, .. } = open;
+pub async fn finish(tx: &Tx, erasure: &OpenErasure) -> Result<(), Error> {
+    let OpenErasure { organization, person, .. } = erasure;
     deliveries::erase(tx, *organization, person).await?;
-    let forgotten = rows::Entity::update_many().col_expr(rows::Column::Person, Expr::value(None::<String>));
-    forgotten.filter(rows::Column::MemberId.eq(person.member.0)).exec(&**tx).await?;
+    let update = rows::Entity::update_many().col_expr(rows::Column::Person, Expr::value(None::<String>));
+    update.filter(rows::Column::MemberId.eq(person.member.0)).exec(&**tx).await?;
     Ok(())
 }
 

@@ -25,7 +25,7 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
     }
     let count = i64::try_from(new.len()).or_internal()?;
     let at = new.iter().map(|event| event.at).max();
-    let (last, newest) = next_events(tx, organization, count, at).await?;
+    let (last, newest) = reserve_sequences(tx, organization, count, at).await?;
     let ids: Vec<EventId> = new.iter().map(|_| EventId(Uuid::now_v7())).collect();
     let mut rows = Vec::with_capacity(new.len());
     for ((event, id), sequence) in new.iter().zip(&ids).zip(last - count + 1..) {
@@ -44,14 +44,14 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
             project_id: event.target.and_then(|target| target.project).map(|id| id.0),
             environment_id: event.target.and_then(|target| target.environment).map(|id| id.0),
             cluster_id: event.target.and_then(|target| target.cluster).map(|id| id.0),
-            happening: json::write(&event.happening)?,
+            happening: json::serialize(&event.happening)?,
             prominent: event.prominent(),
             hash: String::new(),
             salt: None,
             erased: None,
         });
     }
-    audit::link_new(tx, organization, newest, &mut rows).await?;
+    audit::hash_new_rows(tx, organization, newest, &mut rows).await?;
     let rows = rows.into_iter().map(|row| row.into_active_model().reset_all());
     events::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
     reactions::on_events(tx, organization, new, &ids, last - count + 1).await?;
@@ -61,23 +61,23 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
 /// The subject of an event that belongs to no request. A plain string converts into a subject without a target, such as
 /// a person, a token or the organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct About {
+pub struct EventSubject {
     /// The display text, which must stay valid over time: "project api", "member Ana".
     subject: String,
     /// The affected project, environment or cluster, if any.
     target: Option<Target>,
 }
 
-impl About {
-    pub fn project(project: &Project) -> Self {
+impl EventSubject {
+    pub fn for_project(project: &Project) -> Self {
         let target = Target { project: Some(project.id), ..Target::ORGANIZATION };
         Self { subject: t!(subjects.project, name = project.slug), target: Some(target) }
     }
 
     /// The target includes the cluster that hosts the environment.
-    pub fn environment(environment: &Environment, directory: &Directory) -> Self {
+    pub fn for_environment(environment: &Environment, directory: &Directory) -> Self {
         let project = Place::Project(environment.project).name(directory);
-        let target = Target { cluster: environment.cluster, ..Target::of(environment) };
+        let target = Target { cluster: environment.cluster, ..Target::for_environment(environment) };
         Self {
             subject: t!(subjects.environment_of_project, project, environment = environment.name),
             target: Some(target),
@@ -85,53 +85,53 @@ impl About {
     }
 
     /// `place` is the executor's project or cluster.
-    pub fn executor(place: Place, directory: &Directory) -> Self {
+    pub fn for_executor(place: Place, directory: &Directory) -> Self {
         Self {
-            subject: t!(subjects.executor, target = place.in_words(directory)),
+            subject: t!(subjects.executor, target = place.describe(directory)),
             target: Some(place.target(directory)),
         }
     }
 
-    pub fn cluster(cluster: &Cluster) -> Self {
+    pub fn for_cluster(cluster: &Cluster) -> Self {
         let target = Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
         Self { subject: t!(subjects.cluster, name = cluster.slug), target: Some(target) }
     }
 }
 
-impl From<String> for About {
+impl From<String> for EventSubject {
     fn from(subject: String) -> Self {
         Self { subject, target: None }
     }
 }
 
 /// Records an event that belongs to no request, with the caller as its actor.
-pub async fn tell(
+pub async fn record(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    about: impl Into<About>,
+    about: impl Into<EventSubject>,
     happening: Happening,
 ) -> Result<(), Error> {
-    tell_of(tx, system, caller.organization, caller.actor(), about, happening).await
+    record_as(tx, system, caller.organization, caller.actor(), about, happening).await
 }
 
 /// Like [`record`], for an actor without a [`Caller`], such as the system.
-pub async fn tell_of(
+pub async fn record_as(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
     actor: Actor,
-    about: impl Into<About>,
+    about: impl Into<EventSubject>,
     happening: Happening,
 ) -> Result<(), Error> {
-    let About { subject, target } = about.into();
+    let EventSubject { subject, target } = about.into();
     let event =
         Event { at: system.now(), actor, request: None, session: None, target, subject, concerns: None, happening };
     append(tx, organization, &[event]).await.map(drop)
 }
 
 /// Like [`record_as`], for an event about a member. Alerts that member unless they are the actor.
-pub async fn tell_about(
+pub async fn record_about_member(
     tx: &Tx,
     system: &System,
     organization: OrganizationId,
@@ -155,13 +155,13 @@ pub async fn tell_about(
 /// Reserves and returns the organization's next request number.
 pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let counter = organizations::Column::RequestSequence;
-    let moved = tx.query_all(advance(organization, counter, 1).into_query().returning_col(counter)).await?;
-    Ok(moved.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
+    let updated = tx.query_all(increment_counter(organization, counter, 1).into_query().returning_col(counter)).await?;
+    Ok(updated.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
 }
 
 /// Advances the event counter to the newest event if the next sequence is already taken, which would block all appends.
 /// Only a direct write to the database can cause that.
-pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error> {
+pub async fn repair_event_counter(tx: &Tx, organization: OrganizationId) -> Result<(), Error> {
     let count = organizations::Entity::find_by_id(organization.0).one(&**tx).await?;
     let count = count.ok_or(Error::NotFound(t!(errors.organization)))?.event_sequence;
     let ahead = |order: Order| {
@@ -177,14 +177,14 @@ pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error
     if let (Some(first), Some(newest)) = (ahead(Order::Asc).await?, ahead(Order::Desc).await?)
         && first == count + 1
     {
-        next_events(tx, organization, newest - count, None).await?;
+        reserve_sequences(tx, organization, newest - count, None).await?;
     }
     Ok(())
 }
 
 /// Sets the latest event time, which break-glass expiry is checked against, even if that moves it back. The
 /// organization must be locked, no session can be active, and the end of every session must be recorded.
-pub(crate) async fn count_from(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<(), Error> {
+pub(crate) async fn reset_event_time(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::EventAt, Expr::value(at))
         .filter(organizations::Column::Id.eq(organization.0))
@@ -196,14 +196,14 @@ pub(crate) async fn count_from(tx: &Tx, organization: OrganizationId, at: Timest
 /// Reserves the next `count` sequences and advances the latest event time, which only [`reset_event_time`] can move
 /// back. Returns the last reserved sequence and the hash of the event before the first. On PostgreSQL, the hash is
 /// `None` if this statement had to wait for that event's commit.
-async fn next_events(
+async fn reserve_sequences(
     tx: &Tx,
     organization: OrganizationId,
     count: i64,
     at: Option<Timestamp>,
 ) -> Result<(i64, Option<Hash>), Error> {
     let counter = organizations::Column::EventSequence;
-    let mut update = advance(organization, counter, count);
+    let mut update = increment_counter(organization, counter, count);
     if let Some(at) = at {
         let newest = Expr::col(organizations::Column::EventAt);
         let later = Expr::case(newest.clone().gt(at), newest).finally(at);
@@ -215,16 +215,20 @@ async fn next_events(
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(Expr::col(events::Column::Sequence).eq(Expr::col(counter).sub(count)))
         .into_query();
-    let answer = Query::returning().exprs([Expr::col(counter), SubQueryStatement::from(hash).into()]);
-    let moved = tx.query_all(update.into_query().returning(answer)).await?;
-    let moved = moved.first().ok_or(Error::NotFound(t!(errors.organization)))?;
-    let hash: Option<String> = moved.try_get_by_index(1)?;
-    Ok((moved.try_get_by_index(0)?, hash.and_then(|hash| hash.parse().ok())))
+    let returned_columns = Query::returning().exprs([Expr::col(counter), SubQueryStatement::from(hash).into()]);
+    let updated = tx.query_all(update.into_query().returning(returned_columns)).await?;
+    let updated = updated.first().ok_or(Error::NotFound(t!(errors.organization)))?;
+    let hash: Option<String> = updated.try_get_by_index(1)?;
+    Ok((updated.try_get_by_index(0)?, hash.and_then(|hash| hash.parse().ok())))
 }
 
 /// Builds the update that increments an organization's counter. The row stays locked until the transaction ends, so
 /// numbers have no gaps and follow commit order.
-fn advance(organization: OrganizationId, counter: organizations::Column, by: i64) -> UpdateMany<organizations::Entity> {
+fn increment_counter(
+    organization: OrganizationId,
+    counter: organizations::Column,
+    by: i64,
+) -> UpdateMany<organizations::Entity> {
     organizations::Entity::update_many()
         .col_expr(counter, Expr::col(counter).add(by))
         .filter(organizations::Column::Id.eq(organization.0))

@@ -2,10 +2,10 @@
 
 use super::entities::executors as rows;
 use super::facts::snapshot;
-use super::signing::Secrets;
+use super::signing::SigningSecrets;
 use super::{Tx, executions, json};
 use crate::{Error, OrInternal};
-use governance::execution::{self, Charge};
+use governance::execution::{self, ExecutorRoute};
 use governance::ids::{ClusterId, ExecutorId, OrganizationId, ProjectId};
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
@@ -25,7 +25,7 @@ pub struct Executor {
     pub url: String,
     /// The actions that the executor runs. Empty means all actions that requesters would otherwise run.
     pub actions: BTreeSet<Action>,
-    pub secrets: Secrets,
+    pub secrets: SigningSecrets,
     /// The time limit for reporting a result.
     pub limit_minutes: u32,
     pub enabled: bool,
@@ -34,13 +34,13 @@ pub struct Executor {
 
 impl Executor {
     /// Returns the resource and actions that the executor is responsible for.
-    pub fn charge(&self) -> Charge {
-        Charge { id: self.id, place: self.place, actions: self.actions.clone(), enabled: self.enabled }
+    pub fn route(&self) -> ExecutorRoute {
+        ExecutorRoute { id: self.id, place: self.place, actions: self.actions.clone(), enabled: self.enabled }
     }
 
     /// Returns a reference that identifies the executor to members who can't see its settings.
-    pub fn named(&self, directory: &Directory) -> ExecutorRef {
-        ExecutorRef { id: Some(self.id), of: self.place.in_words(directory), host: self.host() }
+    pub fn to_ref(&self, directory: &Directory) -> ExecutorRef {
+        ExecutorRef { id: Some(self.id), of: self.place.describe(directory), host: self.host() }
     }
 
     /// Returns the URL's host. The rest of the URL can contain a secret.
@@ -51,23 +51,27 @@ impl Executor {
 }
 
 /// Finds the executor that is responsible for a request.
-pub fn in_charge<'a>(executors: &'a [Executor], request: &Request, directory: &Directory) -> Option<&'a Executor> {
-    in_charge_of(executors, request.action, &request.target, directory)
+pub fn find_for_request<'a>(
+    executors: &'a [Executor],
+    request: &Request,
+    directory: &Directory,
+) -> Option<&'a Executor> {
+    find_for_action(executors, request.action, &request.target, directory)
 }
 
 /// Finds the executor that is responsible for an action on a target.
-pub fn in_charge_of<'a>(
+pub fn find_for_action<'a>(
     executors: &'a [Executor],
     action: Action,
     target: &Target,
     directory: &Directory,
 ) -> Option<&'a Executor> {
-    let charges: Vec<Charge> = executors.iter().map(Executor::charge).collect();
-    let found = execution::in_charge(&charges, action, target, directory)?;
+    let routes: Vec<ExecutorRoute> = executors.iter().map(Executor::route).collect();
+    let found = execution::find_executor(&routes, action, target, directory)?;
     executors.iter().find(|executor| executor.id == found.id)
 }
 
-fn of_row(row: rows::Model) -> Result<Executor, Error> {
+fn from_row(row: rows::Model) -> Result<Executor, Error> {
     let place = match (row.project_id, row.cluster_id) {
         (Some(id), _) => Place::Project(ProjectId(id)),
         (None, Some(id)) => Place::Cluster(ClusterId(id)),
@@ -78,8 +82,8 @@ fn of_row(row: rows::Model) -> Result<Executor, Error> {
         organization: OrganizationId(row.organization_id),
         place,
         url: row.url,
-        actions: json::read(&row.actions)?,
-        secrets: Secrets::read(&row.secret, row.previous_secret.as_deref(), row.previous_until)?,
+        actions: json::deserialize(&row.actions)?,
+        secrets: SigningSecrets::from_columns(&row.secret, row.previous_secret.as_deref(), row.previous_until)?,
         limit_minutes: row.limit_minutes.unsigned_abs(),
         enabled: row.enabled,
         created_at: row.created_at,
@@ -87,7 +91,7 @@ fn of_row(row: rows::Model) -> Result<Executor, Error> {
 }
 
 fn to_row(executor: &Executor) -> Result<rows::Model, Error> {
-    let (secret, previous_secret, previous_until) = executor.secrets.columns();
+    let (secret, previous_secret, previous_until) = executor.secrets.to_columns();
     let (project_id, cluster_id) = match executor.place {
         Place::Project(id) => (Some(id.0), None),
         Place::Cluster(id) => (None, Some(id.0)),
@@ -101,7 +105,7 @@ fn to_row(executor: &Executor) -> Result<rows::Model, Error> {
         project_id,
         cluster_id,
         url: executor.url.clone(),
-        actions: json::write(&executor.actions)?,
+        actions: json::serialize(&executor.actions)?,
         secret,
         previous_secret,
         previous_until,
@@ -131,13 +135,13 @@ pub async fn delete(tx: &Tx, id: ExecutorId) -> Result<(), Error> {
 
 /// Deletes the executor of a deleted project or cluster, and returns whether there was one. Its unclaimed executions
 /// are withdrawn, so that requesters can run those requests.
-pub(super) async fn delete_of(tx: &Tx, place: Place) -> Result<bool, Error> {
-    let its = match place {
+pub(super) async fn delete_for_place(tx: &Tx, place: Place) -> Result<bool, Error> {
+    let at_place = match place {
         Place::Project(id) => C::ProjectId.eq(id.0),
         Place::Cluster(id) => C::ClusterId.eq(id.0),
         Place::Organization | Place::Environment(_) => return Ok(false),
     };
-    let Some(row) = rows::Entity::find().filter(its).lock_exclusive().one(&**tx).await? else { return Ok(false) };
+    let Some(row) = rows::Entity::find().filter(at_place).lock_exclusive().one(&**tx).await? else { return Ok(false) };
     let id = ExecutorId(row.id);
     executions::withdraw_all(tx, id).await?;
     delete(tx, id).await?;
@@ -151,23 +155,23 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Executor>
 
 pub(super) async fn read_all(tx: &Tx, organization: OrganizationId) -> Result<Vec<Executor>, Error> {
     let query = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).order_by_asc(C::Id);
-    query.all(&**tx).await?.into_iter().map(of_row).collect()
+    query.all(&**tx).await?.into_iter().map(from_row).collect()
 }
 
-pub async fn show(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
+pub async fn get(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
+    from_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
 }
 
 /// Loads an executor and locks it for update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
+    from_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
 }
 
 /// Finds an executor, unless it has been deleted or disabled.
-pub async fn enabled(tx: &Tx, id: Option<ExecutorId>) -> Result<Option<Executor>, Error> {
+pub async fn find_enabled(tx: &Tx, id: Option<ExecutorId>) -> Result<Option<Executor>, Error> {
     let Some(id) = id else { return Ok(None) };
     let query = rows::Entity::find_by_id(id.0).filter(C::Enabled.eq(true));
-    query.one(&**tx).await?.map(of_row).transpose()
+    query.one(&**tx).await?.map(from_row).transpose()
 }

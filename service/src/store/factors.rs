@@ -16,7 +16,7 @@ use uuid::Uuid;
 
 /// A passkey or an authenticator app.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stored {
+pub struct StoredFactor {
     pub id: Uuid,
     pub login: LoginId,
     pub factor: Factor,
@@ -34,8 +34,8 @@ pub struct Stored {
     pub used_at: Option<Timestamp>,
 }
 
-fn of_row(row: factors::Model) -> Result<Stored, Error> {
-    Ok(Stored {
+fn from_row(row: factors::Model) -> Result<StoredFactor, Error> {
+    Ok(StoredFactor {
         id: row.id,
         login: LoginId(row.login_id),
         factor: row.kind.parse().map_err(|()| Error::internal("an unknown kind of second factor"))?,
@@ -50,30 +50,30 @@ fn of_row(row: factors::Model) -> Result<Stored, Error> {
 }
 
 /// Whether a login has a second factor.
-pub async fn any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
+pub async fn has_any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     Ok(factors::Entity::find().filter(C::LoginId.eq(login.0)).limit(1).count(&**tx).await? > 0)
 }
 
 /// Returns a login's second factors, oldest first.
-pub async fn of_login(tx: &Tx, login: LoginId) -> Result<Vec<Stored>, Error> {
+pub async fn list_for_login(tx: &Tx, login: LoginId) -> Result<Vec<StoredFactor>, Error> {
     let query = factors::Entity::find().filter(C::LoginId.eq(login.0)).order_by_asc(C::Id);
-    query.all(&**tx).await?.into_iter().map(of_row).collect()
+    query.all(&**tx).await?.into_iter().map(from_row).collect()
 }
 
 /// Like [`list_for_login`], but locks the login, so that no one else changes its factors until the transaction ends.
-pub async fn for_change(tx: &Tx, login: LoginId) -> Result<Vec<Stored>, Error> {
+pub async fn list_for_update(tx: &Tx, login: LoginId) -> Result<Vec<StoredFactor>, Error> {
     logins::Entity::find_by_id(login.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
-    of_login(tx, login).await
+    list_for_login(tx, login).await
 }
 
 /// Finds a passkey by its credential id.
-pub async fn by_credential(tx: &Tx, credential: &str) -> Result<Option<Stored>, Error> {
+pub async fn find_by_credential(tx: &Tx, credential: &str) -> Result<Option<StoredFactor>, Error> {
     let query = factors::Entity::find().filter(C::Credential.eq(credential));
-    query.one(&**tx).await?.map(of_row).transpose()
+    query.one(&**tx).await?.map(from_row).transpose()
 }
 
 /// Inserts a second factor. Fails with [`Error::Conflict`] if the passkey is already registered.
-pub async fn insert(tx: &Tx, new: &Stored) -> Result<(), Error> {
+pub async fn insert(tx: &Tx, new: &StoredFactor) -> Result<(), Error> {
     let row = factors::Model {
         id: new.id,
         login_id: new.login.0,
@@ -103,13 +103,13 @@ pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
 
 /// Records a use of a factor, and saves its `verifies_user`. Returns `false` if the counter has changed since `factor`
 /// was loaded, so that a code works only once.
-pub async fn note_use(tx: &Tx, read: &Stored, counter: i64, now: Timestamp) -> Result<bool, Error> {
+pub async fn record_use(tx: &Tx, factor: &StoredFactor, counter: i64, now: Timestamp) -> Result<bool, Error> {
     let result = factors::Entity::update_many()
         .col_expr(C::Counter, Expr::value(counter))
-        .col_expr(C::VerifiesUser, Expr::value(read.verifies_user))
+        .col_expr(C::VerifiesUser, Expr::value(factor.verifies_user))
         .col_expr(C::UsedAt, Expr::value(now))
-        .filter(C::Id.eq(read.id))
-        .filter(C::Counter.eq(read.counter))
+        .filter(C::Id.eq(factor.id))
+        .filter(C::Counter.eq(factor.counter))
         .exec(&**tx)
         .await?;
     Ok(result.rows_affected == 1)
@@ -130,7 +130,7 @@ pub async fn replace_recovery_codes(tx: &Tx, login: LoginId, hashes: &[String]) 
 }
 
 /// Deletes a recovery code so that it works only once. Returns whether it existed.
-pub async fn take_recovery_code(tx: &Tx, login: LoginId, hash: &str) -> Result<bool, Error> {
+pub async fn consume_recovery_code(tx: &Tx, login: LoginId, hash: &str) -> Result<bool, Error> {
     let result = recovery_codes::Entity::delete_by_id((login.0, hash.to_owned())).exec(&**tx).await?;
     Ok(result.rows_affected == 1)
 }

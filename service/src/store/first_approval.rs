@@ -2,7 +2,7 @@
 
 use super::Tx;
 use super::entities::events::{self, Column as C};
-use super::search::probe;
+use super::search::correlated_exists;
 use crate::Error;
 use governance::event::EventKind;
 use governance::ids::OrganizationId;
@@ -11,7 +11,7 @@ use sea_orm::{ColumnTrait, ConnectionTrait};
 
 /// Returns whether reviewers have approved any request. Requests that were approved because no policy applied don't
 /// count.
-pub async fn is_there(tx: &Tx, organization: OrganizationId) -> Result<bool, Error> {
+pub async fn exists(tx: &Tx, organization: OrganizationId) -> Result<bool, Error> {
     let query = select(organization);
     Ok(tx.query_one_raw(tx.get_database_backend().build(&query)).await?.is_some())
 }
@@ -30,7 +30,7 @@ pub fn select(organization: OrganizationId) -> SelectStatement {
         .from(events::Entity)
         .and_where(C::OrganizationId.eq(organization.0))
         .and_where(C::Kind.eq(EventKind::RequestReviewed.key()))
-        .and_where(probe(approval))
+        .and_where(correlated_exists(approval))
         .order_by(C::Sequence, Order::Asc)
         .limit(1);
     query

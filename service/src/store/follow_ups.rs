@@ -9,12 +9,12 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 pub use rows::Model as Row;
 
 /// Returns a member's open follow-ups, the earliest due date first.
-pub async fn open_of(tx: &Tx, organization: OrganizationId, owner: MemberId, limit: u64) -> Result<Vec<Row>, Error> {
-    Ok(select_open_of(organization, owner, limit).all(&**tx).await?)
+pub async fn list_open(tx: &Tx, organization: OrganizationId, owner: MemberId, limit: u64) -> Result<Vec<Row>, Error> {
+    Ok(select_open(organization, owner, limit).all(&**tx).await?)
 }
 
 /// Builds the query for [`list_open`].
-pub fn select_open_of(organization: OrganizationId, owner: MemberId, limit: u64) -> Select<rows::Entity> {
+pub fn select_open(organization: OrganizationId, owner: MemberId, limit: u64) -> Select<rows::Entity> {
     rows::Entity::find()
         .filter(C::OwnerId.eq(owner.0))
         .filter(C::OrganizationId.eq(organization.0))

@@ -6,7 +6,7 @@
 //! the commit, not even one that was refused because of another writer's changes. If the commit fails, all writes in
 //! the group are lost.
 
-use super::{Changes, Outage, outage};
+use super::{ChangeNotifier, Outage, outage};
 use crate::{Error, OrInternal};
 use governance::ids::OrganizationId;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
@@ -16,60 +16,60 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, OwnedMutexGuard, oneshot};
 
 /// Limits how long the first writer of a group waits for the commit.
-const TOGETHER: usize = 64;
+const MAX_WRITERS_PER_COMMIT: usize = 64;
 
 // A writer's savepoint is released when the next writer begins, so a turn costs one round trip to SQLite.
-const FIRST_TURN: &str = "SAVEPOINT turn";
-const NEXT_TURN: &str = "RELEASE turn; SAVEPOINT turn";
-const UNDO_TURN: &str = "ROLLBACK TO turn";
+const FIRST_SAVEPOINT_SQL: &str = "SAVEPOINT turn";
+const NEXT_SAVEPOINT_SQL: &str = "RELEASE turn; SAVEPOINT turn";
+const ROLLBACK_SAVEPOINT_SQL: &str = "ROLLBACK TO turn";
 
 /// The queue of writers. It's cheap to clone, and its lock is fair: writers get their turns in order of arrival.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Turns(Arc<Mutex<Option<Shared>>>);
+pub(super) struct GroupCommit(Arc<Mutex<Option<SharedTransaction>>>);
 
 #[derive(Debug)]
-struct Shared {
+struct SharedTransaction {
     /// The current writer holds the only other reference.
     transaction: Arc<DatabaseTransaction>,
     /// The writers that wait for the result of the commit.
-    waiting: Vec<oneshot::Sender<Kept>>,
+    waiting: Vec<oneshot::Sender<CommitResult>>,
     /// The organizations whose subscribers are notified after the commit.
     changed: BTreeSet<OrganizationId>,
     /// Whether the last writer aborted, so its savepoint must still be rolled back. No other writer can join then,
     /// because the aborted writer's error might have ended the whole transaction.
-    given_up: bool,
+    needs_rollback: bool,
 }
 
-impl Shared {
-    fn lose(&mut self, lost: &Lost) {
-        self.waiting.drain(..).for_each(|waiting| drop(waiting.send(Err(lost.clone()))));
+impl SharedTransaction {
+    fn fail_waiting_writers(&mut self, error: &CommitError) {
+        self.waiting.drain(..).for_each(|waiting| drop(waiting.send(Err(error.clone()))));
     }
 }
 
 /// `Ok` once the shared transaction is on disk.
-type Kept = Result<(), Lost>;
+type CommitResult = Result<(), CommitError>;
 
 /// Why a shared commit failed.
 #[derive(Clone, Debug)]
-enum Lost {
+enum CommitError {
     Outage(Outage),
     Other(DbErr),
 }
 
-impl From<Lost> for Error {
-    fn from(lost: Lost) -> Self {
-        match lost {
-            Lost::Outage(outage) => Self::Unavailable(outage),
-            Lost::Other(cause) => Self::internal(cause),
+impl From<CommitError> for Error {
+    fn from(error: CommitError) -> Self {
+        match error {
+            CommitError::Outage(outage) => Self::Unavailable(outage),
+            CommitError::Other(cause) => Self::internal(cause),
         }
     }
 }
 
-impl Lost {
-    fn by(error: &DbErr) -> Self {
-        match Outage::of(error).or_else(|| outage::before(error)) {
+impl CommitError {
+    fn from_db_error(error: &DbErr) -> Self {
+        match Outage::from_db_error(error).or_else(|| outage::infer_from_lost_transaction(error)) {
             Some(outage) => {
-                outage::met(outage, error);
+                outage::report(outage, error);
                 Self::Outage(outage)
             }
             None => Self::Other(error.clone()),
@@ -79,150 +79,155 @@ impl Lost {
 
 /// The state that the changes of earlier writers must be in before a writer begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Earlier {
+pub(super) enum EarlierWrites {
     /// They can still be uncommitted in the shared transaction.
-    Shared,
+    MaybeUncommitted,
     Committed,
 }
 
 /// One writer's exclusive access to the shared transaction. Dropping it before [`WriteTurn::commit`] rolls back its
 /// writes.
 #[derive(Debug)]
-pub(super) struct Turn {
-    turns: Turns,
-    changes: Changes,
+pub(super) struct WriteTurn {
+    group: GroupCommit,
+    changes: ChangeNotifier,
     /// The lock guard, held until the turn ends.
-    shared: Option<Held>,
+    guard: Option<TransactionGuard>,
 }
 
-type Held = OwnedMutexGuard<Option<Shared>>;
+type TransactionGuard = OwnedMutexGuard<Option<SharedTransaction>>;
 
-impl Turns {
+impl GroupCommit {
     /// Waits for a turn, and returns it with the transaction to write in. Awaits `begin` if there is no transaction to
     /// join.
-    pub(super) async fn next(
+    pub(super) async fn wait_for_turn(
         &self,
-        earlier: Earlier,
-        changes: &Changes,
+        earlier: EarlierWrites,
+        changes: &ChangeNotifier,
         begin: impl Future<Output = Result<DatabaseTransaction, DbErr>>,
-    ) -> Result<(Arc<DatabaseTransaction>, Turn), Error> {
+    ) -> Result<(Arc<DatabaseTransaction>, WriteTurn), Error> {
         let mut shared = self.0.clone().lock_owned().await;
-        let apart =
-            |shared: &Shared| earlier == Earlier::Committed || shared.given_up || shared.waiting.len() >= TOGETHER;
-        if shared.as_ref().is_some_and(apart) {
+        let must_commit_first = |shared: &SharedTransaction| {
+            earlier == EarlierWrites::Committed
+                || shared.needs_rollback
+                || shared.waiting.len() >= MAX_WRITERS_PER_COMMIT
+        };
+        if shared.as_ref().is_some_and(must_commit_first) {
             // Commit in a separate task, because this caller can be cancelled while other writers wait for the result.
-            shared = tokio::spawn(commit(shared, changes.clone())).await.or_internal()?;
+            shared = tokio::spawn(commit_and_notify(shared, changes.clone())).await.or_internal()?;
         }
         let (transaction, shared) = if shared.is_some() {
             tokio::spawn(join(shared)).await.or_internal()??
         } else {
             let transaction = Arc::new(begin.await?);
-            transaction.execute_unprepared(FIRST_TURN).await?;
+            transaction.execute_unprepared(FIRST_SAVEPOINT_SQL).await?;
             let (waiting, changed) = (Vec::new(), BTreeSet::new());
-            *shared = Some(Shared { transaction: transaction.clone(), waiting, changed, given_up: false });
+            *shared =
+                Some(SharedTransaction { transaction: transaction.clone(), waiting, changed, needs_rollback: false });
             (transaction, shared)
         };
-        Ok((transaction, Turn { turns: self.clone(), changes: changes.clone(), shared: Some(shared) }))
+        Ok((transaction, WriteTurn { group: self.clone(), changes: changes.clone(), guard: Some(shared) }))
     }
 
     /// Commits pending writes, and blocks later writers until the returned guard is dropped. Don't cancel this future.
-    pub(super) async fn pause(&self, changes: &Changes) -> impl Send + use<> {
-        commit(self.0.clone().lock_owned().await, changes.clone()).await
+    pub(super) async fn pause(&self, changes: &ChangeNotifier) -> impl Send + use<> {
+        commit_and_notify(self.0.clone().lock_owned().await, changes.clone()).await
     }
 }
 
 /// Sets a writer's savepoint in the shared transaction. Run it in a separate task, because cancelling it halfway would
 /// leave no savepoint.
-async fn join(mut held: Held) -> Result<(Arc<DatabaseTransaction>, Held), Error> {
-    let Some(shared) = &mut *held else { return Err(Error::internal("no shared transaction to join")) };
-    match shared.transaction.execute_unprepared(NEXT_TURN).await {
-        Ok(_) => Ok((shared.transaction.clone(), held)),
+async fn join(mut guard: TransactionGuard) -> Result<(Arc<DatabaseTransaction>, TransactionGuard), Error> {
+    let Some(shared) = &mut *guard else { return Err(Error::internal("no shared transaction to join")) };
+    match shared.transaction.execute_unprepared(NEXT_SAVEPOINT_SQL).await {
+        Ok(_) => Ok((shared.transaction.clone(), guard)),
         Err(error) => {
-            let lost = Lost::by(&error);
-            shared.lose(&lost);
-            *held = None;
-            Err(lost.into())
+            let commit_error = CommitError::from_db_error(&error);
+            shared.fail_waiting_writers(&commit_error);
+            *guard = None;
+            Err(commit_error.into())
         }
     }
 }
 
-impl Turn {
+impl WriteTurn {
     /// Ends the turn, and waits until its writes are on disk. The writer must have dropped its reference to the
     /// transaction.
-    pub(super) async fn end(mut self, changed: BTreeSet<OrganizationId>) -> Result<(), Error> {
-        let mut held = self.shared.take();
-        let Some(shared) = held.as_mut().and_then(|held| held.as_mut()) else {
+    pub(super) async fn commit(mut self, changed: BTreeSet<OrganizationId>) -> Result<(), Error> {
+        let mut guard = self.guard.take();
+        let Some(shared) = guard.as_mut().and_then(|guard| guard.as_mut()) else {
             return Err(Error::internal("a write turn has no transaction"));
         };
-        let (tell, told) = oneshot::channel();
-        shared.waiting.push(tell);
+        let (sender, receiver) = oneshot::channel();
+        shared.waiting.push(sender);
         shared.changed.extend(changed);
         if shared.waiting.len() == 1 {
-            let (turns, changes) = (self.turns.0.clone(), self.changes.clone());
+            let (queue, changes) = (self.group.0.clone(), self.changes.clone());
             // The commit queues behind the writers that are already waiting, and continues if the caller is cancelled.
-            tokio::spawn(async move { drop(commit(turns.lock_owned().await, changes).await) });
+            tokio::spawn(async move { drop(commit_and_notify(queue.lock_owned().await, changes).await) });
         }
-        drop(held);
-        told.await.or_internal()?.map_err(Error::from)
+        drop(guard);
+        receiver.await.or_internal()?.map_err(Error::from)
     }
 }
 
-impl Drop for Turn {
+impl Drop for WriteTurn {
     fn drop(&mut self) {
-        let Some(mut held) = self.shared.take() else { return };
-        match &mut *held {
+        let Some(mut guard) = self.guard.take() else { return };
+        match &mut *guard {
             Some(shared) if !shared.waiting.is_empty() => {
-                shared.given_up = true;
-                let (tell, told) = oneshot::channel();
-                if SEEN.try_with(|seen| seen.borrow_mut().push(told)).is_ok() {
-                    shared.waiting.push(tell);
+                shared.needs_rollback = true;
+                let (sender, receiver) = oneshot::channel();
+                if PENDING_COMMITS.try_with(|pending| pending.borrow_mut().push(receiver)).is_ok() {
+                    shared.waiting.push(sender);
                 }
             }
-            _ => *held = None,
+            _ => *guard = None,
         }
     }
 }
 
-async fn commit(mut held: Held, changes: Changes) -> Held {
-    if let Some(Shared { transaction, waiting, changed, given_up }) = held.take() {
-        let kept = keep(transaction, given_up).await.map_err(|error| Lost::by(&error));
-        if kept.is_ok() {
-            changed.into_iter().for_each(|organization| changes.committed(organization));
+async fn commit_and_notify(mut guard: TransactionGuard, changes: ChangeNotifier) -> TransactionGuard {
+    if let Some(SharedTransaction { transaction, waiting, changed, needs_rollback: given_up }) = guard.take() {
+        let result =
+            commit_transaction(transaction, given_up).await.map_err(|error| CommitError::from_db_error(&error));
+        if result.is_ok() {
+            changed.into_iter().for_each(|organization| changes.notify_commit(organization));
         }
-        waiting.into_iter().for_each(|waiting| drop(waiting.send(kept.clone())));
+        waiting.into_iter().for_each(|waiting| drop(waiting.send(result.clone())));
     }
-    held
+    guard
 }
 
-async fn keep(transaction: Arc<DatabaseTransaction>, given_up: bool) -> Result<(), DbErr> {
-    if given_up {
-        transaction.execute_unprepared(UNDO_TURN).await?;
+async fn commit_transaction(transaction: Arc<DatabaseTransaction>, needs_rollback: bool) -> Result<(), DbErr> {
+    if needs_rollback {
+        transaction.execute_unprepared(ROLLBACK_SAVEPOINT_SQL).await?;
     }
-    let alone = Arc::into_inner(transaction).ok_or_else(|| DbErr::Custom("a writer outlived its turn".to_owned()))?;
-    alone.commit().await
+    let owned = Arc::into_inner(transaction).ok_or_else(|| DbErr::Custom("a writer outlived its turn".to_owned()))?;
+    owned.commit().await
 }
 
 tokio::task_local! {
     /// The pending commits whose uncommitted writes this task could have read.
-    static SEEN: RefCell<Vec<oneshot::Receiver<Kept>>>;
+    static PENDING_COMMITS: RefCell<Vec<oneshot::Receiver<CommitResult>>>;
 }
 
 /// Runs `work`, then waits until all uncommitted writes that it saw are on disk. If the second value is an error, that
 /// commit failed, and the caller must discard the first value.
-pub async fn answering<T>(work: impl Future<Output = T>) -> (T, Result<(), Error>) {
+pub async fn wait_until_durable<T>(work: impl Future<Output = T>) -> (T, Result<(), Error>) {
     // Box the future: operations are large, and each wrapper that holds one by value needs that much stack again.
     let work = Box::pin(work);
     let work = async {
-        let answer = work.await;
-        let mut kept = Ok(());
-        for told in SEEN.with(RefCell::take) {
-            match told.await.or_internal() {
+        let output = work.await;
+        let mut durable = Ok(());
+        for receiver in PENDING_COMMITS.with(RefCell::take) {
+            match receiver.await.or_internal() {
                 Ok(Ok(())) => {}
-                Ok(Err(lost)) => kept = Err(lost.into()),
-                Err(error) => kept = Err(error),
+                Ok(Err(commit_error)) => durable = Err(commit_error.into()),
+                Err(error) => durable = Err(error),
             }
         }
-        (answer, kept)
+        (output, durable)
     };
-    SEEN.scope(RefCell::default(), work).await
+    PENDING_COMMITS.scope(RefCell::default(), work).await
 }

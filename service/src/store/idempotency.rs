@@ -3,7 +3,7 @@
 //! An operation that accepts a key runs inside [`retry_on_conflict`]. In its transaction, it calls [`find_created`]
 //! before it creates the resource, and [`record_created`] afterwards.
 
-use super::{Tx, answering, entities::idempotency_keys};
+use super::{Tx, entities::idempotency_keys, wait_until_durable};
 use crate::{Caller, Error, OrInternal, System};
 use governance::Timestamp;
 use sea_orm::{ActiveModelTrait, EntityTrait, Set};
@@ -22,12 +22,12 @@ impl Idempotency {
     /// Pairs a key with a body. `kind` names the type of resource to create, so that a key never returns another type.
     ///
     /// Fails if the key is empty or longer than 255 bytes.
-    pub fn new(key: &str, what: &str, body: &impl Serialize) -> Result<Self, Error> {
+    pub fn new(key: &str, kind: &str, body: &impl Serialize) -> Result<Self, Error> {
         if key.is_empty() || key.len() > 255 {
             return Err(Error::field("Idempotency-Key", t!(errors.key_length)));
         }
         let body = serde_json::to_vec(body).or_internal()?;
-        let fingerprint = hex::encode(Sha256::new().chain_update(what).chain_update([0]).chain_update(body).finalize());
+        let fingerprint = hex::encode(Sha256::new().chain_update(kind).chain_update([0]).chain_update(body).finalize());
         Ok(Self { key: key.to_owned(), fingerprint })
     }
 }
@@ -36,18 +36,18 @@ impl Idempotency {
     /// Derives a key from one rendering of a form and its content. Submitting the same content twice, such as by a
     /// double click or a reload, counts once. Different content gets a different key. Returns `None` if the form has no
     /// key.
-    pub fn of_form(form: &str, what: &str, body: &impl Serialize) -> Result<Option<Self>, Error> {
+    pub fn for_form(form: &str, kind: &str, body: &impl Serialize) -> Result<Option<Self>, Error> {
         if form.is_empty() {
             return Ok(None);
         }
-        let Self { fingerprint, .. } = Self::new("form", &format!("{what} by form {form}"), body)?;
+        let Self { fingerprint, .. } = Self::new("form", &format!("{kind} by form {form}"), body)?;
         Ok(Some(Self { key: format!("form:{fingerprint}"), fingerprint }))
     }
 
     /// Returns the id of the resource that this key created earlier, for callers whose repeated operation was refused.
     /// Fails like [`find_created`].
-    pub async fn made(&self, system: &System, caller: &Caller) -> Result<Option<Uuid>, Error> {
-        recall(&system.store.read().await?, caller, Some(self)).await
+    pub async fn created_id(&self, system: &System, caller: &Caller) -> Result<Option<Uuid>, Error> {
+        find_created(&system.store.read().await?, caller, Some(self)).await
     }
 }
 
@@ -57,13 +57,13 @@ fn caller_id(caller: &Caller) -> Uuid {
 
 /// Runs an operation that creates a resource, and retries it once if a concurrent call with the same key won. The retry
 /// finds and returns the resource that the other call created.
-pub async fn once<T, F>(key: Option<&Idempotency>, attempt: impl Fn() -> F) -> Result<T, Error>
+pub async fn retry_on_conflict<T, F>(key: Option<&Idempotency>, attempt: impl Fn() -> F) -> Result<T, Error>
 where
     F: Future<Output = Result<T, Error>>,
 {
     // The other call's resource must be committed, so that later reads can see it.
-    let (result, kept) = answering(attempt()).await;
-    kept?;
+    let (result, durable) = wait_until_durable(attempt()).await;
+    durable?;
     match result {
         Err(Error::Conflict(_)) if key.is_some() => attempt().await,
         result => result,
@@ -72,7 +72,7 @@ where
 
 /// Returns the id of the resource that the key created earlier. Fails with [`Error::Conflict`] if the key was used with
 /// a different body.
-pub async fn recall(tx: &Tx, caller: &Caller, key: Option<&Idempotency>) -> Result<Option<Uuid>, Error> {
+pub async fn find_created(tx: &Tx, caller: &Caller, key: Option<&Idempotency>) -> Result<Option<Uuid>, Error> {
     let Some(key) = key else { return Ok(None) };
     let id = (caller.organization.0, caller_id(caller), key.key.clone());
     let Some(row) = idempotency_keys::Entity::find_by_id(id).one(&**tx).await? else { return Ok(None) };
@@ -84,7 +84,7 @@ pub async fn recall(tx: &Tx, caller: &Caller, key: Option<&Idempotency>) -> Resu
 
 /// Records the resource that the key created. Fails with [`Error::Conflict`] if a concurrent call recorded the key
 /// first.
-pub async fn remember(
+pub async fn record_created(
     tx: &Tx,
     caller: &Caller,
     key: Option<&Idempotency>,

@@ -23,13 +23,13 @@ pub struct Invitation {
     pub expires_at: Timestamp,
 }
 
-fn of_row(row: invitations::Model) -> Result<Invitation, Error> {
+fn from_row(row: invitations::Model) -> Result<Invitation, Error> {
     Ok(Invitation {
         id: InvitationId(row.id),
         organization: OrganizationId(row.organization_id),
         email: row.email,
-        roles: json::read(&row.role_ids)?,
-        teams: json::read(&row.team_ids)?,
+        roles: json::deserialize(&row.role_ids)?,
+        teams: json::deserialize(&row.team_ids)?,
         invited_by: row.invited_by.map(MemberId),
         created_at: row.created_at,
         expires_at: row.expires_at,
@@ -41,8 +41,8 @@ pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), 
         id: Set(invitation.id.0),
         organization_id: Set(invitation.organization.0),
         email: Set(invitation.email.clone()),
-        role_ids: Set(json::write(&invitation.roles)?),
-        team_ids: Set(json::write(&invitation.teams)?),
+        role_ids: Set(json::serialize(&invitation.roles)?),
+        team_ids: Set(json::serialize(&invitation.teams)?),
         secret_hash: Set(hash.to_owned()),
         invited_by: Set(invitation.invited_by.map(|id| id.0)),
         created_at: Set(invitation.created_at),
@@ -56,7 +56,7 @@ pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), 
 }
 
 /// Replaces an invitation's secret, which invalidates the old link.
-pub async fn renew(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
+pub async fn replace_secret(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(invitations::Column::SecretHash, Expr::value(hash))
         .filter(invitations::Column::Id.eq(id.0))
@@ -66,7 +66,7 @@ pub async fn renew(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
 }
 
 /// Sets or replaces the secret of the link that is emailed to the invitee.
-pub async fn set_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
+pub async fn set_mailed_secret(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(invitations::Column::MailedHash, Expr::value(hash))
         .filter(invitations::Column::Id.eq(id.0))
@@ -82,12 +82,12 @@ pub async fn was_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<bool, E
 }
 
 /// Returns an organization's pending invitations, the newest first.
-pub async fn waiting(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<Vec<Invitation>, Error> {
+pub async fn list_pending(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<Vec<Invitation>, Error> {
     let query = invitations::Entity::find()
         .filter(invitations::Column::OrganizationId.eq(organization.0))
-        .filter(open(now))
+        .filter(is_pending(now))
         .order_by_desc(invitations::Column::Id);
-    query.all(&**tx).await?.into_iter().map(of_row).collect()
+    query.all(&**tx).await?.into_iter().map(from_row).collect()
 }
 
 /// Locks a pending invitation for an update. Fails with [`Error::NotFound`] if it's no longer pending, or belongs to
@@ -100,30 +100,30 @@ pub async fn lock(
 ) -> Result<Invitation, Error> {
     let query = invitations::Entity::find_by_id(id.0)
         .filter(invitations::Column::OrganizationId.eq(organization.0))
-        .filter(open(now));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
+        .filter(is_pending(now));
+    from_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
 }
 
 /// Finds a pending invitation by the hash of its secret. Set `lock` if the invitation is about to be accepted.
 pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp, lock: bool) -> Result<Invitation, Error> {
     let shown_or_mailed =
         Condition::any().add(invitations::Column::SecretHash.eq(hash)).add(invitations::Column::MailedHash.eq(hash));
-    let mut query = invitations::Entity::find().filter(shown_or_mailed).filter(open(now));
+    let mut query = invitations::Entity::find().filter(shown_or_mailed).filter(is_pending(now));
     if lock {
         query = query.lock_exclusive();
     }
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
+    from_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
 }
 
 pub async fn accept(tx: &Tx, id: InvitationId, now: Timestamp) -> Result<(), Error> {
-    end(tx, id, invitations::Column::AcceptedAt, now).await
+    set_timestamp(tx, id, invitations::Column::AcceptedAt, now).await
 }
 
 pub async fn revoke(tx: &Tx, id: InvitationId, now: Timestamp) -> Result<(), Error> {
-    end(tx, id, invitations::Column::RevokedAt, now).await
+    set_timestamp(tx, id, invitations::Column::RevokedAt, now).await
 }
 
-async fn end(tx: &Tx, id: InvitationId, column: invitations::Column, now: Timestamp) -> Result<(), Error> {
+async fn set_timestamp(tx: &Tx, id: InvitationId, column: invitations::Column, now: Timestamp) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(column, Expr::value(now))
         .filter(invitations::Column::Id.eq(id.0))
@@ -132,7 +132,7 @@ async fn end(tx: &Tx, id: InvitationId, column: invitations::Column, now: Timest
     Ok(())
 }
 
-fn open(now: Timestamp) -> Condition {
+fn is_pending(now: Timestamp) -> Condition {
     Condition::all()
         .add(invitations::Column::AcceptedAt.is_null())
         .add(invitations::Column::RevokedAt.is_null())

@@ -4,15 +4,15 @@ use crate::{Error, OrInternal};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-pub fn write<T: Serialize>(value: &T) -> Result<String, Error> {
+pub fn serialize<T: Serialize>(value: &T) -> Result<String, Error> {
     serde_json::to_string(value).or_internal()
 }
 
-pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
+pub fn deserialize<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
     serde_json::from_str(text).or_internal()
 }
 
 /// Parses a value that is stored as a bare string without JSON quotes, such as a state or a mode.
-pub fn word<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
+pub fn parse_variant<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
     serde_json::from_value(serde_json::Value::String(text.to_owned())).or_internal()
 }

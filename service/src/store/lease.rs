@@ -19,22 +19,22 @@ pub enum Attempted {
     GiveUp,
 }
 
-impl From<mail::Next> for Attempted {
-    fn from(next: mail::Next) -> Self {
+impl From<mail::NextMailStep> for Attempted {
+    fn from(next: mail::NextMailStep) -> Self {
         match next {
-            mail::Next::Done => Self::Done,
-            mail::Next::Again(at) => Self::RetryAt(at),
-            mail::Next::GiveUp => Self::GiveUp,
+            mail::NextMailStep::Done => Self::Done,
+            mail::NextMailStep::RetryAt(at) => Self::RetryAt(at),
+            mail::NextMailStep::GiveUp => Self::GiveUp,
         }
     }
 }
 
-impl From<outgoing::Next> for Attempted {
-    fn from(next: outgoing::Next) -> Self {
+impl From<outgoing::NextDeliveryStep> for Attempted {
+    fn from(next: outgoing::NextDeliveryStep) -> Self {
         match next {
-            outgoing::Next::Done => Self::Done,
-            outgoing::Next::Again(at) => Self::RetryAt(at),
-            outgoing::Next::GiveUp | outgoing::Next::Disable => Self::GiveUp,
+            outgoing::NextDeliveryStep::Done => Self::Done,
+            outgoing::NextDeliveryStep::RetryAt(at) => Self::RetryAt(at),
+            outgoing::NextDeliveryStep::GiveUp | outgoing::NextDeliveryStep::Disable => Self::GiveUp,
         }
     }
 }

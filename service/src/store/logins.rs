@@ -74,7 +74,7 @@ pub struct Account {
     pub mails_new_logins: bool,
 }
 
-pub async fn account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
+pub async fn load_account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
     let row = logins::Entity::find_by_id(id.0).one(&**tx).await?;
     Ok(row.map(|row| Account {
         email: row.email,
@@ -84,7 +84,7 @@ pub async fn account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
 }
 
 /// Marks a login's email address as verified. Keeps the original time if it was already verified.
-pub async fn verify(tx: &Tx, id: LoginId, now: Timestamp) -> Result<(), Error> {
+pub async fn mark_verified(tx: &Tx, id: LoginId, now: Timestamp) -> Result<(), Error> {
     logins::Entity::update_many()
         .col_expr(logins::Column::VerifiedAt, Expr::value(now))
         .filter(logins::Column::Id.eq(id.0))
@@ -112,16 +112,16 @@ pub async fn change_email(tx: &Tx, id: LoginId, email: &str, verified_at: Option
 }
 
 /// Sets whether the user gets an email when someone logs in with a new browser.
-pub async fn set_mails_new_logins(tx: &Tx, id: LoginId, wanted: bool) -> Result<(), Error> {
+pub async fn set_mails_new_logins(tx: &Tx, id: LoginId, enabled: bool) -> Result<(), Error> {
     logins::Entity::update_many()
-        .col_expr(logins::Column::MailsNewLogins, Expr::value(wanted))
+        .col_expr(logins::Column::MailsNewLogins, Expr::value(enabled))
         .filter(logins::Column::Id.eq(id.0))
         .exec(&**tx)
         .await?;
     Ok(())
 }
 
-pub async fn of_member(tx: &Tx, member: MemberId) -> Result<Login, Error> {
+pub async fn for_member(tx: &Tx, member: MemberId) -> Result<Login, Error> {
     let member = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound(t!(errors.member)))?;
     // Service accounts have no login.
     let login = member.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
@@ -129,16 +129,16 @@ pub async fn of_member(tx: &Tx, member: MemberId) -> Result<Login, Error> {
 }
 
 /// Returns whether the login is also a member of another organization, active or not.
-pub async fn is_elsewhere(tx: &Tx, id: LoginId, organization: OrganizationId) -> Result<bool, Error> {
-    let elsewhere = members::Entity::find()
+pub async fn has_other_organization(tx: &Tx, id: LoginId, organization: OrganizationId) -> Result<bool, Error> {
+    let other_memberships = members::Entity::find()
         .filter(members::Column::LoginId.eq(id.0))
         .filter(members::Column::OrganizationId.ne(organization.0));
-    Ok(elsewhere.count(&**tx).await? > 0)
+    Ok(other_memberships.count(&**tx).await? > 0)
 }
 
 /// Returns all of a login's memberships, active or not, with the member's name. They are sorted in the lock order of
 /// their organizations.
-pub async fn members(tx: &Tx, id: LoginId) -> Result<Vec<(OrganizationId, MemberId, String)>, Error> {
+pub async fn memberships(tx: &Tx, id: LoginId) -> Result<Vec<(OrganizationId, MemberId, String)>, Error> {
     let query = members::Entity::find().filter(members::Column::LoginId.eq(id.0));
     let rows = query.order_by_asc(members::Column::OrganizationId).all(&**tx).await?;
     Ok(rows.into_iter().map(|row| (OrganizationId(row.organization_id), MemberId(row.id), row.name)).collect())

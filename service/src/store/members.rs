@@ -17,7 +17,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 #[derive(Clone, Debug)]
-pub struct Joining {
+pub struct NewMemberRow {
     pub id: MemberId,
     pub organization: OrganizationId,
     pub login: LoginId,
@@ -26,13 +26,13 @@ pub struct Joining {
 }
 
 /// Fails with [`Error::Conflict`] if the login or the email address already belongs to a member.
-pub async fn insert(tx: &Tx, joining: &Joining, now: Timestamp) -> Result<(), Error> {
+pub async fn insert(tx: &Tx, member: &NewMemberRow, now: Timestamp) -> Result<(), Error> {
     let row = members::ActiveModel {
-        id: Set(joining.id.0),
-        organization_id: Set(joining.organization.0),
-        login_id: Set(Some(joining.login.0)),
-        name: Set(joining.name.clone()),
-        email: Set(joining.email.clone()),
+        id: Set(member.id.0),
+        organization_id: Set(member.organization.0),
+        login_id: Set(Some(member.login.0)),
+        name: Set(member.name.clone()),
+        email: Set(member.email.clone()),
         active: Set(true),
         joined_at: Set(now),
         github_name: Set(None),
@@ -45,7 +45,7 @@ pub async fn insert(tx: &Tx, joining: &Joining, now: Timestamp) -> Result<(), Er
 
 /// Sets or removes a member's lower-case username at a code host. Fails with [`Error::Conflict`] if another member has
 /// that name.
-pub async fn set_name_at(tx: &Tx, id: MemberId, host: CodeHost, name: Option<&str>) -> Result<(), Error> {
+pub async fn set_code_host_name(tx: &Tx, id: MemberId, host: CodeHost, name: Option<&str>) -> Result<(), Error> {
     let column = match host {
         CodeHost::GitHub => members::Column::GithubName,
         CodeHost::GitLab => members::Column::GitlabName,
@@ -60,9 +60,9 @@ pub async fn set_name_at(tx: &Tx, id: MemberId, host: CodeHost, name: Option<&st
 }
 
 /// Marks a member as a duplicate of `primary`, or removes the mark. `primary` must not be a duplicate itself.
-pub async fn set_duplicate_of(tx: &Tx, id: MemberId, counted: Option<MemberId>) -> Result<(), Error> {
+pub async fn set_duplicate_of(tx: &Tx, id: MemberId, primary: Option<MemberId>) -> Result<(), Error> {
     members::Entity::update_many()
-        .col_expr(members::Column::DuplicateOf, Expr::value(counted.map(|counted| counted.0)))
+        .col_expr(members::Column::DuplicateOf, Expr::value(primary.map(|primary| primary.0)))
         .filter(members::Column::Id.eq(id.0))
         .exec(&**tx)
         .await?;
@@ -80,16 +80,16 @@ pub async fn update(tx: &Tx, id: MemberId, name: &str, active: bool) -> Result<(
 }
 
 /// Returns the time at which each member joined, from the cache.
-pub async fn joined(tx: &Tx, organization: OrganizationId) -> Result<Arc<BTreeMap<MemberId, Timestamp>>, Error> {
-    Ok(snapshot(tx, organization).await?.facts.joined.clone())
+pub async fn join_times(tx: &Tx, organization: OrganizationId) -> Result<Arc<BTreeMap<MemberId, Timestamp>>, Error> {
+    Ok(snapshot(tx, organization).await?.facts.joined_at.clone())
 }
 
 /// Returns an organization's members, sorted by name.
-pub async fn by_name(tx: &Tx, organization: OrganizationId) -> Result<Arc<[MemberId]>, Error> {
-    Ok(snapshot(tx, organization).await?.facts.by_name.clone())
+pub async fn sorted_by_name(tx: &Tx, organization: OrganizationId) -> Result<Arc<[MemberId]>, Error> {
+    Ok(snapshot(tx, organization).await?.facts.members_by_name.clone())
 }
 
-pub(super) async fn read_joined(
+pub(super) async fn load_join_times(
     tx: &Tx,
     organization: OrganizationId,
 ) -> Result<Arc<BTreeMap<MemberId, Timestamp>>, Error> {
@@ -123,28 +123,28 @@ pub async fn memberships(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Err
         Membership { organization, member: MemberId(member), name }
     };
     let mut memberships: Vec<_> = rows.into_iter().map(membership).collect();
-    memberships.sort_by_cached_key(|held| (sort_key(&held.organization.name), held.organization.id));
+    memberships.sort_by_cached_key(|entry| (sort_key(&entry.organization.name), entry.organization.id));
     Ok(memberships)
 }
 
 /// Fails with [`Error::Conflict`] if one of the members is already in the team.
-pub async fn join(tx: &Tx, team: TeamId, joining: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
-    for member in joining {
+pub async fn add_to_team(tx: &Tx, team: TeamId, members: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
+    for member in members {
         let row = team_members::ActiveModel { team_id: Set(team.0), member_id: Set(member.0) };
         row.insert(&**tx).await?;
     }
     Ok(())
 }
 
-pub async fn leave(tx: &Tx, team: TeamId, leaving: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
-    for member in leaving {
+pub async fn remove_from_team(tx: &Tx, team: TeamId, members: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
+    for member in members {
         team_members::Entity::delete_by_id((team.0, member.0)).exec(&**tx).await?;
     }
     Ok(())
 }
 
 /// Fails with [`Error::Conflict`] if the member already has one of the roles.
-pub async fn grant(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
+pub async fn grant_roles(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
     for role in roles {
         let row = member_roles::ActiveModel { member_id: Set(member.0), role_id: Set(role.0) };
         row.insert(&**tx).await?;
@@ -152,7 +152,7 @@ pub async fn grant(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = Or
     Ok(())
 }
 
-pub async fn take(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
+pub async fn revoke_roles(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
     for role in roles {
         member_roles::Entity::delete_by_id((member.0, role.0)).exec(&**tx).await?;
     }
@@ -160,14 +160,14 @@ pub async fn take(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = Org
 }
 
 /// Applies the differences in teams and org roles between `before` and `after`.
-pub async fn settle(tx: &Tx, before: &Member, after: &Member) -> Result<(), Error> {
-    take(tx, before.id, before.roles.difference(&after.roles).copied()).await?;
-    grant(tx, before.id, after.roles.difference(&before.roles).copied()).await?;
+pub async fn sync_teams_and_roles(tx: &Tx, before: &Member, after: &Member) -> Result<(), Error> {
+    revoke_roles(tx, before.id, before.roles.difference(&after.roles).copied()).await?;
+    grant_roles(tx, before.id, after.roles.difference(&before.roles).copied()).await?;
     for team in before.teams.difference(&after.teams) {
-        leave(tx, *team, [before.id]).await?;
+        remove_from_team(tx, *team, [before.id]).await?;
     }
     for team in after.teams.difference(&before.teams) {
-        join(tx, *team, [before.id]).await?;
+        add_to_team(tx, *team, [before.id]).await?;
     }
     Ok(())
 }

@@ -74,13 +74,13 @@ pub(crate) mod watch;
 pub mod webhooks;
 pub mod wrong_codes;
 
-pub use changes::{Changes, Following};
+pub use changes::{ChangeNotifier, ChangeSubscription};
 pub use connect::Store;
-pub use group_commit::answering;
+pub use group_commit::wait_until_durable;
 pub use lease::Attempted;
 pub use outage::Outage;
-pub use related::Attached;
-pub use statements::Statements;
+pub use related::RequestAttachments;
+pub use statements::TxConnection;
 pub use tx::Tx;
 
 use crate::Error;
@@ -88,30 +88,30 @@ use sea_orm::{DbErr, RuntimeErr, SqlErr};
 use std::borrow::Cow;
 
 /// Databases limit the number of parameters in a statement.
-const CHUNK: usize = 1000;
+const MAX_ROWS_PER_STATEMENT: usize = 1000;
 
 impl From<DbErr> for Error {
     #[track_caller]
     fn from(error: DbErr) -> Self {
         // Unique constraints enforce every "only once" rule, so the loser of a race gets a conflict. So does a
         // transaction that PostgreSQL aborts to resolve a deadlock.
-        if matches!(error.sql_err(), Some(SqlErr::UniqueConstraintViolation(_))) || undone(&error) {
+        if matches!(error.sql_err(), Some(SqlErr::UniqueConstraintViolation(_))) || is_transaction_conflict(&error) {
             return Self::Conflict(t!(errors.done_at_same_time).to_owned());
         }
-        match Outage::of(&error) {
-            Some(outage) => outage::met(outage, &error),
+        match Outage::from_db_error(&error) {
+            Some(outage) => outage::report(outage, &error),
             None => Self::internal(error),
         }
     }
 }
 
 /// Whether PostgreSQL aborted the transaction because of a deadlock or a serialization failure.
-fn undone(error: &DbErr) -> bool {
-    matches!(code(error).as_deref(), Some("40001" | "40P01"))
+fn is_transaction_conflict(error: &DbErr) -> bool {
+    matches!(database_error_code(error).as_deref(), Some("40001" | "40P01"))
 }
 
 /// Returns the database's error code, such as PostgreSQL's SQLSTATE.
-fn code(error: &DbErr) -> Option<Cow<'_, str>> {
+fn database_error_code(error: &DbErr) -> Option<Cow<'_, str>> {
     let (DbErr::Conn(RuntimeErr::SqlxError(cause))
     | DbErr::Exec(RuntimeErr::SqlxError(cause))
     | DbErr::Query(RuntimeErr::SqlxError(cause))) = error

@@ -2,7 +2,7 @@
 
 use super::entities::organizations;
 use super::facts::snapshot;
-use super::prepared::{Prepared, parameter};
+use super::prepared::{PreparedQuery, parameter};
 use super::{Tx, json};
 use crate::{Error, OrInternal};
 use governance::break_glass::Limits;
@@ -16,27 +16,27 @@ use sea_orm::{
     QueryTrait, Select, Set,
 };
 
-pub async fn any(tx: &Tx) -> Result<bool, Error> {
+pub async fn has_any(tx: &Tx) -> Result<bool, Error> {
     Ok(organizations::Entity::find().limit(1).count(&**tx).await? > 0)
 }
 
-pub async fn all(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
+pub async fn list_ids(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let ids = organizations::Entity::find().select_only().column(organizations::Column::Id);
     let ids: Vec<uuid::Uuid> = ids.order_by_asc(organizations::Column::Id).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(OrganizationId).collect())
 }
 
-pub async fn slug_is_taken(tx: &Tx, slug: &str) -> Result<bool, Error> {
+pub async fn is_slug_taken(tx: &Tx, slug: &str) -> Result<bool, Error> {
     Ok(organizations::Entity::find().filter(organizations::Column::Slug.eq(slug)).count(&**tx).await? > 0)
 }
 
-pub async fn named(tx: &Tx, text: &str) -> Result<Option<OrganizationId>, Error> {
+pub async fn find_by_slug_or_id(tx: &Tx, text: &str) -> Result<Option<OrganizationId>, Error> {
     use organizations::Column as C;
-    let which = match text.parse::<uuid::Uuid>() {
+    let filter = match text.parse::<uuid::Uuid>() {
         Ok(id) => C::Id.eq(id),
         Err(_) => C::Slug.eq(text.to_lowercase()),
     };
-    let id = organizations::Entity::find().select_only().column(C::Id).filter(which);
+    let id = organizations::Entity::find().select_only().column(C::Id).filter(filter);
     Ok(id.into_tuple::<uuid::Uuid>().one(&**tx).await?.map(OrganizationId))
 }
 
@@ -89,7 +89,7 @@ pub async fn reference(tx: &Tx, id: OrganizationId) -> Result<OrganizationRef, E
 }
 
 /// Returns an organization with its settings.
-pub async fn show(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error> {
+pub async fn load_view(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error> {
     let row = snapshot(tx, id).await?.row;
     Ok(OrganizationView {
         id: row.id,
@@ -98,7 +98,7 @@ pub async fn show(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error
         timezone: row.timezone.clone(),
         request_ttl_hours: row.request_ttl_seconds / 3600,
         approval_ttl_hours: row.approval_ttl_seconds / 3600,
-        superseding: json::word(&row.superseding)?,
+        superseding: json::parse_variant(&row.superseding)?,
         require_second_factor: row.second_factor_required,
     })
 }
@@ -120,7 +120,7 @@ pub async fn requires_second_factor(tx: &Tx, id: OrganizationId) -> Result<bool,
     Ok(snapshot(tx, id).await?.row.second_factor_required)
 }
 
-pub async fn require_second_factor(tx: &Tx, id: OrganizationId, required: bool) -> Result<(), Error> {
+pub async fn set_second_factor_required(tx: &Tx, id: OrganizationId, required: bool) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::SecondFactorRequired, Expr::value(required))
         .filter(organizations::Column::Id.eq(id.0))
@@ -129,7 +129,7 @@ pub async fn require_second_factor(tx: &Tx, id: OrganizationId, required: bool) 
     Ok(())
 }
 
-pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<(), Error> {
+pub async fn set_break_glass_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<(), Error> {
     use organizations::Column as C;
     organizations::Entity::update_many()
         .col_expr(C::SessionShortestSeconds, Expr::value(limits.shortest.num_seconds()))
@@ -148,13 +148,13 @@ pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<
 /// Locks an organization's row until the transaction ends, so that no other writer can change its directory or record
 /// events.
 pub async fn lock(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
-    static QUERY: Prepared = Prepared::new(|| select_one().lock(LockType::NoKeyUpdate).into_query());
-    QUERY.one(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
+    static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().lock(LockType::NoKeyUpdate).into_query());
+    QUERY.first_model(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
 }
 
-pub(super) async fn row(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
-    static QUERY: Prepared = Prepared::new(|| select_one().into_query());
-    QUERY.one(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
+pub(super) async fn load_row(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
+    QUERY.first_model(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
 }
 
 fn select_one() -> Select<organizations::Entity> {

@@ -1,7 +1,7 @@
 //! Detects temporary database outages: the database is unreachable or busy, or its disk is full.
 
 use super::entities::web_sessions;
-use super::{Store, code};
+use super::{Store, database_error_code};
 use crate::Error;
 use chrono::DateTime;
 use sea_orm::error::ConnAcquireErr;
@@ -16,7 +16,7 @@ use uuid::Uuid;
 pub enum Outage {
     /// The database can't be reached, or the connection broke.
     #[error("{}", t!(database.unreachable))]
-    Away,
+    Unreachable,
     /// Other transactions held a lock for too long.
     #[error("{}", t!(database.busy))]
     Busy,
@@ -29,16 +29,16 @@ impl Outage {
     /// Returns the number of seconds to wait before retrying.
     pub const fn retry_after(self) -> u64 {
         match self {
-            Self::Away | Self::Busy => 3,
+            Self::Unreachable | Self::Busy => 3,
             Self::Full => 30,
         }
     }
 
     /// Returns `None` if the error isn't caused by an outage.
-    pub(super) fn of(error: &DbErr) -> Option<Self> {
+    pub(super) fn from_db_error(error: &DbErr) -> Option<Self> {
         let cause = match error {
             DbErr::ConnectionAcquire(ConnAcquireErr::Timeout | ConnAcquireErr::ConnectionClosed) => {
-                return Some(Self::Away);
+                return Some(Self::Unreachable);
             }
             DbErr::Conn(RuntimeErr::SqlxError(cause))
             | DbErr::Exec(RuntimeErr::SqlxError(cause))
@@ -50,34 +50,36 @@ impl Outage {
             | SqlxError::Tls(_)
             | SqlxError::PoolTimedOut
             | SqlxError::PoolClosed
-            | SqlxError::WorkerCrashed => Some(Self::Away),
-            SqlxError::Database(_) => Self::of_code(&code(error)?),
+            | SqlxError::WorkerCrashed => Some(Self::Unreachable),
+            SqlxError::Database(_) => Self::from_code(&database_error_code(error)?),
             _ => None,
         }
     }
 
     /// Classifies a database error code. PostgreSQL's codes have five characters, and SQLite's are numbers.
-    fn of_code(code: &str) -> Option<Self> {
+    fn from_code(code: &str) -> Option<Self> {
         if code.len() == 5 {
             return match code {
                 "53100" => Some(Self::Full),
                 "55P03" => Some(Self::Busy),
                 // 25006 is a standby that hasn't been promoted yet, and 58030 is an I/O error.
-                "25006" | "58030" => Some(Self::Away),
-                _ if code.starts_with("08") || code.starts_with("53") || code.starts_with("57P0") => Some(Self::Away),
+                "25006" | "58030" => Some(Self::Unreachable),
+                _ if code.starts_with("08") || code.starts_with("53") || code.starts_with("57P0") => {
+                    Some(Self::Unreachable)
+                }
                 _ => None,
             };
         }
         /// SQLite's error code for having no space to grow the index of the write-ahead log.
-        const NO_ROOM_FOR_INDEX: u32 = 4874;
+        const SQLITE_IOERR_SHMSIZE: u32 = 4874;
         let code: u32 = code.parse().ok()?;
         // The low byte is the primary result code, and the rest is the extended code.
         match code & 0xff {
             5 | 6 => Some(Self::Busy),
             13 => Some(Self::Full),
-            10 if code == NO_ROOM_FOR_INDEX => Some(Self::Full),
+            10 if code == SQLITE_IOERR_SHMSIZE => Some(Self::Full),
             // The database is read-only, I/O failed, or the file can't be opened.
-            8 | 10 | 14 => Some(Self::Away),
+            8 | 10 | 14 => Some(Self::Unreachable),
             _ => None,
         }
     }
@@ -85,50 +87,51 @@ impl Outage {
 
 /// Whether a disk-full error occurred since the last successful check by [`Store::has_room`]. The flag is global,
 /// because an error doesn't know its store.
-static FULL: AtomicBool = AtomicBool::new(false);
+static DISK_FULL: AtomicBool = AtomicBool::new(false);
 
 /// Infers an earlier outage from an error that says SQLite's transaction or savepoint is gone. Only a full or failing
 /// disk causes that, and another writer in the same transaction got the original error.
-pub(super) fn before(error: &DbErr) -> Option<Outage> {
-    let says = |words: &str| error.to_string().contains(words);
-    let gone = code(error).as_deref() == Some("1") && (says("no such savepoint") || says("no transaction is active"));
-    gone.then(|| if FULL.load(Ordering::Relaxed) { Outage::Full } else { Outage::Away })
+pub(super) fn infer_from_lost_transaction(error: &DbErr) -> Option<Outage> {
+    let mentions = |text: &str| error.to_string().contains(text);
+    let gone = database_error_code(error).as_deref() == Some("1")
+        && (mentions("no such savepoint") || mentions("no transaction is active"));
+    gone.then(|| if DISK_FULL.load(Ordering::Relaxed) { Outage::Full } else { Outage::Unreachable })
 }
 
 /// Runs a query without side effects, and retries it once if its connection broke. The pool then provides another
 /// connection.
-pub(super) async fn again_if_broken<T, F>(attempt: impl Fn() -> F) -> Result<T, DbErr>
+pub(super) async fn retry_if_disconnected<T, F>(attempt: impl Fn() -> F) -> Result<T, DbErr>
 where
     F: Future<Output = Result<T, DbErr>>,
 {
     match attempt().await {
-        Err(error @ DbErr::Query(_)) if Outage::of(&error) == Some(Outage::Away) => attempt().await,
+        Err(error @ DbErr::Query(_)) if Outage::from_db_error(&error) == Some(Outage::Unreachable) => attempt().await,
         other => other,
     }
 }
 
 /// Logs the database's error, records a full disk, and returns the error for the caller.
-pub(super) fn met(outage: Outage, cause: &DbErr) -> Error {
+pub(super) fn report(outage: Outage, cause: &DbErr) -> Error {
     tracing::warn!(%cause, ?outage, "the database is temporarily unavailable");
     if outage == Outage::Full {
-        FULL.store(true, Ordering::Relaxed);
+        DISK_FULL.store(true, Ordering::Relaxed);
     }
     Error::Unavailable(outage)
 }
 
 /// The size of the test row that checks for free disk space.
-const SAMPLE: usize = 512 * 1024;
+const PROBE_BYTES: usize = 512 * 1024;
 
 impl Store {
     /// Returns whether the database has free disk space. The check is free until a disk-full error occurs. After that,
     /// each call writes and deletes a test row, until that succeeds.
     pub async fn has_room(&self) -> Result<bool, Error> {
-        if !FULL.load(Ordering::Relaxed) {
+        if !DISK_FULL.load(Ordering::Relaxed) {
             return Ok(true);
         }
-        match self.write_sample().await {
+        match self.write_probe_row().await {
             Ok(()) => {
-                FULL.store(false, Ordering::Relaxed);
+                DISK_FULL.store(false, Ordering::Relaxed);
                 Ok(true)
             }
             Err(Error::Unavailable(Outage::Full)) => Ok(false),
@@ -136,15 +139,15 @@ impl Store {
         }
     }
 
-    async fn write_sample(&self) -> Result<(), Error> {
-        let tx = self.write_apart().await?;
+    async fn write_probe_row(&self) -> Result<(), Error> {
+        let tx = self.write_isolated().await?;
         let id = format!("sample-{}", Uuid::now_v7());
         // The test row is an expired browser session without a login.
         let sample = web_sessions::ActiveModel {
             id: Set(id.clone()),
             login_id: Set(None),
             // Use random bytes, because PostgreSQL compresses repetitive data.
-            data: Set(rand::random_iter().take(SAMPLE).collect()),
+            data: Set(rand::random_iter().take(PROBE_BYTES).collect()),
             created_at: Set(DateTime::UNIX_EPOCH),
             expires_at: Set(DateTime::UNIX_EPOCH),
         };
@@ -161,14 +164,14 @@ mod tests {
     use std::io::ErrorKind;
 
     #[tokio::test]
-    async fn only_a_broken_connection_is_tried_again_and_only_once() {
+    async fn only_broken_connections_are_retried_and_only_once() {
         let attempts = async |failures: u32, cause: fn() -> SqlxError| {
             let count = Cell::new(0);
             let attempt = || async {
                 count.set(count.get() + 1);
                 if count.get() > failures { Ok(()) } else { Err(DbErr::Query(RuntimeErr::SqlxError(cause().into()))) }
             };
-            (again_if_broken(attempt).await.is_ok(), count.get())
+            (retry_if_disconnected(attempt).await.is_ok(), count.get())
         };
         let broken = || SqlxError::Io(ErrorKind::BrokenPipe.into());
         assert_eq!(attempts(0, broken).await, (true, 1));
@@ -178,22 +181,22 @@ mod tests {
     }
 
     #[test]
-    fn the_databases_codes_tell_what_kind_of_outage_it_is() {
+    fn error_codes_map_to_outage_kinds() {
         for (code, outage) in [
             ("13", Some(Outage::Full)),
             ("4874", Some(Outage::Full)),
             ("5", Some(Outage::Busy)),
             ("517", Some(Outage::Busy)),
-            ("778", Some(Outage::Away)),
+            ("778", Some(Outage::Unreachable)),
             ("2067", None),
             ("53100", Some(Outage::Full)),
-            ("53300", Some(Outage::Away)),
-            ("57P01", Some(Outage::Away)),
-            ("08006", Some(Outage::Away)),
+            ("53300", Some(Outage::Unreachable)),
+            ("57P01", Some(Outage::Unreachable)),
+            ("08006", Some(Outage::Unreachable)),
             ("23505", None),
             ("40001", None),
         ] {
-            assert_eq!(Outage::of_code(code), outage, "{code}");
+            assert_eq!(Outage::from_code(code), outage, "{code}");
         }
     }
 }

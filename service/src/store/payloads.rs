@@ -10,8 +10,8 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
 /// Returns whether the payload of a request, or of the request that it resubmits, has at least `min_bytes`.
-pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, least: i64) -> Result<bool, Error> {
-    let both: Option<(Uuid, Option<Uuid>)> = requests::Entity::find_by_id(id.0)
+pub async fn has_large(tx: &Tx, organization: OrganizationId, id: RequestId, min_bytes: i64) -> Result<bool, Error> {
+    let ids: Option<(Uuid, Option<Uuid>)> = requests::Entity::find_by_id(id.0)
         .select_only()
         .column(requests::Column::Id)
         .column(requests::Column::ResubmissionOf)
@@ -19,12 +19,12 @@ pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, lea
         .into_tuple()
         .one(&**tx)
         .await?;
-    let Some((request, earlier)) = both else { return Ok(false) };
+    let Some((request, earlier)) = ids else { return Ok(false) };
     let large: Option<Uuid> = payloads::Entity::find()
         .select_only()
         .column(payloads::Column::RequestId)
         .filter(payloads::Column::RequestId.is_in(earlier.into_iter().chain([request])))
-        .filter(size().gte(least))
+        .filter(size_in_bytes().gte(min_bytes))
         .into_tuple()
         .one(&**tx)
         .await?;
@@ -32,12 +32,12 @@ pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, lea
 }
 
 /// Returns a request's payload if it has one that is smaller than `limit_bytes`.
-pub async fn small(tx: &Tx, id: RequestId, most: i64) -> Result<Option<Payload>, Error> {
-    let row = payloads::Entity::find_by_id(id.0).filter(size().lt(most)).one(&**tx).await?;
-    row.map(|row| json::read(&row.payload)).transpose()
+pub async fn find_if_small(tx: &Tx, id: RequestId, limit_bytes: i64) -> Result<Option<Payload>, Error> {
+    let row = payloads::Entity::find_by_id(id.0).filter(size_in_bytes().lt(limit_bytes)).one(&**tx).await?;
+    row.map(|row| json::deserialize(&row.payload)).transpose()
 }
 
 /// The SQL expression for a stored payload's size, including the earlier version that it's compared with.
-fn size() -> Expr {
+fn size_in_bytes() -> Expr {
     Expr::expr(Func::cust("octet_length").arg(Expr::col(payloads::Column::Payload)))
 }

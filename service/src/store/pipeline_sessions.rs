@@ -31,14 +31,14 @@ pub async fn insert(tx: &Tx, session: &PipelineSession, now: Timestamp) -> Resul
         token_id: Set(session.token.0),
         secret_hash: Set(session.secret_hash.clone()),
         id_token_hash: Set(session.id_token_hash.clone()),
-        started_by: Set(json::write(&session.started_by)?),
+        started_by: Set(json::serialize(&session.started_by)?),
         expires_at: Set(session.expires_at),
     };
     row.insert(&**tx).await?;
     Ok(())
 }
 
-pub async fn is_taken(tx: &Tx, id_token_hash: &str) -> Result<bool, Error> {
+pub async fn is_id_token_used(tx: &Tx, id_token_hash: &str) -> Result<bool, Error> {
     use pipeline_sessions::{Column, Entity};
     let found = Entity::find().filter(Column::IdTokenHash.eq(id_token_hash)).one(&**tx).await?;
     Ok(found.is_some())
@@ -50,5 +50,5 @@ pub(super) async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Optio
     use pipeline_sessions::{Column, Entity};
     let query = Entity::find().filter(Column::SecretHash.eq(hash)).filter(Column::ExpiresAt.gt(now));
     let Some(row) = query.one(&**tx).await? else { return Ok(None) };
-    Ok(Some((TokenId(row.token_id), json::read(&row.started_by)?)))
+    Ok(Some((TokenId(row.token_id), json::deserialize(&row.started_by)?)))
 }

@@ -1,7 +1,7 @@
 //! Stores policies, their versions and their bindings.
 
 use super::entities::{bindings, payloads, policies, policy_versions, requests};
-use super::{CHUNK, Tx, json};
+use super::{MAX_ROWS_PER_STATEMENT, Tx, json};
 use crate::{Error, OrInternal};
 use governance::ids::{
     BindingId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId,
@@ -19,16 +19,16 @@ use uuid::Uuid;
 
 /// A policy and its current version, whether archived or not.
 #[derive(Clone, Debug)]
-pub struct Stored {
+pub struct PolicyRecord {
     pub id: TemplateId,
     pub created_at: Timestamp,
     pub archived_at: Option<Timestamp>,
-    pub current: Version,
+    pub current: PolicyVersionRecord,
 }
 
 /// One saved version of a policy.
 #[derive(Clone, Debug)]
-pub struct Version {
+pub struct PolicyVersionRecord {
     pub version: u32,
     pub template: Template,
     pub saved_by: MemberId,
@@ -36,65 +36,75 @@ pub struct Version {
 }
 
 /// Returns an organization's active or archived policies, sorted by name. Uses two queries for any number of policies.
-pub async fn list(tx: &Tx, organization: OrganizationId, archived: bool) -> Result<Vec<Stored>, Error> {
-    let ended = policies::Column::ArchivedAt;
-    let wanted = policies::Entity::find()
+pub async fn list(tx: &Tx, organization: OrganizationId, archived: bool) -> Result<Vec<PolicyRecord>, Error> {
+    let archived_at = policies::Column::ArchivedAt;
+    let query = policies::Entity::find()
         .filter(policies::Column::OrganizationId.eq(organization.0))
-        .filter(if archived { ended.is_not_null() } else { ended.is_null() });
-    let current = wanted.clone().select_only().columns([policies::Column::Id, policies::Column::Version]).into_query();
+        .filter(if archived { archived_at.is_not_null() } else { archived_at.is_null() });
+    let current = query.clone().select_only().columns([policies::Column::Id, policies::Column::Version]).into_query();
     let key = [policy_versions::Column::PolicyId, policy_versions::Column::Version].map(Expr::col);
     let rows = policy_versions::Entity::find().filter(Expr::tuple(key).in_subquery(current)).all(&**tx).await?;
     let mut versions: BTreeMap<Uuid, policy_versions::Model> =
         rows.into_iter().map(|row| (row.policy_id, row)).collect();
-    let rows = wanted.order_by_asc(policies::Column::Name).order_by_asc(policies::Column::Id).all(&**tx).await?;
+    let rows = query.order_by_asc(policies::Column::Name).order_by_asc(policies::Column::Id).all(&**tx).await?;
     rows.into_iter()
-        .map(|row| versions.remove(&row.id).ok_or_else(|| lacks(&row)).and_then(|version| stored(&row, version)))
+        .map(|row| {
+            versions
+                .remove(&row.id)
+                .ok_or_else(|| missing_version_error(&row))
+                .and_then(|version| from_rows(&row, version))
+        })
         .collect()
 }
 
-pub async fn find(tx: &Tx, organization: OrganizationId, id: TemplateId) -> Result<Stored, Error> {
+pub async fn find(tx: &Tx, organization: OrganizationId, id: TemplateId) -> Result<PolicyRecord, Error> {
     let query = policies::Entity::find_by_id(id.0).filter(policies::Column::OrganizationId.eq(organization.0));
-    with_version(tx, query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.policy)))?).await
+    load_current_version(tx, query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.policy)))?).await
 }
 
-async fn with_version(tx: &Tx, row: policies::Model) -> Result<Stored, Error> {
+async fn load_current_version(tx: &Tx, row: policies::Model) -> Result<PolicyRecord, Error> {
     let version = policy_versions::Entity::find_by_id((row.id, row.version)).one(&**tx).await?;
-    stored(&row, version.ok_or_else(|| lacks(&row))?)
+    from_rows(&row, version.ok_or_else(|| missing_version_error(&row))?)
 }
 
-fn stored(row: &policies::Model, current: policy_versions::Model) -> Result<Stored, Error> {
-    Ok(Stored {
+fn from_rows(row: &policies::Model, current: policy_versions::Model) -> Result<PolicyRecord, Error> {
+    Ok(PolicyRecord {
         id: TemplateId(row.id),
         created_at: row.created_at,
         archived_at: row.archived_at,
-        current: version_of(current)?,
+        current: version_from_row(current)?,
     })
 }
 
-fn lacks(row: &policies::Model) -> Error {
+fn missing_version_error(row: &policies::Model) -> Error {
     Error::internal(format!("policy {} lacks version {}", row.id, row.version))
 }
 
 /// Returns up to `limit` versions of a policy, the newest first. With `before`, returns only older versions.
-pub async fn versions(tx: &Tx, id: TemplateId, before: Option<u32>, limit: u64) -> Result<Vec<Version>, Error> {
+pub async fn versions(
+    tx: &Tx,
+    id: TemplateId,
+    before: Option<u32>,
+    limit: u64,
+) -> Result<Vec<PolicyVersionRecord>, Error> {
     let rows = policy_versions::Entity::find()
         .filter(policy_versions::Column::PolicyId.eq(id.0))
         .apply_if(before, |rows, before| rows.filter(policy_versions::Column::Version.lt(before)))
         .order_by_desc(policy_versions::Column::Version)
         .limit(limit);
-    rows.all(&**tx).await?.into_iter().map(version_of).collect()
+    rows.all(&**tx).await?.into_iter().map(version_from_row).collect()
 }
 
-pub async fn version(tx: &Tx, id: TemplateId, number: u32) -> Result<Version, Error> {
+pub async fn find_version(tx: &Tx, id: TemplateId, number: u32) -> Result<PolicyVersionRecord, Error> {
     let missing = || Error::NotFound(t!(errors.version));
     let key = (id.0, i32::try_from(number).map_err(|_| missing())?);
-    version_of(policy_versions::Entity::find_by_id(key).one(&**tx).await?.ok_or_else(missing)?)
+    version_from_row(policy_versions::Entity::find_by_id(key).one(&**tx).await?.ok_or_else(missing)?)
 }
 
-fn version_of(row: policy_versions::Model) -> Result<Version, Error> {
-    Ok(Version {
+fn version_from_row(row: policy_versions::Model) -> Result<PolicyVersionRecord, Error> {
+    Ok(PolicyVersionRecord {
         version: u32::try_from(row.version).or_internal()?,
-        template: json::read(&row.template)?,
+        template: json::deserialize(&row.template)?,
         saved_by: MemberId(row.saved_by),
         saved_at: row.saved_at,
     })
@@ -106,7 +116,7 @@ pub async fn insert(
     organization: OrganizationId,
     id: TemplateId,
     template: &Template,
-    by: MemberId,
+    saved_by: MemberId,
     now: Timestamp,
 ) -> Result<(), Error> {
     let row = policies::ActiveModel {
@@ -118,7 +128,7 @@ pub async fn insert(
         archived_at: Set(None),
     };
     row.insert(&**tx).await?;
-    insert_version(tx, id, 1, template, by, now).await
+    insert_version(tx, id, 1, template, saved_by, now).await
 }
 
 /// Adds a version and makes it the current one. Fails with [`Error::Conflict`] if another active policy has the same
@@ -128,7 +138,7 @@ pub async fn save(
     id: TemplateId,
     version: u32,
     template: &Template,
-    by: MemberId,
+    saved_by: MemberId,
     now: Timestamp,
 ) -> Result<(), Error> {
     policies::Entity::update_many()
@@ -137,7 +147,7 @@ pub async fn save(
         .filter(policies::Column::Id.eq(id.0))
         .exec(&**tx)
         .await?;
-    insert_version(tx, id, version, template, by, now).await
+    insert_version(tx, id, version, template, saved_by, now).await
 }
 
 /// Archives a policy and deletes its bindings.
@@ -156,14 +166,14 @@ async fn insert_version(
     id: TemplateId,
     version: u32,
     template: &Template,
-    by: MemberId,
+    saved_by: MemberId,
     now: Timestamp,
 ) -> Result<(), Error> {
     let row = policy_versions::ActiveModel {
         policy_id: Set(id.0),
         version: Set(i32::try_from(version).or_internal()?),
-        template: Set(json::write(template)?),
-        saved_by: Set(by.0),
+        template: Set(json::serialize(template)?),
+        saved_by: Set(saved_by.0),
         saved_at: Set(now),
     };
     row.insert(&**tx).await?;
@@ -175,21 +185,25 @@ pub async fn bindings(tx: &Tx, organization: OrganizationId) -> Result<Vec<Bindi
     let rows = bindings::Entity::find()
         .filter(bindings::Column::OrganizationId.eq(organization.0))
         .order_by_asc(bindings::Column::Id);
-    rows.all(&**tx).await?.iter().map(binding_of).collect()
+    rows.all(&**tx).await?.iter().map(binding_from_row).collect()
 }
 
 /// Returns the bindings that were created at or before `at`, the oldest first.
-pub async fn bindings_made_by(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<Vec<Binding>, Error> {
+pub async fn bindings_created_until(
+    tx: &Tx,
+    organization: OrganizationId,
+    at: Timestamp,
+) -> Result<Vec<Binding>, Error> {
     let rows = bindings::Entity::find()
         .filter(bindings::Column::OrganizationId.eq(organization.0))
         .filter(bindings::Column::CreatedAt.lte(at))
         .order_by_asc(bindings::Column::Id);
-    rows.all(&**tx).await?.iter().map(binding_of).collect()
+    rows.all(&**tx).await?.iter().map(binding_from_row).collect()
 }
 
 /// Inserts a binding. Fails with [`Error::Conflict`] if the policy is already bound to that resource.
 pub async fn bind(tx: &Tx, organization: OrganizationId, binding: &Binding, now: Timestamp) -> Result<(), Error> {
-    let resource = resource(&binding.place);
+    let resource = resource_id(&binding.place);
     let key = resource.map_or_else(|| organization.to_string(), |id| id.to_string());
     let row = bindings::ActiveModel {
         id: Set(binding.id.0),
@@ -226,7 +240,7 @@ pub async fn unbind_all(tx: &Tx, resources: impl IntoIterator<Item = Uuid>) -> R
     Ok(())
 }
 
-fn binding_of(row: &bindings::Model) -> Result<Binding, Error> {
+fn binding_from_row(row: &bindings::Model) -> Result<Binding, Error> {
     let id = || row.resource_id.ok_or_else(|| Error::internal("a binding lacks its resource"));
     let place = match row.level.as_str() {
         "organization" => Place::Organization,
@@ -235,10 +249,15 @@ fn binding_of(row: &bindings::Model) -> Result<Binding, Error> {
         "environment" => Place::Environment(EnvironmentId(id()?)),
         other => return Err(Error::internal(format!("unknown binding level {other}"))),
     };
-    Ok(Binding { id: BindingId(row.id), policy: TemplateId(row.policy_id), place, mode: json::word(&row.mode)? })
+    Ok(Binding {
+        id: BindingId(row.id),
+        policy: TemplateId(row.policy_id),
+        place,
+        mode: json::parse_variant(&row.mode)?,
+    })
 }
 
-fn resource(place: &Place) -> Option<Uuid> {
+fn resource_id(place: &Place) -> Option<Uuid> {
     match place {
         Place::Organization => None,
         Place::Project(id) => Some(id.0),
@@ -248,21 +267,22 @@ fn resource(place: &Place) -> Option<Uuid> {
 }
 
 /// Returns the policy changes that these requests propose. Skips requests for other actions.
-pub async fn asked_changes(
+pub async fn proposed_changes(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
 ) -> Result<Vec<(RequestId, ChangeSet)>, Error> {
     let ids: Vec<Uuid> = ids.into_iter().map(|id| id.0).collect();
     let mut found = Vec::new();
-    for ids in ids.chunks(CHUNK) {
-        let asking = requests::Entity::find()
+    for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
+        let policy_requests = requests::Entity::find()
             .select_only()
             .column(requests::Column::Id)
             .filter(requests::Column::Id.is_in(ids.iter().copied()))
             .filter(requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key()));
-        let asked = payloads::Entity::find().filter(payloads::Column::RequestId.in_subquery(asking.into_query()));
-        for row in asked.all(&**tx).await? {
-            let Payload::Json { json, .. } = json::read(&row.payload)? else { continue };
+        let payload_rows =
+            payloads::Entity::find().filter(payloads::Column::RequestId.in_subquery(policy_requests.into_query()));
+        for row in payload_rows.all(&**tx).await? {
+            let Payload::Json { json, .. } = json::deserialize(&row.payload)? else { continue };
             // Skip payloads that an earlier release wrote in a format that is no longer supported.
             if let Ok(set) = json.read() {
                 found.push((RequestId(row.request_id), set));

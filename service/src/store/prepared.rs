@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 
 /// A query with cached SQL, for use in a `static`. Use [`parameter`] for values that differ between calls. All other
 /// values are inlined in the SQL.
-pub(super) struct Prepared {
+pub(super) struct PreparedQuery {
     build: fn() -> SelectStatement,
     sqlite: OnceLock<String>,
     postgres: OnceLock<String>,
@@ -19,21 +19,25 @@ pub(super) fn parameter(number: u8) -> Expr {
     Expr::cust(format!("${number}"))
 }
 
-impl Prepared {
+impl PreparedQuery {
     pub(super) const fn new(build: fn() -> SelectStatement) -> Self {
         Self { build, sqlite: OnceLock::new(), postgres: OnceLock::new() }
     }
 
-    pub(super) async fn row<const N: usize>(&self, tx: &Tx, values: [Value; N]) -> Result<Option<QueryResult>, Error> {
+    pub(super) async fn first_row<const N: usize>(
+        &self,
+        tx: &Tx,
+        values: [Value; N],
+    ) -> Result<Option<QueryResult>, Error> {
         Ok(tx.query_one_raw(self.statement(tx, values)).await?)
     }
 
-    pub(super) async fn one<M: FromQueryResult, const N: usize>(
+    pub(super) async fn first_model<M: FromQueryResult, const N: usize>(
         &self,
         tx: &Tx,
         values: [Value; N],
     ) -> Result<Option<M>, Error> {
-        Ok(self.row(tx, values).await?.map(|row| M::from_query_result(&row, "")).transpose()?)
+        Ok(self.first_row(tx, values).await?.map(|row| M::from_query_result(&row, "")).transpose()?)
     }
 
     pub(super) async fn rows<const N: usize>(&self, tx: &Tx, values: [Value; N]) -> Result<Vec<QueryResult>, Error> {

@@ -9,7 +9,7 @@
 //! | an event of a request | notifications, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
 //! | an event of a request | its execution starts, ends or is withdrawn | [`outbox::Executions`](crate::outbox::Executions) |
 
-use super::notifications::{self, Acting};
+use super::notifications::{self, OutcomeActors};
 use super::requests::LoadedRequest;
 use super::{Tx, alerts, deliveries, executions};
 use crate::Error;
@@ -32,7 +32,7 @@ pub(super) async fn on_events(
     let kinds = appended().map(|(event, id)| (event.happening.kind(), id));
     let newest = events.iter().map(|event| event.at).max().unwrap_or_default();
     deliveries::enqueue(tx, organization, kinds, newest).await?;
-    tx.changed(organization);
+    tx.mark_changed(organization);
     Ok(())
 }
 
@@ -44,10 +44,10 @@ pub(super) async fn on_request_outcome(
     before: Option<&LoadedRequest>,
     outcome: &Outcome,
     event_ids: &[EventId],
-    acting: &Acting,
+    acting: &OutcomeActors,
     facts: &Facts,
 ) -> Result<bool, Error> {
     let previous = before.map(|loaded| &loaded.request);
-    notifications::tell(tx, organization, previous, outcome, event_ids, acting, facts).await?;
-    executions::follow(tx, organization, before, outcome, facts).await
+    notifications::notify(tx, organization, previous, outcome, event_ids, acting, facts).await?;
+    executions::sync_with_request(tx, organization, before, outcome, facts).await
 }

@@ -2,7 +2,7 @@
 //! joins.
 
 use super::entities::{executions, payloads, requests, reviews};
-use super::prepared::{Prepared, parameter};
+use super::prepared::{PreparedQuery, parameter};
 use super::{Tx, json, superseding};
 use crate::Error;
 use governance::Timestamp;
@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 /// The parts of a request that aren't stored in its row.
 #[derive(Debug, Default)]
-pub(super) struct Related {
+pub(super) struct RequestRelations {
     /// The reviews, the oldest first.
     pub reviews: Vec<Review>,
     /// The id and number of the newest request that supersedes this one.
@@ -24,70 +24,77 @@ pub(super) struct Related {
 
 /// A summary of a request's payload and execution.
 #[derive(Clone, Debug, Default)]
-pub struct Attached {
+pub struct RequestAttachments {
     /// The media type of the payload, if the request has one.
     pub media_type: Option<String>,
     /// `false` only if the request has no execution. The flag can stay `true` after an execution is withdrawn.
-    pub execution: bool,
+    pub has_execution: bool,
 }
 
 /// Loads the relations of these requests, by request id.
-pub(super) async fn of_many(
+pub(super) async fn load_many(
     tx: &Tx,
     rows: &[requests::Model],
     now: Timestamp,
-) -> Result<BTreeMap<Uuid, Related>, Error> {
+) -> Result<BTreeMap<Uuid, RequestRelations>, Error> {
     if rows.is_empty() {
         return Ok(BTreeMap::new());
     }
     let ids = requests::Column::Id.is_in(rows.iter().map(|row| row.id));
-    gather(&tx.query_all(&select(ids, Expr::value(now))).await?)
+    group_by_request(&tx.query_all(&select(ids, Expr::value(now))).await?)
 }
 
 /// Loads the relations and attachments of one request.
-pub(super) async fn of_one(tx: &Tx, row: &requests::Model, now: Timestamp) -> Result<(Related, Attached), Error> {
-    static QUERY: Prepared = Prepared::new(|| {
+pub(super) async fn load_one(
+    tx: &Tx,
+    row: &requests::Model,
+    now: Timestamp,
+) -> Result<(RequestRelations, RequestAttachments), Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| {
         select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
             .column((payloads::Entity, payloads::Column::MediaType))
             .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
-            .left_join(payloads::Entity, belongs(payloads::Column::RequestId))
-            .left_join(executions::Entity, belongs(executions::Column::RequestId))
+            .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
+            .left_join(executions::Entity, joins_request(executions::Column::RequestId))
             .take()
     });
     let found = QUERY.rows(tx, [row.id.into(), now.into()]).await?;
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
-    let attached = Attached { media_type: first.try_get_by("media_type")?, execution: execution.is_some() };
-    Ok((gather(&found)?.remove(&row.id).unwrap_or_default(), attached))
+    let attached =
+        RequestAttachments { media_type: first.try_get_by("media_type")?, has_execution: execution.is_some() };
+    Ok((group_by_request(&found)?.remove(&row.id).unwrap_or_default(), attached))
 }
 
 /// Builds a query with one row per review of the matching requests, and one row for a request without reviews.
-fn select(which: Expr, now: Expr) -> SelectStatement {
+fn select(filter: Expr, now: Expr) -> SelectStatement {
     use reviews::Column as C;
     let mut query = Query::select();
-    query.column((requests::Entity, requests::Column::Id)).from(requests::Entity).and_where(which);
-    superseding::join_newest(&mut query, now);
+    query.column((requests::Entity, requests::Column::Id)).from(requests::Entity).and_where(filter);
+    superseding::join_superseding_request(&mut query, now);
     let review = [C::MemberId, C::Verdict, C::Comment, C::At, C::Confirmed, C::OnBehalfOf];
-    query.columns(review.map(|column| (reviews::Entity, column))).left_join(reviews::Entity, belongs(C::RequestId));
+    query
+        .columns(review.map(|column| (reviews::Entity, column)))
+        .left_join(reviews::Entity, joins_request(C::RequestId));
     query
 }
 
-fn belongs(column: impl ColumnTrait) -> Expr {
+fn joins_request(column: impl ColumnTrait) -> Expr {
     Expr::col(column.as_column_ref()).equals((requests::Entity, requests::Column::Id))
 }
 
-fn gather(found: &[QueryResult]) -> Result<BTreeMap<Uuid, Related>, Error> {
-    let mut all: BTreeMap<Uuid, Related> = BTreeMap::new();
+fn group_by_request(found: &[QueryResult]) -> Result<BTreeMap<Uuid, RequestRelations>, Error> {
+    let mut all: BTreeMap<Uuid, RequestRelations> = BTreeMap::new();
     for row in found {
         let related = all.entry(row.try_get_by("id")?).or_default();
-        related.superseded_by = superseding::newest_of(row)?;
-        related.reviews.extend(review_of(row)?);
+        related.superseded_by = superseding::superseding_request_from_row(row)?;
+        related.reviews.extend(review_from_row(row)?);
     }
     all.values_mut().for_each(|related| related.reviews.sort_by_key(|review| (review.at, review.by)));
     Ok(all)
 }
 
-fn review_of(row: &QueryResult) -> Result<Option<Review>, Error> {
+fn review_from_row(row: &QueryResult) -> Result<Option<Review>, Error> {
     let Some(by): Option<Uuid> = row.try_get_by("member_id")? else { return Ok(None) };
     let verdict: String = row.try_get_by("verdict")?;
     let confirmed: Option<String> = row.try_get_by("confirmed")?;
@@ -95,9 +102,9 @@ fn review_of(row: &QueryResult) -> Result<Option<Review>, Error> {
     Ok(Some(Review {
         by: MemberId(by),
         on_behalf_of: on_behalf_of.map(MemberId),
-        verdict: json::word(&verdict)?,
+        verdict: json::parse_variant(&verdict)?,
         comment: row.try_get_by("comment")?,
         at: row.try_get_by("at")?,
-        confirmed: confirmed.as_deref().map(json::word).transpose()?,
+        confirmed: confirmed.as_deref().map(json::parse_variant).transpose()?,
     }))
 }

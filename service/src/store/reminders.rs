@@ -5,7 +5,7 @@
 
 use super::Tx;
 use super::entities::{request_reminders, requests};
-use super::requests::places;
+use super::requests::fetch_ids;
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, RequestId, TemplateId};
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Returns the reminder stages that were sent for each request, with their times.
-pub async fn reminded(
+pub async fn load_sent(
     tx: &Tx,
     ids: impl IntoIterator<Item = Uuid>,
 ) -> Result<BTreeMap<Uuid, BTreeMap<ReminderStage, Timestamp>>, Error> {
@@ -52,7 +52,7 @@ pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Er
 
 /// Returns the requests whose reminder check is due, in all organizations, the longest overdue first.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
-    places(tx, select_due(now, limit)).await
+    fetch_ids(tx, select_due(now, limit)).await
 }
 
 /// Builds the query for [`due`].

@@ -6,8 +6,8 @@ use crate::{Error, OrInternal};
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
-use governance::policy::Matched;
-use governance::replay::{Pace, Past, Then};
+use governance::policy::PolicyMatch;
+use governance::replay::{DecisionTimes, PastEnforcement, PastRequest};
 use governance::resources::Target;
 use governance::{Action, Timestamp};
 use sea_orm::sea_query::{Expr, Func, Query, SelectStatement, SimpleExpr};
@@ -20,25 +20,25 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// The number of requests that are in memory at a time.
-const BATCH: u64 = 5_000;
+const BATCH_SIZE: u64 = 5_000;
 
 /// The capacity of the cache of parsed frozen policies. Requests that matched the same policies have the same JSON, so
 /// few entries are needed.
-const REMEMBERED: usize = 1_000;
+const MAX_CACHED_POLICY_SETS: usize = 1_000;
 
 /// The maximum number of decisions that are sampled to measure decision times.
-const DECISIONS: usize = 1_000;
+const MAX_SAMPLED_DECISIONS: usize = 1_000;
 
 /// An organization's history from `since` until now.
 #[derive(Clone, Copy, Debug)]
-pub struct Period {
+pub struct ReplayPeriod {
     organization: OrganizationId,
     since: Timestamp,
     /// The lowest sequence number of any event in the period.
     first_sequence: i64,
 }
 
-impl Period {
+impl ReplayPeriod {
     /// Finds where the period starts in the audit log.
     pub async fn find(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Self, Error> {
         // Clocks can jump back, so the earliest event isn't always the first. Adding zero stops PostgreSQL from
@@ -55,7 +55,7 @@ impl Period {
     }
 
     /// Builds a query for the period's events of one kind, using the index on kinds. The query selects no columns yet.
-    fn events(self, kind: EventKind) -> Select<events::Entity> {
+    fn select_events(self, kind: EventKind) -> Select<events::Entity> {
         // With a plain comparison, SQLite uses the index on times and reads the events of all kinds.
         let in_period = events::Column::At.gte(self.since).eq(true);
         events::Entity::find()
@@ -68,7 +68,7 @@ impl Period {
 
     /// Builds a query for the latest decisions of one kind on the period's requests that required approval. It selects
     /// the sequence number, request and time.
-    pub fn decisions(self, kind: EventKind) -> Select<events::Entity> {
+    pub fn select_decisions(self, kind: EventKind) -> Select<events::Entity> {
         let gated = Query::select()
             .expr(Expr::value(1))
             .from(requests::Entity)
@@ -78,37 +78,37 @@ impl Period {
             .and_where(Expr::col((requests::Entity, requests::Column::Gate)).eq(Gate::Pending.word()))
             .and_where(Expr::col((requests::Entity, requests::Column::OpenedAt)).gte(self.since))
             .to_owned();
-        self.events(kind)
+        self.select_events(kind)
             .columns([events::Column::Sequence, events::Column::RequestId, events::Column::At])
             .filter(Expr::exists(gated))
             .order_by_desc(events::Column::Sequence)
-            .limit(DECISIONS as u64)
+            .limit(MAX_SAMPLED_DECISIONS as u64)
     }
 }
 
 /// Reads the requests that were opened in a period, in batches, the newest first.
 #[derive(Debug)]
-pub struct Reader {
-    period: Period,
+pub struct ReplayReader {
+    period: ReplayPeriod,
     /// The policy whose past effect on each request is reported.
     policy: Option<TemplateId>,
     /// The opening time and number of the last request in the previous batch.
-    before: Option<(Timestamp, i64)>,
-    known: HashMap<String, Frozen>,
+    cursor: Option<(Timestamp, i64)>,
+    summaries_by_json: HashMap<String, FrozenPolicySummary>,
 }
 
 /// A summary of the policies that were frozen into a request.
 #[derive(Clone, Debug)]
-struct Frozen {
+struct FrozenPolicySummary {
     /// Whether any of the policies is enforced. `false` if a re-evaluation dropped them all.
-    gated: bool,
+    has_enforced_policy: bool,
     /// The effect that the reader's policy had on the request.
-    then: Option<Arc<Then>>,
+    past_effect: Option<Arc<PastEnforcement>>,
 }
 
 /// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate and
 /// frozen policies of a request.
-type Row = (
+type PastRequestRow = (
     Uuid,
     i64,
     String,
@@ -122,22 +122,22 @@ type Row = (
     Option<String>,
 );
 
-impl Reader {
+impl ReplayReader {
     /// Creates a reader that also reports how `policy` applied to each request.
-    pub fn new(period: Period, policy: Option<TemplateId>) -> Self {
-        Self { period, policy, before: None, known: HashMap::new() }
+    pub fn new(period: ReplayPeriod, policy: Option<TemplateId>) -> Self {
+        Self { period, policy, cursor: None, summaries_by_json: HashMap::new() }
     }
 
     /// Returns the next batch, which is empty at the end.
-    pub async fn next(&mut self, tx: &Tx) -> Result<Vec<Past>, Error> {
-        let rows: Vec<Row> = self.batch().into_tuple().all(&**tx).await?;
+    pub async fn next_batch(&mut self, tx: &Tx) -> Result<Vec<PastRequest>, Error> {
+        let rows: Vec<PastRequestRow> = self.select_batch().into_tuple().all(&**tx).await?;
         if let Some((_, number, .., at, _, _)) = rows.last() {
-            self.before = Some((*at, *number));
+            self.cursor = Some((*at, *number));
         }
-        rows.into_iter().map(|row| self.past(row)).collect()
+        rows.into_iter().map(|row| self.parse_row(row)).collect()
     }
 
-    pub fn batch(&self) -> Select<requests::Entity> {
+    pub fn select_batch(&self) -> Select<requests::Entity> {
         let mut query = requests::Entity::find()
             .select_only()
             .columns([
@@ -148,35 +148,35 @@ impl Reader {
                 requests::Column::EnvironmentId,
                 requests::Column::ClusterId,
             ])
-            .expr(touches())
+            .expr(affected_environments_column())
             .columns([requests::Column::RequesterId, requests::Column::OpenedAt, requests::Column::Gate])
-            .expr(self.frozen())
+            .expr(self.frozen_policies_column())
             .filter(requests::Column::OrganizationId.eq(self.period.organization.0))
             .filter(requests::Column::OpenedAt.gte(self.period.since));
-        if let Some((at, number)) = self.before {
+        if let Some((at, number)) = self.cursor {
             let earlier =
                 Condition::any().add(requests::Column::OpenedAt.lt(at)).add(requests::Column::Number.lt(number));
             query = query.filter(requests::Column::OpenedAt.lte(at)).filter(earlier);
         }
-        query.order_by_desc(requests::Column::OpenedAt).order_by_desc(requests::Column::Number).limit(BATCH)
+        query.order_by_desc(requests::Column::OpenedAt).order_by_desc(requests::Column::Number).limit(BATCH_SIZE)
     }
 
     /// Selects the frozen policies, but only for requests that the policy applied to or that were re-evaluated.
-    fn frozen(&self) -> SimpleExpr {
+    fn frozen_policies_column(&self) -> SimpleExpr {
         let reevaluated =
-            self.period.events(EventKind::RequestReevaluated).column(events::Column::RequestId).into_query();
-        let mut wanted = Condition::any().add(requests::Column::Id.in_subquery(reevaluated));
+            self.period.select_events(EventKind::RequestReevaluated).column(events::Column::RequestId).into_query();
+        let mut relevant = Condition::any().add(requests::Column::Id.in_subquery(reevaluated));
         if let Some(policy) = self.policy {
-            wanted = wanted.add(Expr::exists(part(policy)));
+            relevant = relevant.add(Expr::exists(select_policy_applied(policy)));
         }
-        let had = Condition::all().add(requests::Column::Gate.eq(Gate::Pending.word())).add(wanted);
-        Expr::case(had, Expr::col((requests::Entity, requests::Column::Matched))).into()
+        let condition = Condition::all().add(requests::Column::Gate.eq(Gate::Pending.word())).add(relevant);
+        Expr::case(condition, Expr::col((requests::Entity, requests::Column::Matched))).into()
     }
 
-    fn past(&mut self, row: Row) -> Result<Past, Error> {
+    fn parse_row(&mut self, row: PastRequestRow) -> Result<PastRequest, Error> {
         let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, frozen) = row;
-        let frozen = frozen.map(|text| self.read(text)).transpose()?;
-        Ok(Past {
+        let frozen = frozen.map(|text| self.summarize_policies(text)).transpose()?;
+        Ok(PastRequest {
             id: RequestId(id),
             action: action.parse().or_internal()?,
             target: Target {
@@ -184,33 +184,33 @@ impl Reader {
                 environment: environment.map(EnvironmentId),
                 cluster: cluster.map(ClusterId),
             },
-            touches: touches.as_deref().map(json::read).transpose()?.unwrap_or_default(),
+            touches: touches.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
             requester: MemberId(requester),
             opened_at,
-            gated: gate == Gate::Pending.word() && frozen.as_ref().is_none_or(|frozen| frozen.gated),
-            then: frozen.and_then(|frozen| frozen.then),
+            gated: gate == Gate::Pending.word() && frozen.as_ref().is_none_or(|frozen| frozen.has_enforced_policy),
+            then: frozen.and_then(|frozen| frozen.past_effect),
         })
     }
 
-    fn read(&mut self, text: String) -> Result<Frozen, Error> {
-        if let Some(known) = self.known.get(&text) {
-            return Ok(known.clone());
+    fn summarize_policies(&mut self, text: String) -> Result<FrozenPolicySummary, Error> {
+        if let Some(cached) = self.summaries_by_json.get(&text) {
+            return Ok(cached.clone());
         }
-        let matched: Vec<Matched> = json::read(&text)?;
-        let frozen = Frozen {
-            gated: matched.iter().any(Matched::enforced),
-            then: self.policy.and_then(|policy| Then::of(policy, &matched)).map(Arc::new),
+        let matched: Vec<PolicyMatch> = json::deserialize(&text)?;
+        let frozen = FrozenPolicySummary {
+            has_enforced_policy: matched.iter().any(PolicyMatch::enforced),
+            past_effect: self.policy.and_then(|policy| PastEnforcement::from_matched(policy, &matched)).map(Arc::new),
         };
-        if self.known.len() >= REMEMBERED {
-            self.known.clear();
+        if self.summaries_by_json.len() >= MAX_CACHED_POLICY_SETS {
+            self.summaries_by_json.clear();
         }
-        self.known.insert(text, frozen.clone());
+        self.summaries_by_json.insert(text, frozen.clone());
         Ok(frozen)
     }
 }
 
 /// Builds a subquery that finds a row if the policy applied to the outer query's request.
-fn part(policy: TemplateId) -> SelectStatement {
+fn select_policy_applied(policy: TemplateId) -> SelectStatement {
     Query::select()
         .expr(Expr::value(1))
         .from(request_policies::Entity)
@@ -223,14 +223,14 @@ fn part(policy: TemplateId) -> SelectStatement {
 }
 
 /// Selects the environments that a request affects, but only for policy changes. No other action affects several.
-fn touches() -> SimpleExpr {
-    let several = requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key());
-    Expr::case(several, Expr::col((requests::Entity, requests::Column::Touches))).into()
+fn affected_environments_column() -> SimpleExpr {
+    let is_policy_change = requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key());
+    Expr::case(is_policy_change, Expr::col((requests::Entity, requests::Column::Touches))).into()
 }
 
 /// The fields of a request that a replay lists.
 #[derive(Clone, Debug)]
-pub struct Told {
+pub struct ReplayedRequestSummary {
     pub number: u64,
     pub action: Action,
     /// The action's phrase that precedes the target's name in a headline.
@@ -241,10 +241,13 @@ pub struct Told {
 }
 
 /// The id, number, action, action definition, target name, requester and opening time of a request.
-type ToldRow = (Uuid, i64, String, Option<String>, String, Uuid, Timestamp);
+type SummaryRow = (Uuid, i64, String, Option<String>, String, Uuid, Timestamp);
 
-pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<BTreeMap<RequestId, Told>, Error> {
-    let rows: Vec<ToldRow> = requests::Entity::find()
+pub async fn load_summaries(
+    tx: &Tx,
+    ids: impl IntoIterator<Item = RequestId>,
+) -> Result<BTreeMap<RequestId, ReplayedRequestSummary>, Error> {
+    let rows: Vec<SummaryRow> = requests::Entity::find()
         .select_only()
         .columns([
             requests::Column::Id,
@@ -259,9 +262,9 @@ pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<B
         .into_tuple()
         .all(&**tx)
         .await?;
-    let told = |(id, number, action, definition, target_name, requester, opened_at): ToldRow| {
-        let (action, definition) = actions::meant(&action, definition.as_deref())?;
-        let told = Told {
+    let summary = |(id, number, action, definition, target_name, requester, opened_at): SummaryRow| {
+        let (action, definition) = actions::parse_with_definition(&action, definition.as_deref())?;
+        let summary = ReplayedRequestSummary {
             number: u64::try_from(number).or_internal()?,
             action,
             verb: definition.verb.into_owned(),
@@ -269,24 +272,24 @@ pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<B
             requester: MemberId(requester),
             opened_at,
         };
-        Ok((RequestId(id), told))
+        Ok((RequestId(id), summary))
     };
-    rows.into_iter().map(told).collect()
+    rows.into_iter().map(summary).collect()
 }
 
 /// Measures how long the latest decisions took, for the period's requests that required approval.
-pub async fn pace(tx: &Tx, period: Period) -> Result<Option<Pace>, Error> {
+pub async fn decision_pace(tx: &Tx, period: ReplayPeriod) -> Result<Option<DecisionTimes>, Error> {
     let mut rows = Vec::new();
     // Query each kind separately, because the index is ordered only within a kind.
     for kind in [EventKind::RequestApproved, EventKind::RequestRejected] {
-        let latest: Vec<(i64, Uuid, Timestamp)> = period.decisions(kind).into_tuple().all(&**tx).await?;
+        let latest: Vec<(i64, Uuid, Timestamp)> = period.select_decisions(kind).into_tuple().all(&**tx).await?;
         rows.extend(latest);
     }
     rows.sort_unstable_by_key(|(sequence, ..)| Reverse(*sequence));
-    rows.truncate(DECISIONS);
+    rows.truncate(MAX_SAMPLED_DECISIONS);
     // Rows are sorted newest first, so the map ends up with each request's earliest decision.
     let decided: BTreeMap<RequestId, Timestamp> = rows.into_iter().map(|(_, id, at)| (RequestId(id), at)).collect();
-    let opened = told(tx, decided.keys().copied()).await?;
-    let took = decided.iter().filter_map(|(id, at)| Some(*at - opened.get(id)?.opened_at));
-    Ok(Pace::of(took.collect()))
+    let opened = load_summaries(tx, decided.keys().copied()).await?;
+    let durations = decided.iter().filter_map(|(id, at)| Some(*at - opened.get(id)?.opened_at));
+    Ok(DecisionTimes::from_durations(durations.collect()))
 }

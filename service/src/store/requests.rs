@@ -2,10 +2,10 @@
 //! execution.
 
 use super::entities::{claims, events as log, payloads, requests, reviews};
-use super::notifications::Acting;
-use super::prepared::{Prepared, parameter};
-use super::related::{self, Attached, Related};
-use super::search::{found_by, probe, reviewed, risk_rank};
+use super::notifications::OutcomeActors;
+use super::prepared::{PreparedQuery, parameter};
+use super::related::{self, RequestAttachments, RequestRelations};
+use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
 use super::{Tx, actions, events, facts, json, reactions, reminders, superseding};
 use crate::{Error, OrInternal};
 use governance::action::Definition;
@@ -14,7 +14,7 @@ use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TokenId,
 };
 use governance::payload::{Digest, Payload};
-use governance::request::{Bypassed, Outcome, Request, Review, State, StateName};
+use governance::request::{BypassRecord, Outcome, Request, Review, State, StateName};
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
 use sea_orm::sea_query::Expr;
@@ -28,25 +28,25 @@ use uuid::Uuid;
 pub struct LoadedRequest {
     pub request: Request,
     pub organization: OrganizationId,
-    pub attached: Attached,
+    pub attachments: RequestAttachments,
     version: i32,
     /// The members whose actions were recorded since loading. They aren't notified of later outcomes.
-    acting: Acting,
+    actors: OutcomeActors,
 }
 
 /// Loads and locks a request for an update. The organization must be locked. Unlike [`load_with_facts`], doesn't check
 /// whether a newer request has run.
 ///
 /// Fails with [`governance::Refusal::RequestNotFound`] if the request doesn't exist in this organization.
-pub async fn load(
+pub async fn load_for_update(
     tx: &Tx,
     organization: OrganizationId,
     id: RequestId,
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
-    static QUERY: Prepared = Prepared::new(|| select_one().lock_exclusive().into_query());
-    let row = QUERY.one(tx, [id.0.into(), organization.0.into()]).await?;
-    of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
+    static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().lock_exclusive().into_query());
+    let row = QUERY.first_model(tx, [id.0.into(), organization.0.into()]).await?;
+    from_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
 }
 
 /// Locks the organization, and loads its facts and a request for a decision.
@@ -56,29 +56,29 @@ pub async fn load_with_facts(
     id: RequestId,
     now: Timestamp,
 ) -> Result<(LoadedRequest, Facts), Error> {
-    let facts = facts::hold_for_change(tx, organization).await?;
-    let mut loaded = load(tx, organization, id, now).await?;
-    loaded.request.ran_since = superseding::ran_since(tx, organization, &loaded.request).await?;
+    let facts = facts::load_and_pin_for_change(tx, organization).await?;
+    let mut loaded = load_for_update(tx, organization, id, now).await?;
+    loaded.request.ran_since = superseding::find_newer_run(tx, organization, &loaded.request).await?;
     Ok((loaded, facts))
 }
 
 /// Reads a request without locking it.
 pub async fn read(tx: &Tx, organization: OrganizationId, id: RequestId, now: Timestamp) -> Result<Request, Error> {
-    Ok(read_with_attached(tx, organization, id, now).await?.0)
+    Ok(read_with_attachments(tx, organization, id, now).await?.0)
 }
 
 /// Reads a request and its attachments without locking it.
-pub async fn read_with_attached(
+pub async fn read_with_attachments(
     tx: &Tx,
     organization: OrganizationId,
     id: RequestId,
     now: Timestamp,
-) -> Result<(Request, Attached), Error> {
-    static QUERY: Prepared = Prepared::new(|| select_one().into_query());
-    let row = QUERY.one(tx, [id.0.into(), organization.0.into()]).await?;
-    let LoadedRequest { mut request, attached, .. } =
-        of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
-    request.ran_since = superseding::ran_since(tx, organization, &request).await?;
+) -> Result<(Request, RequestAttachments), Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
+    let row = QUERY.first_model(tx, [id.0.into(), organization.0.into()]).await?;
+    let LoadedRequest { mut request, attachments: attached, .. } =
+        from_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
+    request.ran_since = superseding::find_newer_run(tx, organization, &request).await?;
     Ok((request, attached))
 }
 
@@ -90,50 +90,53 @@ fn select_one() -> Select<requests::Entity> {
 }
 
 /// Builds a request from its row. To record an outcome for the request, the row must be locked.
-pub(super) async fn of_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
+pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
-    let (related, attached) = related::of_one(tx, &row, now).await?;
+    let (related, attached) = related::load_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
-    let request = complete(tx, vec![row], related)
+    let request = build_requests(tx, vec![row], related)
         .await?
         .pop()
         .ok_or_else(|| Error::internal("failed to build a request from its row"))?;
-    Ok(LoadedRequest { request, organization, attached, version, acting: Acting::default() })
+    Ok(LoadedRequest { request, organization, attachments: attached, version, actors: OutcomeActors::default() })
 }
 
 /// The JSON key that marks a frozen policy with reminders. Most policies have none, so loading their requests skips the
 /// query for sent reminders. User text can't match the key, because its quotation marks are escaped.
-const REMINDERS: &str = "\"reminders\":";
+const REMINDERS_JSON_KEY: &str = "\"reminders\":";
 
 /// Builds requests from rows, keeping their order.
-pub(super) async fn of_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
-    let related = related::of_many(tx, &rows, now).await?;
-    complete(tx, rows, related).await
+pub(super) async fn from_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
+    let related = related::load_many(tx, &rows, now).await?;
+    build_requests(tx, rows, related).await
 }
 
 /// Builds requests from rows and their relations. Loads bypasses and reminders for the few requests that have them.
-async fn complete(
+async fn build_requests(
     tx: &Tx,
     rows: Vec<requests::Model>,
-    mut related: BTreeMap<Uuid, Related>,
+    mut related: BTreeMap<Uuid, RequestRelations>,
 ) -> Result<Vec<Request>, Error> {
-    let mut bypassed = bypassed_of(tx, rows.iter().filter(|row| row.session_id.is_some()).map(|row| row.id)).await?;
+    let mut bypassed = load_bypasses(tx, rows.iter().filter(|row| row.session_id.is_some()).map(|row| row.id)).await?;
     let with_reminders: Vec<Uuid> =
-        rows.iter().filter(|row| row.matched.contains(REMINDERS)).map(|row| row.id).collect();
-    let mut reminded = reminders::reminded(tx, with_reminders).await?;
+        rows.iter().filter(|row| row.matched.contains(REMINDERS_JSON_KEY)).map(|row| row.id).collect();
+    let mut reminded = reminders::load_sent(tx, with_reminders).await?;
     let request = |row: requests::Model| {
         let reminded = reminded.remove(&row.id).unwrap_or_default();
         let related = related.remove(&row.id).unwrap_or_default();
         let bypassed = bypassed.remove(&row.id).unwrap_or_default();
-        Ok(Request { bypassed, reminded, ..request_of(row, related)? })
+        Ok(Request { bypassed, reminded, ..parse_row(row, related)? })
     };
     rows.into_iter().map(request).collect()
 }
 
 /// Reads from the audit log what break-glass bypassed for each request.
-async fn bypassed_of(tx: &Tx, ids: impl IntoIterator<Item = Uuid>) -> Result<BTreeMap<Uuid, Vec<Bypassed>>, Error> {
+async fn load_bypasses(
+    tx: &Tx,
+    ids: impl IntoIterator<Item = Uuid>,
+) -> Result<BTreeMap<Uuid, Vec<BypassRecord>>, Error> {
     let ids: Vec<Uuid> = ids.into_iter().collect();
-    let mut bypassed: BTreeMap<Uuid, Vec<Bypassed>> = BTreeMap::new();
+    let mut bypassed: BTreeMap<Uuid, Vec<BypassRecord>> = BTreeMap::new();
     if ids.is_empty() {
         return Ok(bypassed);
     }
@@ -147,8 +150,8 @@ async fn bypassed_of(tx: &Tx, ids: impl IntoIterator<Item = Uuid>) -> Result<BTr
         .all(&**tx)
         .await?;
     for (request, at, happening) in rows {
-        let happening: Happening = json::read(&happening)?;
-        if let Some((request, found)) = request.zip(Bypassed::of_event(&happening, at)) {
+        let happening: Happening = json::deserialize(&happening)?;
+        if let Some((request, found)) = request.zip(BypassRecord::from_event(&happening, at)) {
             bypassed.entry(request).or_default().push(found);
         }
     }
@@ -156,26 +159,31 @@ async fn bypassed_of(tx: &Tx, ids: impl IntoIterator<Item = Uuid>) -> Result<BTr
 }
 
 /// Returns the requests that a break-glass session bypassed, the oldest first.
-pub async fn of_session(
+pub async fn for_session(
     tx: &Tx,
     organization: OrganizationId,
     session: BreakGlassSessionId,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    of_rows(tx, select_belonging(organization, requests::Column::SessionId, session.0).all(&**tx).await?, now).await
+    from_rows(tx, select_referring_to(organization, requests::Column::SessionId, session.0).all(&**tx).await?, now)
+        .await
 }
 
 /// Builds a query for the requests whose `column` refers to a break-glass session or an earlier request, the oldest
 /// first.
-pub fn select_belonging(organization: OrganizationId, column: requests::Column, to: Uuid) -> Select<requests::Entity> {
+pub fn select_referring_to(
+    organization: OrganizationId,
+    column: requests::Column,
+    referenced_id: Uuid,
+) -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(column.eq(to))
+        .filter(column.eq(referenced_id))
         .order_by_asc(requests::Column::Number)
 }
 
-fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> {
-    let (action, definition) = actions::meant(&row.action, row.action_definition.as_deref())?;
+fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request, Error> {
+    let (action, definition) = actions::parse_with_definition(&row.action, row.action_definition.as_deref())?;
     Ok(Request {
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
@@ -190,19 +198,19 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
             cluster: row.cluster_id.map(ClusterId),
         },
         cluster: row.place_cluster_id.map(ClusterId),
-        touches: json::read(&row.touches)?,
+        touches: json::deserialize(&row.touches)?,
         target_name: row.target_name,
         requester: MemberId(row.requester_id),
         token: row.token_id.map(TokenId),
         opened_by: row.opened_by_id.map(MemberId),
         reason: row.reason,
         digest: row.digest.parse().or_internal()?,
-        gate: json::word(&row.gate)?,
+        gate: json::parse_variant(&row.gate)?,
         session: row.session_id.map(BreakGlassSessionId),
         bypassed: Vec::new(),
-        matched: json::read(&row.matched)?,
+        matched: json::deserialize(&row.matched)?,
         reviews: related.reviews,
-        state: json::read(&row.state_detail)?,
+        state: json::deserialize(&row.state_detail)?,
         opened_at: row.opened_at,
         resubmission_of: row
             .resubmission_of
@@ -225,20 +233,20 @@ pub async fn insert(
     facts: &Facts,
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
-    let own = Definition::of_built_in(request.action).is_none();
+    let is_custom_action = Definition::for_built_in(request.action).is_none();
     let row = requests::ActiveModel {
         id: Set(request.id.0),
         organization_id: Set(organization.0),
         number: Set(i64::try_from(request.number).or_internal()?),
         action: Set(request.action.key().to_owned()),
-        action_definition: Set(own.then(|| json::write(&*request.definition)).transpose()?),
+        action_definition: Set(is_custom_action.then(|| json::serialize(&*request.definition)).transpose()?),
         kind: Set(request.definition.kind.word().to_owned()),
         risk_rank: Set(risk_rank(request.definition.risk)),
         project_id: Set(request.target.project.map(|id| id.0)),
         environment_id: Set(request.target.environment.map(|id| id.0)),
         cluster_id: Set(request.target.cluster.map(|id| id.0)),
         place_cluster_id: Set(request.cluster.map(|id| id.0)),
-        touches: Set(json::write(&request.touches)?),
+        touches: Set(json::serialize(&request.touches)?),
         target_name: Set(request.target_name.clone()),
         requester_id: Set(request.requester.0),
         token_id: Set(request.token.map(|id| id.0)),
@@ -246,17 +254,17 @@ pub async fn insert(
         digest: Set(request.digest.to_string()),
         gate: Set(request.gate.word().to_owned()),
         session_id: Set(request.session.map(|id| id.0)),
-        matched: Set(json::write(&request.matched)?),
+        matched: Set(json::serialize(&request.matched)?),
         state: Set(request.state.name().word().to_owned()),
-        state_detail: Set(json::write(&request.state)?),
+        state_detail: Set(json::serialize(&request.state)?),
         deadline: Set(request.state.deadline()),
         opened_at: Set(request.opened_at),
         resubmission_of: Set(request.resubmission_of.map(|(id, _)| id.0)),
         resubmission_number: Set(request.resubmission_of.and_then(|(_, number)| i64::try_from(number).ok())),
-        aim: Set(request.aim()),
+        aim: Set(request.supersede_key()),
         nudged_at: Set(request.nudged_at),
         reopened_at: Set(request.reopened_at),
-        next_reminder_at: Set(request.next_look()),
+        next_reminder_at: Set(request.next_reminder_check()),
         version: Set(1),
         opened_by_id: Set(request.opened_by.map(|id| id.0)),
     };
@@ -265,16 +273,19 @@ pub async fn insert(
         let row = payloads::ActiveModel {
             request_id: Set(request.id.0),
             media_type: Set(payload.media_type().to_owned()),
-            payload: Set(json::write(payload)?),
+            payload: Set(json::serialize(payload)?),
         };
         payloads::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
-    found_by::insert(tx, organization, request, &facts.directory).await?;
+    lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events = events::append(tx, organization, outcome.events()).await?;
-    let acting = Acting::default().and(outcome);
+    let acting = OutcomeActors::default().with_outcome(outcome);
     let execution = reactions::on_request_outcome(tx, organization, None, outcome, &events, &acting, facts).await?;
-    let attached = Attached { media_type: payload.map(|payload| payload.media_type().to_owned()), execution };
-    Ok(LoadedRequest { request: request.clone(), organization, attached, version: 1, acting })
+    let attached = RequestAttachments {
+        media_type: payload.map(|payload| payload.media_type().to_owned()),
+        has_execution: execution,
+    };
+    Ok(LoadedRequest { request: request.clone(), organization, attachments: attached, version: 1, actors: acting })
 }
 
 /// Records an outcome: the request's new state, reviews, claim, events and notifications.
@@ -289,11 +300,11 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
             let update = update.col_expr(requests::Column::State, Expr::value(state.name().word()));
             update.col_expr(requests::Column::Deadline, Expr::value(state.deadline()))
         })
-        .col_expr(requests::Column::StateDetail, Expr::value(json::write(&request.state)?))
-        .col_expr(requests::Column::Matched, Expr::value(json::write(&request.matched)?))
+        .col_expr(requests::Column::StateDetail, Expr::value(json::serialize(&request.state)?))
+        .col_expr(requests::Column::Matched, Expr::value(json::serialize(&request.matched)?))
         .col_expr(requests::Column::NudgedAt, Expr::value(request.nudged_at))
         .col_expr(requests::Column::ReopenedAt, Expr::value(request.reopened_at))
-        .col_expr(requests::Column::NextReminderAt, Expr::value(request.next_look()))
+        .col_expr(requests::Column::NextReminderAt, Expr::value(request.next_reminder_check()))
         .col_expr(requests::Column::Version, Expr::value(loaded.version + 1))
         .filter(requests::Column::Id.eq(request.id.0))
         .filter(requests::Column::Version.eq(loaded.version))
@@ -304,7 +315,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     }
     record_reviews(tx, &loaded.request, request).await?;
     reminders::record(tx, &loaded.request, request).await?;
-    found_by::record(tx, loaded.organization, &loaded.request, request).await?;
+    lookup_tables::update(tx, loaded.organization, &loaded.request, request).await?;
     if let State::Executing { at, by, claim } = &request.state
         && loaded.request.state.claim() != Some(*claim)
     {
@@ -319,21 +330,27 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     }
     let organization = loaded.organization;
     let events = events::append(tx, organization, outcome.events()).await?;
-    let acting = loaded.acting.clone().and(outcome);
+    let acting = loaded.actors.clone().with_outcome(outcome);
     let execution =
         reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &acting, facts).await?;
-    let attached = Attached { execution, ..loaded.attached.clone() };
-    Ok(LoadedRequest { request: request.clone(), organization, attached, version: loaded.version + 1, acting })
+    let attached = RequestAttachments { has_execution: execution, ..loaded.attachments.clone() };
+    Ok(LoadedRequest {
+        request: request.clone(),
+        organization,
+        attachments: attached,
+        version: loaded.version + 1,
+        actors: acting,
+    })
 }
 
 async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<(), Error> {
     let reviewers = |request: &Request| request.reviews.iter().map(|review| review.by).collect::<BTreeSet<_>>();
-    let (had, has) = (reviewers(before), reviewers(after));
-    for review in after.reviews.iter().filter(|review| !had.contains(&review.by)) {
+    let (old_reviewers, new_reviewers) = (reviewers(before), reviewers(after));
+    for review in after.reviews.iter().filter(|review| !old_reviewers.contains(&review.by)) {
         let row = reviews::ActiveModel {
             request_id: Set(after.id.0),
             member_id: Set(review.by.0),
-            verdict: Set(verdict_word(review).to_owned()),
+            verdict: Set(verdict_key(review).to_owned()),
             comment: Set(review.comment.clone()),
             at: Set(review.at),
             confirmed: Set(review.confirmed.map(|factor| factor.word().to_owned())),
@@ -341,20 +358,20 @@ async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<()
         };
         reviews::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
-    for gone in had.difference(&has) {
-        reviews::Entity::delete_by_id((after.id.0, gone.0)).exec(&**tx).await?;
+    for removed in old_reviewers.difference(&new_reviewers) {
+        reviews::Entity::delete_by_id((after.id.0, removed.0)).exec(&**tx).await?;
     }
     Ok(())
 }
 
-fn verdict_word(review: &Review) -> &'static str {
+fn verdict_key(review: &Review) -> &'static str {
     match review.verdict {
         governance::request::Verdict::Approve => "approve",
         governance::request::Verdict::Reject => "reject",
     }
 }
 
-pub async fn numbered(tx: &Tx, organization: OrganizationId, number: i64) -> Result<Option<RequestId>, Error> {
+pub async fn find_by_number(tx: &Tx, organization: OrganizationId, number: i64) -> Result<Option<RequestId>, Error> {
     let id: Option<Uuid> = requests::Entity::find()
         .select_only()
         .column(requests::Column::Id)
@@ -380,7 +397,7 @@ pub async fn digest(tx: &Tx, organization: OrganizationId, id: RequestId) -> Res
 
 pub async fn payload(tx: &Tx, id: RequestId) -> Result<Option<Payload>, Error> {
     let row = payloads::Entity::find_by_id(id.0).one(&**tx).await?;
-    row.map(|row| json::read(&row.payload)).transpose()
+    row.map(|row| json::deserialize(&row.payload)).transpose()
 }
 
 /// Returns the ids and numbers of the requests that resubmit this one, the oldest first.
@@ -389,7 +406,7 @@ pub async fn resubmissions(
     organization: OrganizationId,
     id: RequestId,
 ) -> Result<Vec<(RequestId, u64)>, Error> {
-    let rows: Vec<(Uuid, i64)> = select_belonging(organization, requests::Column::ResubmissionOf, id.0)
+    let rows: Vec<(Uuid, i64)> = select_referring_to(organization, requests::Column::ResubmissionOf, id.0)
         .select_only()
         .column(requests::Column::Id)
         .column(requests::Column::Number)
@@ -417,11 +434,11 @@ pub async fn media_types(
 
 /// Returns the requests whose deadline has passed, in all organizations, the earliest deadline first.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
-    places(tx, select_due(now, limit)).await
+    fetch_ids(tx, select_due(now, limit)).await
 }
 
 /// Runs a query, and returns the organization and id of each request that it finds.
-pub(super) async fn places(
+pub(super) async fn fetch_ids(
     tx: &Tx,
     query: Select<requests::Entity>,
 ) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
@@ -444,6 +461,8 @@ pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
 }
 
 /// Builds a query for the requests in `state` that have at least one review.
-pub fn select_approved_by_some(state: StateName) -> Select<requests::Entity> {
-    requests::Entity::find().filter(requests::Column::State.eq(state.word())).filter(probe(reviewed()))
+pub fn select_with_reviews(state: StateName) -> Select<requests::Entity> {
+    requests::Entity::find()
+        .filter(requests::Column::State.eq(state.word()))
+        .filter(correlated_exists(select_reviews()))
 }

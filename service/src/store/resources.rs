@@ -38,7 +38,7 @@ pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
 
 /// Sets the aliases of a project, an environment or a cluster.
 pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<(), Error> {
-    let value = Expr::value(if aliases.is_empty() { None } else { Some(json::write(&aliases)?) });
+    let value = Expr::value(if aliases.is_empty() { None } else { Some(json::serialize(&aliases)?) });
     match place {
         Place::Organization => return Ok(()),
         Place::Project(id) => {
@@ -59,7 +59,7 @@ pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<()
 
 /// Sets the labels of an environment or a cluster.
 pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Error> {
-    let value = Expr::value(if labels.is_empty() { None } else { Some(json::write(labels)?) });
+    let value = Expr::value(if labels.is_empty() { None } else { Some(json::serialize(labels)?) });
     match place {
         Place::Organization | Place::Project(_) => return Ok(()),
         Place::Environment(id) => {
@@ -76,7 +76,7 @@ pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Er
 
 /// A snapshot of a resource at the time it released names, by being deleted or renamed.
 #[derive(Clone, Debug)]
-pub struct Former<T> {
+pub struct FormerResource<T> {
     pub resource: T,
     /// The released names.
     pub names: Vec<String>,
@@ -86,82 +86,82 @@ pub struct Former<T> {
     pub until: Timestamp,
 }
 
-impl<T> Former<T> {
-    pub fn had(&self, text: &str) -> bool {
+impl<T> FormerResource<T> {
+    pub fn had_name(&self, text: &str) -> bool {
         self.names.iter().any(|name| names::same(name, text))
     }
 }
 
 /// Returns the projects that released names, the latest first.
-pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Vec<Former<Project>>, Error> {
+pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Vec<FormerResource<Project>>, Error> {
     let rows = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
         .filter(projects::Column::DeletedAt.is_not_null())
         .order_by_desc(projects::Column::DeletedAt)
         .order_by_desc(projects::Column::Id);
-    let former = |row: projects::Model| -> Result<Option<Former<Project>>, Error> {
+    let former = |row: projects::Model| -> Result<Option<FormerResource<Project>>, Error> {
         let Some(until) = row.deleted_at else { return Ok(None) };
-        let (id, names) = freed(row.id, &row.slug, row.aliases.as_deref())?;
+        let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
         let resource = Project { id: ProjectId(id), slug: row.slug, name: row.name };
-        Ok(Some(Former { resource, names, labels: Labels::new(), until }))
+        Ok(Some(FormerResource { resource, names, labels: Labels::new(), until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
 
 /// Returns a project's environments that were deleted or released names, the latest first.
-pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Former<Environment>>, Error> {
+pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<FormerResource<Environment>>, Error> {
     let rows = environments::Entity::find()
         .filter(environments::Column::ProjectId.eq(project.0))
         .filter(environments::Column::DeletedAt.is_not_null())
         .order_by_desc(environments::Column::DeletedAt)
         .order_by_desc(environments::Column::Id);
-    let former = |row: environments::Model| -> Result<Option<Former<Environment>>, Error> {
+    let former = |row: environments::Model| -> Result<Option<FormerResource<Environment>>, Error> {
         let Some(until) = row.deleted_at else { return Ok(None) };
-        let (id, names) = freed(row.id, &row.name, row.aliases.as_deref())?;
+        let (id, names) = decode_released_names(row.id, &row.name, row.aliases.as_deref())?;
         let cluster = row.cluster_id.map(ClusterId);
         let resource = Environment { id: EnvironmentId(id), project, name: row.name, cluster, freeze: None };
-        Ok(Some(Former { resource, names, labels: labels_of(row.labels.as_deref())?, until }))
+        Ok(Some(FormerResource { resource, names, labels: parse_labels(row.labels.as_deref())?, until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
 
 /// Returns the clusters that were deleted or released names, the latest first.
-pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Vec<Former<Cluster>>, Error> {
+pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Vec<FormerResource<Cluster>>, Error> {
     let rows = clusters::Entity::find()
         .filter(clusters::Column::OrganizationId.eq(organization.0))
         .filter(clusters::Column::DeletedAt.is_not_null())
         .order_by_desc(clusters::Column::DeletedAt)
         .order_by_desc(clusters::Column::Id);
-    let former = |row: clusters::Model| -> Result<Option<Former<Cluster>>, Error> {
+    let former = |row: clusters::Model| -> Result<Option<FormerResource<Cluster>>, Error> {
         let Some(until) = row.deleted_at else { return Ok(None) };
-        let (id, names) = freed(row.id, &row.slug, row.aliases.as_deref())?;
+        let (id, names) = decode_released_names(row.id, &row.slug, row.aliases.as_deref())?;
         let resource = Cluster { id: ClusterId(id), slug: row.slug, name: row.name, environment: row.environment };
-        Ok(Some(Former { resource, names, labels: labels_of(row.labels.as_deref())?, until }))
+        Ok(Some(FormerResource { resource, names, labels: parse_labels(row.labels.as_deref())?, until }))
     };
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
 
 /// Returns the resource id and the released names that a deleted row stands for. They are either all names of a deleted
 /// resource, or the names that [`encode_released_names`] stored.
-fn freed(row: Uuid, name: &str, aliases: Option<&str>) -> Result<(Uuid, Vec<String>), Error> {
-    let mut names: Vec<String> = aliases.map(json::read).transpose()?.unwrap_or_default();
+fn decode_released_names(row_id: Uuid, name: &str, aliases: Option<&str>) -> Result<(Uuid, Vec<String>), Error> {
+    let mut names: Vec<String> = aliases.map(json::deserialize).transpose()?.unwrap_or_default();
     // A name never looks like an id, so a leading id marks the row of a renamed resource.
     if let Some(id) = names.first().and_then(|first| first.parse().ok()) {
         names.remove(0);
         return Ok((id, names));
     }
     names.push(name.to_owned());
-    Ok((row, names))
+    Ok((row_id, names))
 }
 
 /// Builds the `aliases` value of a row that records released names: the resource's id, followed by the names.
-fn given_up(id: Uuid, names: &[String]) -> Result<Option<String>, Error> {
+fn encode_released_names(id: Uuid, names: &[String]) -> Result<Option<String>, Error> {
     let all: Vec<String> = std::iter::once(id.to_string()).chain(names.iter().cloned()).collect();
-    json::write(&all).map(Some)
+    json::serialize(&all).map(Some)
 }
 
-fn labels_of(text: Option<&str>) -> Result<Labels, Error> {
-    Ok(text.map(json::read).transpose()?.unwrap_or_default())
+fn parse_labels(text: Option<&str>) -> Result<Labels, Error> {
+    Ok(text.map(json::deserialize).transpose()?.unwrap_or_default())
 }
 
 /// Records the names that a project released, in a separate row that is marked as deleted.
@@ -169,14 +169,14 @@ pub async fn insert_former_project(
     tx: &Tx,
     organization: OrganizationId,
     row: Uuid,
-    former: &Former<Project>,
+    former: &FormerResource<Project>,
 ) -> Result<(), Error> {
     let row = projects::ActiveModel {
         id: Set(row),
         organization_id: Set(organization.0),
         slug: Set(former.resource.slug.clone()),
         name: Set(former.resource.name.clone()),
-        aliases: Set(given_up(former.resource.id.0, &former.names)?),
+        aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
         deleted_at: Set(Some(former.until)),
     };
     row.insert(&**tx).await?;
@@ -188,12 +188,12 @@ pub async fn insert_former_environment(
     tx: &Tx,
     organization: OrganizationId,
     row: Uuid,
-    former: &Former<Environment>,
+    former: &FormerResource<Environment>,
 ) -> Result<(), Error> {
     let row = environments::ActiveModel {
         id: Set(row),
-        aliases: Set(given_up(former.resource.id.0, &former.names)?),
-        labels: Set(Some(json::write(&former.labels)?)),
+        aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
+        labels: Set(Some(json::serialize(&former.labels)?)),
         deleted_at: Set(Some(former.until)),
         ..environment_row(organization, &former.resource)
     };
@@ -206,12 +206,12 @@ pub async fn insert_former_cluster(
     tx: &Tx,
     organization: OrganizationId,
     row: Uuid,
-    former: &Former<Cluster>,
+    former: &FormerResource<Cluster>,
 ) -> Result<(), Error> {
     let row = clusters::ActiveModel {
         id: Set(row),
-        aliases: Set(given_up(former.resource.id.0, &former.names)?),
-        labels: Set(Some(json::write(&former.labels)?)),
+        aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
+        labels: Set(Some(json::serialize(&former.labels)?)),
         deleted_at: Set(Some(former.until)),
         ..cluster_row(organization, &former.resource)
     };
@@ -300,7 +300,7 @@ pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
 /// Marks a cluster as deleted, and removes its executor. Returns whether it had one. The caller must remove its
 /// bindings.
 pub async fn delete_cluster(tx: &Tx, id: ClusterId, now: Timestamp) -> Result<bool, Error> {
-    let executor = executors::delete_of(tx, Place::Cluster(id)).await?;
+    let executor = executors::delete_for_place(tx, Place::Cluster(id)).await?;
     clusters::Entity::update_many()
         .col_expr(clusters::Column::DeletedAt, Expr::value(now))
         .filter(clusters::Column::Id.eq(id.0))

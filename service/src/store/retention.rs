@@ -15,12 +15,12 @@ use sea_orm::{
 };
 use uuid::Uuid;
 
-pub async fn show(tx: &Tx, organization: OrganizationId) -> Result<Retention, Error> {
+pub async fn load_settings(tx: &Tx, organization: OrganizationId) -> Result<Retention, Error> {
     let months = snapshot(tx, organization).await?.row.payload_months;
     Ok(Retention { payload_months: u32::try_from(months).or_internal()? })
 }
 
-pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention) -> Result<(), Error> {
+pub async fn save_settings(tx: &Tx, organization: OrganizationId, retention: Retention) -> Result<(), Error> {
     let months = i32::try_from(retention.payload_months).or_internal()?;
     organizations::Entity::update_many()
         .col_expr(organizations::Column::PayloadMonths, Expr::value(months))
@@ -31,7 +31,7 @@ pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention)
 }
 
 /// Returns the id, number and digest of finished requests that were opened before `before` and still have a payload.
-pub async fn outdated(
+pub async fn find_purgeable(
     tx: &Tx,
     organization: OrganizationId,
     before: Timestamp,
@@ -57,13 +57,13 @@ pub async fn outdated(
 }
 
 /// Returns a request's payload as its stored JSON.
-pub async fn text(tx: &Tx, id: RequestId) -> Result<Option<String>, Error> {
+pub async fn payload_json(tx: &Tx, id: RequestId) -> Result<Option<String>, Error> {
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
 /// Deletes payloads, and clears the bodies of their requests' finished webhook deliveries. Returns the number of
 /// deleted payloads.
-pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
+pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
     let removed = payloads::Entity::delete_many().filter(payloads::Column::RequestId.is_in(ids()));
     let removed = removed.exec(&**tx).await?.rows_affected;
@@ -72,26 +72,26 @@ pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestam
     }
     let after_months = i32::try_from(after_months).or_internal()?;
     let rows = ids().map(|request_id| removed_payloads::Model { request_id, at: now, after_months });
-    let once = OnConflict::column(removed_payloads::Column::RequestId).do_nothing().to_owned();
+    let keep_existing = OnConflict::column(removed_payloads::Column::RequestId).do_nothing().to_owned();
     removed_payloads::Entity::insert_many(rows.map(|row| row.into_active_model().reset_all()))
-        .on_conflict(once)
+        .on_conflict(keep_existing)
         .exec_without_returning(&**tx)
         .await?;
-    let told =
+    let request_events =
         events::Entity::find().select_only().column(events::Column::Id).filter(events::Column::RequestId.is_in(ids()));
     let sent = Condition::all()
         .add(deliveries::Column::State.ne(DeliveryState::Waiting.key()))
-        .add(deliveries::Column::EventId.in_subquery(told.into_query()));
-    super::deliveries::clear(tx, sent).await?;
+        .add(deliveries::Column::EventId.in_subquery(request_events.into_query()));
+    super::deliveries::clear_bodies(tx, sent).await?;
     Ok(removed)
 }
 
 /// Returns when a request's payload was purged, if it was.
-pub async fn removed(tx: &Tx, id: RequestId) -> Result<Option<PayloadRemoved>, Error> {
+pub async fn find_removal(tx: &Tx, id: RequestId) -> Result<Option<PayloadRemoved>, Error> {
     let row = removed_payloads::Entity::find_by_id(id.0).one(&**tx).await?;
-    let shown = |row: removed_payloads::Model| {
+    let from_row = |row: removed_payloads::Model| {
         let after_months = u32::try_from(row.after_months).or_internal()?;
         Ok(PayloadRemoved { at: row.at, after_months })
     };
-    row.map(shown).transpose()
+    row.map(from_row).transpose()
 }

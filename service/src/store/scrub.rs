@@ -5,31 +5,31 @@ use super::Store;
 use sea_orm::sqlx::{self, Connection};
 
 /// Rebuilds the database through a temporary file, because the temporary copy is too large for memory.
-const REBUILD: &str = "PRAGMA temp_store = FILE; VACUUM";
+const VACUUM_SQL: &str = "PRAGMA temp_store = FILE; VACUUM";
 
 impl Store {
     /// Moves the write-ahead log into the database file and empties it.
     pub(crate) async fn empty_write_ahead_log(&self) {
-        self.maintain(None).await;
+        self.checkpoint_after(None).await;
     }
 
     /// Rebuilds the database file from its current rows. Blocks writers meanwhile, but not readers.
     pub(crate) async fn rebuild_file(&self) {
-        self.maintain(Some(REBUILD)).await;
+        self.checkpoint_after(Some(VACUUM_SQL)).await;
     }
 
     /// Runs `first_sql`, if given, then checkpoints and truncates the write-ahead log. Does nothing on PostgreSQL. A
     /// failure is only logged, because the deletion itself is already committed.
-    async fn maintain(&self, first: Option<&'static str>) {
+    async fn checkpoint_after(&self, first_sql: Option<&'static str>) {
         if !self.is_sqlite() || self.in_memory {
             return;
         }
         let store = self.clone();
         let work = async move {
-            let _paused = store.turns.pause(&store.changes).await;
+            let _paused = store.group_commit.pause(&store.changes).await;
             // Detach the connection from the pool, so that no other statement runs with its settings.
             let mut connection = store.database.get_sqlite_connection_pool().acquire().await?.detach();
-            if let Some(sql) = first {
+            if let Some(sql) = first_sql {
                 sqlx::raw_sql(sql).execute(&mut connection).await?;
             }
             let is_blocked: bool =

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Account {
+pub struct ServiceAccountRecord {
     pub id: MemberId,
     pub name: String,
     pub active: bool,
@@ -24,7 +24,7 @@ pub struct Account {
     pub created_at: Timestamp,
 }
 
-pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) -> Result<(), Error> {
+pub async fn insert(tx: &Tx, organization: OrganizationId, account: &ServiceAccountRecord) -> Result<(), Error> {
     let row = members::ActiveModel {
         id: Set(account.id.0),
         organization_id: Set(organization.0),
@@ -43,16 +43,16 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) ->
         member_id: Set(account.id.0),
         organization_id: Set(organization.0),
         team_id: Set(account.team.map(|team| team.0)),
-        scopes: Set(json::write(&account.scopes)?),
+        scopes: Set(json::serialize(&account.scopes)?),
     };
     row.insert(&**tx).await?;
     Ok(())
 }
 
 /// Updates a service account, and copies its scopes to its API tokens.
-pub async fn update(tx: &Tx, account: &Account) -> Result<(), Error> {
+pub async fn update(tx: &Tx, account: &ServiceAccountRecord) -> Result<(), Error> {
     super::members::update(tx, account.id, &account.name, account.active).await?;
-    let scopes = json::write(&account.scopes)?;
+    let scopes = json::serialize(&account.scopes)?;
     service_accounts::Entity::update_many()
         .col_expr(service_accounts::Column::TeamId, Expr::value(account.team.map(|team| team.0)))
         .col_expr(service_accounts::Column::Scopes, Expr::value(scopes.clone()))
@@ -68,22 +68,22 @@ pub async fn update(tx: &Tx, account: &Account) -> Result<(), Error> {
 }
 
 /// Returns an organization's service accounts, sorted by name.
-pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Account>, Error> {
-    let rows = of(organization).all(&**tx).await?;
+pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<ServiceAccountRecord>, Error> {
+    let rows = select_with_member(organization).all(&**tx).await?;
     let found = rows.into_iter().filter_map(|(account, member)| Some((account, member?)));
-    let mut accounts = found.map(of_rows).collect::<Result<Vec<_>, _>>()?;
+    let mut accounts = found.map(from_rows).collect::<Result<Vec<_>, _>>()?;
     accounts.sort_by_cached_key(|account| (sort_key(&account.name), account.id));
     Ok(accounts)
 }
 
-pub async fn find(tx: &Tx, organization: OrganizationId, id: MemberId) -> Result<Account, Error> {
-    let found = of(organization).filter(service_accounts::Column::MemberId.eq(id.0)).one(&**tx).await?;
+pub async fn find(tx: &Tx, organization: OrganizationId, id: MemberId) -> Result<ServiceAccountRecord, Error> {
+    let found = select_with_member(organization).filter(service_accounts::Column::MemberId.eq(id.0)).one(&**tx).await?;
     let Some((account, Some(member))) = found else { return Err(Error::NotFound(t!(errors.service_account))) };
-    of_rows((account, member))
+    from_rows((account, member))
 }
 
 /// Selects an organization's service accounts, each with its row in `members`.
-fn of(organization: OrganizationId) -> SelectTwo<service_accounts::Entity, members::Entity> {
+fn select_with_member(organization: OrganizationId) -> SelectTwo<service_accounts::Entity, members::Entity> {
     use service_accounts::{Column, Entity};
     let member = Entity::belongs_to(members::Entity).from(Column::MemberId).to(members::Column::Id);
     Entity::find()
@@ -92,19 +92,19 @@ fn of(organization: OrganizationId) -> SelectTwo<service_accounts::Entity, membe
         .filter(Column::OrganizationId.eq(organization.0))
 }
 
-fn of_rows((account, member): (service_accounts::Model, members::Model)) -> Result<Account, Error> {
-    Ok(Account {
+fn from_rows((account, member): (service_accounts::Model, members::Model)) -> Result<ServiceAccountRecord, Error> {
+    Ok(ServiceAccountRecord {
         id: MemberId(member.id),
         name: member.name,
         active: member.active,
         team: account.team_id.map(TeamId),
-        scopes: json::read(&account.scopes)?,
+        scopes: json::deserialize(&account.scopes)?,
         created_at: member.joined_at,
     })
 }
 
 /// Loads the service accounts among these member rows, with their permissions.
-pub(super) async fn read(
+pub(super) async fn load_with_permissions(
     tx: &Tx,
     organization: OrganizationId,
     members: &[members::Model],
@@ -120,7 +120,7 @@ pub(super) async fn read(
     let mut accounts = Vec::new();
     for member in members {
         let Some(scopes) = scopes.remove(&member.id) else { continue };
-        let scopes: Vec<TokenScope> = json::read(&scopes)?;
+        let scopes: Vec<TokenScope> = json::deserialize(&scopes)?;
         let permissions = scopes.iter().flat_map(|scope| scope.permissions()).copied();
         accounts.push(ServiceAccount {
             id: MemberId(member.id),

@@ -81,7 +81,7 @@ pub async fn delete_expired(tx: &Tx, now: Timestamp) -> Result<u64, Error> {
 }
 
 /// Deletes all sessions of a login, except the one with the id `keep`.
-pub async fn delete_of(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<(), Error> {
+pub async fn delete_all_for_login(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<(), Error> {
     let mut query = web_sessions::Entity::delete_many().filter(web_sessions::Column::LoginId.eq(login.0));
     if let Some(keep) = keep {
         query = query.filter(web_sessions::Column::Id.ne(key(keep)));
@@ -91,15 +91,15 @@ pub async fn delete_of(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<()
 }
 
 /// Deletes a login's session by its stored `key`, and returns whether it existed.
-pub async fn delete_one_of(tx: &Tx, login: LoginId, key: &str) -> Result<bool, Error> {
-    let its = web_sessions::Entity::delete_many()
+pub async fn delete_by_key(tx: &Tx, login: LoginId, key: &str) -> Result<bool, Error> {
+    let query = web_sessions::Entity::delete_many()
         .filter(web_sessions::Column::Id.eq(key))
         .filter(web_sessions::Column::LoginId.eq(login.0));
-    Ok(its.exec(&**tx).await?.rows_affected > 0)
+    Ok(query.exec(&**tx).await?.rows_affected > 0)
 }
 
 /// Returns a login's unexpired sessions, the newest first.
-pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<Vec<Record>, Error> {
+pub async fn for_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<Vec<Record>, Error> {
     let query = web_sessions::Entity::find()
         .filter(web_sessions::Column::LoginId.eq(login.0))
         .filter(web_sessions::Column::ExpiresAt.gt(now))

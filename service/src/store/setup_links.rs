@@ -22,21 +22,21 @@ pub async fn replace(tx: &Tx, hash: &str, now: Timestamp, expires_at: Timestamp)
 }
 
 /// Returns whether the link exists, is unused and hasn't expired.
-pub async fn is_open(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
-    Ok(setup_links::Entity::find().filter(open(hash, now)).count(&**tx).await? == 1)
+pub async fn is_usable(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
+    Ok(setup_links::Entity::find().filter(usable_condition(hash, now)).count(&**tx).await? == 1)
 }
 
 /// Marks the link as used. Returns `false` if it wasn't usable.
-pub async fn take(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
+pub async fn consume(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
     let result = setup_links::Entity::update_many()
         .col_expr(setup_links::Column::UsedAt, Expr::value(now))
-        .filter(open(hash, now))
+        .filter(usable_condition(hash, now))
         .exec(&**tx)
         .await?;
     Ok(result.rows_affected == 1)
 }
 
-fn open(hash: &str, now: Timestamp) -> Condition {
+fn usable_condition(hash: &str, now: Timestamp) -> Condition {
     Condition::all()
         .add(setup_links::Column::SecretHash.eq(hash))
         .add(setup_links::Column::UsedAt.is_null())

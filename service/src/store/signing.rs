@@ -7,13 +7,13 @@ use messages::outgoing::WebhookSecret;
 
 /// The secrets that a webhook or an executor shares with its receiver.
 #[derive(Clone, Debug)]
-pub struct Secrets {
+pub struct SigningSecrets {
     pub current: WebhookSecret,
     /// The previous secret, and the time until which messages are also signed with it.
     previous: Option<(WebhookSecret, Timestamp)>,
 }
 
-impl Secrets {
+impl SigningSecrets {
     /// Generates a secret, with no previous one.
     pub fn random() -> Self {
         Self { current: WebhookSecret::from_random(&crate::secret::key()), previous: None }
@@ -39,13 +39,13 @@ impl Secrets {
         until
     }
 
-    pub(super) fn read(current: &str, previous: Option<&str>, until: Option<Timestamp>) -> Result<Self, Error> {
+    pub(super) fn from_columns(current: &str, previous: Option<&str>, until: Option<Timestamp>) -> Result<Self, Error> {
         let secret = |text: &str| text.parse::<WebhookSecret>().or_internal();
         Ok(Self { current: secret(current)?, previous: previous.map(secret).transpose()?.zip(until) })
     }
 
     /// Returns the current secret, the previous secret and the previous secret's expiry.
-    pub(super) fn columns(&self) -> (String, Option<String>, Option<Timestamp>) {
+    pub(super) fn to_columns(&self) -> (String, Option<String>, Option<Timestamp>) {
         let previous = self.previous.as_ref();
         (
             self.current.reveal().to_string(),

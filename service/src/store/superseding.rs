@@ -3,8 +3,8 @@
 
 use super::Tx;
 use super::entities::{claims, requests};
-use super::requests::{LoadedRequest, of_row};
-use super::search::probe;
+use super::requests::{LoadedRequest, from_row};
+use super::search::correlated_exists;
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
@@ -15,17 +15,17 @@ use uuid::Uuid;
 
 /// Loads the pending requests that `new` supersedes: all of them in order of number if they are to be cancelled, or
 /// only the newest if they are to be marked. The organization must be locked.
-pub async fn older(
+pub async fn load_superseded(
     tx: &Tx,
     organization: OrganizationId,
     new: &Request,
-    which: Superseding,
+    mode: Superseding,
     now: Timestamp,
 ) -> Result<Vec<LoadedRequest>, Error> {
-    let Some(aim) = new.aim() else { return Ok(Vec::new()) };
+    let Some(aim) = new.supersede_key() else { return Ok(Vec::new()) };
     let number = i64::try_from(new.number).or_internal()?;
-    let waiting = select_older(organization, aim, number, now);
-    let rows = match which {
+    let waiting = select_superseded(organization, aim, number, now);
+    let rows = match mode {
         // The others were already marked as superseded, and there can be thousands.
         Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
         Superseding::Cancel => waiting.order_by_asc(requests::Column::Number),
@@ -34,13 +34,13 @@ pub async fn older(
     // One query per request is cheap compared with the writes that follow.
     let mut loaded = Vec::with_capacity(rows.len());
     for row in rows {
-        loaded.push(of_row(tx, row, now).await?);
+        loaded.push(from_row(tx, row, now).await?);
     }
     Ok(loaded)
 }
 
 /// Builds the query for [`load_superseded`].
-pub fn select_older(
+pub fn select_superseded(
     organization: OrganizationId,
     aim: String,
     number: i64,
@@ -56,12 +56,12 @@ pub fn select_older(
 
 /// Returns the id and number of the newest request with the same action and target that was claimed since `request` was
 /// approved, and didn't fail. Skips the query if `request` can't become outdated.
-pub(super) async fn ran_since(
+pub(super) async fn find_newer_run(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
 ) -> Result<Option<(RequestId, u64)>, Error> {
-    let Some((aim, since)) = request.aim().zip(request.current_since()) else { return Ok(None) };
+    let Some((aim, since)) = request.supersede_key().zip(request.outdatable_since()) else { return Ok(None) };
     let of_request = Expr::col((claims::Entity, claims::Column::RequestId));
     let claimed = Query::select()
         .from(claims::Entity)
@@ -76,7 +76,7 @@ pub(super) async fn ran_since(
         .filter(requests::Column::Aim.eq(aim))
         .filter(requests::Column::Number.gt(i64::try_from(request.number).or_internal()?))
         .filter(requests::Column::State.is_in(has_run))
-        .filter(probe(claimed))
+        .filter(correlated_exists(claimed))
         .order_by_desc(requests::Column::Number)
         .limit(1)
         .into_tuple()
@@ -86,21 +86,21 @@ pub(super) async fn ran_since(
 }
 
 /// Extends a query of requests: joins each pending request with the newest request that supersedes it.
-pub(super) fn join_newest(query: &mut SelectStatement, now: Expr) {
+pub(super) fn join_superseding_request(query: &mut SelectStatement, now: Expr) {
     use requests::Column as C;
-    let own = |column: C| Expr::col((requests::Entity, column));
-    let ahead = |column: C| Expr::col(("ahead", column));
-    let standing = StateName::ALL.into_iter().filter(|state| state.stands()).map(StateName::word);
+    let outer = |column: C| Expr::col((requests::Entity, column));
+    let candidate = |column: C| Expr::col(("ahead", column));
+    let superseding_states = StateName::ALL.into_iter().filter(|state| state.can_supersede()).map(StateName::word);
     let mut newest = Query::select();
     newest
-        .expr(ahead(C::Id))
+        .expr(candidate(C::Id))
         .from_as(requests::Entity, "ahead")
-        .and_where(own(C::State).eq(StateName::Pending.word()))
-        .and_where(ahead(C::OrganizationId).eq(own(C::OrganizationId)))
-        .and_where(ahead(C::Aim).eq(own(C::Aim)))
-        .and_where(ahead(C::Number).gt(own(C::Number)))
-        .and_where(ahead(C::State).is_in(standing))
-        .and_where(ahead(C::Deadline).is_null().or(ahead(C::Deadline).gt(now)))
+        .and_where(outer(C::State).eq(StateName::Pending.word()))
+        .and_where(candidate(C::OrganizationId).eq(outer(C::OrganizationId)))
+        .and_where(candidate(C::Aim).eq(outer(C::Aim)))
+        .and_where(candidate(C::Number).gt(outer(C::Number)))
+        .and_where(candidate(C::State).is_in(superseding_states))
+        .and_where(candidate(C::Deadline).is_null().or(candidate(C::Deadline).gt(now)))
         .order_by(("ahead", C::Number), Order::Desc)
         .limit(1);
     let is_newest = Expr::col(("newer", C::Id)).eq(Expr::from(SubQueryStatement::from(newest)));
@@ -111,7 +111,7 @@ pub(super) fn join_newest(query: &mut SelectStatement, now: Expr) {
 }
 
 /// Reads the id and number of the request that [`join_superseding_request`] joined to a row.
-pub(super) fn newest_of(row: &QueryResult) -> Result<Option<(RequestId, u64)>, Error> {
+pub(super) fn superseding_request_from_row(row: &QueryResult) -> Result<Option<(RequestId, u64)>, Error> {
     let Some(id): Option<Uuid> = row.try_get_by("newer_id")? else { return Ok(None) };
     let number: i64 = row.try_get_by("newer_number")?;
     Ok(Some((RequestId(id), u64::try_from(number).or_internal()?)))

@@ -38,7 +38,7 @@ pub async fn insert_role(tx: &Tx, organization: OrganizationId, role: &OrgRole) 
         id: Set(role.id.0),
         organization_id: Set(organization.0),
         name: Set(role.name.clone()),
-        permissions: Set(json::write(&role.permissions)?),
+        permissions: Set(json::serialize(&role.permissions)?),
         built_in: Set(role.built_in),
     };
     row.insert(&**tx).await?;
@@ -49,7 +49,7 @@ pub async fn insert_role(tx: &Tx, organization: OrganizationId, role: &OrgRole) 
 pub async fn update_role(tx: &Tx, role: &OrgRole) -> Result<(), Error> {
     org_roles::Entity::update_many()
         .col_expr(org_roles::Column::Name, Expr::value(role.name.as_str()))
-        .col_expr(org_roles::Column::Permissions, Expr::value(json::write(&role.permissions)?))
+        .col_expr(org_roles::Column::Permissions, Expr::value(json::serialize(&role.permissions)?))
         .filter(org_roles::Column::Id.eq(role.id.0))
         .exec(&**tx)
         .await?;

@@ -1,7 +1,7 @@
 //! Stores API tokens. Only the hashes of their secrets are stored.
 
 use super::entities::{members, tokens};
-use super::prepared::{Prepared, parameter};
+use super::prepared::{PreparedQuery, parameter};
 use super::{Tx, json, pipeline_sessions};
 use crate::Error;
 use chrono::TimeDelta;
@@ -43,26 +43,26 @@ pub struct Token {
 
 /// The token that a presented secret belongs to.
 #[derive(Clone, Debug)]
-pub struct Opened {
+pub struct TokenMatch {
     pub token: Token,
     /// The name of the token's owner, who is always active.
-    pub owner: String,
+    pub owner_name: String,
     /// Whether the presented secret is the one from before the last rotation.
-    pub previous: bool,
+    pub is_previous_secret: bool,
     /// The names that identify the member who started the CI job, if a job got the secret for its ID token.
     pub started_by: Option<Vec<String>>,
 }
 
 impl Token {
     /// Returns whether the token is neither revoked nor expired.
-    pub fn usable(&self, now: Timestamp) -> bool {
+    pub fn is_usable(&self, now: Timestamp) -> bool {
         self.revoked_at.is_none() && self.expires_at.is_none_or(|at| at > now)
     }
 
     /// Builds the token's view. Includes the previous secret's expiry and last use only while that secret is still
     /// valid.
-    pub fn view(self, roster: &Roster, now: Timestamp) -> TokenView {
-        let usable = self.usable(now);
+    pub fn into_view(self, roster: &Roster, now: Timestamp) -> TokenView {
+        let usable = self.is_usable(now);
         let previous_until = self.previous.map(|(_, until)| until).filter(|until| usable && *until > now);
         TokenView {
             id: self.id.0,
@@ -81,7 +81,7 @@ impl Token {
     }
 }
 
-fn of_row(row: tokens::Model) -> Result<Token, Error> {
+fn from_row(row: tokens::Model) -> Result<Token, Error> {
     Ok(Token {
         id: TokenId(row.id),
         organization: OrganizationId(row.organization_id),
@@ -91,12 +91,12 @@ fn of_row(row: tokens::Model) -> Result<Token, Error> {
         secret_hash: row.secret_hash,
         previous: row.previous_hash.zip(row.previous_until),
         previous_used_at: row.previous_used_at,
-        scopes: json::read(&row.scopes)?,
+        scopes: json::deserialize(&row.scopes)?,
         created_at: row.created_at,
         expires_at: row.expires_at,
         last_used_at: row.last_used_at,
         revoked_at: row.revoked_at,
-        pipeline: row.pipeline.as_deref().map(json::read).transpose()?,
+        pipeline: row.pipeline.as_deref().map(json::deserialize).transpose()?,
     })
 }
 
@@ -112,12 +112,12 @@ pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
         previous_hash: Set(None),
         previous_until: Set(None),
         previous_used_at: Set(None),
-        scopes: Set(json::write(&token.scopes)?),
+        scopes: Set(json::serialize(&token.scopes)?),
         created_at: Set(token.created_at),
         expires_at: Set(token.expires_at),
         last_used_at: Set(token.last_used_at),
         revoked_at: Set(token.revoked_at),
-        pipeline: Set(token.pipeline.as_ref().map(json::write).transpose()?),
+        pipeline: Set(token.pipeline.as_ref().map(json::serialize).transpose()?),
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -128,10 +128,10 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Token>, E
     let query = tokens::Entity::find()
         .filter(tokens::Column::OrganizationId.eq(organization.0))
         .order_by_desc(tokens::Column::Id);
-    query.all(&**tx).await?.into_iter().map(of_row).collect()
+    query.all(&**tx).await?.into_iter().map(from_row).collect()
 }
 
-pub(super) async fn read_unrevoked(tx: &Tx, organization: OrganizationId) -> Result<BTreeSet<TokenId>, Error> {
+pub(super) async fn load_unrevoked_ids(tx: &Tx, organization: OrganizationId) -> Result<BTreeSet<TokenId>, Error> {
     let ids: Vec<Uuid> = tokens::Entity::find()
         .select_only()
         .column(tokens::Column::Id)
@@ -144,7 +144,7 @@ pub(super) async fn read_unrevoked(tx: &Tx, organization: OrganizationId) -> Res
 }
 
 /// Returns a member's usable tokens, the newest first.
-pub async fn usable_of(
+pub async fn usable_for_member(
     tx: &Tx,
     organization: OrganizationId,
     owner: MemberId,
@@ -154,8 +154,8 @@ pub async fn usable_of(
         .filter(tokens::Column::OrganizationId.eq(organization.0))
         .filter(tokens::Column::OwnerId.eq(owner.0))
         .order_by_desc(tokens::Column::Id);
-    let all: Vec<Token> = query.all(&**tx).await?.into_iter().map(of_row).collect::<Result<_, _>>()?;
-    Ok(all.into_iter().filter(|token| token.usable(now)).collect())
+    let all: Vec<Token> = query.all(&**tx).await?.into_iter().map(from_row).collect::<Result<_, _>>()?;
+    Ok(all.into_iter().filter(|token| token.is_usable(now)).collect())
 }
 
 pub async fn names(
@@ -184,39 +184,49 @@ pub async fn last_used(tx: &Tx, id: TokenId) -> Result<Option<Timestamp>, Error>
 /// Loads and locks a token for an update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<Token, Error> {
     let query = tokens::Entity::find_by_id(id.0).filter(tokens::Column::OrganizationId.eq(organization.0));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.token)))?)
+    from_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.token)))?)
 }
 
 /// Finds a token by the hash of its current secret, of its still valid previous secret, or of a CI job's secret.
-pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<Opened>, Error> {
+pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<TokenMatch>, Error> {
     use tokens::Column as C;
-    static CURRENT: Prepared =
-        Prepared::new(|| of_active().filter(C::SecretHash.into_expr().eq(parameter(1))).into_query());
-    if let Some(row) = CURRENT.row(tx, [hash.into()]).await? {
-        let (token, owner) = with_owner(&row)?;
-        return Ok(Some(Opened { token, owner, previous: false, started_by: None }));
+    static CURRENT: PreparedQuery = PreparedQuery::new(|| {
+        select_with_active_owner().filter(C::SecretHash.into_expr().eq(parameter(1))).into_query()
+    });
+    if let Some(row) = CURRENT.first_row(tx, [hash.into()]).await? {
+        let (token, owner) = parse_token_and_owner(&row)?;
+        return Ok(Some(TokenMatch { token, owner_name: owner, is_previous_secret: false, started_by: None }));
     }
     let previous = Condition::all().add(C::PreviousHash.eq(hash)).add(C::PreviousUntil.gt(now));
-    if let Some((token, owner)) = one_of_active(tx, previous).await? {
-        return Ok(Some(Opened { token, owner, previous: true, started_by: None }));
+    if let Some((token, owner)) = find_with_active_owner(tx, previous).await? {
+        return Ok(Some(TokenMatch { token, owner_name: owner, is_previous_secret: true, started_by: None }));
     }
     let Some((id, started_by)) = pipeline_sessions::by_hash(tx, hash, now).await? else { return Ok(None) };
-    let found = one_of_active(tx, Condition::all().add(C::Id.eq(id.0))).await?;
-    Ok(found.map(|(token, owner)| Opened { token, owner, previous: false, started_by: Some(started_by) }))
+    let found = find_with_active_owner(tx, Condition::all().add(C::Id.eq(id.0))).await?;
+    Ok(found.map(|(token, owner)| TokenMatch {
+        token,
+        owner_name: owner,
+        is_previous_secret: false,
+        started_by: Some(started_by),
+    }))
 }
 
 /// Finds a matching token of an active member or service account, and returns it with the owner's name.
-async fn one_of_active(tx: &Tx, which: Condition) -> Result<Option<(Token, String)>, Error> {
-    tx.query_one(&of_active().filter(which).into_query()).await?.as_ref().map(with_owner).transpose()
+async fn find_with_active_owner(tx: &Tx, filter: Condition) -> Result<Option<(Token, String)>, Error> {
+    tx.query_one(&select_with_active_owner().filter(filter).into_query())
+        .await?
+        .as_ref()
+        .map(parse_token_and_owner)
+        .transpose()
 }
 
 /// Parses a row of [`select_with_active_owner`].
-fn with_owner(row: &QueryResult) -> Result<(Token, String), Error> {
-    Ok((of_row(tokens::Model::from_query_result(row, "")?)?, row.try_get_by("owner_name")?))
+fn parse_token_and_owner(row: &QueryResult) -> Result<(Token, String), Error> {
+    Ok((from_row(tokens::Model::from_query_result(row, "")?)?, row.try_get_by("owner_name")?))
 }
 
 /// Selects the tokens whose owner is active, with the owner's name.
-fn of_active() -> Select<tokens::Entity> {
+fn select_with_active_owner() -> Select<tokens::Entity> {
     let owner = tokens::Entity::belongs_to(members::Entity).from(tokens::Column::OwnerId).to(members::Column::Id);
     tokens::Entity::find()
         .join(JoinType::InnerJoin, owner.into())
@@ -226,13 +236,15 @@ fn of_active() -> Select<tokens::Entity> {
 
 /// Returns the unrevoked tokens that CI jobs can get for their ID tokens, in all organizations, each with the name of
 /// its service account.
-pub async fn of_pipelines(tx: &Tx) -> Result<Vec<(Token, String)>, Error> {
-    let query = of_active().filter(tokens::Column::Pipeline.is_not_null()).filter(tokens::Column::RevokedAt.is_null());
-    tx.query_all(&query.into_query()).await?.iter().map(with_owner).collect()
+pub async fn list_pipeline_tokens(tx: &Tx) -> Result<Vec<(Token, String)>, Error> {
+    let query = select_with_active_owner()
+        .filter(tokens::Column::Pipeline.is_not_null())
+        .filter(tokens::Column::RevokedAt.is_null());
+    tx.query_all(&query.into_query()).await?.iter().map(parse_token_and_owner).collect()
 }
 
 /// Stores a rotated token's secrets and expiry, and the last use of its previous secret.
-pub async fn rotated(tx: &Tx, token: &Token) -> Result<(), Error> {
+pub async fn save_rotation(tx: &Tx, token: &Token) -> Result<(), Error> {
     let (hash, until) = token.previous.clone().unzip();
     let row = tokens::ActiveModel {
         id: Set(token.id.0),
@@ -259,15 +271,21 @@ pub async fn revoke(tx: &Tx, id: TokenId, now: Timestamp) -> Result<(), Error> {
 
 /// Updates the token's last use, unless the stored one is less than `min_interval` old. With `is_previous_secret`, also
 /// updates the last use of the previous secret.
-pub async fn used(tx: &Tx, id: TokenId, previous: bool, now: Timestamp, pause: TimeDelta) -> Result<(), Error> {
+pub async fn record_use(
+    tx: &Tx,
+    id: TokenId,
+    is_previous_secret: bool,
+    now: Timestamp,
+    min_interval: TimeDelta,
+) -> Result<(), Error> {
     use tokens::Column as C;
-    let noted = if previous { vec![C::LastUsedAt, C::PreviousUsedAt] } else { vec![C::LastUsedAt] };
-    for column in noted {
-        let earlier = Condition::any().add(column.is_null()).add(column.lte(now - pause));
+    let columns = if is_previous_secret { vec![C::LastUsedAt, C::PreviousUsedAt] } else { vec![C::LastUsedAt] };
+    for column in columns {
+        let is_stale = Condition::any().add(column.is_null()).add(column.lte(now - min_interval));
         tokens::Entity::update_many()
             .col_expr(column, Expr::value(now))
             .filter(C::Id.eq(id.0))
-            .filter(earlier)
+            .filter(is_stale)
             .exec(&**tx)
             .await?;
     }

@@ -2,10 +2,10 @@
 
 use super::cache::{Caches, FactsCache};
 use super::cancellation::run_to_completion;
-use super::connect::Page;
+use super::connect::PageTransaction;
 use super::facts::{Snapshot, snapshot, snapshot_for_change};
-use super::group_commit::Turn;
-use super::{Changes, Statements, Store};
+use super::group_commit::WriteTurn;
+use super::{ChangeNotifier, Store, TxConnection};
 use crate::{Caller, Error};
 use governance::Permission;
 use governance::ids::OrganizationId;
@@ -17,58 +17,58 @@ use uuid::Uuid;
 
 /// A database transaction. Dropping it without [`Tx::commit`] rolls it back. Read-only transactions can be shared.
 #[derive(Debug)]
-pub struct Tx(Arc<Inner>);
+pub struct Tx(Arc<TxState>);
 
 #[derive(Debug)]
-struct Inner {
-    statements: Statements,
+struct TxState {
+    statements: TxConnection,
     began: Instant,
     /// On SQLite, this writer's turn in the group commit. It's dropped after the transaction.
-    turn: Option<Turn>,
-    changes: Changes,
+    turn: Option<WriteTurn>,
+    changes: ChangeNotifier,
     /// The organizations whose subscribers are notified after the commit.
     changed: Mutex<BTreeSet<OrganizationId>>,
     /// Whether notifications are also emailed.
-    mails: bool,
+    is_mail_enabled: bool,
     caches: Caches,
     /// Whether all statements see the same database state, apart from the transaction's own writes.
-    sees_one_state: bool,
+    has_consistent_view: bool,
     /// The snapshots of the organizations that this transaction has read, and isn't changing.
     snapshots: Mutex<BTreeMap<Uuid, Snapshot>>,
     /// The caller's organization at the time when [`Store::write_as`] locked it.
-    locked: OnceLock<Snapshot>,
-    reads: bool,
+    locked_snapshot: OnceLock<Snapshot>,
+    is_read_only: bool,
     /// The shared read transaction of the page render that makes this write, if any. The commit resets it.
-    page: Option<Page>,
+    page: Option<PageTransaction>,
 }
 
 #[derive(Debug)]
-pub(super) enum Purpose {
+pub(super) enum TxMode {
     Read,
     /// On SQLite, holds the writer's turn in the group commit.
-    Write(Option<Turn>),
+    Write(Option<WriteTurn>),
 }
 
 impl Tx {
-    pub(super) fn new(statements: Statements, purpose: Purpose, store: &Store) -> Self {
+    pub(super) fn new(statements: TxConnection, purpose: TxMode, store: &Store) -> Self {
         let (reads, turn) = match purpose {
-            Purpose::Read => (true, None),
-            Purpose::Write(turn) => (false, turn),
+            TxMode::Read => (true, None),
+            TxMode::Write(turn) => (false, turn),
         };
-        Self(Arc::new(Inner {
-            sees_one_state: matches!(statements, Statements::InTransaction(_)) && (reads || turn.is_some()),
+        Self(Arc::new(TxState {
+            has_consistent_view: matches!(statements, TxConnection::InTransaction(_)) && (reads || turn.is_some()),
             statements,
             began: Instant::now(),
             turn,
             changes: store.changes.clone(),
             changed: Mutex::default(),
-            mails: store.mails,
+            is_mail_enabled: store.mail_enabled,
             caches: store.caches.clone(),
             snapshots: Mutex::default(),
-            locked: OnceLock::new(),
-            reads,
+            locked_snapshot: OnceLock::new(),
+            is_read_only: reads,
             // A page owns its read transaction, so a reference back to the page would be a cycle.
-            page: store.page.clone().filter(|_| !reads),
+            page: store.page_transaction.clone().filter(|_| !reads),
         }))
     }
 
@@ -88,12 +88,15 @@ impl Tx {
 
     /// Fails in a write transaction, which could otherwise cache data that is rolled back.
     pub(super) fn read_caches(&self) -> Result<&Caches, Error> {
-        self.0.reads.then_some(&self.0.caches).ok_or_else(|| Error::internal("a write transaction used a read cache"))
+        self.0
+            .is_read_only
+            .then_some(&self.0.caches)
+            .ok_or_else(|| Error::internal("a write transaction used a read cache"))
     }
 
     /// Returns `true` if no other commit can become visible between two of this transaction's statements.
-    pub(super) fn sees_one_state(&self) -> bool {
-        self.0.sees_one_state
+    pub(super) fn has_consistent_view(&self) -> bool {
+        self.0.has_consistent_view
     }
 
     /// Returns the organization's snapshot, if this transaction has cached one that can't be stale.
@@ -103,40 +106,40 @@ impl Tx {
     }
 
     /// Caches a snapshot, but only in a read-only transaction.
-    pub(super) fn keep_snapshot(&self, snapshot: &Snapshot) {
-        if self.0.reads {
-            self.hold_snapshot(snapshot);
+    pub(super) fn cache_snapshot_if_read_only(&self, snapshot: &Snapshot) {
+        if self.0.is_read_only {
+            self.cache_snapshot(snapshot);
         }
     }
 
     /// Caches the snapshot of a locked organization. Until [`Tx::clear_snapshots`], the transaction must not change any
     /// data that decisions depend on, other than requests.
-    pub(super) fn hold_snapshot(&self, snapshot: &Snapshot) {
+    pub(super) fn cache_snapshot(&self, snapshot: &Snapshot) {
         let mut snapshots = self.0.snapshots.lock().unwrap_or_else(PoisonError::into_inner);
         snapshots.insert(snapshot.row.id, snapshot.clone());
     }
 
     /// Returns the organization as it was when [`Store::write_as`] locked it.
     pub(super) fn locked_snapshot(&self, organization: OrganizationId) -> Option<&Snapshot> {
-        self.0.locked.get().filter(|snapshot| snapshot.row.id == organization.0)
+        self.0.locked_snapshot.get().filter(|snapshot| snapshot.row.id == organization.0)
     }
 
     /// Drops the cached snapshots. Call it before changing the data that they hold.
-    pub(crate) fn release_snapshots(&self) {
+    pub(crate) fn clear_snapshots(&self) {
         self.0.snapshots.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
 
-    pub(super) fn reads(&self) -> bool {
-        self.0.reads
+    pub(super) fn is_read_only(&self) -> bool {
+        self.0.is_read_only
     }
 
     /// Returns whether notifications are also emailed, which requires a configured mail server.
-    pub(super) fn mails(&self) -> bool {
-        self.0.mails
+    pub(super) fn is_mail_enabled(&self) -> bool {
+        self.0.is_mail_enabled
     }
 
     /// Marks an organization's audit log or notifications as changed, so that the commit notifies its subscribers.
-    pub(super) fn changed(&self, organization: OrganizationId) {
+    pub(super) fn mark_changed(&self, organization: OrganizationId) {
         self.0.changed.lock().unwrap_or_else(PoisonError::into_inner).insert(organization);
     }
 
@@ -144,22 +147,22 @@ impl Tx {
     /// was begun.
     pub async fn commit(self) -> Result<(), Error> {
         // Only readers share a transaction.
-        let Some(Inner { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0) else {
+        let Some(TxState { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0) else {
             return Ok(());
         };
-        let Statements::InTransaction(transaction) = statements else {
+        let TxConnection::InTransaction(transaction) = statements else {
             return Err(Error::internal("failed to commit: no transaction was begun"));
         };
         let changed = changed.into_inner().unwrap_or_else(PoisonError::into_inner);
         if let Some(turn) = turn {
             drop(transaction);
-            turn.end(changed).await?;
+            turn.commit(changed).await?;
         } else {
             let transaction = Arc::into_inner(transaction)
                 .ok_or_else(|| Error::internal("failed to commit: the transaction is still in use"))?;
             run_to_completion(async move {
                 let committed = transaction.commit().await;
-                committed.map(|()| changed.into_iter().for_each(|organization| changes.committed(organization)))
+                committed.map(|()| changed.into_iter().for_each(|organization| changes.notify_commit(organization)))
             })
             .await?;
         }
@@ -177,7 +180,7 @@ impl Tx {
     /// Fails with [`Error::Unauthenticated`] for a deactivated member, and otherwise with [`Error::Forbidden`] or
     /// [`Error::TokenForbidden`].
     pub async fn authorize(&self, caller: &Caller, needed: Permission) -> Result<(), Error> {
-        caller.scope_for(needed)?;
+        caller.require_scope_for(needed)?;
         if self.permissions(caller).await?.contains(&needed) { Ok(()) } else { Err(Error::Forbidden(needed)) }
     }
 
@@ -186,7 +189,7 @@ impl Tx {
     ///
     /// Fails with [`Error::Unauthenticated`] if the caller is no longer active, or their token was revoked.
     pub async fn permissions(&self, caller: &Caller) -> Result<BTreeSet<Permission>, Error> {
-        let Snapshot { facts, .. } = if self.reads() {
+        let Snapshot { facts, .. } = if self.is_read_only() {
             snapshot(self, caller.organization).await.map_err(unauthenticated_if_missing)?
         } else {
             let locked = self.locked_snapshot(caller.organization);
@@ -204,7 +207,7 @@ impl Store {
         let tx = self.write().await?;
         let snapshot = snapshot_for_change(&tx, caller.organization).await.map_err(unauthenticated_if_missing)?;
         snapshot.facts.authenticate(caller)?;
-        tx.0.locked.get_or_init(|| snapshot);
+        tx.0.locked_snapshot.get_or_init(|| snapshot);
         Ok(tx)
     }
 }
@@ -214,8 +217,8 @@ fn unauthenticated_if_missing(error: Error) -> Error {
 }
 
 impl Deref for Tx {
-    type Target = Statements;
-    fn deref(&self) -> &Statements {
+    type Target = TxConnection;
+    fn deref(&self) -> &TxConnection {
         &self.0.statements
     }
 }

@@ -1,7 +1,7 @@
 //! Queries for the watcher that wakes up long polls.
 
 use super::entities::{events, organizations};
-use super::{CHUNK, Tx};
+use super::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::Error;
 use governance::ids::{OrganizationId, RequestId};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
@@ -9,18 +9,18 @@ use uuid::Uuid;
 
 /// An organization's latest event sequence number and facts version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Position {
+pub(crate) struct WatchPosition {
     pub sequence: i64,
     pub facts_version: Uuid,
 }
 
-pub(crate) async fn positions(tx: &Tx, ids: &[OrganizationId]) -> Result<Vec<(OrganizationId, Position)>, Error> {
+pub(crate) async fn positions(tx: &Tx, ids: &[OrganizationId]) -> Result<Vec<(OrganizationId, WatchPosition)>, Error> {
     use organizations::Column as C;
     let mut positions = Vec::with_capacity(ids.len());
-    for ids in ids.chunks(CHUNK) {
+    for ids in ids.chunks(MAX_ROWS_PER_STATEMENT) {
         let query = organizations::Entity::find().select_only().columns([C::Id, C::EventSequence, C::FactsVersion]);
         let rows = query.filter(C::Id.is_in(ids.iter().map(|id| id.0))).into_tuple().all(&**tx).await?;
-        let position = |(id, sequence, facts_version)| (OrganizationId(id), Position { sequence, facts_version });
+        let position = |(id, sequence, facts_version)| (OrganizationId(id), WatchPosition { sequence, facts_version });
         positions.extend(rows.into_iter().map(position));
     }
     Ok(positions)

@@ -1,7 +1,7 @@
 //! Stores webhooks. Their secrets are stored unhashed, because signing needs the original value.
 
 use super::entities::{deliveries, webhooks};
-use super::signing::Secrets;
+use super::signing::SigningSecrets;
 use super::{Tx, json};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
@@ -23,7 +23,7 @@ pub struct Webhook {
     pub format: Format,
     pub url: String,
     pub events: EventFilter,
-    pub secrets: Secrets,
+    pub secrets: SigningSecrets,
     pub enabled: bool,
     /// The reason, if Countersign itself disabled the webhook.
     pub disabled_because: Option<String>,
@@ -36,12 +36,12 @@ pub struct Webhook {
 
 impl Webhook {
     /// Returns the chat application that receives the webhook's messages.
-    pub fn program(&self) -> Result<Chat, Error> {
-        self.url.parse().map(|url: Endpoint| self.chat.at(&url)).or_internal()
+    pub fn chat_app(&self) -> Result<Chat, Error> {
+        self.url.parse().map(|url: Endpoint| self.chat.resolve(&url)).or_internal()
     }
 
     /// Returns the URL to show to users. For a Slack webhook, that's only the host, because the rest is a secret.
-    pub fn shown_url(&self) -> String {
+    pub fn display_url(&self) -> String {
         match self.format {
             Format::Standard => self.url.clone(),
             Format::Slack => self.url.parse::<Endpoint>().map(|url| url.masked()).unwrap_or_default(),
@@ -49,34 +49,34 @@ impl Webhook {
     }
 }
 
-fn of_row(row: webhooks::Model) -> Result<Webhook, Error> {
-    let secrets = Secrets::read(&row.secret, row.previous_secret.as_deref(), row.previous_until)?;
+fn from_row(row: webhooks::Model) -> Result<Webhook, Error> {
+    let secrets = SigningSecrets::from_columns(&row.secret, row.previous_secret.as_deref(), row.previous_until)?;
     Ok(Webhook {
         id: WebhookId(row.id),
         organization: OrganizationId(row.organization_id),
         name: row.name,
-        format: json::word(&row.format)?,
+        format: json::parse_variant(&row.format)?,
         url: row.url,
-        events: json::read(&row.events)?,
+        events: json::deserialize(&row.events)?,
         secrets,
         enabled: row.enabled,
         disabled_because: row.disabled_because,
         created_at: row.created_at,
         paused_until: row.paused_until,
-        cdevents: json::word(&row.cdevents)?,
-        chat: json::word(&row.chat)?,
+        cdevents: json::parse_variant(&row.cdevents)?,
+        chat: json::parse_variant(&row.chat)?,
     })
 }
 
 fn to_row(webhook: &Webhook) -> Result<webhooks::Model, Error> {
-    let (secret, previous_secret, previous_until) = webhook.secrets.columns();
+    let (secret, previous_secret, previous_until) = webhook.secrets.to_columns();
     Ok(webhooks::Model {
         id: webhook.id.0,
         organization_id: webhook.organization.0,
         name: webhook.name.clone(),
         format: webhook.format.key().to_owned(),
         url: webhook.url.clone(),
-        events: json::write(&webhook.events)?,
+        events: json::serialize(&webhook.events)?,
         secret,
         previous_secret,
         previous_until,
@@ -110,34 +110,34 @@ pub async fn delete(tx: &Tx, id: WebhookId) -> Result<(), Error> {
 /// Returns an organization's webhooks, sorted by name.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Webhook>, Error> {
     let query = webhooks::Entity::find().filter(C::OrganizationId.eq(organization.0)).order_by_asc(C::Name);
-    query.all(&**tx).await?.into_iter().map(of_row).collect()
+    query.all(&**tx).await?.into_iter().map(from_row).collect()
 }
 
-pub async fn show(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
+pub async fn find(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
     let query = webhooks::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
+    from_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
 /// Loads and locks a webhook for an update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
     let query = webhooks::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
+    from_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
 /// Finds a webhook to send to, in any organization. Returns `None` if it's paused or deleted. With `exclusive`, locks
 /// the webhook, so that one process sends and the others skip it.
-pub async fn ready(tx: &Tx, id: WebhookId, now: Timestamp, alone: bool) -> Result<Option<Webhook>, Error> {
-    let ready = Condition::any().add(C::PausedUntil.is_null()).add(C::PausedUntil.lte(now));
-    let mut query = webhooks::Entity::find_by_id(id.0).filter(ready);
-    if alone {
+pub async fn find_unpaused(tx: &Tx, id: WebhookId, now: Timestamp, exclusive: bool) -> Result<Option<Webhook>, Error> {
+    let not_paused = Condition::any().add(C::PausedUntil.is_null()).add(C::PausedUntil.lte(now));
+    let mut query = webhooks::Entity::find_by_id(id.0).filter(not_paused);
+    if exclusive {
         query = query.lock_with_behavior(LockType::NoKeyUpdate, LockBehavior::SkipLocked);
     }
-    query.one(&**tx).await?.map(of_row).transpose()
+    query.one(&**tx).await?.map(from_row).transpose()
 }
 
 /// Locks a webhook for [`pause`], and returns the end of its current pause. Call it before locking any of its
 /// deliveries, which is the order that updates use.
-pub async fn hold(tx: &Tx, id: WebhookId) -> Result<Option<Timestamp>, Error> {
+pub async fn lock_for_pause(tx: &Tx, id: WebhookId) -> Result<Option<Timestamp>, Error> {
     let row = webhooks::Entity::find_by_id(id.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
     Ok(row.and_then(|row| row.paused_until))
 }
@@ -153,7 +153,7 @@ pub async fn pause(tx: &Tx, id: WebhookId, until: Option<Timestamp>) -> Result<(
 }
 
 /// Loads the ids and event filters of an organization's enabled webhooks.
-pub(super) async fn read_wanting(
+pub(super) async fn load_subscriptions(
     tx: &Tx,
     organization: OrganizationId,
 ) -> Result<Vec<(WebhookId, EventFilter)>, Error> {
@@ -165,11 +165,11 @@ pub(super) async fn read_wanting(
         .into_tuple()
         .all(&**tx)
         .await?;
-    rows.into_iter().map(|(id, events)| Ok((WebhookId(id), json::read(&events)?))).collect()
+    rows.into_iter().map(|(id, events)| Ok((WebhookId(id), json::deserialize(&events)?))).collect()
 }
 
 /// Counts each webhook's deliveries in `state`.
-pub async fn count(
+pub async fn count_deliveries(
     tx: &Tx,
     organization: OrganizationId,
     state: DeliveryState,

@@ -20,7 +20,7 @@ pub struct WrongCodes {
     pub mailed: bool,
 }
 
-pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<WrongCodes, Error> {
+pub async fn for_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<WrongCodes, Error> {
     let query = account_links::Entity::find()
         .filter(C::LoginId.eq(login.0))
         .filter(C::Purpose.eq(PURPOSE))

@@ -1,11 +1,11 @@
 //! Authenticates API calls by their bearer token.
 
-use crate::store::tokens::{self, Opened};
+use crate::store::tokens::{self, TokenMatch};
 use crate::{Caller, Error, System, TokenCaller, secret};
 use chrono::TimeDelta;
 
 /// The minimum time between two updates of a secret's last use.
-const PAUSE: TimeDelta = TimeDelta::minutes(1);
+const LAST_USED_UPDATE_INTERVAL: TimeDelta = TimeDelta::minutes(1);
 
 /// Returns the caller that a token's secret acts for.
 ///
@@ -14,16 +14,16 @@ const PAUSE: TimeDelta = TimeDelta::minutes(1);
 #[tracing::instrument(skip_all)]
 pub async fn authenticate(system: &System, secret: &str) -> Result<Caller, Error> {
     let now = system.now();
-    let tx = system.store.read_single().await?;
+    let tx = system.store.read_autocommit().await?;
     let found = tokens::by_hash(&tx, &secret::fingerprint(secret), now).await?;
-    let found = found.filter(|found| found.token.usable(now)).ok_or(Error::Unauthenticated)?;
-    let Opened { token, owner, previous, started_by } = found;
+    let found = found.filter(|found| found.token.is_usable(now)).ok_or(Error::Unauthenticated)?;
+    let TokenMatch { token, owner_name: owner, is_previous_secret: previous, started_by } = found;
     drop(tx);
-    system.count_token(token.id)?;
-    let noted = if previous { token.previous_used_at } else { token.last_used_at };
-    if noted.is_none_or(|at| at + PAUSE <= now) {
+    system.check_token_rate(token.id)?;
+    let last_used = if previous { token.previous_used_at } else { token.last_used_at };
+    if last_used.is_none_or(|at| at + LAST_USED_UPDATE_INTERVAL <= now) {
         let tx = system.store.write().await?;
-        tokens::used(&tx, token.id, previous, now, PAUSE).await?;
+        tokens::record_use(&tx, token.id, previous, now, LAST_USED_UPDATE_INTERVAL).await?;
         tx.commit().await?;
     }
     Ok(Caller {

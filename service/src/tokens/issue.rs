@@ -1,7 +1,7 @@
 //! Issues API tokens.
 
-use super::{keep, secret, token};
-use crate::store::idempotency::{once, recall, remember};
+use super::{build_token, insert_and_record, secret};
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{Tx, facts, tokens};
 use crate::{Caller, Error, Idempotency, System, input};
 use chrono::TimeDelta;
@@ -21,12 +21,12 @@ pub async fn issue(
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
     let body = &body;
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::TokensManage).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
-            let says = t!(tokens.already_created, id);
-            return Err(Error::Conflict(says));
+        if let Some(id) = find_created(&tx, caller, key).await? {
+            let message = t!(tokens.already_created, id);
+            return Err(Error::Conflict(message));
         }
         let mut errors = FieldErrors::default();
         let name = input::name(&mut errors, "name", &body.name);
@@ -36,24 +36,24 @@ pub async fn issue(
         if body.scopes.is_empty() {
             errors.add("scopes", t!(tokens.needs_scope));
         }
-        check_life(&mut errors, body.expires_in_days);
+        validate_lifetime(&mut errors, body.expires_in_days);
         errors.or(())?;
         let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
         let scopes: Vec<_> = scopes.into_iter().collect();
-        no_more_than_caller(&tx, caller, &scopes, expires_at).await?;
+        ensure_no_escalation(&tx, caller, &scopes, expires_at).await?;
         let secret = secret::new();
-        let token = token(system, caller.organization, caller.member, name, &secret, scopes, expires_at);
-        keep(&tx, system, caller.actor(), &token).await?;
-        remember(&tx, caller, key, token.id.0, system.now()).await?;
+        let token = build_token(system, caller.organization, caller.member, name, &secret, scopes, expires_at);
+        insert_and_record(&tx, system, caller.actor(), &token).await?;
+        record_created(&tx, caller, key, token.id.0, system.now()).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
         tx.commit().await?;
-        Ok(TokenIssued { token: token.view(&roster, system.now()), secret })
+        Ok(TokenIssued { token: token.into_view(&roster, system.now()), secret })
     })
     .await
 }
 
 /// Checks that a token's lifetime is between 1 and 3,650 days.
-pub(crate) fn check_life(errors: &mut FieldErrors, days: Option<i64>) {
+pub(crate) fn validate_lifetime(errors: &mut FieldErrors, days: Option<i64>) {
     if days.is_some_and(|days| !(1..=3650).contains(&days)) {
         errors.add("expiresInDays", t!(tokens.days_range));
     }
@@ -61,17 +61,17 @@ pub(crate) fn check_life(errors: &mut FieldErrors, days: Option<i64>) {
 
 /// Fails with [`Error::TokenForbidden`] if the calling token would hand out a secret with more scopes or a later expiry
 /// than its own.
-pub(crate) async fn no_more_than_caller(
+pub(crate) async fn ensure_no_escalation(
     tx: &Tx,
     caller: &Caller,
     scopes: &[TokenScope],
     expires_at: Option<Timestamp>,
 ) -> Result<(), Error> {
-    let Some(acting) = &caller.token else { return Ok(()) };
-    if scopes.iter().any(|scope| !acting.scopes.contains(scope)) {
+    let Some(calling_token) = &caller.token else { return Ok(()) };
+    if scopes.iter().any(|scope| !calling_token.scopes.contains(scope)) {
         return Err(Error::TokenForbidden(t!(tokens.more_scopes).to_owned()));
     }
-    let limit = tokens::lock(tx, caller.organization, acting.id).await?.expires_at;
+    let limit = tokens::lock(tx, caller.organization, calling_token.id).await?.expires_at;
     if limit.is_some_and(|limit| expires_at.is_none_or(|expires_at| expires_at > limit)) {
         return Err(Error::TokenForbidden(t!(tokens.expires_later).to_owned()));
     }

@@ -11,9 +11,9 @@ mod secret;
 
 pub use authenticate::authenticate;
 pub use issue::issue;
-pub(crate) use issue::{check_life, no_more_than_caller};
+pub(crate) use issue::{ensure_no_escalation, validate_lifetime};
 pub use rotate::rotate;
-pub(crate) use secret::{acceptable, new as new_secret};
+pub(crate) use secret::{is_valid_secret, new as new_secret};
 
 use crate::secret::fingerprint;
 use crate::store::tokens::{self, Token};
@@ -32,7 +32,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Er
     let roster = facts::roster(&tx, caller.organization).await?;
     let all = tokens::list(&tx, caller.organization).await?;
     let now = system.now();
-    Ok(all.into_iter().map(|token| token.view(&roster, now)).collect())
+    Ok(all.into_iter().map(|token| token.into_view(&roster, now)).collect())
 }
 
 /// Revokes a token permanently. Does nothing if it's already revoked.
@@ -45,7 +45,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(),
         return Ok(());
     }
     tokens::revoke(&tx, id, system.now()).await?;
-    events::tell(&tx, system, caller, t!(subjects.token, name = token.name), Happening::TokenRevoked).await?;
+    events::record(&tx, system, caller, t!(subjects.token, name = token.name), Happening::TokenRevoked).await?;
     tx.commit().await
 }
 
@@ -58,19 +58,19 @@ pub(crate) async fn bootstrap(
     secret: &str,
 ) -> Result<(), Error> {
     let scopes = TokenScope::ALL.to_vec();
-    let token = token(system, organization, owner, t!(tokens.bootstrap_name).to_owned(), secret, scopes, None);
-    keep(tx, system, Actor::member(owner), &token).await
+    let token = build_token(system, organization, owner, t!(tokens.bootstrap_name).to_owned(), secret, scopes, None);
+    insert_and_record(tx, system, Actor::member(owner), &token).await
 }
 
 /// Inserts a token, and records the event that it was issued.
-pub(crate) async fn keep(tx: &Tx, system: &System, actor: Actor, token: &Token) -> Result<(), Error> {
+pub(crate) async fn insert_and_record(tx: &Tx, system: &System, actor: Actor, token: &Token) -> Result<(), Error> {
     tokens::insert(tx, token).await?;
     let scopes = token.scopes.iter().map(|scope| scope.key().to_owned()).collect();
     let subject = t!(subjects.token, name = token.name);
-    events::tell_of(tx, system, token.organization, actor, subject, Happening::TokenIssued { scopes }).await
+    events::record_as(tx, system, token.organization, actor, subject, Happening::TokenIssued { scopes }).await
 }
 
-pub(crate) fn token(
+pub(crate) fn build_token(
     system: &System,
     organization: OrganizationId,
     owner: MemberId,
@@ -84,7 +84,7 @@ pub(crate) fn token(
         organization,
         owner,
         name,
-        prefix: secret::shown(secret),
+        prefix: secret::display_prefix(secret),
         secret_hash: fingerprint(secret),
         previous: None,
         previous_used_at: None,

@@ -1,10 +1,10 @@
 //! Rotates the secret of an API token.
 
-use super::issue::{check_life, no_more_than_caller};
+use super::issue::{ensure_no_escalation, validate_lifetime};
 use super::secret;
 use crate::secret::fingerprint;
-use crate::service_accounts::may_give;
-use crate::store::idempotency::{once, recall, remember};
+use crate::service_accounts::check_can_grant_scopes;
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, tokens};
 use crate::{Caller, Error, Idempotency, System};
 use chrono::TimeDelta;
@@ -34,18 +34,18 @@ pub async fn rotate(
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
     let body = &body;
-    once(key, || async {
+    retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
         tx.authorize(caller, Permission::TokensManage).await?;
         let mut token = tokens::lock(&tx, caller.organization, id).await?;
-        if recall(&tx, caller, key).await?.is_some() {
-            let says = t!(tokens.already_rotated);
-            return Err(Error::Conflict(says.to_owned()));
+        if find_created(&tx, caller, key).await?.is_some() {
+            let message = t!(tokens.already_rotated);
+            return Err(Error::Conflict(message.to_owned()));
         }
         let roster = facts::roster(&tx, caller.organization).await?;
         if roster.service_account(token.owner).is_some() {
             tx.authorize(caller, Permission::MembersManage).await?;
-            may_give(caller, &token.scopes, &roster)?;
+            check_can_grant_scopes(caller, &token.scopes, &roster)?;
         } else if token.owner != caller.member {
             return Err(Error::NotYourToken);
         }
@@ -53,29 +53,29 @@ pub async fn rotate(
             return Err(Error::Conflict(t!(tokens.no_secret).to_owned()));
         }
         let now = system.now();
-        if !token.usable(now) {
+        if !token.is_usable(now) {
             return Err(Error::Conflict(t!(tokens.revoked_or_expired).to_owned()));
         }
         let mut errors = FieldErrors::default();
         let hours = check_hours(&mut errors, "keepPreviousHours", body.keep_previous_hours);
-        check_life(&mut errors, body.expires_in_days);
+        validate_lifetime(&mut errors, body.expires_in_days);
         errors.or(())?;
         if let Some(days) = body.expires_in_days {
             token.expires_at = Some(now + TimeDelta::days(days));
         }
-        no_more_than_caller(&tx, caller, &token.scopes, token.expires_at).await?;
+        ensure_no_escalation(&tx, caller, &token.scopes, token.expires_at).await?;
 
         let secret = secret::new();
         let previous = std::mem::replace(&mut token.secret_hash, fingerprint(&secret));
-        token.prefix = secret::shown(&secret);
+        token.prefix = secret::display_prefix(&secret);
         token.previous = (hours > 0).then(|| (previous, now + TimeDelta::hours(hours.into())));
         token.previous_used_at = None;
-        tokens::rotated(&tx, &token).await?;
+        tokens::save_rotation(&tx, &token).await?;
         let happening = Happening::TokenRotated { previous_hours: hours };
-        events::tell(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;
-        remember(&tx, caller, key, token.id.0, now).await?;
+        events::record(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;
+        record_created(&tx, caller, key, token.id.0, now).await?;
         tx.commit().await?;
-        Ok(TokenIssued { token: token.view(&roster, now), secret })
+        Ok(TokenIssued { token: token.into_view(&roster, now), secret })
     })
     .await
 }

@@ -1,6 +1,6 @@
 //! Updates a webhook.
 
-use super::{about, checked, view, writing};
+use super::{begin_authorized_write, build_view, event_subject, validate_body};
 use crate::store::webhooks::Webhook;
 use crate::store::{deliveries, events, webhooks};
 use crate::{Caller, Error, System};
@@ -13,11 +13,11 @@ use messages::webhooks::{WebhookBody, WebhookView};
 /// they go to the new URL.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
-    let tx = writing(system, caller).await?;
+    let tx = begin_authorized_write(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
-    let subject = about(&webhook);
-    let body = &with_kept_fields(&webhook, body)?;
-    let settings = checked(&tx, system, caller, Some(id), body).await?;
+    let subject = event_subject(&webhook);
+    let body = &fill_unchanged_fields(&webhook, body)?;
+    let settings = validate_body(&tx, system, caller, Some(id), body).await?;
     let mut changes = Vec::new();
     if webhook.name != settings.name {
         changes.push(t!(webhooks.renamed, before = webhook.name, after = settings.name));
@@ -58,21 +58,21 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
     }
     if !changes.is_empty() {
         let happening = Happening::WebhookChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, subject, happening).await?;
+        events::record(&tx, system, caller, subject, happening).await?;
     }
-    let view = view(&tx, system, webhook).await?;
+    let view = build_view(&tx, system, webhook).await?;
     tx.commit().await?;
     Ok(view)
 }
 
 /// Fills in the fields that an update keeps: the format and, if the body has an empty or masked URL, a Slack webhook's
 /// secret URL. Fails if the body changes the format.
-fn with_kept_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody, FieldErrors> {
+fn fill_unchanged_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody, FieldErrors> {
     if body.format.is_some_and(|format| format != webhook.format) {
         return Err(FieldErrors::one("format", t!(webhooks.format_fixed)));
     }
-    let shown = [String::new(), webhook.shown_url()];
-    let keeps = !webhook.format.is_signed() && shown.iter().any(|shown| shown == body.url.trim());
-    let url = if keeps { webhook.url.clone() } else { body.url.clone() };
+    let placeholder = [String::new(), webhook.display_url()];
+    let keeps_url = !webhook.format.is_signed() && placeholder.iter().any(|placeholder| placeholder == body.url.trim());
+    let url = if keeps_url { webhook.url.clone() } else { body.url.clone() };
     Ok(WebhookBody { format: Some(webhook.format), url, ..body.clone() })
 }

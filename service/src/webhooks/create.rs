@@ -1,8 +1,8 @@
 //! Creates a webhook.
 
-use super::{about, checked, view, writing};
-use crate::store::idempotency::{once, recall};
-use crate::store::signing::Secrets;
+use super::{begin_authorized_write, build_view, event_subject, validate_body};
+use crate::store::idempotency::{find_created, retry_on_conflict};
+use crate::store::signing::SigningSecrets;
 use crate::store::webhooks::Webhook;
 use crate::store::{events, idempotency, webhooks};
 use crate::{Caller, Error, Idempotency, System};
@@ -22,13 +22,13 @@ pub async fn create(
     key: Option<&Idempotency>,
 ) -> Result<WebhookCreated, Error> {
     let body = &body;
-    once(key, || async {
-        let tx = writing(system, caller).await?;
-        if let Some(id) = recall(&tx, caller, key).await? {
-            let says = t!(webhooks.already_created, id);
-            return Err(Error::Conflict(says));
+    retry_on_conflict(key, || async {
+        let tx = begin_authorized_write(system, caller).await?;
+        if let Some(id) = find_created(&tx, caller, key).await? {
+            let message = t!(webhooks.already_created, id);
+            return Err(Error::Conflict(message));
         }
-        let settings = checked(&tx, system, caller, None, body).await?;
+        let settings = validate_body(&tx, system, caller, None, body).await?;
         let webhook = Webhook {
             id: system.new_id(),
             organization: caller.organization,
@@ -36,7 +36,7 @@ pub async fn create(
             format: settings.format,
             url: settings.endpoint.to_string(),
             events: settings.events,
-            secrets: Secrets::random(),
+            secrets: SigningSecrets::random(),
             enabled: settings.enabled,
             disabled_because: None,
             created_at: system.now(),
@@ -47,10 +47,10 @@ pub async fn create(
         webhooks::insert(&tx, &webhook).await?;
         let happening =
             Happening::WebhookCreated { host: settings.endpoint.host().to_owned(), events: webhook.events.patterns() };
-        events::tell(&tx, system, caller, about(&webhook), happening).await?;
-        idempotency::remember(&tx, caller, key, webhook.id.0, system.now()).await?;
+        events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
+        idempotency::record_created(&tx, caller, key, webhook.id.0, system.now()).await?;
         let secret = webhook.format.is_signed().then(|| webhook.secrets.current.reveal().to_string());
-        let webhook = view(&tx, system, webhook).await?;
+        let webhook = build_view(&tx, system, webhook).await?;
         tx.commit().await?;
         Ok(WebhookCreated { webhook, secret })
     })

@@ -1,6 +1,6 @@
 //! Deletes a webhook.
 
-use super::{about, writing};
+use super::{begin_authorized_write, event_subject};
 use crate::store::{events, webhooks};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
@@ -9,9 +9,9 @@ use governance::ids::WebhookId;
 /// Deletes a webhook with its waiting deliveries and its delivery history.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: WebhookId) -> Result<(), Error> {
-    let tx = writing(system, caller).await?;
+    let tx = begin_authorized_write(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, id).await?;
     webhooks::delete(&tx, id).await?;
-    events::tell(&tx, system, caller, about(&webhook), Happening::WebhookDeleted).await?;
+    events::record(&tx, system, caller, event_subject(&webhook), Happening::WebhookDeleted).await?;
     tx.commit().await
 }

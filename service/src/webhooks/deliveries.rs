@@ -1,9 +1,9 @@
 //! Lists webhook deliveries, and retries them manually. A retry records no event: the same bytes go to the same
 //! receiver, and an event about a delivery would itself be delivered, endlessly.
 
-use super::test::enabled;
-use super::{reading, views, writing};
-use crate::page::Seek;
+use super::test::ensure_enabled;
+use super::{begin_authorized_read, begin_authorized_write, views};
+use crate::page::PageRequest;
 use crate::store::{deliveries as store, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::{DeliveryId, WebhookId};
@@ -17,25 +17,25 @@ pub async fn deliveries(
     caller: &Caller,
     id: WebhookId,
     state: Option<DeliveryState>,
-    seek: &Seek,
+    seek: &PageRequest,
 ) -> Result<Page<DeliveryView>, Error> {
-    let before = seek.place::<DeliveryId>()?;
-    let tx = reading(system, caller).await?;
-    let webhook = webhooks::show(&tx, caller.organization, id).await?;
+    let before = seek.parse_cursor::<DeliveryId>()?;
+    let tx = begin_authorized_read(system, caller).await?;
+    let webhook = webhooks::find(&tx, caller.organization, id).await?;
     let mut all = store::list(&tx, caller.organization, id, state, before, seek.limit() + 1).await?;
-    let next = seek.cut(&mut all, |delivery| delivery.id.to_string());
-    Ok(Page { items: views::deliveries(&tx, &webhook, all).await?, next })
+    let next = seek.truncate_to_page(&mut all, |delivery| delivery.id.to_string());
+    Ok(Page { items: views::delivery_views(&tx, &webhook, all).await?, next })
 }
 
 /// Returns a delivery with its body and all its attempts.
 #[tracing::instrument(skip_all)]
 pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryDetail, Error> {
-    let tx = reading(system, caller).await?;
-    let delivery = store::show(&tx, caller.organization, id).await?;
-    let webhook = webhooks::show(&tx, caller.organization, delivery.webhook).await?;
+    let tx = begin_authorized_read(system, caller).await?;
+    let delivery = store::get(&tx, caller.organization, id).await?;
+    let webhook = webhooks::find(&tx, caller.organization, delivery.webhook).await?;
     let body = delivery.body.clone().unwrap_or_default();
     let attempts = store::attempts(&tx, id).await?;
-    let view = views::deliveries(&tx, &webhook, vec![delivery]).await?.pop();
+    let view = views::delivery_views(&tx, &webhook, vec![delivery]).await?.pop();
     Ok(DeliveryDetail { delivery: view.ok_or(Error::NotFound(t!(errors.delivery)))?, body, attempts })
 }
 
@@ -43,13 +43,13 @@ pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Resul
 /// [`Error::Conflict`] if the webhook is disabled.
 #[tracing::instrument(skip_all)]
 pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryView, Error> {
-    let tx = writing(system, caller).await?;
-    let delivery = store::show(&tx, caller.organization, id).await?;
+    let tx = begin_authorized_write(system, caller).await?;
+    let delivery = store::get(&tx, caller.organization, id).await?;
     let webhook = webhooks::lock(&tx, caller.organization, delivery.webhook).await?;
-    enabled(&webhook)?;
+    ensure_enabled(&webhook)?;
     store::retry(&tx, webhook.id, Some(id), system.now()).await?;
-    let delivery = store::show(&tx, caller.organization, id).await?;
-    let view = views::deliveries(&tx, &webhook, vec![delivery]).await?.pop();
+    let delivery = store::get(&tx, caller.organization, id).await?;
+    let view = views::delivery_views(&tx, &webhook, vec![delivery]).await?.pop();
     tx.commit().await?;
     view.ok_or(Error::NotFound(t!(errors.delivery)))
 }
@@ -58,10 +58,10 @@ pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<D
 /// [`Error::Conflict`] if the webhook is disabled.
 #[tracing::instrument(skip_all)]
 pub async fn retry_dead(system: &System, caller: &Caller, webhook: WebhookId) -> Result<u64, Error> {
-    let tx = writing(system, caller).await?;
+    let tx = begin_authorized_write(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, webhook).await?;
-    enabled(&webhook)?;
-    let number = store::retry(&tx, webhook.id, None, system.now()).await?;
+    ensure_enabled(&webhook)?;
+    let count = store::retry(&tx, webhook.id, None, system.now()).await?;
     tx.commit().await?;
-    Ok(number)
+    Ok(count)
 }

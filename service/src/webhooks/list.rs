@@ -1,6 +1,6 @@
 //! Lists and shows webhooks.
 
-use super::{reading, view, views};
+use super::{begin_authorized_read, build_view, views};
 use crate::store::webhooks;
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
@@ -9,15 +9,15 @@ use messages::webhooks::WebhookView;
 /// Returns the organization's webhooks, sorted by name, without their secrets.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, Error> {
-    let tx = reading(system, caller).await?;
+    let tx = begin_authorized_read(system, caller).await?;
     let all = webhooks::list(&tx, caller.organization).await?;
-    views::webhooks(&tx, caller.organization, all, system.now()).await
+    views::webhook_views(&tx, caller.organization, all, system.now()).await
 }
 
 /// Returns one webhook, without its secret.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: WebhookId) -> Result<WebhookView, Error> {
-    let tx = reading(system, caller).await?;
-    let webhook = webhooks::show(&tx, caller.organization, id).await?;
-    view(&tx, system, webhook).await
+    let tx = begin_authorized_read(system, caller).await?;
+    let webhook = webhooks::find(&tx, caller.organization, id).await?;
+    build_view(&tx, system, webhook).await
 }

@@ -33,24 +33,24 @@ use messages::outgoing::WebhookSettings;
 use messages::webhooks::{WebhookBody, WebhookView};
 
 /// The maximum number of webhooks per organization. Every event is checked against each of them.
-pub const MOST: usize = 50;
+pub const MAX_WEBHOOKS: usize = 50;
 
 /// Begins a write transaction, and checks that the caller can manage webhooks.
-async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
+async fn begin_authorized_write(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     Ok(tx)
 }
 
 /// Begins a read transaction, and checks that the caller can manage webhooks.
-async fn reading(system: &System, caller: &Caller) -> Result<Tx, Error> {
+async fn begin_authorized_read(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     Ok(tx)
 }
 
 /// Validates a request body. `id` is the webhook to update, or `None` for a new one.
-async fn checked(
+async fn validate_body(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -58,13 +58,13 @@ async fn checked(
     body: &WebhookBody,
 ) -> Result<WebhookSettings, Error> {
     let mut errors = FieldErrors::default();
-    let settings = body.check(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
+    let settings = body.validate(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
     let others = webhooks::list(tx, caller.organization).await?;
     if others.iter().any(|other| other.name == body.name.trim() && Some(other.id) != id) {
         errors.add("name", t!(webhooks.name_taken));
     }
-    if id.is_none() && others.len() >= MOST {
-        errors.add("name", t!(webhooks.too_many, most = MOST));
+    if id.is_none() && others.len() >= MAX_WEBHOOKS {
+        errors.add("name", t!(webhooks.too_many, most = MAX_WEBHOOKS));
     }
     match settings {
         Some(settings) => Ok(errors.or(settings)?),
@@ -73,12 +73,15 @@ async fn checked(
 }
 
 /// Returns the subject of audit log events about a webhook.
-pub(crate) fn about(webhook: &Webhook) -> String {
+pub(crate) fn event_subject(webhook: &Webhook) -> String {
     t!(subjects.webhook, name = webhook.name)
 }
 
-async fn view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {
+async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {
     let organization = webhook.organization;
-    let mut views = views::webhooks(tx, organization, vec![webhook], system.now()).await?;
+    let mut views = views::webhook_views(tx, organization, vec![webhook], system.now()).await?;
     views.pop().ok_or(Error::NotFound(t!(errors.webhook)))
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::webhooks::*;

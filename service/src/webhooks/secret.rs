@@ -1,6 +1,6 @@
 //! Rotates a webhook's signing secret.
 
-use super::{about, writing};
+use super::{begin_authorized_write, event_subject};
 use crate::store::{events, webhooks};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
@@ -16,17 +16,17 @@ pub async fn rotate(
     id: WebhookId,
     body: &RotateBody,
 ) -> Result<SecretRotated, Error> {
-    let tx = writing(system, caller).await?;
+    let tx = begin_authorized_write(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
     if !webhook.format.is_signed() {
-        let says = t!(webhooks.slack_has_no_secret);
-        return Err(Error::Conflict(says.to_owned()));
+        let message = t!(webhooks.slack_has_no_secret);
+        return Err(Error::Conflict(message.to_owned()));
     }
-    let hours = body.check()?;
+    let hours = body.validate()?;
     let previous_valid_until = webhook.secrets.rotate(hours, system.now());
     webhooks::update(&tx, &webhook).await?;
     let happening = Happening::WebhookSecretRotated { previous_hours: hours };
-    events::tell(&tx, system, caller, about(&webhook), happening).await?;
+    events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
     tx.commit().await?;
     Ok(SecretRotated { secret: webhook.secrets.current.reveal().to_string(), previous_valid_until })
 }

@@ -1,6 +1,6 @@
 //! Sends a test delivery to a webhook.
 
-use super::{views, writing};
+use super::{begin_authorized_write, views};
 use crate::store::{deliveries, organizations, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
@@ -11,23 +11,23 @@ use messages::webhooks::DeliveryView;
 /// Fails with [`Error::Conflict`] if the webhook is disabled.
 #[tracing::instrument(skip_all)]
 pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<DeliveryView, Error> {
-    let tx = writing(system, caller).await?;
+    let tx = begin_authorized_write(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, id).await?;
-    enabled(&webhook)?;
+    ensure_enabled(&webhook)?;
     let organization = organizations::reference(&tx, caller.organization).await?;
     let now = system.now();
-    let chat = webhook.program()?;
+    let chat = webhook.chat_app()?;
     let body = |id| match webhook.format {
         Format::Standard => test_event(id, now, &webhook.name, &organization, system.base_url()).to_string(),
         Format::Slack => slack::test_message(&webhook.name, &organization, system.base_url(), chat).to_string(),
     };
     let delivery = deliveries::enqueue_test(&tx, caller.organization, id, body, now).await?;
-    let view = views::deliveries(&tx, &webhook, vec![delivery]).await?.pop();
+    let view = views::delivery_views(&tx, &webhook, vec![delivery]).await?.pop();
     tx.commit().await?;
     view.ok_or(Error::NotFound(t!(errors.delivery)))
 }
 
 /// Fails with [`Error::Conflict`] if the webhook is disabled, because nothing would be sent.
-pub(super) fn enabled(webhook: &webhooks::Webhook) -> Result<(), Error> {
+pub(super) fn ensure_enabled(webhook: &webhooks::Webhook) -> Result<(), Error> {
     if webhook.enabled { Ok(()) } else { Err(Error::Conflict(t!(webhooks.disabled).to_owned())) }
 }

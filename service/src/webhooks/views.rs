@@ -11,18 +11,18 @@ use messages::outgoing::{TEST_TYPE, event_type};
 use messages::webhooks::{DeliveredEvent, DeliveryState, DeliveryView, WebhookView};
 
 /// Builds the views of these webhooks, which must belong to one organization.
-pub(super) async fn webhooks(
+pub(super) async fn webhook_views(
     tx: &Tx,
     organization: OrganizationId,
     all: Vec<Webhook>,
     now: Timestamp,
 ) -> Result<Vec<WebhookView>, Error> {
-    let waiting = webhooks::count(tx, organization, DeliveryState::Waiting).await?;
-    let dead = webhooks::count(tx, organization, DeliveryState::Dead).await?;
-    let mut last = deliveries::last_tried(tx, all.iter().map(|webhook| webhook.id)).await?;
+    let waiting = webhooks::count_deliveries(tx, organization, DeliveryState::Waiting).await?;
+    let dead = webhooks::count_deliveries(tx, organization, DeliveryState::Dead).await?;
+    let mut last = deliveries::last_attempted_by_webhook(tx, all.iter().map(|webhook| webhook.id)).await?;
     let view = |webhook: Webhook| WebhookView {
         id: webhook.id,
-        url: webhook.shown_url(),
+        url: webhook.display_url(),
         format: webhook.format,
         name: webhook.name,
         events: webhook.events.patterns(),
@@ -40,7 +40,7 @@ pub(super) async fn webhooks(
 }
 
 /// Builds the views of these deliveries, which must belong to `webhook`.
-pub(super) async fn deliveries(tx: &Tx, webhook: &Webhook, all: Vec<Delivery>) -> Result<Vec<DeliveryView>, Error> {
+pub(super) async fn delivery_views(tx: &Tx, webhook: &Webhook, all: Vec<Delivery>) -> Result<Vec<DeliveryView>, Error> {
     let roster = facts::roster(tx, webhook.organization).await?;
     let ids: Vec<EventId> = all.iter().filter_map(|delivery| delivery.event).collect();
     let events = log::by_ids(tx, webhook.organization, ids, &roster).await?;

@@ -1,6 +1,6 @@
 //! Appended events verify and get signed, and the database enforces that the log is append-only.
 
-use crate::audit_chain::work::{gate, open, review};
+use crate::audit_chain::helpers::{open_deployment, protect_production, review};
 use crate::support::world_with_cast;
 use futures::future::join_all;
 use governance::request::Verdict;
@@ -9,12 +9,12 @@ use sea_orm::ConnectionTrait;
 use service::{Error, audit};
 
 #[tokio::test]
-async fn what_people_do_verifies_and_is_signed() {
+async fn new_events_are_verified_and_signed_by_upkeep() {
     let (world, cast) = world_with_cast().await;
     let before = audit::verification(&world.system, &cast.di).await.unwrap();
     assert_eq!((before.status, before.verified, before.checkpoint), (VerificationStatus::Unverified, 0, None));
-    gate(&world, &cast).await;
-    let id = open(&world, &cast.ana, "api", "production").await;
+    protect_production(&world, &cast).await;
+    let id = open_deployment(&world, &cast.ana, "api", "production").await;
     audit::upkeep::run(&world.system).await.unwrap();
     review(&world, &cast.bo, id, Verdict::Approve).await;
     let between = audit::verification(&world.system, &cast.di).await.unwrap();
@@ -29,7 +29,7 @@ async fn what_people_do_verifies_and_is_signed() {
 }
 
 #[tokio::test]
-async fn who_may_not_read_the_log_is_told_nothing_of_it() {
+async fn verification_and_public_key_require_permission_to_read_the_log() {
     let (world, cast) = world_with_cast().await;
     let told = audit::verification(&world.system, &cast.ana).await;
     assert!(matches!(told, Err(Error::Forbidden(_))), "{told:?}");
@@ -40,7 +40,7 @@ async fn who_may_not_read_the_log_is_told_nothing_of_it() {
 }
 
 #[tokio::test]
-async fn nothing_changes_or_removes_an_event_or_a_checkpoint() {
+async fn database_refuses_to_update_or_delete_events_and_checkpoints() {
     let (world, _) = world_with_cast().await;
     audit::upkeep::run(&world.system).await.unwrap();
     for statement in [
@@ -64,15 +64,15 @@ async fn nothing_changes_or_removes_an_event_or_a_checkpoint() {
 async fn sixteen_writers_in_two_organizations_leave_two_chains_that_verify() {
     let (world, cast) = world_with_cast().await;
     let zoe = world.other_owner().await;
-    world.project(&zoe, "shop").await;
-    world.environment(&zoe, "shop", "production", None).await;
+    world.create_project(&zoe, "shop").await;
+    world.create_environment(&zoe, "shop", "production", None).await;
     let writers = (0..16).map(|number| {
         let (world, cast, zoe) = (&world, &cast, &zoe);
         async move {
             for _ in 0..3 {
                 match number % 2 {
-                    0 => open(world, &cast.ana, "api", "staging").await,
-                    _ => open(world, zoe, "shop", "production").await,
+                    0 => open_deployment(world, &cast.ana, "api", "staging").await,
+                    _ => open_deployment(world, zoe, "shop", "production").await,
                 };
             }
         }

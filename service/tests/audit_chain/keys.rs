@@ -1,16 +1,16 @@
 //! The key that signs audit checkpoints: generation, replacement and loss.
 
-use crate::audit_chain::work::{intruder, run};
-use crate::support::{Cast, World, field, world, world_with_cast};
+use crate::audit_chain::helpers::{run_sql, tampering_connection};
+use crate::support::{Cast, World, field_error, world, world_with_cast};
 use governance::audit::{FaultKind, SigningKey};
 use governance::wire::audit::VerificationStatus;
-use service::audit::Filter;
+use service::audit::AuditFilter;
 use service::audit::export::{self, Format};
 use service::store::Store;
 use service::{Error, System, audit};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn processes_that_start_together_make_one_key() {
+async fn concurrent_processes_generate_one_key() {
     let world = world().await;
     let mut processes = Vec::new();
     for _ in 0..4 {
@@ -25,13 +25,13 @@ async fn processes_that_start_together_make_one_key() {
 }
 
 #[tokio::test]
-async fn a_key_from_a_file_takes_over_and_what_the_former_signed_still_verifies() {
+async fn key_file_replaces_the_stored_key_and_old_checkpoints_still_verify() {
     let (mut world, cast) = world_with_cast().await;
     audit::upkeep::run(&world.system).await.unwrap();
     let former = audit::verification(&world.system, &cast.di).await.unwrap();
     let text = format!("{}\n", "07".repeat(32));
     world.system = world.system.with_audit_key(audit::read_key(&text.into()).unwrap());
-    world.team(&cast.di, "ops", &[]).await;
+    world.create_team(&cast.di, "ops", &[]).await;
     audit::upkeep::run(&world.system).await.unwrap();
     let now = audit::verification(&world.system, &cast.di).await.unwrap();
     let key = SigningKey::from_bytes(&[7; 32]).public();
@@ -43,25 +43,25 @@ async fn a_key_from_a_file_takes_over_and_what_the_former_signed_still_verifies(
 }
 
 /// Asserts that the log is verified but not signed, and that operations that need the key fail with `reason`.
-async fn keyless(world: &World, cast: &Cast, why: &str) {
+async fn assert_works_without_key(world: &World, cast: &Cast, reason: &str) {
     let before = audit::verification(&world.system, &cast.di).await.unwrap();
-    world.team(&cast.di, &format!("team {}", before.count), &[]).await;
+    world.create_team(&cast.di, &format!("team {}", before.count), &[]).await;
     audit::upkeep::run(&world.system).await.unwrap();
     let seen = audit::verify(&world.system, &cast.di).await.unwrap();
     assert_eq!((seen.status, seen.verified, seen.fault), (VerificationStatus::Intact, seen.count, None));
     assert_eq!((seen.key, &seen.checkpoint), (None, &before.checkpoint), "nothing is signed");
     let unsigned = seen.unsigned.unwrap();
-    assert!(unsigned.contains(why), "{unsigned}");
+    assert!(unsigned.contains(reason), "{unsigned}");
     let needs = [
         audit::public_key(&world.system, &cast.di).await.map(drop),
         audit::installation_key(&world.system).await.map(drop),
-        export::begin(&world.system, &cast.di, &Filter::default(), Format::Jsonl).await.map(drop),
+        export::begin(&world.system, &cast.di, &AuditFilter::default(), Format::Jsonl).await.map(drop),
     ];
     for answer in needs {
         let Err(Error::Conflict(says)) = answer else { panic!("{answer:?}") };
         assert_eq!(says, format!("the audit log can't be signed: {unsigned}"));
     }
-    let mut table = export::begin(&world.system, &cast.di, &Filter::default(), Format::Csv).await.unwrap();
+    let mut table = export::begin(&world.system, &cast.di, &AuditFilter::default(), Format::Csv).await.unwrap();
     let mut bytes = 0;
     while let Some(more) = table.next().await.unwrap() {
         bytes += more.len();
@@ -70,12 +70,12 @@ async fn keyless(world: &World, cast: &Cast, why: &str) {
 }
 
 #[tokio::test]
-async fn a_lost_secret_is_told_and_never_replaced_while_the_log_is_verified() {
+async fn lost_secret_is_reported_and_not_replaced_and_verification_continues() {
     let (world, cast) = world_with_cast().await;
     audit::upkeep::run(&world.system).await.unwrap();
     let signed = audit::verification(&world.system, &cast.di).await.unwrap();
-    let intruder = intruder(&world).await;
-    run(&intruder, &["CREATE TABLE saved_keys AS SELECT * FROM audit_keys"]).await;
+    let intruder = tampering_connection(&world).await;
+    run_sql(&intruder, &["CREATE TABLE saved_keys AS SELECT * FROM audit_keys"]).await;
     let other = hex::encode([9; 32]);
     for (loss, why) in [
         ("UPDATE audit_keys SET secret = NULL".to_owned(), "is no longer in the database"),
@@ -83,10 +83,10 @@ async fn a_lost_secret_is_told_and_never_replaced_while_the_log_is_verified() {
         ("UPDATE audit_keys SET secret = 'nothing'".to_owned(), "in the database can't be read"),
         (format!("UPDATE audit_keys SET secret = '{other}'"), "in the database belongs to another key"),
     ] {
-        run(&intruder, &[&loss]).await;
-        keyless(&world, &cast, why).await;
+        run_sql(&intruder, &[&loss]).await;
+        assert_works_without_key(&world, &cast, why).await;
     }
-    run(&intruder, &["DELETE FROM audit_keys", "INSERT INTO audit_keys SELECT * FROM saved_keys"]).await;
+    run_sql(&intruder, &["DELETE FROM audit_keys", "INSERT INTO audit_keys SELECT * FROM saved_keys"]).await;
     audit::upkeep::run(&world.system).await.unwrap();
     let seen = audit::verification(&world.system, &cast.di).await.unwrap();
     assert_eq!((seen.key, seen.unsigned), (signed.key, None));
@@ -94,11 +94,11 @@ async fn a_lost_secret_is_told_and_never_replaced_while_the_log_is_verified() {
 }
 
 #[tokio::test]
-async fn a_key_that_is_gone_altogether_is_not_made_anew_over_what_it_signed() {
+async fn deleted_key_is_not_regenerated_if_it_signed_checkpoints() {
     let (world, cast) = world_with_cast().await;
     audit::upkeep::run(&world.system).await.unwrap();
-    let intruder = intruder(&world).await;
-    run(&intruder, &["DELETE FROM audit_keys"]).await;
+    let intruder = tampering_connection(&world).await;
+    run_sql(&intruder, &["DELETE FROM audit_keys"]).await;
     for _ in 0..2 {
         let seen = audit::verify(&world.system, &cast.di).await.unwrap();
         let fault = seen.fault.unwrap();
@@ -109,17 +109,17 @@ async fn a_key_that_is_gone_altogether_is_not_made_anew_over_what_it_signed() {
 }
 
 #[tokio::test]
-async fn a_file_that_gives_no_key_keeps_nobody_from_work_and_the_database_does_not_step_in() {
+async fn invalid_key_file_blocks_no_work_and_has_no_database_fallback() {
     let (mut world, cast) = world_with_cast().await;
     audit::upkeep::run(&world.system).await.unwrap();
     world.system = world.system.without_audit_key("its file is empty");
-    keyless(&world, &cast, "its file is empty").await;
+    assert_works_without_key(&world, &cast, "its file is empty").await;
 }
 
 #[test]
 fn a_key_is_64_hexadecimal_digits_and_nothing_else() {
     for text in ["", "00", &"0".repeat(63), &"g".repeat(64), &"00".repeat(33)] {
-        let says = field(audit::read_key(&text.to_owned().into()), "audit-key-file");
+        let says = field_error(audit::read_key(&text.to_owned().into()), "audit-key-file");
         assert_eq!(says, "must have 64 hexadecimal digits");
     }
 }

@@ -1,10 +1,10 @@
 //! The audit log's hash chain: appended events verify, and tampering is detected.
 
+mod alerting;
 mod appended;
-mod asked;
+pub mod helpers;
 mod keys;
 mod migrated;
+mod on_demand;
 mod tampering;
-mod told;
 mod unreadable;
-pub mod work;

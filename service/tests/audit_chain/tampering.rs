@@ -1,6 +1,6 @@
 //! Verification detects and classifies each kind of tampering with the database.
 
-use crate::audit_chain::work::{gate, intruder, open, review, run};
+use crate::audit_chain::helpers::{open_deployment, protect_production, review, run_sql, tampering_connection};
 use crate::support::{Cast, World, world_with_cast};
 use governance::audit::FaultKind::{self, CheckpointMismatch, Cut, Edited, ForgedCheckpoint, Inserted, Missing};
 use governance::audit::FaultKind::{Reordered, UnknownKey, Unreadable};
@@ -10,38 +10,38 @@ use sea_orm::DatabaseConnection;
 use service::{Caller, audit};
 
 /// A database with audit history, and a connection that can tamper with it.
-struct Scene {
+struct TamperingFixture {
     world: World,
     cast: Cast,
     zoe: Caller,
     intruder: DatabaseConnection,
     /// The number of events in the organization Acme.
-    count: u64,
+    event_count: u64,
 }
 
-impl Scene {
+impl TamperingFixture {
     /// Creates two organizations with several checkpoints each, and saves a copy of the audit tables.
     async fn new() -> Self {
         let (world, cast) = world_with_cast().await;
         let zoe = world.other_owner().await;
         audit::upkeep::run(&world.system).await.unwrap();
-        gate(&world, &cast).await;
-        let id = open(&world, &cast.ana, "api", "production").await;
-        world.project(&zoe, "shop").await;
+        protect_production(&world, &cast).await;
+        let id = open_deployment(&world, &cast.ana, "api", "production").await;
+        world.create_project(&zoe, "shop").await;
         audit::upkeep::run(&world.system).await.unwrap();
         review(&world, &cast.bo, id, Verdict::Approve).await;
-        world.project(&zoe, "stock").await;
+        world.create_project(&zoe, "stock").await;
         audit::upkeep::run(&world.system).await.unwrap();
         let count = audit::verification(&world.system, &cast.di).await.unwrap().count;
-        let intruder = intruder(&world).await;
-        let kept = TABLES.map(|table| format!("CREATE TABLE saved_{table} AS SELECT * FROM {table}"));
-        run(&intruder, &kept.each_ref().map(String::as_str)).await;
-        Self { world, cast, zoe, intruder, count }
+        let intruder = tampering_connection(&world).await;
+        let kept = AUDIT_TABLES.map(|table| format!("CREATE TABLE saved_{table} AS SELECT * FROM {table}"));
+        run_sql(&intruder, &kept.each_ref().map(String::as_str)).await;
+        Self { world, cast, zoe, intruder, event_count: count }
     }
 
     /// Runs the statements, returns the fault found in each organization, and restores the tables.
-    async fn found(&self, statements: &[&str]) -> [Option<(u64, FaultKind)>; 2] {
-        run(&self.intruder, statements).await;
+    async fn faults_after(&self, statements: &[&str]) -> [Option<(u64, FaultKind)>; 2] {
+        run_sql(&self.intruder, statements).await;
         let mut found = [None, None];
         for (auditor, found) in [&self.cast.di, &self.zoe].into_iter().zip(&mut found) {
             let seen = audit::verify(&self.world.system, auditor).await.unwrap();
@@ -51,13 +51,13 @@ impl Scene {
                 (fault.sequence, fault.kind)
             });
         }
-        self.mend().await;
+        self.restore_tables().await;
         found
     }
 
-    async fn mend(&self) {
+    async fn restore_tables(&self) {
         let mut statements = vec!["DELETE FROM alerts".to_owned()];
-        for table in TABLES {
+        for table in AUDIT_TABLES {
             statements.push(format!("DELETE FROM {table}"));
             statements.push(format!("INSERT INTO {table} SELECT * FROM saved_{table}"));
         }
@@ -66,17 +66,17 @@ impl Scene {
              (SELECT max(sequence) FROM events WHERE events.organization_id = organizations.id)"
                 .to_owned(),
         );
-        run(&self.intruder, &statements.iter().map(String::as_str).collect::<Vec<_>>()).await;
+        run_sql(&self.intruder, &statements.iter().map(String::as_str).collect::<Vec<_>>()).await;
     }
 }
 
-const TABLES: [&str; 3] = ["events", "audit_checkpoints", "audit_checks"];
+const AUDIT_TABLES: [&str; 3] = ["events", "audit_checkpoints", "audit_checks"];
 
-const SEVENTH: &str = "WHERE organization_id = ACME AND sequence = 7";
+const WHERE_SEVENTH_EVENT: &str = "WHERE organization_id = ACME AND sequence = 7";
 
 #[tokio::test]
-async fn an_edit_of_any_column_is_found_and_named() {
-    let scene = Scene::new().await;
+async fn edit_of_any_column_is_detected() {
+    let scene = TamperingFixture::new().await;
     let later = if scene.world.database.url.starts_with("sqlite") {
         "at = replace(at, '12:', '13:')"
     } else {
@@ -107,20 +107,27 @@ async fn an_edit_of_any_column_is_found_and_named() {
         "happening = '{\"kind\":\"request.rejected\"}', kind = 'request.rejected'",
     ];
     for edit in edits {
-        let found = scene.found(&[&format!("UPDATE events SET {edit} {SEVENTH}")]).await;
+        let found = scene.faults_after(&[&format!("UPDATE events SET {edit} {WHERE_SEVENTH_EVENT}")]).await;
         assert_eq!(found, [Some((7, Edited)), None], "{edit}");
     }
-    let seventh_moved = scene.found(&[&format!("UPDATE events SET sequence = 1000 {SEVENTH}")]).await;
+    let seventh_moved =
+        scene.faults_after(&[&format!("UPDATE events SET sequence = 1000 {WHERE_SEVENTH_EVENT}")]).await;
     assert_eq!(seventh_moved, [Some((7, Reordered)), None]);
-    assert_eq!(scene.found(&[]).await, [None, None], "as it was, all is well");
+    assert_eq!(scene.faults_after(&[]).await, [None, None], "as it was, all is well");
 }
 
 #[tokio::test]
-async fn what_is_deleted_put_in_or_moved_is_found_and_named() {
-    let scene = Scene::new().await;
-    let up = ["UPDATE events SET sequence = -sequence - 1 WHERE organization_id = ACME AND sequence > 7", POSITIVE];
-    let down = ["UPDATE events SET sequence = 1 - sequence WHERE organization_id = ACME AND sequence > 7", POSITIVE];
-    let remove = format!("DELETE FROM events {SEVENTH}");
+async fn deleted_inserted_and_reordered_events_are_detected() {
+    let scene = TamperingFixture::new().await;
+    let up = [
+        "UPDATE events SET sequence = -sequence - 1 WHERE organization_id = ACME AND sequence > 7",
+        MAKE_SEQUENCES_POSITIVE,
+    ];
+    let down = [
+        "UPDATE events SET sequence = 1 - sequence WHERE organization_id = ACME AND sequence > 7",
+        MAKE_SEQUENCES_POSITIVE,
+    ];
+    let remove = format!("DELETE FROM events {WHERE_SEVENTH_EVENT}");
     let copy = "INSERT INTO events (id, organization_id, sequence, at, kind, subject, happening, prominent, hash) \
                 SELECT organization_id, organization_id, 8, at, kind, subject, happening, prominent, hash \
                 FROM events WHERE organization_id = ACME AND sequence = 7";
@@ -138,47 +145,47 @@ async fn what_is_deleted_put_in_or_moved_is_found_and_named() {
             ],
             (7, Reordered),
         ),
-        ("added at the end", vec![APPENDED], (scene.count + 1, Edited)),
-        ("counted wrongly", vec![less], (scene.count, Inserted)),
+        ("added at the end", vec![APPEND_FORGED_EVENT], (scene.event_count + 1, Edited)),
+        ("counted wrongly", vec![less], (scene.event_count, Inserted)),
     ];
     for (name, statements, expected) in cases {
-        assert_eq!(scene.found(&statements).await, [Some(expected), None], "{name}");
+        assert_eq!(scene.faults_after(&statements).await, [Some(expected), None], "{name}");
     }
 }
 
-const POSITIVE: &str = "UPDATE events SET sequence = -sequence WHERE sequence < 0";
+const MAKE_SEQUENCES_POSITIVE: &str = "UPDATE events SET sequence = -sequence WHERE sequence < 0";
 
 /// Inserts a forged event after the newest one.
-const APPENDED: &str = "INSERT INTO events (id, organization_id, sequence, at, kind, subject, happening, prominent, hash) \
+const APPEND_FORGED_EVENT: &str = "INSERT INTO events (id, organization_id, sequence, at, kind, subject, happening, prominent, hash) \
      SELECT organization_id, organization_id, sequence + 1, at, kind, subject, happening, prominent, hash \
      FROM events WHERE organization_id = ACME ORDER BY sequence DESC LIMIT 1";
 
 #[tokio::test]
-async fn a_tail_that_is_cut_is_found_with_its_checkpoints_and_its_counter() {
-    let scene = Scene::new().await;
-    let last = scene.count - 3;
+async fn truncation_is_detected_even_if_checkpoints_and_counter_are_adjusted() {
+    let scene = TamperingFixture::new().await;
+    let last = scene.event_count - 3;
     let cut = format!("DELETE FROM events WHERE organization_id = ACME AND sequence > {last}");
     let signed = format!("DELETE FROM audit_checkpoints WHERE organization_id = ACME AND sequence > {last}");
     let counter = format!("UPDATE organizations SET event_sequence = {last} WHERE name = 'Acme'");
     let expected = [Some((last + 1, Cut)), None];
-    assert_eq!(scene.found(&[&cut]).await, expected);
-    assert_eq!(scene.found(&[&cut, &signed]).await, expected);
-    assert_eq!(scene.found(&[&cut, &counter]).await, expected);
-    assert_eq!(scene.found(&[&cut, &signed, &counter]).await, expected);
+    assert_eq!(scene.faults_after(&[&cut]).await, expected);
+    assert_eq!(scene.faults_after(&[&cut, &signed]).await, expected);
+    assert_eq!(scene.faults_after(&[&cut, &counter]).await, expected);
+    assert_eq!(scene.faults_after(&[&cut, &signed, &counter]).await, expected);
 }
 
 #[tokio::test]
-async fn a_cut_tail_is_found_after_others_took_its_numbers() {
-    let scene = Scene::new().await;
-    let last = scene.count - 3;
+async fn truncation_is_detected_after_new_events_reuse_the_sequence_numbers() {
+    let scene = TamperingFixture::new().await;
+    let last = scene.event_count - 3;
     let cut = [
         format!("DELETE FROM events WHERE organization_id = ACME AND sequence > {last}"),
         format!("DELETE FROM audit_checkpoints WHERE organization_id = ACME AND sequence > {last}"),
         format!("UPDATE organizations SET event_sequence = {last} WHERE name = 'Acme'"),
     ];
-    run(&scene.intruder, &cut.each_ref().map(String::as_str)).await;
+    run_sql(&scene.intruder, &cut.each_ref().map(String::as_str)).await;
     for name in ["one", "two", "three", "four"] {
-        scene.world.team(&scene.cast.di, name, &[]).await;
+        scene.world.create_team(&scene.cast.di, name, &[]).await;
     }
     let seen = audit::verify(&scene.world.system, &scene.cast.di).await.unwrap();
     let fault = seen.fault.unwrap();
@@ -187,40 +194,40 @@ async fn a_cut_tail_is_found_after_others_took_its_numbers() {
 }
 
 #[tokio::test]
-async fn a_counter_that_is_set_back_is_found_and_work_goes_on() {
-    let scene = Scene::new().await;
-    let back = format!("UPDATE organizations SET event_sequence = {} WHERE name = 'Acme'", scene.count - 2);
-    run(&scene.intruder, &[&back]).await;
+async fn rewound_counter_is_detected_and_new_events_still_append() {
+    let scene = TamperingFixture::new().await;
+    let back = format!("UPDATE organizations SET event_sequence = {} WHERE name = 'Acme'", scene.event_count - 2);
+    run_sql(&scene.intruder, &[&back]).await;
     let seen = audit::verify(&scene.world.system, &scene.cast.di).await.unwrap();
-    assert_eq!(seen.fault.map(|fault| (fault.sequence, fault.kind)), Some((scene.count - 1, Inserted)));
-    scene.world.team(&scene.cast.di, "one", &[]).await;
+    assert_eq!(seen.fault.map(|fault| (fault.sequence, fault.kind)), Some((scene.event_count - 1, Inserted)));
+    scene.world.create_team(&scene.cast.di, "one", &[]).await;
     let seen = audit::verification(&scene.world.system, &scene.cast.di).await.unwrap();
-    assert_eq!(seen.count, scene.count + 2, "the fault was told, and the team was made");
+    assert_eq!(seen.count, scene.event_count + 2, "the fault was told, and the team was made");
 }
 
 #[tokio::test]
-async fn events_and_checkpoints_that_are_swapped_between_organizations_are_found_in_both() {
-    let scene = Scene::new().await;
+async fn events_and_checkpoints_moved_between_organizations_are_detected() {
+    let scene = TamperingFixture::new().await;
     let swap = [
         "UPDATE events SET sequence = -2 WHERE organization_id = ACME AND sequence = 2",
         "UPDATE events SET organization_id = ACME WHERE organization_id = OTHER AND sequence = 2",
         "UPDATE events SET organization_id = OTHER, sequence = 2 WHERE sequence = -2",
     ];
-    assert_eq!(scene.found(&swap).await, [Some((2, Edited)), Some((2, Edited))]);
+    assert_eq!(scene.faults_after(&swap).await, [Some((2, Edited)), Some((2, Edited))]);
     let moved = "UPDATE events SET organization_id = OTHER, sequence = 500 \
                  WHERE organization_id = ACME AND sequence = 7";
-    let found = scene.found(&[moved]).await;
+    let found = scene.faults_after(&[moved]).await;
     assert_eq!(found[0], Some((7, Missing)));
     assert!(found[1].is_some(), "{found:?}");
     let signed = "UPDATE audit_checkpoints SET organization_id = OTHER, sequence = 1 \
                   WHERE organization_id = ACME AND sequence = (SELECT max(sequence) FROM audit_checkpoints \
                   WHERE organization_id = ACME)";
-    assert_eq!(scene.found(&[signed]).await, [None, Some((1, ForgedCheckpoint))]);
+    assert_eq!(scene.faults_after(&[signed]).await, [None, Some((1, ForgedCheckpoint))]);
 }
 
 #[tokio::test]
-async fn a_rewritten_log_does_not_fit_what_was_signed() {
-    let scene = Scene::new().await;
+async fn edited_checkpoint_fails_signature_verification() {
+    let scene = TamperingFixture::new().await;
     // Rewriting the log with consistent hashes would need the chain's code. Editing a checkpoint causes the same
     // mismatch.
     for (edit, kind) in [
@@ -231,29 +238,30 @@ async fn a_rewritten_log_does_not_fit_what_was_signed() {
     ] {
         let first = "sequence = (SELECT min(sequence) FROM audit_checkpoints WHERE organization_id = ACME)";
         let edit = format!("UPDATE audit_checkpoints SET {edit} WHERE organization_id = ACME AND {first}");
-        let found = scene.found(&[&edit]).await;
+        let found = scene.faults_after(&[&edit]).await;
         assert_eq!(found[0].map(|fault| fault.1), Some(kind), "{edit}");
     }
 }
 
 #[tokio::test]
-async fn a_checkpoint_that_is_deleted_between_others_takes_nothing_from_what_they_prove() {
-    let scene = Scene::new().await;
+async fn deleting_a_middle_checkpoint_does_not_hide_an_edit() {
+    let scene = TamperingFixture::new().await;
     let second = "organization_id = ACME AND sequence = (SELECT min(sequence) FROM audit_checkpoints WHERE \
                   organization_id = ACME AND sequence > (SELECT min(sequence) FROM audit_checkpoints WHERE \
                   organization_id = ACME))";
     let removed = format!("DELETE FROM audit_checkpoints WHERE {second}");
-    assert_eq!(scene.found(&[&removed]).await, [None, None], "nothing binds checkpoints to each other");
-    let edited = format!("UPDATE events SET subject = 'nobody' {SEVENTH}");
-    assert_eq!(scene.found(&[&removed, &edited]).await, [Some((7, Edited)), None]);
+    assert_eq!(scene.faults_after(&[&removed]).await, [None, None], "nothing binds checkpoints to each other");
+    let edited = format!("UPDATE events SET subject = 'nobody' {WHERE_SEVENTH_EVENT}");
+    assert_eq!(scene.faults_after(&[&removed, &edited]).await, [Some((7, Edited)), None]);
 }
 
 #[tokio::test]
-async fn a_column_that_holds_what_does_not_belong_there_is_found_on_sqlite() {
-    let scene = Scene::new().await;
+async fn column_value_of_the_wrong_type_is_detected_on_sqlite() {
+    let scene = TamperingFixture::new().await;
     // PostgreSQL enforces column types, so only SQLite can store such a value.
     if scene.world.database.url.starts_with("sqlite") {
-        let found = scene.found(&[&format!("UPDATE events SET actor_id = 'Mallory' {SEVENTH}")]).await;
+        let found =
+            scene.faults_after(&[&format!("UPDATE events SET actor_id = 'Mallory' {WHERE_SEVENTH_EVENT}")]).await;
         assert_eq!(found, [Some((7, Unreadable)), None]);
     }
 }

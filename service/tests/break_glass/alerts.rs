@@ -1,13 +1,13 @@
 //! Recipients of break-glass alerts, which ignore notification preferences.
 
-use crate::break_glass::review::account;
-use crate::break_glass::{Scene, scene};
+use crate::break_glass::review::sample_review;
+use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
 use chrono::TimeDelta;
 use sea_orm::{ConnectionTrait, Statement};
 use service::break_glass;
 
 /// Returns all alerts as "kind: recipients" lines, in event order.
-async fn alerts(scene: &Scene) -> Vec<String> {
+async fn alerts(scene: &BreakGlassFixture) -> Vec<String> {
     let tx = scene.world.system.store.read().await.unwrap();
     let statement = "SELECT events.kind AS kind, members.name AS name FROM alerts JOIN events ON events.id = \
                      alerts.event_id JOIN members ON members.id = alerts.member_id ORDER BY events.sequence, members.name";
@@ -24,8 +24,8 @@ async fn alerts(scene: &Scene) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn start_bypass_end_and_overdue_review_are_told_to_every_holder_the_acting_member_included() {
-    let scene = scene().await;
+async fn session_events_alert_all_recipients_including_the_actor() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     scene.deploy(&scene.cast.ana).await;
     scene.revoke(&scene.cast.ana, session.id).await.unwrap();
@@ -33,7 +33,7 @@ async fn start_bypass_end_and_overdue_review_are_told_to_every_holder_the_acting
     scene.upkeep().await;
     scene.world.clock.advance(TimeDelta::days(1));
     scene.upkeep().await;
-    break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &account()).await.unwrap();
+    break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &sample_review()).await.unwrap();
     assert_eq!(
         alerts(&scene).await,
         [
@@ -46,7 +46,7 @@ async fn start_bypass_end_and_overdue_review_are_told_to_every_holder_the_acting
             "break_glass.follow_up_asked: Ana Bo",
         ]
     );
-    let story = break_glass::story(&scene.world.system, &scene.cast.di, session.id).await.unwrap();
+    let story = break_glass::details(&scene.world.system, &scene.cast.di, session.id).await.unwrap();
     let told: Vec<_> = story.told.iter().map(|told| (told.member.name.as_str(), told.alerts, told.read)).collect();
     let count = |name: &str| told.iter().find(|told| told.0 == name).unwrap().1;
     assert_eq!((count("Ana"), count("Bo"), count("Cy"), count("Di")), (6, 6, 3, 6));
@@ -54,14 +54,14 @@ async fn start_bypass_end_and_overdue_review_are_told_to_every_holder_the_acting
 }
 
 #[tokio::test]
-async fn each_bypass_is_told_by_itself_and_what_its_time_ended_too() {
-    let scene = scene().await;
+async fn each_bypass_and_the_expiry_raise_their_own_alert() {
+    let scene = break_glass_fixture().await;
     scene.start(&scene.cast.ana).await;
     for _ in 0..3 {
         scene.deploy(&scene.cast.ana).await;
-        scene.wait(1);
+        scene.advance_minutes(1);
     }
-    scene.wait(60);
+    scene.advance_minutes(60);
     scene.upkeep().await;
     let all = alerts(&scene).await;
     let bypasses = all.iter().filter(|alert| alert.starts_with("break_glass.bypassed"));
@@ -71,11 +71,11 @@ async fn each_bypass_is_told_by_itself_and_what_its_time_ended_too() {
 }
 
 #[tokio::test]
-async fn owners_are_told_of_frequent_sessions_and_the_inactive_of_nothing() {
-    let scene = scene().await;
+async fn frequent_sessions_alert_owners_and_inactive_members_get_no_alerts() {
+    let scene = break_glass_fixture().await;
     scene.world.deactivate(&scene.cast.di, scene.cast.bo.member).await;
     for _ in 0..4 {
-        scene.ended(&scene.cast.ana).await;
+        scene.start_and_end(&scene.cast.ana).await;
     }
     let all = alerts(&scene).await;
     assert!(all.contains(&"break_glass.frequent: Ana Di".to_owned()), "{all:?}");
@@ -83,8 +83,8 @@ async fn owners_are_told_of_frequent_sessions_and_the_inactive_of_nothing() {
 }
 
 #[tokio::test]
-async fn the_holder_hears_what_others_do_with_the_session_and_owners_of_their_follow_ups() {
-    let scene = scene().await;
+async fn holder_and_follow_up_owners_get_the_alerts_that_concern_them() {
+    let scene = break_glass_fixture().await;
     let holds = async |kind: &str, name: &str| {
         alerts(&scene)
             .await
@@ -92,12 +92,12 @@ async fn the_holder_hears_what_others_do_with_the_session_and_owners_of_their_fo
             .any(|alert| alert.starts_with(kind) && alert.split_whitespace().any(|word| word == name))
     };
     // El has no permission that subscribes to alerts.
-    scene.roles(&scene.cast.el, &["member", "breaker"]).await;
+    scene.set_roles(&scene.cast.el, &["member", "breaker"]).await;
     let session = scene.start(&scene.cast.el).await;
     assert!(!holds("break_glass.started", "El").await);
     scene.revoke(&scene.cast.di, session.id).await.unwrap();
     assert!(holds("break_glass.revoked", "El").await, "somebody else ended it");
-    break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &account()).await.unwrap();
+    break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &sample_review()).await.unwrap();
     assert!(holds("break_glass.reviewed", "El").await);
     assert!(holds("break_glass.follow_up_asked", "Bo").await);
     assert!(!holds("break_glass.follow_up_asked", "El").await);

@@ -1,7 +1,9 @@
 //! Requests that bypass policies and freezes under a session, and their fate when the session ends.
 
-use crate::break_glass::{Scene, active, deployment, hour, scene, violations};
-use crate::support::no;
+use crate::break_glass::{
+    BreakGlassFixture, break_glass_fixture, deployment, expect_active, one_hour_session, violations,
+};
+use crate::support::error_text;
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{ClaimId, RequestId};
@@ -13,38 +15,38 @@ use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ResultBody, ResultStatus};
 use governance::{Gate, Refusal, samples};
 use service::break_glass::SessionFilter;
-use service::page::Seek;
+use service::page::PageRequest;
 use service::{Caller, Error, break_glass, directory, requests};
 
-async fn report(scene: &Scene, by: &Caller, id: RequestId, claim: ClaimId) -> StateName {
+async fn report_success(scene: &BreakGlassFixture, by: &Caller, id: RequestId, claim: ClaimId) -> StateName {
     let body = ResultBody { claim_id: claim, status: ResultStatus::Succeeded, detail: "rolled out".into() };
     requests::report(&scene.world.system, by, id, body).await.unwrap().state
 }
 
 #[tokio::test]
-async fn two_policies_and_a_freeze_are_bypassed_and_after_the_revocation_everything_is_gated_again() {
-    let scene = scene().await;
+async fn session_bypasses_policies_and_a_freeze_until_it_is_revoked() {
+    let scene = break_glass_fixture().await;
     let (system, ana) = (&scene.world.system, &scene.cast.ana);
     requests::gated::freeze(system, &scene.cast.di, scene.cast.production, "Quarter end").await.unwrap();
     let session = scene.start(ana).await;
     assert_eq!((session.state, session.seconds, session.holder.name.as_str()), (SessionState::Active, 3600, "Ana"));
 
-    scene.wait(10);
+    scene.advance_minutes(10);
     let request = scene.deploy(ana).await;
     assert_eq!((request.gate, request.state), (Gate::Bypassed, StateName::Approved));
     assert_eq!(request.policies.len(), 2, "both are listed with it");
-    scene.wait(1);
+    scene.advance_minutes(1);
     let claim = scene.claim(ana, request.id).await.unwrap().claim_id;
-    scene.wait(1);
-    assert_eq!(report(&scene, ana, request.id, claim).await, StateName::Succeeded);
-    scene.wait(1);
+    scene.advance_minutes(1);
+    assert_eq!(report_success(&scene, ana, request.id, claim).await, StateName::Succeeded);
+    scene.advance_minutes(1);
     let ended = scene.revoke(ana, session.id).await.unwrap();
     assert_eq!((ended.state, ended.seconds, ended.bypassed), (SessionState::Revoked, 13 * 60, 1));
     assert_eq!(violations(scene.try_to_deploy(ana).await), ["environment-frozen"]);
     requests::gated::unfreeze(system, &scene.cast.di, scene.cast.production, "").await.unwrap();
     assert_eq!(scene.deploy(ana).await.gate, Gate::Pending);
 
-    let told = scene.world.told(&scene.cast.di).await;
+    let told = scene.world.audit_lines(&scene.cast.di).await;
     let told: Vec<&str> = told.iter().map(String::as_str).filter(|told| told.starts_with("Ana")).collect();
     let about = format!("[#{} release.deploy to api / production]", request.number);
     assert_eq!(
@@ -64,11 +66,11 @@ async fn two_policies_and_a_freeze_are_bypassed_and_after_the_revocation_everyth
 }
 
 #[tokio::test]
-async fn the_event_of_a_bypass_holds_what_happened_and_stands_out() {
-    let scene = scene().await;
+async fn bypass_event_records_the_details_and_is_prominent() {
+    let scene = break_glass_fixture().await;
     requests::gated::freeze(&scene.world.system, &scene.cast.di, scene.cast.production, "Quarter end").await.unwrap();
     let session = scene.start(&scene.cast.ana).await;
-    scene.wait(10);
+    scene.advance_minutes(10);
     let request = scene.deploy(&scene.cast.ana).await;
     let detail = requests::detail(&scene.world.system, &scene.cast.di, request.id).await.unwrap();
     assert!(detail.timeline.iter().all(|event| event.prominent));
@@ -88,36 +90,36 @@ async fn the_event_of_a_bypass_holds_what_happened_and_stands_out() {
 }
 
 #[tokio::test]
-async fn another_members_requests_and_other_actions_are_gated_as_ever() {
-    let scene = scene().await;
+async fn other_members_and_other_actions_still_need_approval() {
+    let scene = break_glass_fixture().await;
     scene.start(&scene.cast.ana).await;
     assert_eq!(scene.deploy(&scene.cast.bo).await.gate, Gate::Pending);
-    let body = PolicyBody { actions: vec!["rollback.execute".into()], ..one_approval("Rollbacks") };
-    scene.bind(&body, organization()).await;
+    let body = PolicyBody { actions: vec!["rollback.execute".into()], ..one_approval_policy("Rollbacks") };
+    scene.bind(&body, organization_binding()).await;
     let rollback = OpenBody { action: "rollback.execute".into(), ..deployment() };
     let opened = requests::open(&scene.world.system, &scene.cast.ana, rollback, None).await.unwrap();
     assert_eq!(opened.request.gate, Gate::Pending);
 }
 
 /// Returns an organization-wide policy that requires one approval.
-fn one_approval(name: &str) -> PolicyBody {
+fn one_approval_policy(name: &str) -> PolicyBody {
     let mut body = PolicyBody { name: name.into(), scope: "organization".into(), ..samples::production_gate_body() };
     body.quorum = Default::default();
     body.quorum.min_approvals = 1;
     body
 }
 
-fn organization() -> BindBody {
+fn organization_binding() -> BindBody {
     BindBody { organization: Some(true), ..BindBody::default() }
 }
 
 #[tokio::test]
-async fn a_token_is_covered_only_where_the_session_names_it() {
-    let scene = scene().await;
+async fn token_is_covered_only_if_the_session_names_it() {
+    let scene = break_glass_fixture().await;
     let named = scene.world.token(&scene.cast.ana, &["requests.open", "requests.claim"]).await;
     let unnamed = scene.world.token(&scene.cast.ana, &["requests.open", "requests.claim"]).await;
-    let body = StartBody { tokens: vec![named.token.as_ref().unwrap().id.0], ..hour() };
-    let session = active(break_glass::start(&scene.world.system, &scene.cast.ana, &body, None).await.unwrap());
+    let body = StartBody { tokens: vec![named.token.as_ref().unwrap().id.0], ..one_hour_session() };
+    let session = expect_active(break_glass::start(&scene.world.system, &scene.cast.ana, &body, None).await.unwrap());
     assert_eq!(session.tokens.len(), 1);
     let request = scene.deploy(&named).await;
     assert_eq!(request.gate, Gate::Bypassed);
@@ -127,8 +129,8 @@ async fn a_token_is_covered_only_where_the_session_names_it() {
 }
 
 #[tokio::test]
-async fn who_asks_through_a_token_that_their_session_does_not_cover_learns_of_the_session() {
-    let scene = scene().await;
+async fn request_through_an_uncovered_token_names_the_owners_session() {
+    let scene = break_glass_fixture().await;
     let token = scene.world.token(&scene.cast.ana, &["requests.open", "requests.read"]).await;
     let of_bo = scene.world.token(&scene.cast.bo, &["requests.open"]).await;
     assert_eq!(scene.deploy(&token).await.token_not_covered_by, None, "there is no session");
@@ -140,8 +142,8 @@ async fn who_asks_through_a_token_that_their_session_does_not_cover_learns_of_th
     assert_eq!(scene.deploy(&of_bo).await.token_not_covered_by, None, "it is the session of someone else");
     assert_eq!(scene.deploy(&scene.cast.ana).await.token_not_covered_by, None, "it is covered");
 
-    let body = PolicyBody { actions: vec!["rollback.execute".into()], ..one_approval("Rollbacks") };
-    scene.bind(&body, organization()).await;
+    let body = PolicyBody { actions: vec!["rollback.execute".into()], ..one_approval_policy("Rollbacks") };
+    scene.bind(&body, organization_binding()).await;
     let rollback = OpenBody { action: "rollback.execute".into(), ..deployment() };
     let opened = requests::open(&scene.world.system, &token, rollback, None).await.unwrap().request;
     let told = (opened.gate, opened.token_not_covered_by);
@@ -151,8 +153,8 @@ async fn who_asks_through_a_token_that_their_session_does_not_cover_learns_of_th
 }
 
 #[tokio::test]
-async fn the_end_comes_to_the_second_before_any_worker_ran() {
-    let scene = scene().await;
+async fn session_ends_exactly_on_time_without_the_worker() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     scene.world.clock.set(session.ends_at - TimeDelta::seconds(1));
     let request = scene.deploy(&scene.cast.ana).await;
@@ -162,51 +164,58 @@ async fn the_end_comes_to_the_second_before_any_worker_ran() {
     assert_eq!(scene.deploy(&scene.cast.ana).await.gate, Gate::Pending);
     let shown = scene.show(session.id).await;
     assert_eq!((shown.state, shown.ended_at), (SessionState::Ended, Some(session.ends_at)));
-    assert_eq!(break_glass::running(&scene.world.system, &scene.cast.ana).await.unwrap().mine, None, "no bar any more");
-    assert_eq!(scene.state(request.id).await, StateName::Expired);
+    assert_eq!(
+        break_glass::active_sessions(&scene.world.system, &scene.cast.ana).await.unwrap().mine,
+        None,
+        "no bar any more"
+    );
+    assert_eq!(scene.request_state(request.id).await, StateName::Expired);
     assert!(!scene.world.can_run(&scene.cast.ana, request.id).await);
     assert_eq!(violations(scene.claim(&scene.cast.ana, request.id).await), ["break-glass-over"]);
     assert_eq!(
-        scene.kinds(request.id).await[3..],
+        scene.request_event_kinds(request.id).await[3..],
         [EventKind::ClaimRefused, EventKind::RequestExpired],
         "both are recorded"
     );
 }
 
 #[tokio::test]
-async fn what_runs_when_the_session_ends_may_finish() {
-    let scene = scene().await;
+async fn claimed_request_can_finish_after_the_session_ends() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     scene.world.clock.set(session.ends_at - TimeDelta::seconds(1));
     let request = scene.deploy(&scene.cast.ana).await.id;
     let claim = scene.claim(&scene.cast.ana, request).await.unwrap().claim_id;
-    scene.wait(30);
+    scene.advance_minutes(30);
     scene.upkeep().await;
-    assert_eq!(scene.state(request).await, StateName::Executing);
-    assert_eq!(report(&scene, &scene.cast.ana, request, claim).await, StateName::Succeeded);
+    assert_eq!(scene.request_state(request).await, StateName::Executing);
+    assert_eq!(report_success(&scene, &scene.cast.ana, request, claim).await, StateName::Succeeded);
 }
 
 #[tokio::test]
-async fn a_worker_writes_the_end_and_what_it_takes_with_it_down_once() {
-    let scene = scene().await;
+async fn worker_records_the_expiry_of_a_session_and_its_requests_once() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     let request = scene.deploy(&scene.cast.ana).await.id;
-    scene.wait(61);
+    scene.advance_minutes(61);
     scene.upkeep().await;
     scene.upkeep().await;
-    assert_eq!(scene.story(session.id).await, [EventKind::BreakGlassStarted, EventKind::BreakGlassExpired]);
-    assert_eq!(scene.kinds(request).await.last(), Some(&EventKind::RequestExpired));
+    assert_eq!(
+        scene.session_event_kinds(session.id).await,
+        [EventKind::BreakGlassStarted, EventKind::BreakGlassExpired]
+    );
+    assert_eq!(scene.request_event_kinds(request).await.last(), Some(&EventKind::RequestExpired));
     let shown = scene.show(session.id).await;
     assert_eq!((shown.ended_at, shown.seconds), (Some(session.ends_at), 3600), "it ended at its time");
 }
 
 #[tokio::test]
-async fn what_comes_in_the_way_until_the_claim_is_bypassed_and_told() {
-    let scene = scene().await;
+async fn policy_and_freeze_added_before_the_claim_are_bypassed_and_recorded() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     let request = scene.deploy(&scene.cast.ana).await.id;
     requests::gated::freeze(&scene.world.system, &scene.cast.di, scene.cast.production, "Incident").await.unwrap();
-    scene.bind(&one_approval("Third"), organization()).await;
+    scene.bind(&one_approval_policy("Third"), organization_binding()).await;
     assert!(scene.world.can_run(&scene.cast.ana, request).await);
     scene.claim(&scene.cast.ana, request).await.unwrap();
     let detail = requests::detail(&scene.world.system, &scene.cast.di, request).await.unwrap();
@@ -214,7 +223,7 @@ async fn what_comes_in_the_way_until_the_claim_is_bypassed_and_told() {
     assert_eq!(last.sentence, "skipped Third (version 1), the freeze of production");
 
     let bypassed = detail.request.bypass.unwrap().bypassed;
-    let told = bypassed.iter().map(what).collect::<Vec<_>>();
+    let told = bypassed.iter().map(summarize_bypass).collect::<Vec<_>>();
     assert_eq!(
         told,
         [
@@ -231,13 +240,14 @@ async fn what_comes_in_the_way_until_the_claim_is_bypassed_and_told() {
     let [listed] = shown.bypasses.unwrap().try_into().unwrap();
     assert_eq!((listed.request.id, listed.target.as_str()), (request, "api / production"));
     assert_eq!(listed.bypassed, bypassed, "the session, too");
-    let page =
-        break_glass::list(&scene.world.system, &scene.cast.el, SessionFilter::All, &Seek::first()).await.unwrap();
+    let page = break_glass::list(&scene.world.system, &scene.cast.el, SessionFilter::All, &PageRequest::first())
+        .await
+        .unwrap();
     assert!(page.items[0].bypasses.is_none(), "lists do without");
 }
 
 /// Returns a bypass's step, its policies as sorted "name version" strings, and its freezes.
-fn what(bypassed: &BypassedView) -> (BypassStep, Vec<String>, Vec<String>) {
+fn summarize_bypass(bypassed: &BypassedView) -> (BypassStep, Vec<String>, Vec<String>) {
     let mut policies: Vec<_> =
         bypassed.policies.iter().map(|policy| format!("{} {}", policy.name, policy.version)).collect();
     policies.sort();
@@ -245,8 +255,8 @@ fn what(bypassed: &BypassedView) -> (BypassStep, Vec<String>, Vec<String>) {
 }
 
 #[tokio::test]
-async fn a_freeze_that_was_bypassed_at_the_opening_stands_on_request_and_session() {
-    let scene = scene().await;
+async fn freeze_bypassed_at_opening_is_listed_on_the_request_and_the_session() {
+    let scene = break_glass_fixture().await;
     requests::gated::freeze(&scene.world.system, &scene.cast.di, scene.cast.production, "Quarter end").await.unwrap();
     let session = scene.start(&scene.cast.ana).await;
     let request = scene.deploy(&scene.cast.ana).await;
@@ -260,53 +270,53 @@ async fn a_freeze_that_was_bypassed_at_the_opening_stands_on_request_and_session
 }
 
 #[tokio::test]
-async fn repeated_claims_after_the_end_are_refused_each_time_and_told_of_once() {
-    let scene = scene().await;
+async fn claims_after_the_session_ends_are_all_refused_and_recorded_once() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     let (first, second) = (scene.deploy(&scene.cast.ana).await.id, scene.deploy(&scene.cast.ana).await.id);
     scene.world.clock.set(session.ends_at);
     let claims = async |id| {
         for by in [&scene.cast.ana, &scene.cast.ana, &scene.cast.di] {
             assert_eq!(violations(scene.claim(by, id).await), ["break-glass-over"]);
-            scene.wait(1);
+            scene.advance_minutes(1);
         }
-        let kinds = scene.kinds(id).await;
+        let kinds = scene.request_event_kinds(id).await;
         kinds.into_iter().filter(|kind| *kind == EventKind::ClaimRefused).count()
     };
     assert_eq!(claims(first).await, 1);
     scene.upkeep().await;
     assert_eq!(claims(second).await, 1, "though the worker wrote its end down before");
-    assert_eq!(scene.state(second).await, StateName::Expired);
+    assert_eq!(scene.request_state(second).await, StateName::Expired);
 }
 
 #[tokio::test]
-async fn a_freeze_that_is_set_after_the_clock_jumped_back_is_told_of_at_the_claim() {
-    let scene = scene().await;
+async fn freeze_set_after_a_backward_clock_jump_is_recorded_as_bypassed() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
-    scene.wait(20);
+    scene.advance_minutes(20);
     let request = scene.deploy(&scene.cast.ana).await.id;
     scene.world.clock.set(session.started_at + TimeDelta::minutes(5));
     requests::gated::freeze(&scene.world.system, &scene.cast.di, scene.cast.production, "Incident").await.unwrap();
     scene.claim(&scene.cast.ana, request).await.unwrap();
-    assert_eq!(scene.kinds(request).await.last(), Some(&EventKind::BreakGlassBypassed));
+    assert_eq!(scene.request_event_kinds(request).await.last(), Some(&EventKind::BreakGlassBypassed));
 }
 
 #[tokio::test]
-async fn who_loses_the_permission_bypasses_nothing_from_then_on() {
-    let scene = scene().await;
+async fn holder_who_loses_the_permission_can_no_longer_bypass() {
+    let scene = break_glass_fixture().await;
     scene.start(&scene.cast.ana).await;
     let request = scene.deploy(&scene.cast.ana).await.id;
-    scene.roles(&scene.cast.ana, &["member", "tech-lead"]).await;
+    scene.set_roles(&scene.cast.ana, &["member", "tech-lead"]).await;
     assert_eq!(violations(scene.claim(&scene.cast.ana, request).await), ["break-glass-over"]);
     assert_eq!(scene.deploy(&scene.cast.ana).await.gate, Gate::Pending);
 }
 
 #[tokio::test]
 async fn a_request_that_its_session_no_longer_covers_cannot_run() {
-    let scene = scene().await;
+    let scene = break_glass_fixture().await;
     let (system, ana) = (&scene.world.system, &scene.cast.ana);
     let scope = ScopeBody { clusters: vec!["eu-1".into()], ..ScopeBody::default() };
-    active(break_glass::start(system, ana, &StartBody { scope, ..hour() }, None).await.unwrap());
+    expect_active(break_glass::start(system, ana, &StartBody { scope, ..one_hour_session() }, None).await.unwrap());
     let request = scene.deploy(ana).await.id;
     assert!(scene.world.can_run(ana, request).await);
     let moved = EnvironmentBody { project: "api".into(), name: "production".into(), ..EnvironmentBody::default() };
@@ -316,11 +326,11 @@ async fn a_request_that_its_session_no_longer_covers_cannot_run() {
 }
 
 #[tokio::test]
-async fn a_session_bypasses_no_permission() {
-    let scene = scene().await;
+async fn session_does_not_bypass_permissions() {
+    let scene = break_glass_fixture().await;
     scene.start(&scene.cast.ana).await;
-    scene.roles(&scene.cast.ana, &["tech-lead", "breaker"]).await;
+    scene.set_roles(&scene.cast.ana, &["tech-lead", "breaker"]).await;
     let refused = scene.try_to_deploy(&scene.cast.ana).await;
     assert!(matches!(refused, Err(Error::Forbidden(_) | Error::Refused(Refusal::MayNot(_)))), "{refused:?}");
-    assert_eq!(no(refused), "you need the permission requests.open for that");
+    assert_eq!(error_text(refused), "you need the permission requests.open for that");
 }

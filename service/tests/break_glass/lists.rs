@@ -1,64 +1,65 @@
 //! Listing, filtering and exporting break-glass sessions.
 
-use crate::break_glass::{Scene, active, hour, scene};
+use crate::break_glass::{BreakGlassFixture, break_glass_fixture, expect_active, one_hour_session};
 use chrono::TimeDelta;
 use governance::ids::BreakGlassSessionId;
 use governance::samples::noon;
 use governance::wire::break_glass::{ReviewBody, ScopeBody, StartBody};
-use service::break_glass::{self, Filter, SessionFilter, export};
-use service::page::Seek;
-use service::store::break_glass::select_skips;
+use service::break_glass::{self, BreakGlassFilter, SessionFilter, export};
+use service::page::PageRequest;
+use service::store::break_glass::select_bypass_events;
 use uuid::Uuid;
 
 /// Creates two sessions. Ana's covers the organization, skipped two policies and a freeze, and was reviewed as
 /// unjustified. Bo's starts a day later, covers staging, skipped nothing, and isn't reviewed.
-async fn two_sessions() -> (Scene, [BreakGlassSessionId; 2]) {
-    let scene = scene().await;
+async fn two_sessions() -> (BreakGlassFixture, [BreakGlassSessionId; 2]) {
+    let scene = break_glass_fixture().await;
     let (system, ana, bo) = (&scene.world.system, &scene.cast.ana, &scene.cast.bo);
     service::requests::gated::freeze(system, &scene.cast.di, scene.cast.production, "Quarter end").await.unwrap();
     let anas = scene.start(ana).await.id;
-    scene.wait(1);
+    scene.advance_minutes(1);
     scene.deploy(ana).await;
-    scene.wait(1);
+    scene.advance_minutes(1);
     scene.deploy(ana).await;
     scene.revoke(ana, anas).await.unwrap();
     let body = ReviewBody { account: "=A rollback was enough".into(), justified: false, follow_ups: Vec::new() };
     break_glass::review(system, &scene.cast.cy, anas, &body).await.unwrap();
-    scene.wait(24 * 60);
+    scene.advance_minutes(24 * 60);
     let scope = ScopeBody { environments: vec!["api/staging".into()], ..ScopeBody::default() };
-    let body = StartBody { reason: "Nodes hang".into(), scope, ..hour() };
-    let bos = active(break_glass::start(system, bo, &body, None).await.unwrap()).id;
-    scene.wait(120);
+    let body = StartBody { reason: "Nodes hang".into(), scope, ..one_hour_session() };
+    let bos = expect_active(break_glass::start(system, bo, &body, None).await.unwrap()).id;
+    scene.advance_minutes(120);
     (scene, [anas, bos])
 }
 
 #[tokio::test]
-async fn a_session_is_found_by_whatever_its_line_shows() {
+async fn sessions_can_be_filtered_by_every_listed_attribute() {
     let (scene, [anas, bos]) = two_sessions().await;
-    let find = async |filter: Filter| {
-        let page = break_glass::find(&scene.world.system, &scene.cast.el, &filter, &Seek::first()).await.unwrap();
+    let find = async |filter: BreakGlassFilter| {
+        let page =
+            break_glass::find(&scene.world.system, &scene.cast.el, &filter, &PageRequest::first()).await.unwrap();
         page.items.into_iter().map(|session| session.id).collect::<Vec<_>>()
     };
     let given = |text: &str| Some(text.to_owned());
-    let of = |sessions| Filter { sessions, ..Filter::default() };
-    let text = |text| Filter { text: given(text), ..Filter::default() };
+    let of = |sessions| BreakGlassFilter { sessions, ..BreakGlassFilter::default() };
+    let text = |text| BreakGlassFilter { text: given(text), ..BreakGlassFilter::default() };
     let day = Some(noon() + TimeDelta::days(1));
     for (filter, expected) in [
-        (Filter::default(), vec![bos, anas]),
+        (BreakGlassFilter::default(), vec![bos, anas]),
         (of(SessionFilter::Unjustified), vec![anas]),
         (of(SessionFilter::Justified), vec![]),
         (of(SessionFilter::Owing), vec![bos]),
         (of(SessionFilter::Overdue), vec![]),
-        (Filter { holder: given("ana@example.com"), ..Filter::default() }, vec![anas]),
-        (Filter { holder: given("me"), ..Filter::default() }, vec![]),
-        (Filter { holder: given("nobody"), ..Filter::default() }, vec![]),
-        (Filter { from: day, ..Filter::default() }, vec![bos]),
-        (Filter { until: day, ..Filter::default() }, vec![anas]),
-        (Filter { environment: given("api/production"), ..Filter::default() }, vec![anas]),
-        (Filter { environment: given("api/staging"), ..Filter::default() }, vec![bos, anas]),
-        (Filter { cluster: given("eu-1"), ..Filter::default() }, vec![anas]),
-        (Filter { project: given("api"), ..Filter::default() }, vec![bos, anas]),
-        (Filter { project: given("api"), until: day, ..Filter::default() }, vec![anas]),
+        (BreakGlassFilter { holder: given("ana@example.com"), ..BreakGlassFilter::default() }, vec![anas]),
+        (BreakGlassFilter { holder: given("me"), ..BreakGlassFilter::default() }, vec![]),
+        (BreakGlassFilter { holder: given("nobody"), ..BreakGlassFilter::default() }, vec![]),
+        (BreakGlassFilter { from: day, ..BreakGlassFilter::default() }, vec![bos]),
+        (BreakGlassFilter { until: day, ..BreakGlassFilter::default() }, vec![anas]),
+        (BreakGlassFilter { environment: given("api/production"), ..BreakGlassFilter::default() }, vec![anas]),
+        (BreakGlassFilter { environment: given("api/staging"), ..BreakGlassFilter::default() }, vec![bos, anas]),
+        (BreakGlassFilter { cluster: given("eu-1"), ..BreakGlassFilter::default() }, vec![anas]),
+        (BreakGlassFilter { project: given("api"), ..BreakGlassFilter::default() }, vec![bos, anas]),
+        (BreakGlassFilter { project: given("api"), until: day, ..BreakGlassFilter::default() }, vec![anas]),
         (text("second LOOK"), vec![anas]),
         (text("quarter end"), vec![anas]),
         (text("nodes  hang"), vec![bos]),
@@ -68,15 +69,15 @@ async fn a_session_is_found_by_whatever_its_line_shows() {
     ] {
         assert_eq!(find(filter.clone()).await, expected, "{filter:?}");
     }
-    scene.wait(8 * 24 * 60);
+    scene.advance_minutes(8 * 24 * 60);
     assert_eq!(find(of(SessionFilter::Overdue)).await, [bos]);
 }
 
 #[tokio::test]
-async fn a_list_tells_what_each_session_skipped_once() {
+async fn list_shows_each_skipped_policy_and_freeze_once_per_session() {
     let (scene, _) = two_sessions().await;
     let all = scene.world.system.clone();
-    let found = break_glass::list(&all, &scene.cast.el, SessionFilter::All, &Seek::first()).await.unwrap().items;
+    let found = break_glass::list(&all, &scene.cast.el, SessionFilter::All, &PageRequest::first()).await.unwrap().items;
     assert!(found[0].skipped.is_empty());
     let skipped: Vec<&str> = found[1].skipped.policies.iter().map(|policy| policy.name.as_str()).collect();
     assert_eq!((found[1].bypassed, skipped), (2, vec!["Production Deploy Gate", "Second look"]));
@@ -84,21 +85,21 @@ async fn a_list_tells_what_each_session_skipped_once() {
 }
 
 #[tokio::test]
-async fn what_a_session_skipped_alike_for_many_requests_is_read_once() {
+async fn query_returns_one_row_for_identical_bypasses() {
     let (scene, [anas, _]) = two_sessions().await;
     let tx = scene.world.system.store.read().await.unwrap();
-    let skips = select_skips(scene.cast.organization, [anas]).into_tuple::<(Option<Uuid>, String)>();
+    let skips = select_bypass_events(scene.cast.organization, [anas]).into_tuple::<(Option<Uuid>, String)>();
     assert_eq!(skips.all(&*tx).await.unwrap().len(), 1);
 }
 
 #[tokio::test]
-async fn pages_follow_each_other_with_and_without_a_text() {
+async fn pagination_works_with_and_without_text_search() {
     let (scene, [anas, bos]) = two_sessions().await;
     for text in [None, Some("o".to_owned())] {
-        let filter = Filter { text, ..Filter::default() };
+        let filter = BreakGlassFilter { text, ..BreakGlassFilter::default() };
         let (mut found, mut after) = (Vec::new(), None);
         for _ in 0..3 {
-            let seek = Seek { after: after.take(), limit: Some(1) };
+            let seek = PageRequest { after: after.take(), limit: Some(1) };
             let page = break_glass::find(&scene.world.system, &scene.cast.el, &filter, &seek).await.unwrap();
             found.extend(page.items.into_iter().map(|session| session.id));
             after = page.next;
@@ -111,9 +112,9 @@ async fn pages_follow_each_other_with_and_without_a_text() {
 }
 
 #[tokio::test]
-async fn an_export_is_a_table_of_what_fits() {
+async fn export_is_a_csv_of_the_matching_sessions() {
     let (scene, _) = two_sessions().await;
-    let filter = Filter { holder: Some("Ana".into()), ..Filter::default() };
+    let filter = BreakGlassFilter { holder: Some("Ana".into()), ..BreakGlassFilter::default() };
     let mut export = export::begin(&scene.world.system, &scene.cast.el, filter).await.unwrap();
     assert_eq!(export.file_name, "countersign-break-glass-acme-2026-01-08.csv");
     let mut table = Vec::new();

@@ -23,19 +23,19 @@ use governance::wire::directory::{MemberBody, OrgRoleBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{ClaimBody, ClaimView, OpenBody, RequestView, ReviewBody, TargetBody};
 use governance::{Digest, Refusal};
-use service::page::Seek;
+use service::page::PageRequest;
 use service::{Caller, Error, bindings, break_glass, directory, policies, requests};
 
 /// An installation in which two policies protect production deployments. Ana and Bo can start sessions and have
 /// `security.alerts`, Cy can review sessions, and El can end other members' sessions.
-pub struct Scene {
+pub struct BreakGlassFixture {
     pub world: World,
     pub cast: Cast,
 }
 
-pub async fn scene() -> Scene {
+pub async fn break_glass_fixture() -> BreakGlassFixture {
     let (world, cast) = world_with_cast().await;
-    let scene = Scene { world, cast };
+    let scene = BreakGlassFixture { world, cast };
     let (system, di) = (&scene.world.system, &scene.cast.di);
     for (name, permissions) in [
         ("breaker", &["break_glass.initiate", "tokens.manage"][..]),
@@ -47,10 +47,10 @@ pub async fn scene() -> Scene {
         let body = OrgRoleBody { name: name.into(), permissions };
         directory::org_roles::create(system, di, body, None).await.unwrap();
     }
-    scene.roles(&scene.cast.ana, &["member", "tech-lead", "breaker", "watch"]).await;
-    scene.roles(&scene.cast.bo, &["member", "breaker", "watch"]).await;
-    scene.roles(&scene.cast.cy, &["member", "looker"]).await;
-    scene.roles(&scene.cast.el, &["member", "ender"]).await;
+    scene.set_roles(&scene.cast.ana, &["member", "tech-lead", "breaker", "watch"]).await;
+    scene.set_roles(&scene.cast.bo, &["member", "breaker", "watch"]).await;
+    scene.set_roles(&scene.cast.cy, &["member", "looker"]).await;
+    scene.set_roles(&scene.cast.el, &["member", "ender"]).await;
     scene
         .bind(&production_gate_body(), BindBody { environment: Some("api/production".into()), ..BindBody::default() })
         .await;
@@ -61,9 +61,9 @@ pub async fn scene() -> Scene {
     scene
 }
 
-impl Scene {
+impl BreakGlassFixture {
     /// Replaces a member's org roles.
-    pub async fn roles(&self, member: &Caller, roles: &[&str]) {
+    pub async fn set_roles(&self, member: &Caller, roles: &[&str]) {
         let roles = roles.iter().map(|role| (*role).to_owned()).collect();
         let body = MemberBody { org_roles: Some(roles), ..MemberBody::default() };
         directory::members::update(&self.world.system, &self.cast.di, member.member, body, None).await.unwrap();
@@ -77,7 +77,7 @@ impl Scene {
     }
 
     /// Requires one approval to start a session.
-    pub async fn protect_the_start(&self) {
+    pub async fn require_approval_to_start(&self) {
         let mut body = PolicyBody {
             name: "Start gate".into(),
             scope: "organization".into(),
@@ -91,21 +91,21 @@ impl Scene {
 
     /// Starts the session that [`one_hour_session`] describes.
     pub async fn start(&self, holder: &Caller) -> SessionView {
-        active(break_glass::start(&self.world.system, holder, &hour(), None).await.unwrap())
+        expect_active(break_glass::start(&self.world.system, holder, &one_hour_session(), None).await.unwrap())
     }
 
     pub async fn revoke(&self, by: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
         break_glass::revoke(&self.world.system, by, id, &RevokeBody { reason: "Fixed".into() }).await
     }
 
-    pub async fn ended(&self, holder: &Caller) -> SessionView {
+    pub async fn start_and_end(&self, holder: &Caller) -> SessionView {
         let session = self.start(holder).await;
         self.revoke(holder, session.id).await.unwrap()
     }
 
     /// Returns the IDs on the first page of matching sessions.
     pub async fn list(&self, filter: break_glass::SessionFilter) -> Vec<BreakGlassSessionId> {
-        let page = break_glass::list(&self.world.system, &self.cast.el, filter, &Seek::first()).await.unwrap();
+        let page = break_glass::list(&self.world.system, &self.cast.el, filter, &PageRequest::first()).await.unwrap();
         page.items.into_iter().map(|session| session.id).collect()
     }
 
@@ -123,7 +123,7 @@ impl Scene {
     }
 
     pub async fn claim(&self, by: &Caller, id: RequestId) -> Result<ClaimView, Error> {
-        requests::claim(&self.world.system, by, id, ClaimBody::of(Digest::of("")), None).await
+        requests::claim(&self.world.system, by, id, ClaimBody::new(Digest::compute("")), None).await
     }
 
     pub async fn approve(&self, by: &Caller, id: RequestId) -> RequestView {
@@ -131,30 +131,30 @@ impl Scene {
         requests::review(&self.world.system, by, id, body).await.unwrap()
     }
 
-    pub async fn state(&self, id: RequestId) -> StateName {
+    pub async fn request_state(&self, id: RequestId) -> StateName {
         requests::show(&self.world.system, &self.cast.di, id).await.unwrap().state
     }
 
     /// Returns the kinds of a request's events, oldest first.
-    pub async fn kinds(&self, id: RequestId) -> Vec<EventKind> {
+    pub async fn request_event_kinds(&self, id: RequestId) -> Vec<EventKind> {
         let detail = requests::detail(&self.world.system, &self.cast.di, id).await.unwrap();
         detail.timeline.iter().filter_map(|event| event.kind).collect()
     }
 
     /// Returns the kinds of a session's events, oldest first, without the events of its requests.
-    pub async fn story(&self, id: BreakGlassSessionId) -> Vec<EventKind> {
-        let story = break_glass::story(&self.world.system, &self.cast.di, id).await.unwrap();
+    pub async fn session_event_kinds(&self, id: BreakGlassSessionId) -> Vec<EventKind> {
+        let story = break_glass::details(&self.world.system, &self.cast.di, id).await.unwrap();
         let own = story.timeline.iter().filter(|event| event.request.is_none());
         own.filter_map(|event| event.kind).collect()
     }
 
     /// Returns the kinds of the session's revocation and expiry events.
-    pub async fn ends(&self, id: BreakGlassSessionId) -> Vec<EventKind> {
-        let all = self.story(id).await.into_iter();
+    pub async fn end_event_kinds(&self, id: BreakGlassSessionId) -> Vec<EventKind> {
+        let all = self.session_event_kinds(id).await.into_iter();
         all.filter(|kind| matches!(kind, EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired)).collect()
     }
 
-    pub fn wait(&self, minutes: i64) {
+    pub fn advance_minutes(&self, minutes: i64) {
         self.world.clock.advance(TimeDelta::minutes(minutes));
     }
 
@@ -175,7 +175,7 @@ pub fn deployment() -> OpenBody {
 }
 
 /// Returns the body of a one-hour session for deployments in the whole organization.
-pub fn hour() -> StartBody {
+pub fn one_hour_session() -> StartBody {
     StartBody {
         reason: "Checkout is down".into(),
         actions: vec!["release.deploy".into()],
@@ -187,7 +187,7 @@ pub fn hour() -> StartBody {
 }
 
 /// Returns the session of a start that needed no approval. Panics otherwise.
-pub fn active(started: Started) -> SessionView {
+pub fn expect_active(started: Started) -> SessionView {
     match started {
         Started::Active { session } => *session,
         Started::Pending { .. } => panic!("expected an active session, but the start is pending"),
@@ -195,7 +195,7 @@ pub fn active(started: Started) -> SessionView {
 }
 
 /// Returns the request of a start that needs approval. Panics otherwise.
-pub fn pending(started: Started) -> RequestId {
+pub fn expect_pending(started: Started) -> RequestId {
     match started {
         Started::Pending { request, .. } => request,
         Started::Active { .. } => panic!("expected a pending start, but the session is active"),

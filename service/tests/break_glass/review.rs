@@ -1,7 +1,7 @@
 //! The review that each ended session needs, its follow-ups, and their deadlines.
 
-use crate::break_glass::{Scene, scene};
-use crate::support::{field, no};
+use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
+use crate::support::{error_text, field_error};
 use chrono::TimeDelta;
 use governance::Refusal;
 use governance::event::EventKind;
@@ -10,10 +10,10 @@ use governance::names::sort_key;
 use governance::wire::break_glass::{Debt, FollowUpBody, ReviewBody, SessionView};
 use governance::wire::directory::{MemberBody, OrganizationBody};
 use service::directory::{members, organization};
-use service::page::Seek;
+use service::page::PageRequest;
 use service::{Caller, Error, break_glass, home};
 
-pub fn account() -> ReviewBody {
+pub fn sample_review() -> ReviewBody {
     ReviewBody {
         account: "The database was full".into(),
         justified: true,
@@ -28,30 +28,30 @@ pub fn account() -> ReviewBody {
     }
 }
 
-async fn review(scene: &Scene, by: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
-    break_glass::review(&scene.world.system, by, id, &account()).await
+async fn review(scene: &BreakGlassFixture, by: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
+    break_glass::review(&scene.world.system, by, id, &sample_review()).await
 }
 
-async fn finish(scene: &Scene, by: &Caller, what: FollowUpId) -> Result<SessionView, Error> {
-    break_glass::finish_follow_up(&scene.world.system, by, what).await
+async fn finish_follow_up(scene: &BreakGlassFixture, by: &Caller, follow_up: FollowUpId) -> Result<SessionView, Error> {
+    break_glass::finish_follow_up(&scene.world.system, by, follow_up).await
 }
 
-async fn owing(scene: &Scene) -> Vec<BreakGlassSessionId> {
+async fn sessions_awaiting_review(scene: &BreakGlassFixture) -> Vec<BreakGlassSessionId> {
     scene.list(break_glass::SessionFilter::Owing).await
 }
 
 #[tokio::test]
-async fn somebody_else_reviews_it_once_it_is_over() {
-    let scene = scene().await;
+async fn another_member_reviews_a_session_after_it_ends() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     assert!(matches!(review(&scene, &scene.cast.cy, session.id).await, Err(Error::Refused(Refusal::SessionRuns))));
     scene.world.clock.set(session.ends_at);
     assert!(matches!(review(&scene, &scene.cast.ana, session.id).await, Err(Error::Refused(Refusal::OwnSession))));
     assert_eq!(
-        no(review(&scene, &scene.cast.bo, session.id).await),
+        error_text(review(&scene, &scene.cast.bo, session.id).await),
         "you need the permission break_glass.review for that"
     );
-    assert_eq!(owing(&scene).await, [session.id]);
+    assert_eq!(sessions_awaiting_review(&scene).await, [session.id]);
     let seen = review(&scene, &scene.cast.cy, session.id).await.unwrap();
     assert_eq!(seen.debt, Debt::Reviewed);
     let found = seen.review.unwrap();
@@ -62,7 +62,7 @@ async fn somebody_else_reviews_it_once_it_is_over() {
     let asked: Vec<_> = found.follow_ups.iter().map(|asked| (asked.what.as_str(), asked.owner.name.as_str())).collect();
     assert_eq!(asked, [("Write a runbook", "Ana"), ("Watch the disks", "Bo")]);
     assert_eq!(
-        scene.story(session.id).await,
+        scene.session_event_kinds(session.id).await,
         [
             EventKind::BreakGlassStarted,
             EventKind::BreakGlassExpired,
@@ -72,22 +72,22 @@ async fn somebody_else_reviews_it_once_it_is_over() {
         ],
         "its end is written down before"
     );
-    assert_eq!(owing(&scene).await, []);
+    assert_eq!(sessions_awaiting_review(&scene).await, []);
     assert!(matches!(review(&scene, &scene.cast.di, session.id).await, Err(Error::Refused(Refusal::AlreadyReviewed))));
 }
 
 #[tokio::test]
-async fn a_holder_with_every_permission_does_not_review_their_own() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.di).await;
+async fn holder_cannot_review_their_own_session_even_with_every_permission() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.di).await;
     assert!(!session.can_review);
     assert!(matches!(review(&scene, &scene.cast.di, session.id).await, Err(Error::Refused(Refusal::OwnSession))));
 }
 
 #[tokio::test]
-async fn everything_that_is_wrong_with_a_review_is_told_at_once() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.ana).await;
+async fn all_errors_in_a_review_are_reported_together() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.ana).await;
     let follow_up = |what: &str, owner: &str| FollowUpBody {
         what: what.into(),
         owner: owner.into(),
@@ -97,35 +97,36 @@ async fn everything_that_is_wrong_with_a_review_is_told_at_once() {
     let result = break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &body).await;
     let Err(Error::Invalid(errors)) = result else { panic!("{result:?}") };
     assert_eq!(errors.0.len(), 3, "{errors:?}");
-    assert_eq!(errors.of("account"), Some("say what happened"));
+    assert_eq!(errors.message_for("account"), Some("say what happened"));
     let yesterday = FollowUpBody { due: "2026-01-06".parse().unwrap(), ..follow_up("Look", "Ana") };
     let body = ReviewBody { account: " ".into(), justified: true, follow_ups: vec![yesterday] };
     let check = break_glass::check_review(&scene.world.system, &scene.cast.cy, session.id, &body).await;
     let Err(Error::Invalid(errors)) = check else { panic!("{check:?}") };
-    assert_eq!(errors.of("followUps[0].due"), Some("must be today, 2026-01-07, or later"));
-    assert_eq!(errors.of("account"), Some("say what happened"), "with all else that is wrong");
+    assert_eq!(errors.message_for("followUps[0].due"), Some("must be today, 2026-01-07, or later"));
+    assert_eq!(errors.message_for("account"), Some("say what happened"), "with all else that is wrong");
     let many = (0..21).map(|_| follow_up("Look", "Ana")).collect();
-    let body = ReviewBody { follow_ups: many, ..account() };
+    let body = ReviewBody { follow_ups: many, ..sample_review() };
     let result = break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &body).await;
-    assert_eq!(field(result, "followUps"), "must be at most 20");
-    assert_eq!(owing(&scene).await, [session.id], "nothing was written down");
+    assert_eq!(field_error(result, "followUps"), "must be at most 20");
+    assert_eq!(sessions_awaiting_review(&scene).await, [session.id], "nothing was written down");
 }
 
 #[tokio::test]
-async fn an_owner_whose_name_two_members_have_is_asked_for_by_email() {
-    let scene = scene().await;
+async fn error_for_an_ambiguous_follow_up_owner_lists_the_email_addresses() {
+    let scene = break_glass_fixture().await;
     let (system, cast) = (&scene.world.system, &scene.cast);
-    let session = scene.ended(&cast.ana).await;
+    let session = scene.start_and_end(&cast.ana).await;
     let namesake = MemberBody { name: Some("Ana".into()), ..MemberBody::default() };
     members::update(system, &cast.di, cast.bo.member, namesake, None).await.unwrap();
-    let says = field(break_glass::review(system, &cast.cy, session.id, &account()).await, "followUps[0].owner");
+    let says =
+        field_error(break_glass::review(system, &cast.cy, session.id, &sample_review()).await, "followUps[0].owner");
     assert!(says.contains("ana@example.com") && says.contains("bo@example.com"), "{says}");
 }
 
 #[tokio::test]
-async fn a_follow_up_is_done_by_its_owner_or_a_reviewer_and_once() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.ana).await.id;
+async fn follow_up_can_be_finished_once_by_its_owner_or_a_reviewer() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.ana).await.id;
     let seen = review(&scene, &scene.cast.cy, session).await.unwrap();
     let [runbook, disks] = &seen.review.as_ref().unwrap().follow_ups[..] else { panic!() };
     assert!(runbook.can_finish && disks.can_finish, "a reviewer may report both");
@@ -135,32 +136,32 @@ async fn a_follow_up_is_done_by_its_owner_or_a_reviewer_and_once() {
     };
     assert_eq!(own(&scene.cast.ana).await, [(session, "Write a runbook".to_owned())]);
     assert_eq!(
-        no(finish(&scene, &scene.cast.el, runbook.id).await),
+        error_text(finish_follow_up(&scene, &scene.cast.el, runbook.id).await),
         "you need the permission break_glass.review for that"
     );
-    assert!(finish(&scene, &scene.cast.bo, runbook.id).await.is_err(), "the owner of the other");
-    let done = finish(&scene, &scene.cast.ana, runbook.id).await.unwrap().review.unwrap();
+    assert!(finish_follow_up(&scene, &scene.cast.bo, runbook.id).await.is_err(), "the owner of the other");
+    let done = finish_follow_up(&scene, &scene.cast.ana, runbook.id).await.unwrap().review.unwrap();
     assert_eq!(done.follow_ups[0].done_by.as_ref().unwrap().name, "Ana");
     assert_eq!(done.follow_ups[1].done_at, None);
     assert!(own(&scene.cast.ana).await.is_empty());
-    let again = finish(&scene, &scene.cast.cy, runbook.id).await;
+    let again = finish_follow_up(&scene, &scene.cast.cy, runbook.id).await;
     assert!(matches!(again, Err(Error::Refused(Refusal::FollowUpDone))), "{again:?}");
-    finish(&scene, &scene.cast.cy, disks.id).await.unwrap();
-    let kinds = scene.story(session).await;
+    finish_follow_up(&scene, &scene.cast.cy, disks.id).await.unwrap();
+    let kinds = scene.session_event_kinds(session).await;
     assert_eq!(kinds[5..], [EventKind::FollowUpDone, EventKind::FollowUpDone]);
-    let nowhere = finish(&scene, &scene.cast.cy, FollowUpId(uuid::Uuid::nil())).await;
+    let nowhere = finish_follow_up(&scene, &scene.cast.cy, FollowUpId(uuid::Uuid::nil())).await;
     assert!(matches!(nowhere, Err(Error::NotFound(_))), "{nowhere:?}");
 }
 
 #[tokio::test]
-async fn a_follow_up_is_told_to_be_overdue_once_its_day_is_over_in_the_zone_of_the_organization() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.ana).await.id;
+async fn follow_up_becomes_overdue_at_midnight_in_the_organizations_time_zone() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.ana).await.id;
     review(&scene, &scene.cast.cy, session).await.unwrap();
     let told = async || {
         scene.upkeep().await;
         scene.upkeep().await;
-        scene.story(session).await[5..].to_vec()
+        scene.session_event_kinds(session).await[5..].to_vec()
     };
     // Berlin is one hour ahead of UTC in winter.
     let berlin = OrganizationBody {
@@ -184,22 +185,22 @@ async fn a_follow_up_is_told_to_be_overdue_once_its_day_is_over_in_the_zone_of_t
 }
 
 #[tokio::test]
-async fn what_is_done_is_never_overdue() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.ana).await.id;
+async fn finished_follow_up_never_becomes_overdue() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.ana).await.id;
     let seen = review(&scene, &scene.cast.cy, session).await.unwrap();
     for asked in seen.review.unwrap().follow_ups {
-        finish(&scene, &scene.cast.cy, asked.id).await.unwrap();
+        finish_follow_up(&scene, &scene.cast.cy, asked.id).await.unwrap();
     }
     scene.world.clock.advance(TimeDelta::days(90));
     scene.upkeep().await;
-    assert!(!scene.story(session).await.contains(&EventKind::FollowUpOverdue));
+    assert!(!scene.session_event_kinds(session).await.contains(&EventKind::FollowUpOverdue));
 }
 
 #[tokio::test]
-async fn a_review_is_reminded_of_once_and_told_to_be_overdue_once() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.ana).await;
+async fn review_due_and_overdue_events_are_each_recorded_once() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.ana).await;
     let ended = session.ended_at.unwrap();
     let second = TimeDelta::seconds(1);
     for (after, debt, told) in [
@@ -212,43 +213,46 @@ async fn a_review_is_reminded_of_once_and_told_to_be_overdue_once() {
         scene.world.clock.set(ended + after);
         scene.upkeep().await;
         scene.upkeep().await;
-        assert_eq!(scene.story(session.id).await[2..], *told, "{after}");
+        assert_eq!(scene.session_event_kinds(session.id).await[2..], *told, "{after}");
         assert_eq!(scene.show(session.id).await.debt, debt, "{after}");
     }
 }
 
 #[tokio::test]
-async fn what_is_overdue_when_a_worker_first_looks_is_told_to_be_overdue_at_once() {
-    let scene = scene().await;
+async fn review_that_is_already_overdue_skips_the_reminder() {
+    let scene = break_glass_fixture().await;
     let session = scene.start(&scene.cast.ana).await;
     scene.world.clock.set(session.ends_at + TimeDelta::days(7));
     scene.upkeep().await;
     scene.upkeep().await;
-    assert_eq!(scene.story(session.id).await[1..], [EventKind::BreakGlassExpired, EventKind::BreakGlassReviewOverdue]);
+    assert_eq!(
+        scene.session_event_kinds(session.id).await[1..],
+        [EventKind::BreakGlassExpired, EventKind::BreakGlassReviewOverdue]
+    );
 }
 
 #[tokio::test]
-async fn what_is_reviewed_is_neither_reminded_of_nor_overdue() {
-    let scene = scene().await;
-    let session = scene.ended(&scene.cast.ana).await;
+async fn reviewed_session_gets_no_reminder_or_overdue_event() {
+    let scene = break_glass_fixture().await;
+    let session = scene.start_and_end(&scene.cast.ana).await;
     review(&scene, &scene.cast.cy, session.id).await.unwrap();
     scene.world.clock.advance(TimeDelta::days(70));
     scene.upkeep().await;
     let told = [EventKind::BreakGlassReviewDue, EventKind::BreakGlassReviewOverdue];
-    assert!(!scene.story(session.id).await.iter().any(|kind| told.contains(kind)));
+    assert!(!scene.session_event_kinds(session.id).await.iter().any(|kind| told.contains(kind)));
     assert_eq!(scene.show(session.id).await.debt, Debt::Reviewed);
 }
 
 #[tokio::test]
-async fn every_active_member_can_own_a_follow_up_however_many_there_are() {
-    let scene = scene().await;
+async fn follow_up_owner_choices_include_every_active_member() {
+    let scene = break_glass_fixture().await;
     let (system, di) = (&scene.world.system, &scene.cast.di);
-    let session = scene.ended(&scene.cast.ana).await;
+    let session = scene.start_and_end(&scene.cast.ana).await;
     for number in 0..200 {
         scene.world.join(di, &format!("member-{number}@example.com"), &["member"]).await;
     }
     scene.world.deactivate(di, scene.cast.el.member).await;
-    let owners = async |by| break_glass::story(system, by, session.id).await.unwrap().owners;
+    let owners = async |by| break_glass::details(system, by, session.id).await.unwrap().owners;
     let names: Vec<String> = owners(di).await.into_iter().map(|owner| owner.name).collect();
     assert_eq!(names.len(), 204, "Ana, Bo, Cy, Di and 200 more");
     assert!(names.is_sorted_by_key(|name| sort_key(name)) && !names.contains(&"El".to_owned()), "{names:?}");
@@ -256,34 +260,34 @@ async fn every_active_member_can_own_a_follow_up_however_many_there_are() {
 }
 
 #[tokio::test]
-async fn however_many_reviews_one_organization_owes_those_of_others_are_told_of() {
-    let scene = scene().await;
+async fn review_backlog_of_one_organization_does_not_starve_others() {
+    let scene = break_glass_fixture().await;
     let zoe = scene.world.other_owner().await;
     let mut limits = break_glass::limits(&scene.world.system, &zoe).await.unwrap();
     limits.review_days = 1;
     break_glass::set_limits(&scene.world.system, &zoe, &limits).await.unwrap();
     for _ in 0..101 {
-        scene.ended(&scene.cast.ana).await;
+        scene.start_and_end(&scene.cast.ana).await;
     }
-    scene.wait(1);
+    scene.advance_minutes(1);
     let theirs = scene.start(&zoe).await.id;
     scene.revoke(&zoe, theirs).await.unwrap();
     scene.world.clock.advance(TimeDelta::days(2));
     scene.upkeep().await;
-    let story = break_glass::story(&scene.world.system, &zoe, theirs).await.unwrap();
+    let story = break_glass::details(&scene.world.system, &zoe, theirs).await.unwrap();
     let last = story.timeline.last().unwrap().kind;
     assert_eq!(last, Some(EventKind::BreakGlassReviewOverdue));
 }
 
 #[tokio::test]
-async fn those_that_owe_are_listed_the_oldest_first_page_by_page() {
-    let scene = scene().await;
+async fn sessions_awaiting_review_are_paginated_oldest_first() {
+    let scene = break_glass_fixture().await;
     let mut ids = Vec::new();
     for holder in [&scene.cast.ana, &scene.cast.bo, &scene.cast.ana, &scene.cast.bo, &scene.cast.ana] {
-        ids.push(scene.ended(holder).await.id);
-        scene.wait(1);
+        ids.push(scene.start_and_end(holder).await.id);
+        scene.advance_minutes(1);
     }
-    let mut seek = Seek { after: None, limit: Some(2) };
+    let mut seek = PageRequest { after: None, limit: Some(2) };
     let mut found = Vec::new();
     loop {
         let page = break_glass::list(&scene.world.system, &scene.cast.di, break_glass::SessionFilter::Owing, &seek);

@@ -1,7 +1,7 @@
 //! Starting a break-glass session.
 
-use crate::break_glass::{active, deployment, hour, pending, scene};
-use crate::support::{field, no};
+use crate::break_glass::{break_glass_fixture, deployment, expect_active, expect_pending, one_hour_session};
+use crate::support::{error_text, field_error};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::request::StateName;
@@ -12,8 +12,8 @@ use service::{Caller, Error, Idempotency, break_glass, requests};
 use uuid::Uuid;
 
 #[tokio::test]
-async fn where_nothing_protects_it_a_session_is_active_at_once() {
-    let scene = scene().await;
+async fn unprotected_start_activates_the_session_immediately() {
+    let scene = break_glass_fixture().await;
     let body = StartBody {
         actions: vec!["rollback.execute".into(), "release.deploy".into()],
         scope: ScopeBody {
@@ -22,9 +22,9 @@ async fn where_nothing_protects_it_a_session_is_active_at_once() {
             ..ScopeBody::default()
         },
         minutes: 45,
-        ..hour()
+        ..one_hour_session()
     };
-    let session = active(break_glass::start(&scene.world.system, &scene.cast.ana, &body, None).await.unwrap());
+    let session = expect_active(break_glass::start(&scene.world.system, &scene.cast.ana, &body, None).await.unwrap());
     let now = scene.world.system.now();
     assert_eq!((session.started_at, session.ends_at), (now, now + TimeDelta::minutes(45)));
     assert_eq!((session.state, session.bypassed, session.ended_at), (SessionState::Active, 0, None));
@@ -34,25 +34,27 @@ async fn where_nothing_protects_it_a_session_is_active_at_once() {
     places.sort_unstable();
     assert_eq!(places, ["api / production", "eu-1"]);
     assert!(session.can_revoke && !session.can_review);
-    assert_eq!(scene.state(session.request).await, StateName::Succeeded, "its request is carried out");
-    let mine = break_glass::running(&scene.world.system, &scene.cast.ana).await.unwrap().mine.unwrap();
+    assert_eq!(scene.request_state(session.request).await, StateName::Succeeded, "its request is carried out");
+    let mine = break_glass::active_sessions(&scene.world.system, &scene.cast.ana).await.unwrap().mine.unwrap();
     assert_eq!((mine.id, mine.ends_at, mine.now), (session.id, session.ends_at, now));
-    assert_eq!(break_glass::running(&scene.world.system, &scene.cast.bo).await.unwrap().mine, None);
+    assert_eq!(break_glass::active_sessions(&scene.world.system, &scene.cast.bo).await.unwrap().mine, None);
     assert_eq!(scene.list(break_glass::SessionFilter::Active).await, [session.id], "every member sees it");
 }
 
 #[tokio::test]
-async fn where_a_policy_protects_it_it_waits_and_its_clock_starts_with_the_approval() {
-    let scene = scene().await;
-    scene.protect_the_start().await;
-    let request = pending(break_glass::start(&scene.world.system, &scene.cast.ana, &hour(), None).await.unwrap());
-    assert_eq!(scene.state(request).await, StateName::Pending);
+async fn protected_start_waits_and_the_session_begins_at_approval() {
+    let scene = break_glass_fixture().await;
+    scene.require_approval_to_start().await;
+    let request = expect_pending(
+        break_glass::start(&scene.world.system, &scene.cast.ana, &one_hour_session(), None).await.unwrap(),
+    );
+    assert_eq!(scene.request_state(request).await, StateName::Pending);
     assert_eq!(scene.deploy(&scene.cast.ana).await.gate, Gate::Pending, "nothing is bypassed yet");
-    scene.wait(25);
+    scene.advance_minutes(25);
     let approved = scene.approve(&scene.cast.cy, request).await;
     assert_eq!(approved.state, StateName::Succeeded);
     let now = scene.world.system.now();
-    let mine = break_glass::running(&scene.world.system, &scene.cast.ana).await.unwrap().mine.unwrap();
+    let mine = break_glass::active_sessions(&scene.world.system, &scene.cast.ana).await.unwrap().mine.unwrap();
     let session = scene.show(mine.id).await;
     assert_eq!((session.started_at, session.ends_at), (now, now + TimeDelta::minutes(60)));
     assert_eq!((session.request, session.reason.as_str()), (request, "Checkout is down"));
@@ -60,10 +62,14 @@ async fn where_a_policy_protects_it_it_waits_and_its_clock_starts_with_the_appro
 }
 
 #[tokio::test]
-async fn what_became_impossible_while_it_waited_is_told_and_starts_nothing() {
-    let scene = scene().await;
-    scene.protect_the_start().await;
-    let ask = async || pending(break_glass::start(&scene.world.system, &scene.cast.ana, &hour(), None).await.unwrap());
+async fn start_that_became_impossible_while_pending_fails_with_the_reason() {
+    let scene = break_glass_fixture().await;
+    scene.require_approval_to_start().await;
+    let ask = async || {
+        expect_pending(
+            break_glass::start(&scene.world.system, &scene.cast.ana, &one_hour_session(), None).await.unwrap(),
+        )
+    };
     let (first, second) = (ask().await, ask().await);
     scene.approve(&scene.cast.cy, first).await;
     assert_eq!(scene.approve(&scene.cast.cy, second).await.state, StateName::Failed, "she has one by now");
@@ -71,47 +77,48 @@ async fn what_became_impossible_while_it_waited_is_told_and_starts_nothing() {
     let says = detail.timeline.last().unwrap().text.clone().unwrap();
     assert_eq!(says, "Not possible now: Ana already has an active break-glass session. It ends in 1 hour.");
 
-    scene.wait(61);
+    scene.advance_minutes(61);
     let third = ask().await;
-    scene.roles(&scene.cast.ana, &["member", "tech-lead"]).await;
+    scene.set_roles(&scene.cast.ana, &["member", "tech-lead"]).await;
     assert_eq!(scene.approve(&scene.cast.cy, third).await.state, StateName::Failed);
     let detail = requests::detail(&scene.world.system, &scene.cast.di, third).await.unwrap();
     let says = detail.timeline.last().unwrap().text.clone().unwrap();
     assert_eq!(says, "Not possible now: Ana doesn't have the permission break_glass.initiate.");
-    assert_eq!(break_glass::running(&scene.world.system, &scene.cast.ana).await.unwrap().mine, None);
+    assert_eq!(break_glass::active_sessions(&scene.world.system, &scene.cast.ana).await.unwrap().mine, None);
 }
 
 #[tokio::test]
-async fn it_needs_its_own_permission_alone_whether_a_policy_protects_it_or_not() {
-    let scene = scene().await;
+async fn start_needs_only_the_initiate_permission_even_if_protected() {
+    let scene = break_glass_fixture().await;
     let ana = &scene.cast.ana;
-    scene.roles(ana, &["tech-lead", "breaker"]).await;
-    assert_eq!(no(scene.try_to_deploy(ana).await), "you need the permission requests.open for that");
+    scene.set_roles(ana, &["tech-lead", "breaker"]).await;
+    assert_eq!(error_text(scene.try_to_deploy(ana).await), "you need the permission requests.open for that");
     let readiness = break_glass::readiness(&scene.world.system, ana).await.unwrap();
     assert_eq!(readiness.obstacle, None);
-    scene.ended(ana).await;
+    scene.start_and_end(ana).await;
 
-    scene.protect_the_start().await;
-    let request = pending(break_glass::start(&scene.world.system, ana, &hour(), None).await.unwrap());
+    scene.require_approval_to_start().await;
+    let request =
+        expect_pending(break_glass::start(&scene.world.system, ana, &one_hour_session(), None).await.unwrap());
     scene.approve(&scene.cast.cy, request).await;
-    assert!(break_glass::running(&scene.world.system, ana).await.unwrap().mine.is_some());
+    assert!(break_glass::active_sessions(&scene.world.system, ana).await.unwrap().mine.is_some());
 }
 
 #[tokio::test]
-async fn who_starts_one_learns_whether_anybody_else_could_review_it() {
-    let scene = scene().await;
+async fn readiness_reports_whether_another_member_could_review() {
+    let scene = break_glass_fixture().await;
     let di = &scene.cast.di;
     let reviewable =
         async |caller: &Caller| break_glass::readiness(&scene.world.system, caller).await.unwrap().reviewable;
     assert!(reviewable(di).await, "Cy can");
-    scene.roles(&scene.cast.cy, &["member"]).await;
+    scene.set_roles(&scene.cast.cy, &["member"]).await;
     assert!(!reviewable(di).await, "Di alone could");
     assert!(reviewable(&scene.cast.ana).await, "Di can");
 }
 
 #[tokio::test]
-async fn everything_that_is_wrong_is_told_at_once() {
-    let scene = scene().await;
+async fn all_invalid_fields_are_reported_together() {
+    let scene = break_glass_fixture().await;
     let body = StartBody {
         reason: " \n".into(),
         actions: vec!["release.deploi".into(), "break_glass.initiate".into()],
@@ -133,82 +140,88 @@ async fn everything_that_is_wrong_is_told_at_once() {
     {
         assert_eq!(about(field), count, "{field}: {errors:?}");
     }
-    assert_eq!(errors.of("minutes"), Some("must be from 30 to 240 minutes"));
-    assert_eq!(errors.of("reason"), Some("say why you need it"));
+    assert_eq!(errors.message_for("minutes"), Some("must be from 30 to 240 minutes"));
+    assert_eq!(errors.message_for("reason"), Some("say why you need it"));
 }
 
 #[tokio::test]
-async fn nothing_named_is_nothing_covered_and_therefore_refused() {
-    let scene = scene().await;
+async fn empty_scope_invalid_actions_and_invalid_duration_are_refused() {
+    let scene = break_glass_fixture().await;
     let start = async |body: StartBody| break_glass::start(&scene.world.system, &scene.cast.ana, &body, None).await;
-    let empty = StartBody { actions: Vec::new(), scope: ScopeBody::default(), ..hour() };
-    assert!(field(start(empty.clone()).await, "actions").starts_with("choose at least one action"));
-    assert!(field(start(empty).await, "scope").starts_with("choose the organization, or at least one"));
-    let renewal = StartBody { actions: vec!["release.deploy".into(), "break_glass.initiate".into()], ..hour() };
-    assert!(field(start(renewal).await, "actions").contains("can't be extended"));
+    let empty = StartBody { actions: Vec::new(), scope: ScopeBody::default(), ..one_hour_session() };
+    assert!(field_error(start(empty.clone()).await, "actions").starts_with("choose at least one action"));
+    assert!(field_error(start(empty).await, "scope").starts_with("choose the organization, or at least one"));
+    let renewal =
+        StartBody { actions: vec!["release.deploy".into(), "break_glass.initiate".into()], ..one_hour_session() };
+    assert!(field_error(start(renewal).await, "actions").contains("can't be extended"));
     for minutes in [i64::MIN, -60, 0, 29, 241, i64::MAX] {
-        assert_eq!(field(start(StartBody { minutes, ..hour() }).await, "minutes"), "must be from 30 to 240 minutes");
+        assert_eq!(
+            field_error(start(StartBody { minutes, ..one_hour_session() }).await, "minutes"),
+            "must be from 30 to 240 minutes"
+        );
     }
 }
 
 #[tokio::test]
-async fn only_usable_tokens_of_ones_own_can_be_named() {
-    let scene = scene().await;
+async fn session_can_cover_only_the_holders_valid_tokens() {
+    let scene = break_glass_fixture().await;
     let of_bo = scene.world.token(&scene.cast.bo, &["requests.open"]).await.token.unwrap().id;
     let own = scene.world.token(&scene.cast.ana, &["requests.open"]).await.token.unwrap().id;
     let start = async |id: governance::ids::TokenId| {
-        let body = StartBody { tokens: vec![id.0], ..hour() };
+        let body = StartBody { tokens: vec![id.0], ..one_hour_session() };
         break_glass::start(&scene.world.system, &scene.cast.ana, &body, None).await
     };
-    assert!(field(start(of_bo).await, "tokens").contains("isn't one of your valid API tokens"));
+    assert!(field_error(start(of_bo).await, "tokens").contains("isn't one of your valid API tokens"));
     service::tokens::revoke(&scene.world.system, &scene.cast.ana, own).await.unwrap();
-    assert!(field(start(own).await, "tokens").contains("isn't one of your valid API tokens"));
+    assert!(field_error(start(own).await, "tokens").contains("isn't one of your valid API tokens"));
 }
 
 #[tokio::test]
-async fn it_needs_the_permission_and_a_person() {
-    let scene = scene().await;
+async fn start_needs_the_permission_and_refuses_api_tokens() {
+    let scene = break_glass_fixture().await;
     let system = &scene.world.system;
-    let start = async |by| break_glass::start(system, by, &hour(), None).await;
+    let start = async |by| break_glass::start(system, by, &one_hour_session(), None).await;
     let refused = start(&scene.cast.cy).await;
     assert!(matches!(refused, Err(Error::Forbidden(Permission::BreakGlassInitiate))), "{refused:?}");
     let token = scene.world.token(&scene.cast.ana, &["requests.open", "requests.claim"]).await;
     let session = scene.start(&scene.cast.bo).await;
     let says = "API tokens can't start, end or review break-glass sessions";
-    assert_eq!(no(start(&token).await), says);
-    assert_eq!(no(scene.revoke(&token, session.id).await), says);
+    assert_eq!(error_text(start(&token).await), says);
+    assert_eq!(error_text(scene.revoke(&token, session.id).await), says);
     let body = ReviewBody { account: "fine".into(), justified: true, follow_ups: Vec::new() };
-    assert_eq!(no(break_glass::review(system, &token, session.id, &body).await), says);
+    assert_eq!(error_text(break_glass::review(system, &token, session.id, &body).await), says);
     let smuggled = governance::wire::requests::OpenBody {
         action: "break_glass.initiate".into(),
         target: Default::default(),
         ..deployment()
     };
     let smuggled = requests::open(system, &scene.cast.ana, smuggled, None).await;
-    assert!(field(smuggled, "action").contains("can't be requested directly"));
+    assert!(field_error(smuggled, "action").contains("can't be requested directly"));
 }
 
 #[tokio::test]
-async fn a_key_starts_one_session() {
-    let scene = scene().await;
-    let key = Idempotency::new("incident-7", "break-glass", &hour()).unwrap();
-    let start = async || break_glass::start(&scene.world.system, &scene.cast.ana, &hour(), Some(&key)).await.unwrap();
-    let (first, again) = (active(start().await), active(start().await));
+async fn repeated_idempotency_key_starts_one_session() {
+    let scene = break_glass_fixture().await;
+    let key = Idempotency::new("incident-7", "break-glass", &one_hour_session()).unwrap();
+    let start = async || {
+        break_glass::start(&scene.world.system, &scene.cast.ana, &one_hour_session(), Some(&key)).await.unwrap()
+    };
+    let (first, again) = (expect_active(start().await), expect_active(start().await));
     assert_eq!(first.id, again.id);
-    assert_eq!(scene.story(first.id).await, [EventKind::BreakGlassStarted]);
-    let without = break_glass::start(&scene.world.system, &scene.cast.ana, &hour(), None).await;
+    assert_eq!(scene.session_event_kinds(first.id).await, [EventKind::BreakGlassStarted]);
+    let without = break_glass::start(&scene.world.system, &scene.cast.ana, &one_hour_session(), None).await;
     assert!(matches!(without, Err(Error::Refused(Refusal::SessionActive(_)))), "{without:?}");
 }
 
 #[tokio::test]
-async fn every_page_tells_of_others_sessions_who_is_alerted_of_them_or_can_end_them() {
-    let scene = scene().await;
+async fn others_sessions_are_shown_to_members_who_get_alerts_or_can_revoke() {
+    let scene = break_glass_fixture().await;
     let others = async |reader: &Caller| {
-        let running = break_glass::running(&scene.world.system, reader).await.unwrap();
+        let running = break_glass::active_sessions(&scene.world.system, reader).await.unwrap();
         running.others.into_iter().map(|other| other.holder).collect::<Vec<_>>()
     };
     scene.start(&scene.cast.bo).await;
-    scene.wait(1);
+    scene.advance_minutes(1);
     scene.start(&scene.cast.ana).await;
     assert_eq!(others(&scene.cast.di).await, ["Bo", "Ana"], "what ends first at first");
     assert_eq!(others(&scene.cast.el).await, ["Bo", "Ana"], "El can end them");
@@ -216,40 +229,40 @@ async fn every_page_tells_of_others_sessions_who_is_alerted_of_them_or_can_end_t
     assert_eq!(others(&scene.cast.cy).await, Vec::<String>::new(), "who reviews need not watch");
     scene.world.deactivate(&scene.cast.di, scene.cast.bo.member).await;
     assert_eq!(others(&scene.cast.el).await, ["Ana"]);
-    scene.wait(60);
+    scene.advance_minutes(60);
     assert_eq!(others(&scene.cast.el).await, Vec::<String>::new(), "at the second of its end");
 }
 
 #[tokio::test]
-async fn a_start_that_waits_for_approval_is_listed_until_it_is_decided() {
-    let scene = scene().await;
+async fn pending_start_is_listed_until_it_is_cancelled_or_expires() {
+    let scene = break_glass_fixture().await;
     let system = &scene.world.system;
-    scene.protect_the_start().await;
+    scene.require_approval_to_start().await;
     let waiting = async || {
-        let found = break_glass::waiting(system, &scene.cast.el, false).await.unwrap();
+        let found = break_glass::pending_starts(system, &scene.cast.el, false).await.unwrap();
         found.into_iter().map(|request| request.id).collect::<Vec<_>>()
     };
     assert_eq!(waiting().await, []);
-    let asked = async |by| break_glass::start(system, by, &hour(), None).await;
-    let first = pending(asked(&scene.cast.ana).await.unwrap());
-    let second = pending(asked(&scene.cast.bo).await.unwrap());
+    let asked = async |by| break_glass::start(system, by, &one_hour_session(), None).await;
+    let first = expect_pending(asked(&scene.cast.ana).await.unwrap());
+    let second = expect_pending(asked(&scene.cast.bo).await.unwrap());
     assert_eq!(waiting().await, [first, second], "the oldest first");
-    let own = break_glass::waiting(system, &scene.cast.bo, true).await.unwrap();
+    let own = break_glass::pending_starts(system, &scene.cast.bo, true).await.unwrap();
     assert_eq!(own.iter().map(|request| request.id).collect::<Vec<_>>(), [second]);
     requests::cancel(system, &scene.cast.bo, second, "").await.unwrap();
     assert_eq!(waiting().await, [first]);
     scene.world.clock.advance(TimeDelta::days(30));
     assert_eq!(waiting().await, [], "over, though nobody has written that down");
     let zoe = scene.world.other_owner().await;
-    assert_eq!(break_glass::waiting(system, &zoe, false).await.unwrap(), []);
+    assert_eq!(break_glass::pending_starts(system, &zoe, false).await.unwrap(), []);
 }
 
 #[tokio::test]
-async fn each_list_is_counted_whole() {
-    let scene = scene().await;
+async fn count_returns_the_total_for_each_filter() {
+    let scene = break_glass_fixture().await;
     let count = async |filter| break_glass::count(&scene.world.system, &scene.cast.el, filter).await.unwrap();
-    scene.ended(&scene.cast.ana).await;
-    scene.ended(&scene.cast.ana).await;
+    scene.start_and_end(&scene.cast.ana).await;
+    scene.start_and_end(&scene.cast.ana).await;
     let active = scene.start(&scene.cast.bo).await;
     assert_eq!(
         (count(SessionFilter::Active).await, count(SessionFilter::Owing).await, count(SessionFilter::Reviewed).await),

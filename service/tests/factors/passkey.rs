@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 
 const USER_PRESENT: u8 = 1;
 const USER_VERIFIED: u8 = 1 << 2;
-const HAS_KEY: u8 = 1 << 6;
+const HAS_CREDENTIAL_DATA: u8 = 1 << 6;
 
 enum KeyPair {
     Es256(EcdsaKeyPair),
@@ -23,13 +23,13 @@ enum KeyPair {
 }
 
 pub struct Passkey {
-    pair: KeyPair,
+    key_pair: KeyPair,
     /// The public key in COSE format.
     pub public_key: Vec<u8>,
     /// The signature counter.
     pub counter: u32,
     /// Whether the passkey sets the "user verified" flag.
-    pub verifies: bool,
+    pub verifies_user: bool,
     /// Additional flags for the authenticator data.
     pub flags: u8,
     /// The login that the passkey sends as its user handle.
@@ -61,30 +61,44 @@ impl Passkey {
             (rs256_key(&n, &e), KeyPair::Rs256(pair))
         };
         let (origin, domain) = ("https://countersign.example", "countersign.example");
-        Self { pair, public_key, counter: 0, verifies: true, flags: 0, owner: None, origin, domain, top_origin: None }
+        Self {
+            key_pair: pair,
+            public_key,
+            counter: 0,
+            verifies_user: true,
+            flags: 0,
+            owner: None,
+            origin,
+            domain,
+            top_origin: None,
+        }
     }
 
     /// Returns a registration response in the format that the pages of release 0.2.0 send.
-    pub fn created(&self, challenge: &str) -> String {
-        let mut answer = self.answer("webauthn.create", challenge);
-        answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(self.data_with_key()).into();
+    pub fn legacy_registration_response(&self, challenge: &str) -> String {
+        let mut answer = self.base_response("webauthn.create", challenge);
+        answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(self.authenticator_data_with_key()).into();
         answer.to_string()
     }
 
     /// Returns a registration response with an attestation object.
-    pub fn attested(&self, challenge: &str) -> String {
-        let object = [&b"\xa3\x63fmt\x64none\x67attStmt\xa0\x68authData"[..], &bytes(&self.data_with_key())].concat();
-        let mut answer = self.answer("webauthn.create", challenge);
+    pub fn registration_response(&self, challenge: &str) -> String {
+        let object = [
+            &b"\xa3\x63fmt\x64none\x67attStmt\xa0\x68authData"[..],
+            &cbor_byte_string(&self.authenticator_data_with_key()),
+        ]
+        .concat();
+        let mut answer = self.base_response("webauthn.create", challenge);
         answer["attestationObject"] = URL_SAFE_NO_PAD.encode(object).into();
         answer.to_string()
     }
 
     /// Signs the challenge and returns the assertion response.
-    pub fn signed(&mut self, challenge: &str) -> String {
+    pub fn assertion_response(&mut self, challenge: &str) -> String {
         self.counter += 1;
-        let data = self.data(0);
+        let data = self.authenticator_data(0);
         let message = [&data[..], &Sha256::digest(self.client_data("webauthn.get", challenge))[..]].concat();
-        let mut answer = self.answer("webauthn.get", challenge);
+        let mut answer = self.base_response("webauthn.get", challenge);
         answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(data).into();
         answer["signature"] = URL_SAFE_NO_PAD.encode(self.sign(&message)).into();
         answer["user"] = self.owner.map(|owner| URL_SAFE_NO_PAD.encode(owner.0)).into();
@@ -92,7 +106,7 @@ impl Passkey {
     }
 
     fn sign(&self, message: &[u8]) -> Vec<u8> {
-        match &self.pair {
+        match &self.key_pair {
             KeyPair::Es256(pair) => pair.sign(&SystemRandom::new(), message).unwrap().as_ref().to_vec(),
             KeyPair::Ed25519(pair) => pair.sign(message).as_ref().to_vec(),
             KeyPair::Rs256(pair) => {
@@ -103,7 +117,7 @@ impl Passkey {
         }
     }
 
-    fn answer(&self, kind: &str, challenge: &str) -> Value {
+    fn base_response(&self, kind: &str, challenge: &str) -> Value {
         let client_data = URL_SAFE_NO_PAD.encode(self.client_data(kind, challenge));
         json!({ "id": URL_SAFE_NO_PAD.encode(self.id()), "clientData": client_data })
     }
@@ -120,29 +134,36 @@ impl Passkey {
         data.to_string()
     }
 
-    fn data(&self, flags: u8) -> Vec<u8> {
-        let flags = flags | self.flags | USER_PRESENT | if self.verifies { USER_VERIFIED } else { 0 };
+    fn authenticator_data(&self, flags: u8) -> Vec<u8> {
+        let flags = flags | self.flags | USER_PRESENT | if self.verifies_user { USER_VERIFIED } else { 0 };
         [&Sha256::digest(self.domain)[..], &[flags], &self.counter.to_be_bytes()].concat()
     }
 
-    fn data_with_key(&self) -> Vec<u8> {
-        [&self.data(HAS_KEY)[..], &[0_u8; 16], &32_u16.to_be_bytes(), &self.id(), &self.public_key].concat()
+    fn authenticator_data_with_key(&self) -> Vec<u8> {
+        [
+            &self.authenticator_data(HAS_CREDENTIAL_DATA)[..],
+            &[0_u8; 16],
+            &32_u16.to_be_bytes(),
+            &self.id(),
+            &self.public_key,
+        ]
+        .concat()
     }
 }
 
 pub fn es256_key(x: &[u8], y: &[u8]) -> Vec<u8> {
-    [&b"\xa5\x01\x02\x03\x26\x20\x01\x21"[..], &bytes(x), b"\x22", &bytes(y)].concat()
+    [&b"\xa5\x01\x02\x03\x26\x20\x01\x21"[..], &cbor_byte_string(x), b"\x22", &cbor_byte_string(y)].concat()
 }
 
 pub fn ed25519_key(x: &[u8]) -> Vec<u8> {
-    [&b"\xa4\x01\x01\x03\x27\x20\x06\x21"[..], &bytes(x)].concat()
+    [&b"\xa4\x01\x01\x03\x27\x20\x06\x21"[..], &cbor_byte_string(x)].concat()
 }
 
 pub fn rs256_key(n: &[u8], e: &[u8]) -> Vec<u8> {
-    [&b"\xa4\x01\x03\x03\x39\x01\x00\x20"[..], &bytes(n), b"\x21", &bytes(e)].concat()
+    [&b"\xa4\x01\x03\x03\x39\x01\x00\x20"[..], &cbor_byte_string(n), b"\x21", &cbor_byte_string(e)].concat()
 }
 
-fn bytes(value: &[u8]) -> Vec<u8> {
+fn cbor_byte_string(value: &[u8]) -> Vec<u8> {
     let head = match u16::try_from(value.len()).unwrap().to_be_bytes() {
         [0, length @ ..24] => vec![0x40 | length],
         [0, length] => vec![0x58, length],

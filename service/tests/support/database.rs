@@ -7,14 +7,14 @@ use uuid::Uuid;
 /// A SQLite or PostgreSQL database that is deleted when this value is dropped.
 pub struct Database {
     pub url: String,
-    place: Place,
+    location: DatabaseLocation,
 }
 
-enum Place {
+enum DatabaseLocation {
     /// The temporary directory that holds the SQLite file.
     Folder(#[allow(dead_code, reason = "held so that it is removed at the end")] TempDir),
     /// A PostgreSQL database: the URL for creating and dropping it, and its name.
-    Server { administration: String, name: String },
+    Server { admin_url: String, name: String },
 }
 
 impl Database {
@@ -23,8 +23,8 @@ impl Database {
     /// Migrating takes longer than most tests, so this copies `TEST_DATABASE_TEMPLATE` if it's set. The template is a
     /// SQLite file, or a PostgreSQL database without open connections.
     pub async fn create() -> Self {
-        match set("TEST_DATABASE_TEMPLATE") {
-            Some(template) => Self::make(Some(&template)).await,
+        match non_empty_env_var("TEST_DATABASE_TEMPLATE") {
+            Some(template) => Self::from_template(Some(&template)).await,
             None => {
                 let database = Self::empty().await;
                 migration::up(&database.url).await.unwrap();
@@ -35,20 +35,23 @@ impl Database {
 
     /// Creates a database without any tables.
     pub async fn empty() -> Self {
-        Self::make(None).await
+        Self::from_template(None).await
     }
 
-    async fn make(template: Option<&str>) -> Self {
-        match set("TEST_DATABASE_URL") {
+    async fn from_template(template: Option<&str>) -> Self {
+        match non_empty_env_var("TEST_DATABASE_URL") {
             Some(administration) => {
                 let name = format!("countersign_test_{}", Uuid::now_v7().simple());
                 // `FILE_COPY` is faster than writing each page to the write-ahead log.
                 let template =
                     template.map(|template| format!(" TEMPLATE {template} STRATEGY FILE_COPY")).unwrap_or_default();
-                run(&administration, &format!("CREATE DATABASE {name}{template}")).await;
+                execute_sql(&administration, &format!("CREATE DATABASE {name}{template}")).await;
                 let (server, _) =
                     administration.rsplit_once('/').expect("TEST_DATABASE_URL must end with a database name");
-                Self { url: format!("{server}/{name}"), place: Place::Server { administration, name } }
+                Self {
+                    url: format!("{server}/{name}"),
+                    location: DatabaseLocation::Server { admin_url: administration, name },
+                }
             }
             None => {
                 let folder = TempDir::new().unwrap();
@@ -56,31 +59,34 @@ impl Database {
                 if let Some(template) = template {
                     std::fs::copy(template, &file).unwrap();
                 }
-                Self { url: format!("sqlite://{}?mode=rwc", file.display()), place: Place::Folder(folder) }
+                Self {
+                    url: format!("sqlite://{}?mode=rwc", file.display()),
+                    location: DatabaseLocation::Folder(folder),
+                }
             }
         }
     }
 }
 
-fn set(variable: &str) -> Option<String> {
+fn non_empty_env_var(variable: &str) -> Option<String> {
     std::env::var(variable).ok().filter(|value| !value.is_empty())
 }
 
 impl Drop for Database {
     fn drop(&mut self) {
-        if let Place::Server { administration, name } = &self.place {
+        if let DatabaseLocation::Server { admin_url: administration, name } = &self.location {
             let (administration, name) = (administration.clone(), name.clone());
             // Use another thread, because `drop` can't block on the test's runtime.
             let drop = std::thread::spawn(move || {
                 let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-                runtime.block_on(run(&administration, &format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")));
+                runtime.block_on(execute_sql(&administration, &format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")));
             });
             drop.join().expect("failed to drop the test database");
         }
     }
 }
 
-async fn run(url: &str, statement: &str) {
+async fn execute_sql(url: &str, statement: &str) {
     let mut options = sea_orm::ConnectOptions::new(url);
     options.max_connections(1).sqlx_logging(false);
     let connection: DatabaseConnection = sea_orm::Database::connect(options).await.unwrap();

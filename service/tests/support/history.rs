@@ -4,7 +4,7 @@ use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{MemberId, OrganizationId};
-use governance::policy::Matched;
+use governance::policy::PolicyMatch;
 use governance::request::State;
 use governance::resources::Target;
 use governance::{Action, Timestamp};
@@ -21,16 +21,16 @@ pub struct History<'a> {
     /// The targets, assigned round-robin.
     pub targets: &'a [Target],
     /// The policies that apply to every second request and to all pending ones. Other requests need no approval.
-    pub matched: &'a [Matched],
+    pub matched: &'a [PolicyMatch],
     pub count: u32,
     /// Decides whether a request is still pending, given the number of newer requests.
-    pub pending: fn(u32) -> bool,
+    pub is_pending: fn(u32) -> bool,
     /// The time at which the newest request was opened. Requests are opened in groups of three, ten minutes apart.
     pub until: Timestamp,
 }
 
 /// Requests per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
-const CHUNK: usize = 500;
+const INSERT_BATCH_SIZE: usize = 500;
 
 impl History<'_> {
     /// Inserts the requests. Those that needed approval and aren't pending were approved an hour after opening. A
@@ -39,20 +39,20 @@ impl History<'_> {
         let tx = store.write().await.unwrap();
         let matched = serde_json::to_string(self.matched).unwrap();
         let numbers: Vec<u32> = (0..self.count).collect();
-        for chunk in numbers.chunks(CHUNK) {
-            let mut rows = Rows::default();
+        for chunk in numbers.chunks(INSERT_BATCH_SIZE) {
+            let mut rows = RequestBatch::default();
             for number in chunk {
-                self.add(*number, &matched, &mut rows);
+                self.add_request_rows(*number, &matched, &mut rows);
             }
             rows.write(&tx).await;
         }
         tx.commit().await.unwrap();
     }
 
-    fn add(&self, number: u32, matched: &str, rows: &mut Rows) {
-        let pending = (self.pending)(self.count - 1 - number);
+    fn add_request_rows(&self, number: u32, matched: &str, rows: &mut RequestBatch) {
+        let pending = (self.is_pending)(self.count - 1 - number);
         let gated = pending || number.is_multiple_of(2);
-        let row = self.request(number, gated, pending, matched);
+        let row = self.request_row(number, gated, pending, matched);
         let (id, opened_at, request_number) =
             (row.id.clone().unwrap(), *row.opened_at.as_ref(), i64::from(number) + 1_000);
         let target = self.target(number);
@@ -71,14 +71,14 @@ impl History<'_> {
             }));
         }
         if pending {
-            rows.pending.extend(self.matched.iter().map(|matched| pending_policies::ActiveModel {
+            rows.pending_policies.extend(self.matched.iter().map(|matched| pending_policies::ActiveModel {
                 request_id: Set(id),
                 policy_id: Set(matched.policy.id.0),
                 version: Set(i32::try_from(matched.policy.version).unwrap()),
                 organization_id: Set(self.organization.0),
             }));
         } else if gated {
-            rows.events.push(self.approved(number, id, opened_at));
+            rows.events.push(self.approval_event_row(number, id, opened_at));
         }
         if gated && (!pending || number.is_multiple_of(8)) {
             rows.reviews.push(reviews::ActiveModel {
@@ -97,7 +97,7 @@ impl History<'_> {
         self.targets[number as usize % self.targets.len()]
     }
 
-    fn request(&self, number: u32, gated: bool, pending: bool, matched: &str) -> requests::ActiveModel {
+    fn request_row(&self, number: u32, gated: bool, pending: bool, matched: &str) -> requests::ActiveModel {
         let opened_at = self.until - TimeDelta::minutes(10) * i32::try_from((self.count - 1 - number) / 3).unwrap();
         let state = if pending {
             State::Pending { expires_at: self.until + TimeDelta::days(7) }
@@ -141,7 +141,7 @@ impl History<'_> {
         }
     }
 
-    fn approved(&self, number: u32, request: Uuid, opened_at: Timestamp) -> events::ActiveModel {
+    fn approval_event_row(&self, number: u32, request: Uuid, opened_at: Timestamp) -> events::ActiveModel {
         events::ActiveModel {
             id: Set(Uuid::now_v7()),
             organization_id: Set(self.organization.0),
@@ -168,24 +168,24 @@ impl History<'_> {
 
 /// The rows to insert for a batch of requests.
 #[derive(Default)]
-struct Rows {
+struct RequestBatch {
     requests: Vec<requests::ActiveModel>,
     places: Vec<request_places::ActiveModel>,
     policies: Vec<request_policies::ActiveModel>,
-    pending: Vec<pending_policies::ActiveModel>,
+    pending_policies: Vec<pending_policies::ActiveModel>,
     reviews: Vec<reviews::ActiveModel>,
     events: Vec<events::ActiveModel>,
 }
 
-impl Rows {
+impl RequestBatch {
     async fn write(self, tx: &Tx) {
         requests::Entity::insert_many(self.requests).exec_without_returning(&**tx).await.unwrap();
         request_places::Entity::insert_many(self.places).exec_without_returning(&**tx).await.unwrap();
         if !self.policies.is_empty() {
             request_policies::Entity::insert_many(self.policies).exec_without_returning(&**tx).await.unwrap();
         }
-        if !self.pending.is_empty() {
-            pending_policies::Entity::insert_many(self.pending).exec_without_returning(&**tx).await.unwrap();
+        if !self.pending_policies.is_empty() {
+            pending_policies::Entity::insert_many(self.pending_policies).exec_without_returning(&**tx).await.unwrap();
         }
         if !self.reviews.is_empty() {
             reviews::Entity::insert_many(self.reviews).exec_without_returning(&**tx).await.unwrap();

@@ -1,6 +1,6 @@
 //! Helpers that treat the three mail outboxes as one.
 
-use messages::mail::Outcome;
+use messages::mail::SmtpOutcome;
 use service::outbox::{AccountMails, Mails, Outbox, OutgoingMail};
 use service::{Error, System};
 
@@ -11,7 +11,7 @@ pub async fn lease_mails(system: &System) -> Result<Vec<OutgoingMail>, Error> {
     Ok(leased)
 }
 
-pub async fn settle_mail(system: &System, mail: &OutgoingMail, outcome: &Outcome) -> Result<(), Error> {
+pub async fn settle_mail(system: &System, mail: &OutgoingMail, outcome: &SmtpOutcome) -> Result<(), Error> {
     if mail.is_account_mail {
         AccountMails.settle(system, mail, outcome).await
     } else {

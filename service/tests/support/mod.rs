@@ -19,8 +19,8 @@ use migration::{Migrator, MigratorTrait};
 use secrecy::SecretString;
 use service::accounts::password::Hashing;
 use service::accounts::{SignedIn, invitations, login, setup};
-use service::clock::SetClock;
-use service::page::Seek;
+use service::clock::ManualClock;
+use service::page::PageRequest;
 use service::store::{Store, logins};
 use service::{Caller, Error, System, audit, directory, requests, tokens};
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub const PASSWORD: &str = "correct horse";
 /// A test installation with its own database, and a manual clock that starts at noon on a Wednesday.
 pub struct World {
     pub system: System,
-    pub clock: SetClock,
+    pub clock: ManualClock,
     /// Declared last, because dropping it deletes the database.
     pub database: Database,
 }
@@ -40,7 +40,7 @@ pub struct World {
 pub async fn world() -> World {
     let database = Database::create().await;
     let store = Store::connect(&database.url).await.unwrap();
-    let clock = SetClock::at(governance::samples::noon());
+    let clock = ManualClock::at(governance::samples::noon());
     let system =
         System::new(store, Arc::new(clock.clone()), "https://countersign.example/").with_hashing(Hashing::for_tests());
     World { system, clock, database }
@@ -73,7 +73,7 @@ pub struct Cast {
 /// Creates an installation with the sample organization.
 pub async fn world_with_cast() -> (World, Cast) {
     let world = world().await;
-    let cast = world.cast().await;
+    let cast = world.create_cast().await;
     (world, cast)
 }
 
@@ -88,7 +88,7 @@ impl World {
             password: PASSWORD.into(),
             timezone: None,
         };
-        let signed_in = setup::complete(&self.system, secret(&url), body).await.unwrap();
+        let signed_in = setup::complete(&self.system, link_secret(&url), body).await.unwrap();
         let owner = login::caller(&self.system, signed_in.login, None).await.unwrap();
         (signed_in, owner)
     }
@@ -105,12 +105,12 @@ impl World {
         let mut name = email.split('@').next().unwrap().to_owned();
         name[..1].make_ascii_uppercase();
         let body = AcceptBody { name, password: PASSWORD.into() };
-        let signed_in = invitations::accept(&self.system, secret(&invited.url), body).await.unwrap();
+        let signed_in = invitations::accept(&self.system, link_secret(&invited.url), body).await.unwrap();
         login::caller(&self.system, signed_in.login, Some(signed_in.organization)).await.unwrap()
     }
 
     /// Completes the first-run setup and creates the sample organization.
-    pub async fn cast(&self) -> Cast {
+    pub async fn create_cast(&self) -> Cast {
         let system = &self.system;
         let (signed_in, di) = self.set_up().await;
         let lead = OrgRoleBody { name: "tech-lead".into(), permissions: Vec::new() };
@@ -119,13 +119,13 @@ impl World {
         let bo = self.join(&di, "bo@example.com", &["member"]).await;
         let cy = self.join(&di, "cy@example.com", &["member"]).await;
         let el = self.join(&di, "el@example.com", &["member"]).await;
-        let sre = self.team(&di, "SRE", &[&ana, &bo]).await;
-        let platform = self.team(&di, "platform", &[&bo, &cy]).await;
-        let security = self.team(&di, "security", &[&di]).await;
-        let eu_1 = self.cluster(&di, "eu-1", Some("production")).await;
-        let api = self.project(&di, "api").await;
-        let staging = self.environment(&di, "api", "staging", None).await;
-        let production = self.environment(&di, "api", "production", Some("eu-1")).await;
+        let sre = self.create_team(&di, "SRE", &[&ana, &bo]).await;
+        let platform = self.create_team(&di, "platform", &[&bo, &cy]).await;
+        let security = self.create_team(&di, "security", &[&di]).await;
+        let eu_1 = self.create_cluster(&di, "eu-1", Some("production")).await;
+        let api = self.create_project(&di, "api").await;
+        let staging = self.create_environment(&di, "api", "staging", None).await;
+        let production = self.create_environment(&di, "api", "production", Some("eu-1")).await;
         let organization = signed_in.organization;
         Cast { organization, ana, bo, cy, di, el, sre, platform, security, api, staging, production, eu_1 }
     }
@@ -136,30 +136,30 @@ impl World {
             service::accounts::organizations::create(&self.system, "Other", "zoe@other.example").await.unwrap();
         let url = sentence.split_whitespace().find(|word| word.starts_with("https://")).unwrap();
         let body = AcceptBody { name: "Zoe".into(), password: PASSWORD.into() };
-        let signed_in = invitations::accept(&self.system, secret(url), body).await.unwrap();
+        let signed_in = invitations::accept(&self.system, link_secret(url), body).await.unwrap();
         login::caller(&self.system, signed_in.login, None).await.unwrap()
     }
 
     /// Marks a login's email address as verified.
-    pub async fn verify(&self, email: &str) {
+    pub async fn verify_email(&self, email: &str) {
         let tx = self.system.store.write().await.unwrap();
         let login = logins::by_email(&tx, email).await.unwrap().unwrap();
-        logins::verify(&tx, login.id, self.system.now()).await.unwrap();
+        logins::mark_verified(&tx, login.id, self.system.now()).await.unwrap();
         tx.commit().await.unwrap();
     }
 
-    pub async fn team(&self, caller: &Caller, name: &str, members: &[&Caller]) -> TeamId {
+    pub async fn create_team(&self, caller: &Caller, name: &str, members: &[&Caller]) -> TeamId {
         let members = members.iter().map(|member| member.member.to_string()).collect();
         let body = TeamBody { name: name.into(), members };
         directory::teams::create(&self.system, caller, body, None).await.unwrap().id.into()
     }
 
-    pub async fn project(&self, caller: &Caller, slug: &str) -> ProjectId {
+    pub async fn create_project(&self, caller: &Caller, slug: &str) -> ProjectId {
         let body = ProjectBody { slug: slug.into(), name: slug.to_uppercase(), aliases: None };
         directory::projects::create(&self.system, caller, body, None).await.unwrap().id.into()
     }
 
-    pub async fn environment(
+    pub async fn create_environment(
         &self,
         caller: &Caller,
         project: &str,
@@ -171,7 +171,7 @@ impl World {
         directory::environments::create(&self.system, caller, body, None).await.unwrap().id.into()
     }
 
-    pub async fn cluster(&self, caller: &Caller, slug: &str, label: Option<&str>) -> ClusterId {
+    pub async fn create_cluster(&self, caller: &Caller, slug: &str, label: Option<&str>) -> ClusterId {
         let environment = label.map(str::to_owned);
         let body =
             ClusterBody { slug: slug.into(), name: slug.to_uppercase(), environment, aliases: None, labels: None };
@@ -214,16 +214,16 @@ impl World {
     }
 
     /// Returns the audit log, oldest first, as lines such as "Di created the team [team SRE]".
-    pub async fn told(&self, auditor: &Caller) -> Vec<String> {
-        let seek = Seek::first();
-        let page = audit::list(&self.system, auditor, &audit::Filter::default(), &seek).await.unwrap();
+    pub async fn audit_lines(&self, auditor: &Caller) -> Vec<String> {
+        let seek = PageRequest::first();
+        let page = audit::list(&self.system, auditor, &audit::AuditFilter::default(), &seek).await.unwrap();
         let told = page.items.into_iter().rev().map(|event| format!("{} [{}]", event.headline(), event.subject));
         told.collect()
     }
 }
 
 /// Extracts the secret from the end of a one-time link.
-pub fn secret(url: &str) -> &str {
+pub fn link_secret(url: &str) -> &str {
     url.rsplit('/').next().unwrap()
 }
 
@@ -232,16 +232,16 @@ pub fn password(text: &str) -> SecretString {
 }
 
 /// Asserts that the result is an [`Error::Invalid`], and returns the message for one field.
-pub fn field<T: std::fmt::Debug>(result: Result<T, Error>, field: &str) -> String {
+pub fn field_error<T: std::fmt::Debug>(result: Result<T, Error>, field: &str) -> String {
     match result {
         Err(Error::Invalid(errors)) => {
-            errors.of(field).unwrap_or_else(|| panic!("no error for {field} among {errors:?}")).to_owned()
+            errors.message_for(field).unwrap_or_else(|| panic!("no error for {field} among {errors:?}")).to_owned()
         }
         other => panic!("expected an error for {field}, got {other:?}"),
     }
 }
 
 /// Asserts that the result is an error, and returns its message.
-pub fn no<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
+pub fn error_text<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
     result.expect_err("expected an error").to_string()
 }

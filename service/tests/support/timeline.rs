@@ -26,31 +26,31 @@ pub struct Timeline<'a> {
 }
 
 /// The sequence number of the first generated event. Existing events have lower numbers.
-pub const FIRST: i64 = 1_001;
+pub const FIRST_SEQUENCE: i64 = 1_001;
 
-const OF_REQUEST: i64 = 5;
+const EVENTS_PER_REQUEST: i64 = 5;
 
-const OF_SESSION: i64 = 20;
-const SESSION_EVERY: i64 = 2_000;
+const EVENTS_PER_SESSION: i64 = 20;
+const EVENTS_BETWEEN_SESSION_STARTS: i64 = 2_000;
 
 /// Rows per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
-const CHUNK: usize = 1_000;
+const INSERT_BATCH_SIZE: usize = 1_000;
 
 /// An event kind that occurs only three times, all within the newest 10,000 events.
-pub const RARE: EventKind = EventKind::OrganizationChanged;
+pub const RARE_EVENT_KIND: EventKind = EventKind::OrganizationChanged;
 
 impl Timeline<'_> {
     /// Inserts the events and updates the planner statistics.
     pub async fn write(&self, store: &Store) {
         let tx = store.write().await.unwrap();
         let newer: Vec<i64> = (0..self.count).rev().collect();
-        for chunk in newer.chunks(CHUNK) {
-            let rows = chunk.iter().map(|newer| self.row(*newer));
+        for chunk in newer.chunks(INSERT_BATCH_SIZE) {
+            let rows = chunk.iter().map(|newer| self.event_row(*newer));
             events::Entity::insert_many(rows).exec_without_returning(&*tx).await.unwrap();
         }
         let last = organizations::Column::EventSequence;
         organizations::Entity::update_many()
-            .col_expr(last, Expr::value(FIRST + self.count - 1))
+            .col_expr(last, Expr::value(FIRST_SEQUENCE + self.count - 1))
             .filter(organizations::Column::Id.eq(self.organization.0))
             .exec(&*tx)
             .await
@@ -60,33 +60,35 @@ impl Timeline<'_> {
     }
 
     /// Returns the request id of the event that has `newer_count` newer events.
-    pub fn request(newer: i64) -> Uuid {
-        Uuid::from_u128(0x1_0000_0000 + u128::try_from(newer / OF_REQUEST).unwrap())
+    pub fn request_id(newer_count: i64) -> Uuid {
+        Uuid::from_u128(0x1_0000_0000 + u128::try_from(newer_count / EVENTS_PER_REQUEST).unwrap())
     }
 
     /// Returns the break-glass session id, if any, of the event that has `newer_count` newer events.
-    pub fn session(newer: i64) -> Option<Uuid> {
-        (newer % SESSION_EVERY < OF_SESSION)
-            .then(|| Uuid::from_u128(0x2_0000_0000 + u128::try_from(newer / SESSION_EVERY).unwrap()))
+    pub fn session_id(newer_count: i64) -> Option<Uuid> {
+        (newer_count % EVENTS_BETWEEN_SESSION_STARTS < EVENTS_PER_SESSION).then(|| {
+            Uuid::from_u128(0x2_0000_0000 + u128::try_from(newer_count / EVENTS_BETWEEN_SESSION_STARTS).unwrap())
+        })
     }
 
-    fn row(&self, newer: i64) -> events::ActiveModel {
-        let rare = [100, 5_000, 9_900].contains(&newer);
-        let turn = usize::try_from(newer).unwrap();
+    fn event_row(&self, newer_count: i64) -> events::ActiveModel {
+        let rare = [100, 5_000, 9_900].contains(&newer_count);
+        let turn = usize::try_from(newer_count).unwrap();
         let actor = if rare { self.actors[0] } else { self.actors[1 + turn % (self.actors.len() - 1)] };
         let place = self.places[turn / 5 % self.places.len()];
-        let happening = if rare { Happening::OrganizationChanged { change: "rare".into() } } else { happening(newer) };
-        let session = Self::session(newer);
+        let happening =
+            if rare { Happening::OrganizationChanged { change: "rare".into() } } else { sample_event(newer_count) };
+        let session = Self::session_id(newer_count);
         events::ActiveModel {
             id: Set(Uuid::now_v7()),
             organization_id: Set(self.organization.0),
-            sequence: Set(FIRST + self.count - 1 - newer),
-            at: Set(self.until - TimeDelta::minutes(newer)),
+            sequence: Set(FIRST_SEQUENCE + self.count - 1 - newer_count),
+            at: Set(self.until - TimeDelta::minutes(newer_count)),
             actor_id: Set(Some(actor.0)),
             token_id: Set(None),
             kind: Set(happening.kind().key().to_owned()),
-            subject: Set(format!("#{} release.deploy to api / production", newer / OF_REQUEST)),
-            request_id: Set(Some(Self::request(newer))),
+            subject: Set(format!("#{} release.deploy to api / production", newer_count / EVENTS_PER_REQUEST)),
+            request_id: Set(Some(Self::request_id(newer_count))),
             session_id: Set(session),
             project_id: Set(place.project.map(|id| id.0)),
             environment_id: Set(place.environment.map(|id| id.0)),
@@ -100,9 +102,12 @@ impl Timeline<'_> {
     }
 }
 
-fn happening(newer: i64) -> Happening {
-    match newer % 6 {
-        0 => Happening::RequestCommented { comment: format!("Part {} of it", newer % 97), changes_requested: false },
+fn sample_event(newer_count: i64) -> Happening {
+    match newer_count % 6 {
+        0 => Happening::RequestCommented {
+            comment: format!("Part {} of it", newer_count % 97),
+            changes_requested: false,
+        },
         1 | 2 => Happening::RequestReviewed {
             verdict: Verdict::Approve,
             comment: "Looks right".into(),

@@ -6,15 +6,15 @@ use leptos::prelude::*;
 use service::delegations::OwnDelegations;
 use words::view;
 
-use crate::components::requests::visible::visible;
-use crate::form::{self, Once, Typed};
+use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::form::{self, FormHandle, IdempotencyKeyInput};
 use crate::kit::{
     Badge, Button, Card, Cell, Choice, Column, ErrorSummary, Field, Form, FormRow, Glyph, Row, Select, Size, Table,
     TextInput, Tone, Variant,
 };
 use crate::server_functions::delegations::{CreateDelegation, EndDelegation};
 
-const LABELS: [(&str, &str); 4] = [
+const FIELD_LABELS: [(&str, &str); 4] = [
     ("delegate", t!(delegation.delegate)),
     ("firstDay", t!(delegation.first_day)),
     ("lastDay", t!(delegation.last_day)),
@@ -24,17 +24,17 @@ const LABELS: [(&str, &str); 4] = [
 /// The current user's delegations, with a form to add one.
 #[component]
 pub fn DelegationCard(
-    own: OwnDelegations,
+    user_delegations: OwnDelegations,
     /// The current user.
     me: MemberId,
 ) -> impl IntoView {
-    let OwnDelegations { delegations, people, policies } = own;
-    let form = Typed::new(form::of::<CreateDelegation>());
-    let ended = form::of::<EndDelegation>().problems(&[]);
+    let OwnDelegations { delegations, people, policies } = user_delegations;
+    let form = FormHandle::new(form::state_for::<CreateDelegation>());
+    let end_errors = form::state_for::<EndDelegation>().problems(&[]);
     let people: Vec<Choice> =
         people.into_iter().map(|person| Choice::new(person.id.to_string(), person.name)).collect();
     let list = (!delegations.is_empty()).then(|| view! { <DelegationTable delegations me /> });
-    let accepted = if policies.is_empty() {
+    let accepting_policies = if policies.is_empty() {
         t!(delegation.accepted_by_none).to_owned()
     } else {
         t!(delegation.accepted_by, policies = policies.join(", "))
@@ -46,12 +46,12 @@ pub fn DelegationCard(
             description=t!(delegation.description)
         >
             <div class="form">
-                <ErrorSummary title=t!(delegation.end_failed) errors=ended />
+                <ErrorSummary title=t!(delegation.end_failed) errors=end_errors />
                 {list}
-                <p class="text-muted">{visible(&accepted).0}</p>
+                <p class="text-muted">{reveal_hidden(&accepting_policies).0}</p>
                 <Form action={form::action::<CreateDelegation>()}>
-                    <ErrorSummary errors=form.problems(&LABELS) />
-                    <Once />
+                    <ErrorSummary errors=form.problems(&FIELD_LABELS) />
+                    <IdempotencyKeyInput />
                     <Field name="delegate" label=t!(delegation.delegate) required=true error=form.error("delegate")>
                         <Select choices=people selected=form.value("delegate", "") blank=t!(delegation.delegate_blank) />
                     </Field>
@@ -84,14 +84,14 @@ pub fn DelegationTable(
     member: String,
 ) -> impl IntoView {
     let row = |delegation: DelegationView| {
-        let (says, days) = (says(&delegation, me), delegation.days());
+        let (says, days) = (describe_delegation(&delegation, me), delegation.days());
         let state = if delegation.active {
             view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>{t!(delegation.active)}</Badge> }.into_any()
         } else {
             view! { <Badge plain=true icon=Glyph::Clock>{t!(delegation.planned)}</Badge> }.into_any()
         };
         let note = (!delegation.note.is_empty())
-            .then(|| view! { <span class="block text-sm text-muted">{visible(&delegation.note).0}</span> });
+            .then(|| view! { <span class="block text-sm text-muted">{reveal_hidden(&delegation.note).0}</span> });
         let label = t!(delegation.end_label, delegation = says);
         let page = (!member.is_empty()).then(|| member.clone());
         view! {
@@ -117,8 +117,8 @@ pub fn DelegationTable(
 }
 
 /// Describes a delegation from the current user's view: "Bo approves for you", "You approve for Ana".
-fn says(DelegationView { delegator, delegate, .. }: &DelegationView, me: MemberId) -> String {
-    let (from, to) = (visible(&delegator.name).0, visible(&delegate.name).0);
+fn describe_delegation(DelegationView { delegator, delegate, .. }: &DelegationView, me: MemberId) -> String {
+    let (from, to) = (reveal_hidden(&delegator.name).0, reveal_hidden(&delegate.name).0);
     if delegator.id == me.0 {
         t!(delegation.approves_for_you, delegate = to)
     } else if delegate.id == me.0 {

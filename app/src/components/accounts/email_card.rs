@@ -4,7 +4,7 @@ use leptos::either::Either;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Badge, Button, Card, ErrorSummary, Field, Form, FormRow, Glyph, TextInput, Tone};
 use crate::server_functions::accounts::{ChangeEmail, RequestVerification};
 
@@ -28,12 +28,12 @@ pub fn EmailCard(
     /// Whether the user recently confirmed their identity. Users without a password must do that first.
     is_confirmed: bool,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<ChangeEmail>());
+    let form = FormHandle::new(form::state_for::<ChangeEmail>());
     let labels = [("newEmail", t!(account.new_email)), ("emailPassword", t!(account.current_password))];
     let verify = (!verified).then(|| {
         view! {
             <Form action={form::action::<RequestVerification>()}>
-                <ErrorSummary title=t!(account.link_not_sent) errors={form::of::<RequestVerification>().problems(&[])} />
+                <ErrorSummary title=t!(account.link_not_sent) errors={form::state_for::<RequestVerification>().problems(&[])} />
                 <div class="flex flex-wrap items-center justify-between gap-3">
                     <p class="flex-1 basis-64">{rich!(account.email_not_verified, email)}</p>
                     <Button icon=Glyph::Mail>{t!(account.send_link)}</Button>

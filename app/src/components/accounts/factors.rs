@@ -6,24 +6,24 @@ use leptos::prelude::*;
 use service::accounts::factors::{OwnFactor, OwnFactors};
 use words::view;
 
-use super::{PasskeyStep, ProveFields, ProviderLinks, code_label};
-use crate::form::{self, Filled, Typed};
+use super::{PasskeyStep, ProviderLinks, SecondFactorFields, code_label};
+use crate::form::{self, FormHandle, FormState};
 use crate::kit::{
     Button, Card, Cell, Column, Dialog, ErrorSummary, Field, Form, FormRow, Glyph, Icon, LinkButton, Row, Table,
     TextInput, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::factors::{AddPasskey, Confirm, RemoveFactor, RenameFactor, RenewRecoveryCodes};
-use crate::session::Ways;
+use crate::session::AvailableFactors;
 
-const HERE: &str = "/account#second-factor";
+const FACTORS_CARD_PATH: &str = "/account#second-factor";
 
-const RENEW: &str = "new-recovery-codes";
+const RENEW_DIALOG_ID: &str = "new-recovery-codes";
 
 /// Lists the user's second factors, with forms to change them. Changes require a recent identity confirmation.
 #[component]
 pub fn FactorsCard(
-    own: OwnFactors,
+    user_factors: OwnFactors,
     /// Whether the user recently confirmed their identity.
     can_change: bool,
     /// Whether browsers support passkeys at the server's public URL.
@@ -31,10 +31,11 @@ pub fn FactorsCard(
     has_password: bool,
     moment: Moment,
 ) -> impl IntoView {
-    let ways = Ways::from(&own);
-    let refused = Typed::new(refusal());
-    let left = own.recovery_codes;
-    let rows: Vec<_> = own.factors.iter().cloned().map(|factor| line(factor, can_change, moment)).collect();
+    let ways = AvailableFactors::from(&user_factors);
+    let rejected_form = FormHandle::new(refused_form());
+    let remaining_codes = user_factors.recovery_codes;
+    let rows: Vec<_> =
+        user_factors.factors.iter().cloned().map(|factor| factor_row(factor, can_change, moment)).collect();
     let columns = vec![
         Column::text(t!(second_factor.name)),
         Column::text(t!(second_factor.added)),
@@ -44,13 +45,13 @@ pub fn FactorsCard(
     let list = (!rows.is_empty()).then(|| {
         view! {
             <Table caption=t!(second_factor.title) columns>{rows}</Table>
-            <RecoveryCodes left can_change />
+            <RecoveryCodes remaining=remaining_codes can_change />
         }
     });
     let change = if can_change {
         Either::Left(view! { <AddFactor has_passkeys /> })
     } else {
-        Either::Right(view! { <ConfirmFirst ways has_password next=HERE.to_owned() /> })
+        Either::Right(view! { <ConfirmIdentity ways has_password next=FACTORS_CARD_PATH.to_owned() /> })
     };
     view! {
         <Card
@@ -59,7 +60,7 @@ pub fn FactorsCard(
             description=t!(second_factor.description)
         >
             <div class="form">
-                <ErrorSummary errors=refused.problems(&[]) />
+                <ErrorSummary errors=rejected_form.problems(&[]) />
                 {list}
                 {change}
             </div>
@@ -68,22 +69,23 @@ pub fn FactorsCard(
 }
 
 /// Returns the second-factor form whose last submission was refused, or an empty form.
-fn refusal() -> Filled {
+fn refused_form() -> FormState {
     // Field errors of a new passkey are shown in its own form, so only its general errors count here.
-    let late = |form: &Filled| form.refused.as_ref().is_some_and(|refused| refused.errors.is_empty());
-    let new = Some(form::of::<AddPasskey>()).filter(late);
-    let forms = [form::of::<RemoveFactor>(), form::of::<RenameFactor>(), form::of::<RenewRecoveryCodes>()];
+    let has_general_error = |form: &FormState| form.refused.as_ref().is_some_and(|refused| refused.errors.is_empty());
+    let new = Some(form::state_for::<AddPasskey>()).filter(has_general_error);
+    let forms =
+        [form::state_for::<RemoveFactor>(), form::state_for::<RenameFactor>(), form::state_for::<RenewRecoveryCodes>()];
     forms.into_iter().chain(new).find(|form| form.refused.is_some()).unwrap_or_default()
 }
 
-fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
-    let glyph = if own.factor == Factor::Passkey { Glyph::KeyRound } else { Glyph::Clock };
-    let (rename, remove) = (format!("rename-{}", own.id), format!("remove-{}", own.id));
-    let kind = if own.factor == Factor::Passkey { t!(second_factor.passkey) } else { t!(second_factor.app) };
-    let used = own.used_at.map_or_else(|| t!(second_factor.never_used).into_any(), |at| moment.ago(at));
-    let name = own.name.clone();
+fn factor_row(user_factor: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
+    let glyph = if user_factor.factor == Factor::Passkey { Glyph::KeyRound } else { Glyph::Clock };
+    let (rename, remove) = (format!("rename-{}", user_factor.id), format!("remove-{}", user_factor.id));
+    let kind = if user_factor.factor == Factor::Passkey { t!(second_factor.passkey) } else { t!(second_factor.app) };
+    let used = user_factor.used_at.map_or_else(|| t!(second_factor.never_used).into_any(), |at| moment.ago(at));
+    let name = user_factor.name.clone();
     let changes = can_change.then(|| {
-        let id = own.id.to_string();
+        let id = user_factor.id.to_string();
         let (id_to_remove, question) = (id.clone(), t!(second_factor.remove_title, name));
         view! {
             <Button opens=rename.clone() variant=Variant::Ghost label=t!(second_factor.rename_title, name)>{t!(second_factor.rename_button)}</Button>
@@ -115,11 +117,11 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
     view! {
         <Row>
             <Cell>
-                <p class="cell-title flex gap-2"><Icon glyph /> {own.name}</p>
+                <p class="cell-title flex gap-2"><Icon glyph /> {user_factor.name}</p>
                 <p class="text-sm text-muted">{kind}</p>
-                {(!own.can_confirm).then(|| view! { <p class="text-sm text-muted">{t!(second_factor.cannot_confirm)}</p> })}
+                {(!user_factor.can_confirm).then(|| view! { <p class="text-sm text-muted">{t!(second_factor.cannot_confirm)}</p> })}
             </Cell>
-            <Cell label=t!(second_factor.added)>{moment.ago(own.created_at)}</Cell>
+            <Cell label=t!(second_factor.added)>{moment.ago(user_factor.created_at)}</Cell>
             <Cell label=t!(second_factor.last_used)>{used}</Cell>
             <Cell actions=true>{changes}</Cell>
         </Row>
@@ -127,19 +129,19 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
 }
 
 #[component]
-fn RecoveryCodes(left: u64, can_change: bool) -> impl IntoView {
-    let says = match left {
+fn RecoveryCodes(remaining: u64, can_change: bool) -> impl IntoView {
+    let summary = match remaining {
         0 => t!(second_factor.no_codes_left).to_owned(),
-        left => t!(second_factor.codes_left, count = left),
+        remaining => t!(second_factor.codes_left, count = remaining),
     };
     let renew = can_change.then(|| {
         view! {
-            <Button opens=RENEW>{t!(second_factor.renew_button)}</Button>
-            <Dialog id=RENEW title=t!(second_factor.renew_title)>
+            <Button opens=RENEW_DIALOG_ID>{t!(second_factor.renew_button)}</Button>
+            <Dialog id=RENEW_DIALOG_ID title=t!(second_factor.renew_title)>
                 <p class="text-muted">{t!(second_factor.renew_text)}</p>
                 <Form action={form::action::<RenewRecoveryCodes>()}>
                     <div class="dialog-footer">
-                        <Button closes=RENEW variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
+                        <Button closes=RENEW_DIALOG_ID variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
                         <Button variant=Variant::Primary>{t!(second_factor.renew_submit)}</Button>
                     </div>
                 </Form>
@@ -148,7 +150,7 @@ fn RecoveryCodes(left: u64, can_change: bool) -> impl IntoView {
     });
     view! {
         <div class="flex flex-wrap items-center justify-between gap-3">
-            <p>{says}</p>
+            <p>{summary}</p>
             {renew}
         </div>
     }
@@ -160,7 +162,7 @@ pub fn AddFactor(
     /// Whether browsers support passkeys at the server's public URL.
     has_passkeys: bool,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<AddPasskey>());
+    let form = FormHandle::new(form::state_for::<AddPasskey>());
     let passkey = if has_passkeys {
         Either::Left(view! {
             <Form action={form::action::<AddPasskey>()}>
@@ -196,16 +198,16 @@ pub fn AddFactor(
 
 /// Asks a user who logged in a while ago to confirm their identity before changing second factors.
 #[component]
-pub fn ConfirmFirst(
+pub fn ConfirmIdentity(
     /// The kinds of second factor that the user has.
-    ways: Ways,
+    ways: AvailableFactors,
     /// Whether the user has a password. A user with neither a password nor a second factor must log in again.
     has_password: bool,
     /// The path to redirect to after confirmation.
     next: String,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<Confirm>());
-    if ways == Ways::default() && !has_password {
+    let form = FormHandle::new(form::state_for::<Confirm>());
+    if ways == AvailableFactors::default() && !has_password {
         return view! {
             <div>
                 <ErrorSummary title=t!(second_factor.not_confirmed) errors=form.problems(&[]) />
@@ -215,21 +217,21 @@ pub fn ConfirmFirst(
         }
         .into_any();
     }
-    let with = if ways == Ways::default() {
+    let fields = if ways == AvailableFactors::default() {
         Either::Left(view! {
             <Field name="password" label=t!(second_factor.current_password) required=true error=form.error("password")>
                 <TextInput kind="password" autocomplete="current-password" />
             </Field>
         })
     } else {
-        Either::Right(view! { <ProveFields ways form /> })
+        Either::Right(view! { <SecondFactorFields ways form /> })
     };
     view! {
         <Form action={form::action::<Confirm>()}>
             <p>{t!(second_factor.confirm_first)}</p>
             <ErrorSummary errors=form.problems(&[("password", t!(second_factor.current_password)), ("code", code_label(ways))]) />
             <input type="hidden" name="next" value=next />
-            {with}
+            {fields}
             <div class="actions"><Button>{t!(second_factor.confirm_submit)}</Button></div>
         </Form>
     }

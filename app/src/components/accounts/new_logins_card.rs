@@ -9,12 +9,12 @@ use crate::server_functions::accounts::MailNewLogins;
 
 /// Buttons to turn the login alerts on or off.
 #[component]
-pub fn NewLoginsCard(wanted: bool) -> impl IntoView {
+pub fn NewLoginsCard(enabled: bool) -> impl IntoView {
     let choices: Vec<_> = [(true, t!(account.new_logins_on)), (false, t!(account.new_logins_off))]
         .into_iter()
         .map(|(choice, label)| {
-            let pressed = if choice == wanted { "true" } else { "false" };
-            let class = if choice == wanted { "border-line-strong bg-hover" } else { "" };
+            let pressed = if choice == enabled { "true" } else { "false" };
+            let class = if choice == enabled { "border-line-strong bg-hover" } else { "" };
             view! {
                 <Button name="wanted" value=choice.to_string() class attr:aria-pressed=pressed>
                     {label}

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::form;
-use crate::kit::{Script, given};
+use crate::kit::{Script, non_empty};
 use crate::server_functions::factors::{PasskeyToCreate, PasskeyToUse};
 
 /// Prompts for a passkey before the enclosing form is submitted. If the form has a `code` field, it prompts only when
@@ -26,7 +26,7 @@ pub fn PasskeyStep(
         <passkey-step
             action=action
             create=create
-            only=given(only)
+            only=non_empty(only)
             data-says-unavailable=t!(second_factor.passkey_unavailable)
             data-says-none=t!(second_factor.passkey_none)
             data-says-exists=t!(second_factor.passkey_exists)

@@ -33,10 +33,10 @@ pub fn ProviderLinks(
             view! { <LinkButton href size=Size::Large wide=true>{label}</LinkButton> }
         })
         .collect();
-    let farewell = form::farewell().map(|farewell| {
-        let still = t!(login.still_at_provider, provider = farewell.provider);
-        let leave = t!(login.log_out_of_provider, provider = farewell.provider);
-        view! { <Notice>{still}<a class="link" href=farewell.address rel="noreferrer">{leave}</a></Notice> }
+    let farewell = form::provider_logout().map(|farewell| {
+        let still_logged_in = t!(login.still_at_provider, provider = farewell.provider);
+        let log_out_label = t!(login.log_out_of_provider, provider = farewell.provider);
+        view! { <Notice>{still_logged_in}<a class="link" href=farewell.address rel="noreferrer">{log_out_label}</a></Notice> }
     });
     (!links.is_empty()).then(|| view! { <div class="mt-4 grid gap-3">{links}{farewell}</div> })
 }

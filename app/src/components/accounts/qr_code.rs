@@ -18,9 +18,9 @@ pub fn QrCode(
         let squares = (0..size).flat_map(|y| (0..size).map(move |x| (x, y)));
         let dark = squares.filter(|(x, y)| code.get_module(*x, *y));
         let path: String = dark.map(|(x, y)| format!("M{} {}h1v1h-1z", x + MARGIN, y + MARGIN)).collect();
-        let whole = size + 2 * MARGIN;
+        let total_size = size + 2 * MARGIN;
         view! {
-            <svg class="qr-code" viewBox=format!("0 0 {whole} {whole}") role="img" aria-label=label>
+            <svg class="qr-code" viewBox=format!("0 0 {total_size} {total_size}") role="img" aria-label=label>
                 <path d=path />
             </svg>
         }
@@ -31,13 +31,13 @@ pub fn QrCode(
 mod tests {
     use super::*;
 
-    fn html(text: &str) -> String {
+    fn render_qr_code(text: &str) -> String {
         Owner::new().with(|| view! { <QrCode text=text.to_owned() label="Secret" /> }.to_html())
     }
 
     #[test]
-    fn a_code_has_its_three_corners_and_a_margin() {
-        let html = html(
+    fn qr_code_has_a_label_and_a_margin() {
+        let html = render_qr_code(
             "otpauth://totp/Countersign:ana@example.com?secret=GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ&issuer=Countersign",
         );
         assert!(html.contains(r#"aria-label="Secret""#), "{html}");
@@ -45,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_long_has_none() {
-        assert!(!html(&"x".repeat(5000)).contains("<svg"));
+    fn oversized_text_renders_no_qr_code() {
+        assert!(!render_qr_code(&"x".repeat(5000)).contains("<svg"));
     }
 }

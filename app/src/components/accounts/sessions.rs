@@ -11,7 +11,7 @@ use crate::moment::Moment;
 use crate::server_functions::accounts::{EndOtherSessions, EndSession};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SessionLine {
+pub struct LoginSessionRow {
     /// The key in the session store, used to end the session.
     pub key: String,
     /// Whether this session requested the page.
@@ -20,16 +20,16 @@ pub struct SessionLine {
     pub browser: String,
     /// The last known IP address, or empty.
     pub address: String,
-    pub began: Timestamp,
+    pub started_at: Timestamp,
     /// Accurate to about ten minutes.
-    pub seen: Timestamp,
+    pub last_used_at: Timestamp,
 }
 
 /// Lists the user's sessions, each with a button to log out.
 #[component]
 pub fn SessionsCard(
     /// Newest first.
-    sessions: Vec<SessionLine>,
+    sessions: Vec<LoginSessionRow>,
     moment: Moment,
 ) -> impl IntoView {
     let others = sessions.iter().any(|session| !session.current);
@@ -41,7 +41,7 @@ pub fn SessionsCard(
         }
         .into_any()
     });
-    let rows: Vec<_> = sessions.into_iter().map(|session| row(session, moment)).collect();
+    let rows: Vec<_> = sessions.into_iter().map(|session| session_row(session, moment)).collect();
     let mut columns = [t!(account.browser), t!(account.address), t!(account.last_used), t!(account.logged_in)]
         .map(Column::text)
         .to_vec();
@@ -59,9 +59,9 @@ pub fn SessionsCard(
     }
 }
 
-fn row(session: SessionLine, moment: Moment) -> impl IntoView {
-    let SessionLine { key, current, browser, address, began, seen } = session;
-    let here = current.then(|| {
+fn session_row(session: LoginSessionRow, moment: Moment) -> impl IntoView {
+    let LoginSessionRow { key, current, browser, address, started_at: began, last_used_at: seen } = session;
+    let current_badge = current.then(|| {
         view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>{t!(account.this_browser)}</Badge> }
     });
     let label = t!(account.log_out_browser, browser);
@@ -79,7 +79,7 @@ fn row(session: SessionLine, moment: Moment) -> impl IntoView {
     };
     view! {
         <Row>
-            <Cell><span class="cell-title">{browser}</span> " " {here}</Cell>
+            <Cell><span class="cell-title">{browser}</span> " " {current_badge}</Cell>
             <Cell label=t!(account.address)>{address}</Cell>
             <Cell label=t!(account.last_used)>{moment.ago(seen)}</Cell>
             <Cell label=t!(account.logged_in)>{moment.ago(began)}</Cell>

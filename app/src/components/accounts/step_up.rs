@@ -4,21 +4,21 @@ use leptos::prelude::*;
 use words::view;
 
 use super::PasskeyStep;
-use crate::form::Filled;
+use crate::form::FormState;
 use crate::kit::{Field, Notice, TextInput, Tone};
-use crate::session::Ways;
+use crate::session::AvailableFactors;
 
 /// Form fields that ask for a one-time code or a passkey.
 #[component]
 pub fn StepUp(
     /// The kinds of second factor that the user can confirm with.
-    ways: Ways,
+    ways: AvailableFactors,
     /// If set, prompts for a passkey only when the form is submitted by the button with this value.
     #[prop(into, optional)]
     only: String,
-    form: Filled,
+    form: FormState,
 ) -> impl IntoView {
-    if ways == Ways::default() {
+    if ways == AvailableFactors::default() {
         return view! {
             <Notice tone=Tone::Warn>
                 <p>
@@ -38,9 +38,10 @@ pub fn StepUp(
         }
     });
     let passkey = ways.passkey.then(|| {
-        let asks = (!ways.code).then(|| view! { <p class="field-hint">{t!(second_factor.step_up_hint_passkey)}</p> });
+        let passkey_hint =
+            (!ways.code).then(|| view! { <p class="field-hint">{t!(second_factor.step_up_hint_passkey)}</p> });
         view! {
-            {asks}
+            {passkey_hint}
             <PasskeyStep only error=form.error("passkey") />
         }
     });

@@ -12,7 +12,7 @@ pub fn HazardBand(
     #[prop(into)]
     id: String,
     /// The text after the title, such as the holder and the time left. Links use the banner's colours.
-    says: AnyView,
+    summary: AnyView,
     /// Buttons and links at the end of the banner.
     #[prop(optional)]
     actions: Option<AnyView>,
@@ -23,14 +23,14 @@ pub fn HazardBand(
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
-    let says_id = format!("{id}-says");
-    let labelled_by = format!("{id} {says_id}");
+    let summary_id = format!("{id}-says");
+    let labelled_by = format!("{id} {summary_id}");
     view! {
         <div role="group" class=classes(&["hazard", &class]) aria-labelledby=labelled_by>
             <div class="hazard-band">
                 <Icon glyph=Glyph::Siren class="icon-lg" />
                 <h3 class="hazard-word" id=id>{t!(break_glass.title)}</h3>
-                <div class="hazard-says" id=says_id>{says}</div>
+                <div class="hazard-says" id=summary_id>{summary}</div>
                 {actions.map(|actions| view! { <div class="hazard-actions">{actions}</div> })}
             </div>
             {children.map(|children| view! { <div class="hazard-body">{children()}</div> })}
@@ -45,10 +45,10 @@ mod tests {
     use super::HazardBand;
 
     #[test]
-    fn the_band_names_itself_with_icon_and_word_and_frames_what_is_below() {
+    fn band_has_a_label_an_icon_and_its_children_below() {
         let html = Owner::new().with(|| {
             let says = view! { "Session of Bo" }.into_any();
-            view! { <HazardBand id="session-1" says><p>"Below"</p></HazardBand> }.to_html()
+            view! { <HazardBand id="session-1" summary=says><p>"Below"</p></HazardBand> }.to_html()
         });
         assert!(html.contains(r#"aria-labelledby="session-1 session-1-says""#), "{html}");
         assert!(html.contains("<svg") && html.contains(">Break-glass<"), "{html}");

@@ -4,10 +4,10 @@
 use chrono::TimeDelta;
 use governance::Timestamp;
 use leptos::prelude::*;
-use service::break_glass::{Mine, Other};
+use service::break_glass::{OtherActiveSession, OwnActiveSession};
 use words::view;
 
-use crate::components::requests::visible::visible;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Glyph, Icon, LinkButton, Size};
 use crate::moment::Moment;
 
@@ -15,11 +15,11 @@ use crate::moment::Moment;
 #[component]
 pub fn SessionBar(
     /// The current user's active session.
-    session: Mine,
+    session: OwnActiveSession,
     moment: Moment,
 ) -> impl IntoView {
     let left = seconds_left(session.ends_at - session.now);
-    let ends = clock(session.ends_at, moment);
+    let ends = format_end_time(session.ends_at, moment);
     view! {
         <section class="hazard-bar" aria-label=t!(break_glass.bar_label)>
             <p class="hazard-bar-says">
@@ -27,7 +27,7 @@ pub fn SessionBar(
                 <strong>{t!(break_glass.title)}</strong>
                 <span>
                     <count-down class="countdown" role="timer" seconds=left over=t!(break_glass.bar_ended)>
-                        {words(left)}
+                        {format_countdown(left)}
                     </count-down>
                     <span class="hazard-bar-ends">{t!(break_glass.time_left, time = ends)}</span>
                 </span>
@@ -44,15 +44,15 @@ pub fn SessionBar(
 
 /// Lists other members' active sessions, for users who get alerts about them or can end them.
 #[component]
-pub fn SessionsLine(
+pub fn OtherSessionsLine(
     /// Sorted by end time, earliest first. Must not be empty.
-    sessions: Vec<Other>,
+    sessions: Vec<OtherActiveSession>,
     moment: Moment,
 ) -> impl IntoView {
     let count = sessions.len();
-    let one = |(number, session): (usize, Other)| {
-        let name = visible(&session.holder).0;
-        let ends = clock(session.ends_at, moment);
+    let session_link = |(number, session): (usize, OtherActiveSession)| {
+        let name = reveal_hidden(&session.holder).0;
+        let ends = format_end_time(session.ends_at, moment);
         let href = format!("/break-glass/{}", session.id);
         let comma = (number + 1 < count).then_some(", ");
         view! { <span><a class="link" href=href><bdi>{name}</bdi></a>{t!(break_glass.others_until, time = ends)}{comma}</span> " " }
@@ -60,13 +60,13 @@ pub fn SessionsLine(
     view! {
         <section class="hazard-line" aria-label=t!(break_glass.others_label)>
             <Icon glyph=Glyph::Siren />
-            <p><strong>{t!(break_glass.others_active)}</strong>{sessions.into_iter().enumerate().map(one).collect_view()}</p>
+            <p><strong>{t!(break_glass.others_active)}</strong>{sessions.into_iter().enumerate().map(session_link).collect_view()}</p>
         </section>
     }
 }
 
 /// Formats the local time of day, with the date unless it's today.
-fn clock(at: Timestamp, moment: Moment) -> String {
+fn format_end_time(at: Timestamp, moment: Moment) -> String {
     let (at, today) = (moment.local(at), moment.local(moment.now).date_naive());
     at.format(if at.date_naive() == today { "%H:%M" } else { "%-d %b, %H:%M" }).to_string()
 }
@@ -77,25 +77,25 @@ fn seconds_left(left: TimeDelta) -> i64 {
 }
 
 /// Formats seconds as "1:02:03" or "2:03". Must match `public/live.js`, which continues the countdown.
-fn words(seconds: i64) -> String {
+fn format_countdown(seconds: i64) -> String {
     let (hours, minutes, seconds) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
     if hours > 0 { format!("{hours}:{minutes:02}:{seconds:02}") } else { format!("{minutes}:{seconds:02}") }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{seconds_left, words};
+    use super::{format_countdown, seconds_left};
     use chrono::TimeDelta;
 
     #[test]
-    fn hours_are_told_only_while_there_are_any() {
-        assert_eq!(words(3723), "1:02:03");
-        assert_eq!(words(123), "2:03");
-        assert_eq!(words(0), "0:00");
+    fn countdown_omits_zero_hours() {
+        assert_eq!(format_countdown(3723), "1:02:03");
+        assert_eq!(format_countdown(123), "2:03");
+        assert_eq!(format_countdown(0), "0:00");
     }
 
     #[test]
-    fn a_session_is_not_said_to_be_over_before_it_is() {
+    fn seconds_left_rounds_up_and_is_never_negative() {
         assert_eq!(seconds_left(TimeDelta::milliseconds(2100)), 3);
         assert_eq!(seconds_left(TimeDelta::milliseconds(2000)), 2);
         assert_eq!(seconds_left(TimeDelta::milliseconds(-5)), 0);

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::components::markdown::{self, Markdown};
-use crate::components::requests::visible::visible;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form;
 use crate::kit::{Badge, Button, Form, Glyph, Size, Tone};
 use crate::moment::Moment;
@@ -25,7 +25,7 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
             view! { <span>{t!(break_glass_session.follow_up_done_by, name = by.name)} {moment.ago(at)}</span> }
         });
         let finish = follow_up.can_finish.then(|| {
-            let label = t!(break_glass_session.finish_follow_up_label, follow_up = markdown::plain(&follow_up.what));
+            let label = t!(break_glass_session.finish_follow_up_label, follow_up = markdown::to_plain_text(&follow_up.what));
             view! {
                 <Form action={form::action::<FinishFollowUp>()} bare=true>
                     <input type="hidden" name="follow_up" value=follow_up.id.to_string() />
@@ -38,7 +38,7 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
                 <div>
                     <Markdown text=follow_up.what />
                     <p class="row-meta">
-                        <span>{visible(&follow_up.owner.name).0}</span>
+                        <span>{reveal_hidden(&follow_up.owner.name).0}</span>
                         <span>{t!(break_glass_session.follow_up_due, day = day_in_words(follow_up.due))}</span>
                         {done}
                     </p>
@@ -51,15 +51,15 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
 }
 
 /// Renders the number of open follow-ups, as a badge if any are overdue. Returns `None` if none are open.
-pub fn open_follow_ups(follow_ups: &[FollowUpView]) -> Option<AnyView> {
-    let open = follow_ups.iter().filter(|asked| asked.done_at.is_none()).count();
-    let overdue = follow_ups.iter().filter(|asked| asked.overdue).count();
-    let says = t!(break_glass.open_follow_ups, count = open);
+pub fn open_follow_ups_summary(follow_ups: &[FollowUpView]) -> Option<AnyView> {
+    let open = follow_ups.iter().filter(|follow_up| follow_up.done_at.is_none()).count();
+    let overdue = follow_ups.iter().filter(|follow_up| follow_up.overdue).count();
+    let text = t!(break_glass.open_follow_ups, count = open);
     match (open, overdue) {
         (0, _) => None,
-        (_, 0) => Some(says.into_any()),
+        (_, 0) => Some(text.into_any()),
         (_, overdue) => {
-            let overdue = t!(break_glass.overdue_follow_ups, open_follow_ups = says, overdue);
+            let overdue = t!(break_glass.overdue_follow_ups, open_follow_ups = text, overdue);
             Some(view! { <Badge plain=true tone=Tone::Danger icon=Glyph::TriangleAlert>{overdue}</Badge> }.into_any())
         }
     }

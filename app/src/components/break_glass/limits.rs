@@ -4,7 +4,7 @@ use governance::wire::break_glass::LimitsBody;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Field, Form, FormRow, NumberInput, Variant};
 use crate::server_functions::break_glass::SetLimits;
 
@@ -43,7 +43,7 @@ pub fn LimitsCard(limits: LimitsBody) -> impl IntoView {
 
 #[component]
 pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
-    let form = Typed::new(form::of::<SetLimits>());
+    let form = FormHandle::new(form::state_for::<SetLimits>());
     let labels = [
         ("shortestMinutes", t!(break_glass_limits.shortest_field)),
         ("longestMinutes", t!(break_glass_limits.longest_field)),
@@ -97,13 +97,13 @@ pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
                     name="reviewBlocks"
                     label=t!(break_glass_limits.overdue_label)
                     hint=t!(break_glass_limits.overdue_hint)
-                    checked=form.chosen("reviewBlocks", "true", limits.review_blocks)
+                    checked=form.is_selected("reviewBlocks", "true", limits.review_blocks)
                 />
                 <Checkbox
                     name="requireStepUp"
                     label=t!(break_glass_limits.step_up_label)
                     hint=t!(break_glass_limits.step_up_hint)
-                    checked=form.chosen("requireStepUp", "true", limits.require_step_up == Some(true))
+                    checked=form.is_selected("requireStepUp", "true", limits.require_step_up == Some(true))
                 />
                 <div class="actions"><Button variant=Variant::Primary>{t!(break_glass_limits.save)}</Button></div>
             </Form>

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::actions;
-use crate::components::requests::visible::visible;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Card, Code, Fact, Facts};
 
 /// Lists the requested session's actions, scope, duration and tokens. Renders nothing for other kinds of request.
@@ -19,10 +19,10 @@ pub fn RequestedSession(request: RequestView, payload: Option<Payload>) -> impl 
     let actions = actions.into_iter().map(|action| {
         view! { <li>{actions::name(action)} " " <Code>{action.to_string()}</Code></li> }
     });
-    let places = scope.into_iter().map(|place| view! { <li><bdi>{visible(&place.name).0}</bdi></li> });
+    let places = scope.into_iter().map(|place| view! { <li><bdi>{reveal_hidden(&place.name).0}</bdi></li> });
     let tokens = match tokens.as_slice() {
         [] => t!(break_glass.no_tokens).to_owned(),
-        named => named.iter().map(|token| visible(&token.name).0).collect::<Vec<_>>().join(", "),
+        named => named.iter().map(|token| reveal_hidden(&token.name).0).collect::<Vec<_>>().join(", "),
     };
     Some(view! {
         <Card

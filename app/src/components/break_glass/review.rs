@@ -7,15 +7,15 @@ use words::view;
 
 use crate::components::markdown;
 use crate::components::people::PeopleList;
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{
     Button, Choice, ChoiceLayout, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, RadioGroup, TextArea,
     TextInput, Variant,
 };
 use crate::server_functions::break_glass::ReviewSession;
 
-const ROWS: usize = 6;
-const SHOWN: usize = 1;
+const MAX_FOLLOW_UP_ROWS: usize = 6;
+const INITIALLY_VISIBLE_ROWS: usize = 1;
 
 /// Asks for a description of the incident, a verdict and follow-up tasks.
 #[component]
@@ -24,13 +24,13 @@ pub fn ReviewForm(
     /// The members who can own a follow-up.
     owners: Vec<FollowUpOwner>,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<ReviewSession>());
+    let form = FormHandle::new(form::state_for::<ReviewSession>());
     let people: Vec<_> = owners.into_iter().map(|owner| (owner.name, owner.email)).collect();
     let mut labels = vec![
         ("account".to_owned(), t!(break_glass_session.account_label).to_owned()),
         ("justified".to_owned(), t!(break_glass_session.justified_field).to_owned()),
     ];
-    for row in 0..ROWS {
+    for row in 0..MAX_FOLLOW_UP_ROWS {
         for (name, label) in [
             ("what", t!(break_glass_session.what_field)),
             ("owner", t!(break_glass_session.owner_field)),
@@ -67,10 +67,12 @@ pub fn ReviewForm(
             </FormRow>
         }
     };
-    let first = (0..SHOWN).map(&row).collect_view();
-    let more = (SHOWN..ROWS).map(&row).collect_view();
+    let first = (0..INITIALLY_VISIBLE_ROWS).map(&row).collect_view();
+    let more = (INITIALLY_VISIBLE_ROWS..MAX_FOLLOW_UP_ROWS).map(&row).collect_view();
     // Expand the extra rows if the user filled in any of them before the form was refused.
-    let open = [&what, &owner, &due].into_iter().any(|column| column.iter().skip(SHOWN).any(|typed| !typed.is_empty()));
+    let open = [&what, &owner, &due]
+        .into_iter()
+        .any(|column| column.iter().skip(INITIALLY_VISIBLE_ROWS).any(|typed| !typed.is_empty()));
     view! {
         <Form action={form::action::<ReviewSession>()} id="review">
             <ErrorSummary errors=problems />
@@ -78,7 +80,7 @@ pub fn ReviewForm(
             <Field
                 name="account"
                 label=t!(break_glass_session.account_label)
-                hint=t!(break_glass_session.account_hint, markdown_hint = markdown::HINT)
+                hint=t!(break_glass_session.account_hint, markdown_hint = markdown::SYNTAX_HINT)
                 required=true
                 error=form.error("account")
             >

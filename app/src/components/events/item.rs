@@ -8,10 +8,10 @@ use governance::wire::requests::ResourceRef;
 use leptos::prelude::*;
 use words::view;
 
-use super::mark;
+use super::icon_and_tone;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
-use crate::components::requests::visible::visible;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Badge, Code, CodeBlock, Disclosure, Fact, Facts, Glyph, TimelineItem, Tone};
 use crate::moment::Moment;
 
@@ -23,25 +23,25 @@ pub fn EventItem(
     #[prop(optional)] audit: bool,
     /// Whether the item is on a break-glass session's timeline, which links to requests and shows full timestamps.
     #[prop(optional)]
-    story: bool,
+    in_session: bool,
 ) -> impl IntoView {
-    let (icon, tone) = mark(&event);
-    let actor = event.who();
+    let (icon, tone) = icon_and_tone(&event);
+    let actor = event.actor_name();
     let token = event.token.as_ref().map(|token| t!(audit.through_token, token));
     let sentence = match event.kind {
         Some(_) => view! {
-            <strong>{visible(&actor).0}</strong>
+            <strong>{reveal_hidden(&actor).0}</strong>
             {token.map(|token| view! { <span class="text-muted">{token}</span> })}
             " "
-            {visible(&event.sentence).0}
+            {reveal_hidden(&event.sentence).0}
         }
         .into_any(),
-        None => view! { <strong>{t!(audit.unreadable_event, number = event.sequence)}</strong> ": " {visible(&event.sentence).0} }
+        None => view! { <strong>{t!(audit.unreadable_event, number = event.sequence)}</strong> ": " {reveal_hidden(&event.sentence).0} }
             .into_any(),
     };
-    let time = match (audit, story) {
-        (true, _) => moment.second(event.at),
-        (false, true) => moment.whole(event.at),
+    let time = match (audit, in_session) {
+        (true, _) => moment.time_with_seconds(event.at),
+        (false, true) => moment.full_date(event.at),
         (false, false) => moment.ago(event.at),
     };
     // A request's page already shows the reason.
@@ -54,12 +54,12 @@ pub fn EventItem(
         };
         view! { <div class="quote">{text}</div> }
     });
-    let request = event.request.as_ref().filter(|_| story).map(|request| {
-        let subject = visible(&event.subject).0;
+    let request = event.request.as_ref().filter(|_| in_session).map(|request| {
+        let subject = reveal_hidden(&event.subject).0;
         view! { <p class="event-about"><a class="link" href=format!("/approvals/{}", request.id)>{subject}</a></p> }
     });
-    let about = audit.then(|| about(&event));
-    let prominent = stands_out(&event);
+    let about = audit.then(|| audit_footer(&event));
+    let prominent = is_highlighted(&event);
     view! {
         <TimelineItem id=format!("event-{}", event.sequence) icon tone prominent sentence time>
             {request}
@@ -70,32 +70,32 @@ pub fn EventItem(
 }
 
 /// Renders the audit log's extra line: an importance badge, the subject and the details.
-fn about(event: &EventView) -> impl IntoView + use<> {
-    let subject = visible(&event.subject).0;
-    let subject = match leads_to(event) {
+fn audit_footer(event: &EventView) -> impl IntoView + use<> {
+    let subject = reveal_hidden(&event.subject).0;
+    let subject = match subject_path(event) {
         Some(href) => view! { <a class="link" href=href>{subject}</a> }.into_any(),
         None => view! { <span>{subject}</span> }.into_any(),
     };
     view! {
         <div class="event-about">
-            {stands_out(event).then(|| standing_out(event))}
+            {is_highlighted(event).then(|| highlight_badge(event))}
             {subject}
-            {detail(event)}
+            {details_disclosure(event)}
         </div>
     }
 }
 
 /// Returns whether to highlight an event. All events of a break-glass session are flagged as prominent, so of those
 /// only bypasses, refused claims, frequent use and overdue work are highlighted.
-fn stands_out(event: &EventView) -> bool {
+fn is_highlighted(event: &EventView) -> bool {
     use EventKind as K;
-    let loud =
+    let highlighted_kinds =
         [K::BreakGlassBypassed, K::ClaimRefused, K::BreakGlassFrequent, K::BreakGlassReviewOverdue, K::FollowUpOverdue];
-    event.prominent && (event.session.is_none() || event.kind.is_none_or(|kind| loud.contains(&kind)))
+    event.prominent && (event.session.is_none() || event.kind.is_none_or(|kind| highlighted_kinds.contains(&kind)))
 }
 
 /// Renders the badge that says why an event is highlighted.
-fn standing_out(event: &EventView) -> AnyView {
+fn highlight_badge(event: &EventView) -> AnyView {
     let (tone, icon, word) = match event.kind {
         None => (Tone::Danger, Glyph::TriangleAlert, t!(audit.unreadable_badge)),
         Some(EventKind::BreakGlassBypassed) => (Tone::Hazard, Glyph::Siren, t!(audit.skipped_badge)),
@@ -105,7 +105,7 @@ fn standing_out(event: &EventView) -> AnyView {
 }
 
 /// Returns the path of the event's subject. Deleted resources have none.
-fn leads_to(event: &EventView) -> Option<String> {
+fn subject_path(event: &EventView) -> Option<String> {
     if let Some(request) = &event.request {
         return Some(format!("/approvals/{}", request.id));
     }
@@ -115,11 +115,11 @@ fn leads_to(event: &EventView) -> Option<String> {
     if let Some(key) = event.subject.strip_prefix("action ").filter(|_| is_about_action(event)) {
         return Some(format!("/settings/actions/{key}"));
     }
-    let gone = matches!(
+    let is_deletion = matches!(
         event.kind,
         Some(EventKind::ProjectDeleted | EventKind::EnvironmentDeleted | EventKind::ClusterDeleted)
     );
-    let resource = event.resource.filter(|_| !gone)?;
+    let resource = event.resource.filter(|_| !is_deletion)?;
     Some(format!("/resources/{}/{}", resource.kind.word(), resource.id))
 }
 
@@ -128,42 +128,44 @@ fn is_about_action(event: &EventView) -> bool {
 }
 
 /// Returns labels and links for the audit log, filtered by the event's session, request or resource.
-fn others(event: &EventView) -> Vec<(&'static str, String)> {
+fn related_links(event: &EventView) -> Vec<(&'static str, String)> {
     let session =
         event.session.as_ref().map(|session| (t!(audit.same_session), format!("/audit?session={}", session.id)));
     let request =
         event.request.as_ref().map(|request| (t!(audit.same_request), format!("/audit?request={}", request.number)));
     let resource = event.resource.map(|ResourceRef { kind, id }| {
-        let words = match kind {
+        let label = match kind {
             Scope::Organization => t!(audit.same_organization),
             Scope::Project => t!(audit.same_project),
             Scope::Cluster => t!(audit.same_cluster),
             Scope::Environment => t!(audit.same_environment),
         };
-        (words, format!("/audit?resource={kind}:{id}"))
+        (label, format!("/audit?resource={kind}:{id}"))
     });
     session.into_iter().chain(request).chain(resource).collect()
 }
 
 /// Renders links to related events, and the data that an auditor compares with an export: id, hash and stored JSON.
-fn detail(event: &EventView) -> impl IntoView + use<> {
-    let same = others(event).into_iter().map(|(words, href)| view! { <a class="event-more" href=href>{words}</a> });
-    let same: Vec<_> = same.collect();
-    let same = (!same.is_empty())
-        .then(|| view! { <Fact term=t!(audit.related_term)><div class="event-same">{same}</div></Fact> });
+fn details_disclosure(event: &EventView) -> impl IntoView + use<> {
+    let related = related_links(event)
+        .into_iter()
+        .map(|(link_text, href)| view! { <a class="event-more" href=href>{link_text}</a> });
+    let related: Vec<_> = related.collect();
+    let related = (!related.is_empty())
+        .then(|| view! { <Fact term=t!(audit.related_term)><div class="event-same">{related}</div></Fact> });
     let text = event.detail.as_object().filter(|fields| !fields.is_empty());
-    let text = text.and_then(|fields| serde_json::to_string_pretty(fields).ok()).map(|text| visible(&text).0);
+    let text = text.and_then(|fields| serde_json::to_string_pretty(fields).ok()).map(|text| reveal_hidden(&text).0);
     let id = event.id.to_string();
     let at = event.at.to_rfc3339_opts(SecondsFormat::Micros, true);
     let kind = event.kind.map(|kind| view! { <Fact term=t!(audit.kind_term)><Code>{kind.key()}</Code></Fact> });
-    let hash = Some(visible(&event.hash).0).filter(|hash| !hash.is_empty());
+    let hash = Some(reveal_hidden(&event.hash).0).filter(|hash| !hash.is_empty());
     let hash = hash.map(|hash| view! { <Fact term=t!(audit.hash_term)><Code>{hash}</Code></Fact> });
     let summary = t!(audit.details_summary, number = event.sequence);
     view! {
         <Disclosure summary=summary.clone() class="disclosure-small">
             <div class="event-detail">
                 <Facts>
-                    {same}
+                    {related}
                     {kind}
                     <Fact term=t!(audit.recorded_term)><Code>{at}</Code></Fact>
                     <Fact term=t!(audit.id_term)><Code>{id}</Code></Fact>

@@ -1,7 +1,7 @@
 //! Renders events for request timelines and the audit log.
 
+mod icon;
 mod item;
-mod mark;
 
+pub use icon::icon_and_tone;
 pub use item::EventItem;
-pub use mark::mark;

@@ -4,36 +4,36 @@ use governance::wire::insights::LengthView;
 use leptos::prelude::*;
 use words::view;
 
-use super::bar::share;
-use super::length::short;
+use super::bar::percent_of;
+use super::duration::format_short_duration;
 
 /// With this many columns or more, a phone has no room for every date label.
-const MANY: usize = 8;
+const MIN_DENSE_COLUMNS: usize = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct ChartColumnData {
     /// The short date label on the axis.
     pub date: String,
     /// The text for tooltips and screen readers, starting with the date.
-    pub says: String,
+    pub description: String,
     /// The link to the column's requests.
     pub href: String,
     /// The wait times, or `None` if the period has no data.
-    pub length: Option<LengthView>,
+    pub percentiles: Option<LengthView>,
 }
 
 /// A titled column chart. Each column links to its requests and has a text description.
 #[component]
-pub fn Chart(title: &'static str, steps: Vec<Step>) -> impl IntoView {
-    let slowest = steps.iter().filter_map(|step| step.length).map(|length| length.p90_seconds).max();
-    let most = slowest.unwrap_or_default();
-    let class = if steps.len() >= MANY { "chart-steps chart-many" } else { "chart-steps" };
+pub fn Chart(title: &'static str, steps: Vec<ChartColumnData>) -> impl IntoView {
+    let slowest = steps.iter().filter_map(|step| step.percentiles).map(|length| length.p90_seconds).max();
+    let max_seconds = slowest.unwrap_or_default();
+    let class = if steps.len() >= MIN_DENSE_COLUMNS { "chart-steps chart-many" } else { "chart-steps" };
     let columns = steps.into_iter().map(|step| {
-        let title = step.says.clone();
-        let column = step.length.map(|length| {
+        let title = step.description.clone();
+        let column = step.percentiles.map(|length| {
             let part = |class: &'static str, seconds: u64| {
                 // Flip the y axis, which points down in SVG, so that columns grow from the bottom.
-                let height = share(seconds, most);
+                let height = percent_of(seconds, max_seconds);
                 view! { <rect class=class x="1" width="8" height=height transform="matrix(1 0 0 -1 0 100)"></rect> }
             };
             view! { {part("bar-p90", length.p90_seconds)} {part("bar-median", length.median_seconds)} }
@@ -43,7 +43,7 @@ pub fn Chart(title: &'static str, steps: Vec<Step>) -> impl IntoView {
                 <svg viewBox="0 0 10 100" preserveAspectRatio="none" aria-hidden="true">{column}</svg>
                 <a href=step.href title=title>
                     <span class="chart-date" aria-hidden="true">{step.date}</span>
-                    <span class="sr-only">{step.says}</span>
+                    <span class="sr-only">{step.description}</span>
                 </a>
             </li>
         }
@@ -52,7 +52,7 @@ pub fn Chart(title: &'static str, steps: Vec<Step>) -> impl IntoView {
     view! {
         <div class="chart">
             <h3 class="chart-title">{title}</h3>
-            <p class="chart-most">{slowest.map_or_else(|| t!(insights.chart_empty).to_owned(), short)}</p>
+            <p class="chart-most">{slowest.map_or_else(|| t!(insights.chart_empty).to_owned(), format_short_duration)}</p>
             <ol class=class>{columns}</ol>
         </div>
     }
@@ -63,12 +63,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_column_says_what_it_shows_and_leads_to_its_requests() {
-        let step = |date: &str, length: Option<(u64, u64)>| Step {
+    fn column_has_a_description_and_links_to_its_requests() {
+        let step = |date: &str, length: Option<(u64, u64)>| ChartColumnData {
             date: date.to_owned(),
-            says: format!("{date} 2026: so many"),
+            description: format!("{date} 2026: so many"),
             href: format!("/insights/requests?from={date}"),
-            length: length.map(|(median_seconds, p90_seconds)| LengthView { median_seconds, p90_seconds }),
+            percentiles: length.map(|(median_seconds, p90_seconds)| LengthView { median_seconds, p90_seconds }),
         };
         let steps = vec![step("1 Dec", Some((1_800, 3_600))), step("8 Dec", Some((1, 7_200))), step("15 Dec", None)];
         let html = Owner::new().with(|| view! { <Chart title="Until the decision" steps /> }.to_html());

@@ -2,10 +2,10 @@
 
 mod bar;
 mod chart;
-mod length;
+mod duration;
 mod waits;
 
-pub use bar::{Bar, Legend};
-pub use chart::{Chart, Step};
-pub use length::{age_range, short};
-pub use waits::{GroupTable, StepTable};
+pub use bar::{Legend, PercentileBar};
+pub use chart::{Chart, ChartColumnData};
+pub use duration::{format_age_range, format_short_duration};
+pub use waits::{GroupTable, PeriodTable};

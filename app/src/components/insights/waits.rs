@@ -4,22 +4,22 @@ use governance::wire::insights::{GroupView, LengthView, WaitsView};
 use leptos::prelude::*;
 use words::view;
 
-use super::bar::Bar;
-use super::length::short;
-use crate::components::requests::visible::visible;
+use super::bar::PercentileBar;
+use super::duration::format_short_duration;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Cell, Column, Row, Table};
 
 /// The charts' data as a table, with one row per day or week.
 #[component]
-pub fn StepTable(
+pub fn PeriodTable(
     /// The label, link and wait times of each period.
-    steps: Vec<(String, String, WaitsView)>,
+    periods: Vec<(String, String, WaitsView)>,
 ) -> impl IntoView {
-    let rows = steps.into_iter().map(|(name, href, waits)| {
+    let rows = periods.into_iter().map(|(name, href, waits)| {
         view! {
             <Row>
                 <Cell><a class="cell-title" href=href>{name}</a></Cell>
-                {figures(&waits)}
+                {wait_cells(&waits)}
             </Row>
         }
     });
@@ -43,13 +43,13 @@ pub fn GroupTable(
     groups: Vec<(String, GroupView)>,
 ) -> impl IntoView {
     let slowest = groups.iter().filter_map(|(_, group)| group.waits.decision).map(|length| length.p90_seconds).max();
-    let most = slowest.unwrap_or_default();
+    let max_seconds = slowest.unwrap_or_default();
     let rows = groups.into_iter().map(|(href, group)| {
-        let bar = group.waits.decision.map(|length| view! { <Bar length most /> });
+        let bar = group.waits.decision.map(|length| view! { <PercentileBar percentiles=length max_seconds /> });
         view! {
             <Row>
-                <Cell><a class="cell-title" href=href dir="auto">{visible(&group.of.name).0}</a></Cell>
-                {figures(&group.waits)}
+                <Cell><a class="cell-title" href=href dir="auto">{reveal_hidden(&group.of.name).0}</a></Cell>
+                {wait_cells(&group.waits)}
                 <Cell>{bar}</Cell>
             </Row>
         }
@@ -69,16 +69,16 @@ pub fn GroupTable(
 
 /// Renders the cells for decided requests, median time to first review, and median and 90th percentile time to
 /// decision.
-fn figures(waits: &WaitsView) -> AnyView {
+fn wait_cells(waits: &WaitsView) -> AnyView {
     let waits = *waits;
-    let told = |length: Option<LengthView>, which: fn(LengthView) -> u64| {
-        length.map_or_else(|| "–".to_owned(), |length| short(which(length)))
+    let format_cell = |length: Option<LengthView>, which: fn(LengthView) -> u64| {
+        length.map_or_else(|| "–".to_owned(), |length| format_short_duration(which(length)))
     };
     view! {
         <Cell label=t!(insights.decided_column) number=true>{waits.decided}</Cell>
-        <Cell label=t!(insights.first_review_column) number=true>{told(waits.first_review, |length| length.median_seconds)}</Cell>
-        <Cell label=t!(insights.decision_column) number=true>{told(waits.decision, |length| length.median_seconds)}</Cell>
-        <Cell label=t!(insights.p90_column) number=true>{told(waits.decision, |length| length.p90_seconds)}</Cell>
+        <Cell label=t!(insights.first_review_column) number=true>{format_cell(waits.first_review, |length| length.median_seconds)}</Cell>
+        <Cell label=t!(insights.decision_column) number=true>{format_cell(waits.decision, |length| length.median_seconds)}</Cell>
+        <Cell label=t!(insights.p90_column) number=true>{format_cell(waits.decision, |length| length.p90_seconds)}</Cell>
     }
     .into_any()
 }

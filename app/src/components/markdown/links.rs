@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 /// Returns the byte ranges of HTTP and HTTPS URLs, in order. Trailing punctuation and brackets are excluded.
-pub(in crate::components) fn addresses(text: &str) -> Vec<Range<usize>> {
+pub(in crate::components) fn find_urls(text: &str) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     let mut from = 0;
     while let Some(at) = ["https://", "http://"].iter().filter_map(|scheme| text[from..].find(scheme)).min() {
@@ -24,9 +24,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_ends_where_the_sentence_goes_on() {
+    fn url_excludes_trailing_punctuation() {
         let text = "See https://ci.example/1, (http://x.example/a?b=c). https:// is none\nhttps://y.example⟨U+202E⟩";
-        let found: Vec<&str> = addresses(text).into_iter().map(|range| &text[range]).collect();
+        let found: Vec<&str> = find_urls(text).into_iter().map(|range| &text[range]).collect();
         assert_eq!(found, ["https://ci.example/1", "http://x.example/a?b=c", "https://y.example"]);
     }
 }

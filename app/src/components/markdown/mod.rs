@@ -6,12 +6,12 @@
 //! destination is appended.
 
 mod links;
-mod read;
+mod parse;
 mod view;
 
-pub(in crate::components) use links::addresses;
-pub use read::plain;
+pub(in crate::components) use links::find_urls;
+pub use parse::to_plain_text;
 pub use view::Markdown;
 
 /// The field hint that lists the supported syntax.
-pub const HINT: &str = t!(text.markdown_hint);
+pub const SYNTAX_HINT: &str = t!(text.markdown_hint);

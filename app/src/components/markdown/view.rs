@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::read::{Kind, Node, read};
+use super::parse::{MarkdownNode, MarkdownNodeKind, parse_markdown};
 
 /// Renders user-written Markdown.
 #[component]
@@ -11,57 +11,61 @@ pub fn Markdown(
     #[prop(into)]
     text: String,
 ) -> impl IntoView {
-    view! { <div class="markdown">{views(read(&text))}</div> }
+    view! { <div class="markdown">{render_nodes(parse_markdown(&text))}</div> }
 }
 
-fn views(nodes: Vec<Node>) -> Vec<AnyView> {
-    nodes.into_iter().map(one).collect()
+fn render_nodes(nodes: Vec<MarkdownNode>) -> Vec<AnyView> {
+    nodes.into_iter().map(render_node).collect()
 }
 
-fn one(Node { kind, children }: Node) -> AnyView {
+fn render_node(MarkdownNode { kind, children }: MarkdownNode) -> AnyView {
     match kind {
-        Kind::Text(text) => text.into_any(),
-        Kind::Code(code) => view! { <code class="code-inline">{code}</code> }.into_any(),
-        Kind::Break => view! { <br /> }.into_any(),
-        Kind::Plain => views(children).into_any(),
-        Kind::Paragraph => view! { <p>{views(children)}</p> }.into_any(),
-        Kind::Heading | Kind::Strong => view! { <strong>{views(children)}</strong> }.into_any(),
-        Kind::Emphasis => view! { <em>{views(children)}</em> }.into_any(),
-        Kind::Quote => view! { <blockquote>{views(children)}</blockquote> }.into_any(),
-        Kind::List(None) => view! { <ul>{views(children)}</ul> }.into_any(),
-        Kind::List(Some(first)) => {
-            let start = (first != 1).then(|| first.to_string());
-            view! { <ol start=start>{views(children)}</ol> }.into_any()
+        MarkdownNodeKind::Text(text) => text.into_any(),
+        MarkdownNodeKind::Code(code) => view! { <code class="code-inline">{code}</code> }.into_any(),
+        MarkdownNodeKind::Break => view! { <br /> }.into_any(),
+        MarkdownNodeKind::Fragment => render_nodes(children).into_any(),
+        MarkdownNodeKind::Paragraph => view! { <p>{render_nodes(children)}</p> }.into_any(),
+        MarkdownNodeKind::Heading | MarkdownNodeKind::Strong => {
+            view! { <strong>{render_nodes(children)}</strong> }.into_any()
         }
-        Kind::Item => view! { <li>{views(children)}</li> }.into_any(),
-        Kind::CodeBlock => view! { <pre><code>{views(children)}</code></pre> }.into_any(),
-        Kind::Rule => view! { <hr /> }.into_any(),
-        Kind::Link(address) => {
-            let told = leads(&address, &words(&children));
+        MarkdownNodeKind::Emphasis => view! { <em>{render_nodes(children)}</em> }.into_any(),
+        MarkdownNodeKind::Quote => view! { <blockquote>{render_nodes(children)}</blockquote> }.into_any(),
+        MarkdownNodeKind::List(None) => view! { <ul>{render_nodes(children)}</ul> }.into_any(),
+        MarkdownNodeKind::List(Some(first)) => {
+            let start = (first != 1).then(|| first.to_string());
+            view! { <ol start=start>{render_nodes(children)}</ol> }.into_any()
+        }
+        MarkdownNodeKind::Item => view! { <li>{render_nodes(children)}</li> }.into_any(),
+        MarkdownNodeKind::CodeBlock => view! { <pre><code>{render_nodes(children)}</code></pre> }.into_any(),
+        MarkdownNodeKind::Rule => view! { <hr /> }.into_any(),
+        MarkdownNodeKind::Link(address) => {
+            let destination = hidden_destination(&address, &text_content(&children));
             view! {
-                <a class="link" href=address rel="noopener nofollow">{views(children)}</a>
-                {told.map(|told| format!(" ({told})"))}
+                <a class="link" href=address rel="noopener nofollow">{render_nodes(children)}</a>
+                {destination.map(|destination| format!(" ({destination})"))}
             }
             .into_any()
         }
-        Kind::NoLink(address) => view! { {views(children)} {format!(" ({address})")} }.into_any(),
+        MarkdownNodeKind::UnsafeLink(address) => {
+            view! { {render_nodes(children)} {format!(" ({address})")} }.into_any()
+        }
     }
 }
 
-fn words(nodes: &[Node]) -> String {
-    let of = |node: &Node| match &node.kind {
-        Kind::Text(text) | Kind::Code(text) => text.clone(),
-        _ => words(&node.children),
+fn text_content(nodes: &[MarkdownNode]) -> String {
+    let node_text = |node: &MarkdownNode| match &node.kind {
+        MarkdownNodeKind::Text(text) | MarkdownNodeKind::Code(text) => text.clone(),
+        _ => text_content(&node.children),
     };
-    nodes.iter().map(of).collect()
+    nodes.iter().map(node_text).collect()
 }
 
 /// Returns the link's host or email address, unless the link text already shows the destination.
-fn leads(address: &str, words: &str) -> Option<String> {
+fn hidden_destination(address: &str, link_text: &str) -> Option<String> {
     let rest = address
         .split_once("://")
         .map_or_else(|| address.split_once(':').map_or(address, |(_, to)| to), |(_, rest)| rest);
-    if words == address || words == rest {
+    if link_text == address || link_text == rest {
         return None;
     }
     let host = rest.split(['/', '?', '#']).next().unwrap_or(rest);

@@ -4,10 +4,10 @@ use governance::event::{EventKind, has_comment};
 use governance::wire::notifications::AlertView;
 use leptos::prelude::*;
 
-use super::item::Item;
+use super::item::NotificationItem;
 use crate::components::markdown;
 use crate::components::plain_text::one_line;
-use crate::components::requests::visible::visible;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Size, Variant};
 use crate::moment::Moment;
@@ -21,16 +21,16 @@ pub fn AlertLine(
     /// The page to return to after marking the alert as read. Empty in the bell menu, which has no room for that
     /// button.
     #[prop(into, optional)]
-    page: String,
+    return_to: String,
 ) -> impl IntoView {
     let AlertView { event, read_at } = alert;
-    let whole = !page.is_empty();
-    let of_delegation = event.kind.is_some_and(EventKind::is_of_delegation);
+    let is_full_page = !return_to.is_empty();
+    let is_delegation = event.kind.is_some_and(EventKind::is_delegation_event);
     let href = match (&event.session, &event.request) {
         (Some(session), _) => format!("/break-glass/{}", session.id),
         (None, Some(request)) => format!("/approvals/{}", request.id),
         // These alerts concern the user's own account, and the user might not have access to the audit log.
-        (None, None) if of_delegation => "/account#delegation".to_owned(),
+        (None, None) if is_delegation => "/account#delegation".to_owned(),
         (None, None) => match event.kind {
             Some(EventKind::PasswordLinkCreated | EventKind::LoginLinkCreated | EventKind::ProviderUnlinked) => {
                 "/account#sessions".to_owned()
@@ -44,33 +44,33 @@ pub fn AlertLine(
         None => t!(notifications.unknown_event, sequence = event.sequence, sentence = event.sentence),
     };
     let comment = event.kind.is_some_and(has_comment);
-    let text = event.text.as_deref().filter(|_| whole);
-    let text = text.map(|text| if comment { markdown::plain(text) } else { one_line(text) });
+    let text = event.text.as_deref().filter(|_| is_full_page);
+    let text = text.map(|text| if comment { markdown::to_plain_text(text) } else { one_line(text) });
     let about = view! {
         {event.kind.map(|kind| view! { <span>{kind.title()}</span> })}
-        <span>{visible(&event.subject).0}</span>
+        <span>{reveal_hidden(&event.subject).0}</span>
     };
-    let label = t!(notifications.mark_alert_read, sentence = visible(&sentence).0);
+    let label = t!(notifications.mark_alert_read, sentence = reveal_hidden(&sentence).0);
     let read = view! {
         <Form action={form::action::<MarkAlertsRead>()} bare=true>
             <input type="hidden" name="events[]" value=event.id.to_string() />
-            <input type="hidden" name="next" value=page />
+            <input type="hidden" name="next" value=return_to />
             <Button variant=Variant::Ghost size=Size::Small icon=Glyph::Check label />
         </Form>
     };
     view! {
-        <Item
-            icon=if of_delegation { Glyph::ArrowRightLeft } else { Glyph::Siren }
+        <NotificationItem
+            icon=if is_delegation { Glyph::ArrowRightLeft } else { Glyph::Siren }
             href
             sentence
-            about=about.into_any()
+            subject=about.into_any()
             text
             at=event.at
             moment
             unread=read_at.is_none()
-            hazard=!of_delegation
-            whole
-            read=read.into_any()
+            hazard=!is_delegation
+            is_full_page
+            mark_read=read.into_any()
         />
     }
 }

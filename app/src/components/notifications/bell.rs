@@ -2,7 +2,7 @@
 
 use governance::wire::notifications::{AlertView, NotificationView};
 use leptos::prelude::*;
-use service::notifications::UNREAD_MOST;
+use service::notifications::MAX_UNREAD_COUNT;
 use words::view;
 
 use super::{AlertLine, NotificationLine};
@@ -17,15 +17,15 @@ pub fn Bell(
     unread: u64,
     /// The newest unread alerts.
     #[prop(optional)]
-    alerting: Vec<AlertView>,
+    unread_alerts: Vec<AlertView>,
     /// The newest notifications, read or unread.
     latest: Vec<NotificationView>,
     moment: Moment,
 ) -> impl IntoView {
     let label = match unread {
         0 => t!(notifications.title).to_owned(),
-        1..UNREAD_MOST => t!(notifications.bell_label, count = unread),
-        _ => t!(notifications.bell_label_many, count = UNREAD_MOST - 1),
+        1..MAX_UNREAD_COUNT => t!(notifications.bell_label, count = unread),
+        _ => t!(notifications.bell_label_many, count = MAX_UNREAD_COUNT - 1),
     };
     let button = view! {
         <Icon glyph=Glyph::Bell />
@@ -40,8 +40,8 @@ pub fn Bell(
     } else {
         view! { <ul>{lines}</ul> }.into_any()
     };
-    let alerts = (!alerting.is_empty()).then(|| {
-        let lines = alerting.into_iter().map(|alert| view! { <AlertLine alert moment /> });
+    let alerts = (!unread_alerts.is_empty()).then(|| {
+        let lines = unread_alerts.into_iter().map(|alert| view! { <AlertLine alert moment /> });
         view! {
             <p class="menu-label">{t!(notifications.alerts)}</p>
             <ul>{lines.collect_view()}</ul>

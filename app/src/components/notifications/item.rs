@@ -4,18 +4,18 @@ use governance::Timestamp;
 use leptos::prelude::*;
 use words::view;
 
-use crate::components::requests::visible::visible;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Glyph, Icon};
 use crate::moment::Moment;
 
 /// A list item that links to its subject. Unread items are bold, have a dot and are labelled for screen readers.
 #[component]
-pub(super) fn Item(
+pub(super) fn NotificationItem(
     icon: Glyph,
     href: String,
     sentence: String,
     /// A few short labels that identify the subject.
-    about: AnyView,
+    subject: AnyView,
     /// A comment or reason, on one line.
     text: Option<String>,
     at: Timestamp,
@@ -25,9 +25,9 @@ pub(super) fn Item(
     #[prop(optional)]
     hazard: bool,
     /// Whether the item is on the notifications or alerts page, rather than in the compact bell menu.
-    whole: bool,
+    is_full_page: bool,
     /// The "mark as read" form, shown only for unread items on a full page.
-    read: AnyView,
+    mark_read: AnyView,
 ) -> impl IntoView {
     let class = match (unread, hazard) {
         (true, true) => "notification notification-unread notification-hazard",
@@ -45,14 +45,14 @@ pub(super) fn Item(
         <li class=class>
             <Icon glyph=icon />
             <div class="notification-main">
-                <p class="notification-sentence"><a href=href>{visible(&sentence).0}</a></p>
-                <p class="notification-about">{about}</p>
+                <p class="notification-sentence"><a href=href>{reveal_hidden(&sentence).0}</a></p>
+                <p class="notification-about">{subject}</p>
                 {quoted}
             </div>
             <div class="notification-end">
-                <span>{if whole { moment.clock(at) } else { moment.ago(at) }}</span>
+                <span>{if is_full_page { moment.time_of_day(at) } else { moment.ago(at) }}</span>
                 {mark}
-                {(unread && whole).then_some(read)}
+                {(unread && is_full_page).then_some(mark_read)}
             </div>
         </li>
     }

@@ -6,11 +6,11 @@ use governance::wire::notifications::NotificationView;
 use leptos::prelude::*;
 use words::view;
 
-use super::item::Item;
+use super::item::NotificationItem;
 use crate::components::markdown;
 use crate::components::plain_text::one_line;
-use crate::components::requests::marks::StateBadge;
-use crate::components::requests::visible::visible;
+use crate::components::requests::badges::StateBadge;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Size, Variant};
 use crate::moment::Moment;
@@ -24,46 +24,46 @@ pub fn NotificationLine(
     /// The page to return to after marking the notification as read. Empty in the bell menu, which has no room for that
     /// button or for the request's state.
     #[prop(into, optional)]
-    page: String,
+    return_to: String,
 ) -> impl IntoView {
     let NotificationView { id, kind, at, sentence, text, request, read_at, handled_at, .. } = notification;
-    let whole = !page.is_empty();
-    let title = format!("#{} {} {}", request.number, request.verb, visible(&request.target).0);
+    let is_full_page = !return_to.is_empty();
+    let title = format!("#{} {} {}", request.number, request.verb, reveal_hidden(&request.target).0);
     let ends = request.expires_at.filter(|_| kind == NotificationKind::Expiring && handled_at.is_none());
     let label = t!(notifications.mark_read, sentence, title);
     let result = kind == NotificationKind::Decided && matches!(request.state, StateName::Succeeded | StateName::Failed);
-    let text = text.map(|text| if result { one_line(&text) } else { markdown::plain(&text) });
+    let text = text.map(|text| if result { one_line(&text) } else { markdown::to_plain_text(&text) });
     // Pending is the expected state, so it gets no badge.
-    let news = whole && request.state != StateName::Pending;
+    let show_state = is_full_page && request.state != StateName::Pending;
     let about = view! {
         <span>{title}</span>
-        {news.then(|| view! { <StateBadge state=request.state plain=true /> })}
-        {ends.map(|ends| view! { <span>{rich!(notifications.ends, when = moment.distance(ends))}</span> })}
+        {show_state.then(|| view! { <StateBadge state=request.state plain=true /> })}
+        {ends.map(|ends| view! { <span>{rich!(notifications.ends, when = moment.relative_time(ends))}</span> })}
     };
     let read = view! {
         <Form action={form::action::<MarkNotificationsRead>()} bare=true>
             <input type="hidden" name="ids[]" value=id.to_string() />
-            <input type="hidden" name="next" value=page />
+            <input type="hidden" name="next" value=return_to />
             <Button variant=Variant::Ghost size=Size::Small icon=Glyph::Check label />
         </Form>
     };
     view! {
-        <Item
-            icon=glyph(kind, handled_at.is_some())
+        <NotificationItem
+            icon=notification_icon(kind, handled_at.is_some())
             href=format!("/approvals/{}", request.id)
             sentence
-            about=about.into_any()
+            subject=about.into_any()
             text
             at
             moment
             unread=read_at.is_none()
-            whole
-            read=read.into_any()
+            is_full_page
+            mark_read=read.into_any()
         />
     }
 }
 
-fn glyph(kind: NotificationKind, handled: bool) -> Glyph {
+fn notification_icon(kind: NotificationKind, handled: bool) -> Glyph {
     match kind {
         _ if handled => Glyph::CheckCheck,
         NotificationKind::Waiting => Glyph::Inbox,

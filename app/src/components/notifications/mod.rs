@@ -9,4 +9,4 @@ mod preferences;
 pub use alert::AlertLine;
 pub use bell::Bell;
 pub use line::NotificationLine;
-pub use preferences::PreferencesCard;
+pub use preferences::NotificationPreferencesCard;

@@ -6,29 +6,32 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::components::zones::ZoneList;
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{
     Button, Card, CheckboxGroup, CheckboxPairs, Choice, ErrorSummary, Field, Form, FormRow, Select, TextInput,
 };
 use crate::server_functions::notifications::SetNotificationPreferences;
 
-const ZONES: &str = "quiet-zones";
+const ZONE_LIST_ID: &str = "quiet-zones";
 
 /// A form to choose the kinds of notification. If the server sends email, it also offers email per kind and quiet
 /// hours.
 #[component]
-pub fn PreferencesCard(
-    wanted: NotificationPreferences,
+pub fn NotificationPreferencesCard(
+    preferences: NotificationPreferences,
     /// Whether the server is configured to send email.
-    mail: bool,
+    can_send_mail: bool,
     /// The organization's time zone.
     zone: String,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<SetNotificationPreferences>());
-    let choices: Vec<_> =
-        NotificationKind::ALL.into_iter().map(|kind| Choice::new(kind.key(), kind.title()).hint(kind.says())).collect();
-    let (selected, by_mail) = (form.values("kinds", &keys(&wanted.kinds)), form.values("email", &keys(&wanted.email)));
-    let fields = if mail {
+    let form = FormHandle::new(form::state_for::<SetNotificationPreferences>());
+    let choices: Vec<_> = NotificationKind::ALL
+        .into_iter()
+        .map(|kind| Choice::new(kind.key(), kind.title()).hint(kind.description()))
+        .collect();
+    let (selected, by_mail) =
+        (form.values("kinds", &kind_keys(&preferences.kinds)), form.values("email", &kind_keys(&preferences.email)));
+    let fields = if can_send_mail {
         view! {
             <CheckboxPairs
                 name="kinds[]"
@@ -40,18 +43,21 @@ pub fn PreferencesCard(
                 second_selected=by_mail
                 hint=t!(notifications.also_by_email_hint)
             />
-            <QuietFields form quiet=wanted.quiet_hours zone />
+            <QuietHoursFields form quiet=preferences.quiet_hours zone />
         }
         .into_any()
     } else {
         view! { <CheckboxGroup name="kinds[]" legend=t!(notifications.notify_when) choices selected /> }.into_any()
     };
-    let description =
-        if mail { t!(notifications.settings_description_with_email) } else { t!(notifications.settings_description) };
+    let description = if can_send_mail {
+        t!(notifications.settings_description_with_email)
+    } else {
+        t!(notifications.settings_description)
+    };
     view! {
         <Card id="notifications" title=t!(notifications.title) description>
             <Form action={form::action::<SetNotificationPreferences>()}>
-                <ErrorSummary errors=form.problems(&LABELS) />
+                <ErrorSummary errors=form.problems(&FIELD_LABELS) />
                 {fields}
                 <div class="actions"><Button>{t!(notifications.save)}</Button></div>
             </Form>
@@ -59,7 +65,7 @@ pub fn PreferencesCard(
     }
 }
 
-const LABELS: [(&str, &str); 3] = [
+const FIELD_LABELS: [(&str, &str); 3] = [
     ("quietFrom", t!(notifications.quiet_from)),
     ("quietTo", t!(notifications.quiet_to)),
     ("quietZone", t!(notifications.quiet_zone)),
@@ -67,8 +73,8 @@ const LABELS: [(&str, &str); 3] = [
 
 /// Fields for the hours in which no email is sent. A hidden field tells the form handler that email options were shown.
 #[component]
-fn QuietFields(
-    form: Typed,
+fn QuietHoursFields(
+    form: FormHandle,
     /// The stored quiet hours.
     quiet: Option<QuietHoursBody>,
     /// The organization's time zone, used as the default.
@@ -89,13 +95,13 @@ fn QuietFields(
                 <Select choices=hours() selected=to blank=t!(notifications.quiet_not_set) />
             </Field>
             <Field name="quietZone" label=t!(notifications.quiet_zone) error=form.error("quietZone")>
-                <TextInput value=zone autocomplete="off" attr:list=ZONES />
+                <TextInput value=zone autocomplete="off" attr:list=ZONE_LIST_ID />
             </Field>
         </FormRow>
-        <ZoneList id=ZONES />
+        <ZoneList id=ZONE_LIST_ID />
     }
 }
 
-fn keys(kinds: &[NotificationKind]) -> Vec<String> {
+fn kind_keys(kinds: &[NotificationKind]) -> Vec<String> {
     kinds.iter().map(|kind| kind.key().to_owned()).collect()
 }

@@ -3,13 +3,13 @@
 use governance::difference::Rows;
 
 /// The number of unchanged lines shown before and after a change.
-const AROUND: usize = 3;
+const CONTEXT_LINES: usize = 3;
 /// Longer runs of unchanged lines are omitted and replaced by a link, instead of being folded.
-const FOLDED_MOST: usize = 100;
+const MAX_FOLDED_LINES: usize = 100;
 
 /// An item in the displayed diff. Rows are identified by their index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Entry {
+pub enum DiffEntry {
     Row(usize),
     /// A row in a folded run of unchanged lines.
     Folded(usize),
@@ -21,9 +21,9 @@ pub enum Entry {
 }
 
 /// Folds or omits the unchanged rows that aren't near a change. With `show_all`, returns every row.
-pub fn entries(rows: &Rows<'_>, all: bool) -> Vec<Entry> {
-    if all {
-        return (0..rows.count()).map(Entry::Row).collect();
+pub fn diff_entries(rows: &Rows<'_>, show_all: bool) -> Vec<DiffEntry> {
+    if show_all {
+        return (0..rows.count()).map(DiffEntry::Row).collect();
     }
     let mut entries = Vec::new();
     let mut at = 0;
@@ -31,20 +31,20 @@ pub fn entries(rows: &Rows<'_>, all: bool) -> Vec<Entry> {
         let same = rows.is_same(at);
         let end = (at..rows.count()).find(|row| rows.is_same(*row) != same).unwrap_or(rows.count());
         if same {
-            let first = if at == 0 { 0 } else { at + AROUND };
-            let last = if end == rows.count() { end } else { end.saturating_sub(AROUND) };
+            let first = if at == 0 { 0 } else { at + CONTEXT_LINES };
+            let last = if end == rows.count() { end } else { end.saturating_sub(CONTEXT_LINES) };
             let count = last.saturating_sub(first);
             // Folding a single line saves no space.
             let (first, last) = if count > 1 { (first, last) } else { (end, end) };
-            entries.extend((at..first).map(Entry::Row));
-            if last - first > FOLDED_MOST {
-                entries.push(Entry::Gap { first, count: last - first });
+            entries.extend((at..first).map(DiffEntry::Row));
+            if last - first > MAX_FOLDED_LINES {
+                entries.push(DiffEntry::Gap { first, count: last - first });
             } else {
-                entries.extend((first..last).map(Entry::Folded));
+                entries.extend((first..last).map(DiffEntry::Folded));
             }
-            entries.extend((last..end).map(Entry::Row));
+            entries.extend((last..end).map(DiffEntry::Row));
         } else {
-            entries.extend((at..end).map(Entry::Row));
+            entries.extend((at..end).map(DiffEntry::Row));
         }
         at = end;
     }
@@ -63,14 +63,14 @@ mod tests {
         };
         let (before, after) = (text(0, 300), text(20, 300));
         let rows = Rows::Texts(compare(&before, &after, Language::Text, None));
-        let entries = entries(&rows, false);
-        assert_eq!(entries[..16], (0..16).map(Entry::Folded).collect::<Vec<_>>());
-        assert_eq!(entries[16..23], (16..23).map(Entry::Row).collect::<Vec<_>>());
-        assert_eq!(entries[23..], [Entry::Gap { first: 23, count: 277 }]);
-        assert_eq!(super::entries(&rows, true).len(), 300);
+        let entries = diff_entries(&rows, false);
+        assert_eq!(entries[..16], (0..16).map(DiffEntry::Folded).collect::<Vec<_>>());
+        assert_eq!(entries[16..23], (16..23).map(DiffEntry::Row).collect::<Vec<_>>());
+        assert_eq!(entries[23..], [DiffEntry::Gap { first: 23, count: 277 }]);
+        assert_eq!(super::diff_entries(&rows, true).len(), 300);
         let near = Rows::Texts(compare("1\n2\n3\n4\n5\n", "1\n2\n3\n4\nfive\n", Language::Text, None));
         assert!(
-            super::entries(&near, false).iter().all(|entry| matches!(entry, Entry::Row(_))),
+            super::diff_entries(&near, false).iter().all(|entry| matches!(entry, DiffEntry::Row(_))),
             "one line does not fold"
         );
     }

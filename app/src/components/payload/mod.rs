@@ -13,20 +13,20 @@
 //! | find the foldable ranges | `folds` |
 //! | limit concurrent rendering of large payloads | `concurrency` |
 
-mod drawer;
+mod concurrency;
 mod entries;
 mod folds;
+mod options;
 mod parts;
-mod reading;
+mod rendered;
+mod resubmission;
+mod row_renderer;
 mod segments;
-mod shown;
-mod since;
 mod syntax;
-mod turns;
 mod view;
 
-pub use reading::{Reading, View};
-pub use shown::Shown;
-pub use since::{SinceCard, SinceShown};
-pub use turns::{Turn, shared};
+pub use concurrency::{RenderPermit, render_cached};
+pub use options::{PayloadLayout, ViewerOptions};
+pub use rendered::RenderedPayload;
+pub use resubmission::{RenderedResubmissionDiff, ResubmissionCard};
 pub use view::PayloadCard;

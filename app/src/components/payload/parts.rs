@@ -5,72 +5,72 @@ use std::ops::Range;
 use governance::difference::Row;
 
 /// Longer lines are split into pieces of this size, one per row.
-pub const PIECE: usize = 2_048;
-pub const ROWS_MOST: usize = 1_000;
-pub const BYTES_MOST: usize = 64 * 1024;
+pub const MAX_PIECE_BYTES: usize = 2_048;
+pub const MAX_ROWS_PER_PART: usize = 1_000;
+pub const MAX_BYTES_PER_PART: usize = 64 * 1024;
 
 /// Returns the number of pieces that a line of this length is split into, at least one.
-pub fn pieces(bytes: usize) -> usize {
-    bytes.div_ceil(PIECE).max(1)
+pub fn piece_count(bytes: usize) -> usize {
+    bytes.div_ceil(MAX_PIECE_BYTES).max(1)
 }
 
 /// Returns the byte range of a line's piece, aligned to character boundaries.
-pub fn piece(line: &str, index: usize) -> Range<usize> {
-    let at = |index: usize| line.floor_char_boundary(index.saturating_mul(PIECE));
+pub fn piece_range(line: &str, index: usize) -> Range<usize> {
+    let at = |index: usize| line.floor_char_boundary(index.saturating_mul(MAX_PIECE_BYTES));
     at(index)..at(index + 1)
 }
 
 /// The size of a line. A diff row can have two sides, the old and the new line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Weight {
-    pub longest: usize,
-    pub all: usize,
+pub struct LineSize {
+    pub longest_side_bytes: usize,
+    pub total_bytes: usize,
 }
 
-impl Weight {
-    pub fn of(text: &str) -> Self {
-        Self { longest: text.len(), all: text.len() }
+impl LineSize {
+    pub fn from_text(text: &str) -> Self {
+        Self { longest_side_bytes: text.len(), total_bytes: text.len() }
     }
 
-    pub fn of_row(row: &Row<'_>) -> Self {
+    pub fn from_row(row: &Row<'_>) -> Self {
         let lengths = || row.sides().map(|side| side.text.len());
-        Self { longest: lengths().max().unwrap_or(0), all: lengths().sum() }
+        Self { longest_side_bytes: lengths().max().unwrap_or(0), total_bytes: lengths().sum() }
     }
 }
 
 /// The zero-based line and piece that a displayed row shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct At {
+pub struct RowPosition {
     pub line: usize,
     pub piece: usize,
 }
 
 /// The boundaries of the parts that a text is split into.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Parts {
+pub struct PartBoundaries {
     /// The start of each part, followed by the end of the text.
-    starts: Vec<At>,
+    starts: Vec<RowPosition>,
 }
 
-impl Parts {
+impl PartBoundaries {
     /// Groups lines into parts. There is always at least one part.
-    pub fn of(weights: impl Iterator<Item = Weight>) -> Self {
-        let mut starts = vec![At { line: 0, piece: 0 }];
+    pub fn from_line_sizes(sizes: impl Iterator<Item = LineSize>) -> Self {
+        let mut starts = vec![RowPosition { line: 0, piece: 0 }];
         let (mut rows, mut bytes, mut lines) = (0, 0, 0);
-        for (line, weight) in weights.enumerate() {
-            let pieces = pieces(weight.longest);
-            let each = weight.all.div_ceil(pieces);
+        for (line, size) in sizes.enumerate() {
+            let pieces = piece_count(size.longest_side_bytes);
+            let bytes_per_piece = size.total_bytes.div_ceil(pieces);
             for piece in 0..pieces {
-                if rows > 0 && (rows == ROWS_MOST || bytes + each > BYTES_MOST) {
-                    starts.push(At { line, piece });
+                if rows > 0 && (rows == MAX_ROWS_PER_PART || bytes + bytes_per_piece > MAX_BYTES_PER_PART) {
+                    starts.push(RowPosition { line, piece });
                     (rows, bytes) = (0, 0);
                 }
                 rows += 1;
-                bytes += each;
+                bytes += bytes_per_piece;
             }
             lines = line + 1;
         }
-        starts.push(At { line: lines, piece: 0 });
+        starts.push(RowPosition { line: lines, piece: 0 });
         Self { starts }
     }
 
@@ -79,24 +79,24 @@ impl Parts {
     }
 
     /// Returns the rows of the one-based `part`. `pieces` returns the number of pieces in a line.
-    pub fn rows(&self, part: usize, pieces: impl Fn(usize) -> usize) -> Vec<At> {
+    pub fn rows(&self, part: usize, pieces: impl Fn(usize) -> usize) -> Vec<RowPosition> {
         let part = part.clamp(1, self.count());
         let (mut at, end) = (self.starts[part - 1], self.starts[part]);
         let mut rows = Vec::new();
         while at < end {
             rows.push(at);
             at = if at.piece + 1 < pieces(at.line) {
-                At { piece: at.piece + 1, ..at }
+                RowPosition { piece: at.piece + 1, ..at }
             } else {
-                At { line: at.line + 1, piece: 0 }
+                RowPosition { line: at.line + 1, piece: 0 }
             };
         }
         rows
     }
 
     /// Returns the one-based number of the part in which `line` starts.
-    pub fn holding(&self, line: usize) -> usize {
-        let at = At { line, piece: 0 };
+    pub fn part_for_line(&self, line: usize) -> usize {
+        let at = RowPosition { line, piece: 0 };
         self.starts.partition_point(|start| *start <= at).clamp(1, self.count())
     }
 }
@@ -105,35 +105,39 @@ impl Parts {
 mod tests {
     use super::*;
 
-    fn parts(lines: &[&str]) -> Parts {
-        Parts::of(lines.iter().map(|line| Weight::of(line)))
+    fn parts(lines: &[&str]) -> PartBoundaries {
+        PartBoundaries::from_line_sizes(lines.iter().map(|line| LineSize::from_text(line)))
     }
 
-    fn all_rows(lines: &[&str]) -> Vec<Vec<At>> {
+    fn all_rows(lines: &[&str]) -> Vec<Vec<RowPosition>> {
         let parts = parts(lines);
-        (1..=parts.count()).map(|part| parts.rows(part, |line| pieces(lines[line].len()))).collect()
+        (1..=parts.count()).map(|part| parts.rows(part, |line| piece_count(lines[line].len()))).collect()
     }
 
     #[test]
-    fn every_line_stands_in_exactly_one_part_and_a_part_is_bounded() {
+    fn every_line_is_in_exactly_one_part_and_parts_are_bounded() {
         let lines = vec!["image: api"; 2_500];
         let rows = all_rows(&lines);
         assert_eq!(rows.iter().map(Vec::len).collect::<Vec<_>>(), [1_000, 1_000, 500]);
-        assert_eq!(rows[1][0], At { line: 1_000, piece: 0 });
+        assert_eq!(rows[1][0], RowPosition { line: 1_000, piece: 0 });
         let parts = parts(&lines);
-        assert_eq!([0, 999, 1_000, 2_499, 9_999].map(|line| parts.holding(line)), [1, 1, 2, 3, 3]);
+        assert_eq!([0, 999, 1_000, 2_499, 9_999].map(|line| parts.part_for_line(line)), [1, 1, 2, 3, 3]);
         assert_eq!(all_rows(&[]), [vec![]]);
     }
 
     #[test]
-    fn a_line_of_any_length_is_cut_into_pieces_that_make_it_up_again() {
+    fn long_line_is_split_into_pieces_without_loss() {
         let line = "é".repeat(100_000);
-        let read: String = (0..pieces(line.len())).map(|index| &line[piece(&line, index)]).collect();
+        let read: String = (0..piece_count(line.len())).map(|index| &line[piece_range(&line, index)]).collect();
         assert_eq!(read, line);
         let rows = all_rows(&["a", &line, "b"]);
-        assert!(rows.len() > 3 && rows.iter().all(|rows| rows.len() <= BYTES_MOST / PIECE + 2), "{}", rows.len());
-        let flat: Vec<At> = rows.into_iter().flatten().collect();
-        assert_eq!(flat.len(), 2 + pieces(line.len()));
+        assert!(
+            rows.len() > 3 && rows.iter().all(|rows| rows.len() <= MAX_BYTES_PER_PART / MAX_PIECE_BYTES + 2),
+            "{}",
+            rows.len()
+        );
+        let flat: Vec<RowPosition> = rows.into_iter().flatten().collect();
+        assert_eq!(flat.len(), 2 + piece_count(line.len()));
         assert!(flat.is_sorted());
     }
 }

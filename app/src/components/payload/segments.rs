@@ -2,53 +2,55 @@
 
 use std::ops::Range;
 
-use governance::difference::DOTS;
-use governance::terminal::Ink;
+use governance::difference::SECRET_MASK;
+use governance::terminal::TerminalStyle;
 use governance::visible::is_hidden;
 
-use super::syntax::{LINE_MOST, Token};
+use super::syntax::{MAX_HIGHLIGHTED_LINE_BYTES, SyntaxToken};
 use crate::components::plain_text;
-use crate::components::requests::visible::{code, signs};
+use crate::components::requests::hidden_chars::{find_special_sequences, format_code_point};
 
 /// A run of text with one style.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Segment {
+pub struct StyledSegment {
     pub text: String,
     /// The CSS class for the colour, or empty.
     pub class: &'static str,
     /// Whether the text is highlighted as a change.
-    pub marked: bool,
+    pub is_changed: bool,
 }
 
 /// The CSS class of an invisible character that is shown as its code point.
-pub const HIDDEN: &str = "h";
+pub const INVISIBLE_CHAR_CLASS: &str = "h";
 
 /// The inputs for styling a line. Each list is sorted, and its ranges are byte offsets in the line.
 #[derive(Clone, Copy, Default)]
-pub struct Known<'a> {
-    pub tokens: &'a [Token],
+pub struct LineAnnotations<'a> {
+    pub tokens: &'a [SyntaxToken],
     /// The ranges that differ from the other side of the diff.
-    pub marks: &'a [Range<usize>],
+    pub changes: &'a [Range<usize>],
     /// The ranges to mask.
     pub secrets: &'a [Range<usize>],
     /// The ANSI style in effect at the start of the line.
-    pub ink: Ink,
+    pub ink: TerminalStyle,
 }
 
 /// Returns the styled segments of `line[piece]`.
-pub fn segments(line: &str, piece: Range<usize>, known: Known<'_>) -> Vec<Segment> {
-    let mut segments: Vec<Segment> = Vec::new();
+pub fn styled_segments(line: &str, piece: Range<usize>, annotations: LineAnnotations<'_>) -> Vec<StyledSegment> {
+    let mut segments: Vec<StyledSegment> = Vec::new();
     let mut draw = |class, marked, text: &str| match segments.last_mut() {
-        Some(last) if last.class == class && last.marked == marked => last.text.push_str(text),
-        _ => segments.push(Segment { text: text.to_owned(), class, marked }),
+        Some(last) if last.class == class && last.is_changed == marked => last.text.push_str(text),
+        _ => segments.push(StyledSegment { text: text.to_owned(), class, is_changed: marked }),
     };
     // For a very long line, scan only this piece for escape sequences.
-    let around = if line.len() > LINE_MOST { piece.clone() } else { 0..line.len() };
-    let signs = signs(&line[around.clone()], &mut { known.ink });
-    let mut signs =
-        signs.into_iter().map(|sign| (sign.range.start + around.start..sign.range.end + around.start, sign.ink));
-    let (mut sign, mut ink) = (signs.next(), known.ink);
-    let (mut tokens, mut marks, mut secrets) = (known.tokens.iter(), known.marks.iter(), known.secrets.iter());
+    let scan_range = if line.len() > MAX_HIGHLIGHTED_LINE_BYTES { piece.clone() } else { 0..line.len() };
+    let signs = find_special_sequences(&line[scan_range.clone()], &mut { annotations.ink });
+    let mut signs = signs
+        .into_iter()
+        .map(|sign| (sign.range.start + scan_range.start..sign.range.end + scan_range.start, sign.ink));
+    let (mut sign, mut ink) = (signs.next(), annotations.ink);
+    let (mut tokens, mut marks, mut secrets) =
+        (annotations.tokens.iter(), annotations.changes.iter(), annotations.secrets.iter());
     let (mut token, mut mark, mut secret) = (tokens.next(), marks.next(), secrets.next());
     let start = piece.start;
     for (index, c) in line[piece].char_indices() {
@@ -69,22 +71,22 @@ pub fn segments(line: &str, piece: Range<usize>, known: Known<'_>) -> Vec<Segmen
         let marked = mark.filter(|mark| mark.start <= at);
         if let Some(secret) = secret.filter(|secret| secret.start <= at) {
             if at == secret.start.max(start) {
-                draw("x", mark.is_some_and(|mark| mark.start < secret.end), DOTS);
+                draw("x", mark.is_some_and(|mark| mark.start < secret.end), SECRET_MASK);
             }
             continue;
         }
-        let here = sign.as_ref().filter(|(range, _)| range.start <= at);
-        if here.is_some_and(|(_, ink)| ink.is_some()) {
+        let current_sign = sign.as_ref().filter(|(range, _)| range.start <= at);
+        if current_sign.is_some_and(|(_, ink)| ink.is_some()) {
             continue;
         }
         // Some scripts need invisible characters, so reveal those only if they are the entire change.
-        let alone = is_hidden(c) && marked.is_some_and(|mark| line[mark.clone()].chars().all(is_hidden));
-        if here.is_some() || alone {
-            draw(HIDDEN, marked.is_some(), &code(c));
+        let is_only_change = is_hidden(c) && marked.is_some_and(|mark| line[mark.clone()].chars().all(is_hidden));
+        if current_sign.is_some() || is_only_change {
+            draw(INVISIBLE_CHAR_CLASS, marked.is_some(), &format_code_point(c));
             continue;
         }
         let coloured = token.filter(|token| token.range.start <= at).map_or("", |token| token.kind.class());
-        let class = Some(plain_text::class(ink)).filter(|class| !class.is_empty()).unwrap_or(coloured);
+        let class = Some(plain_text::ansi_class(ink)).filter(|class| !class.is_empty()).unwrap_or(coloured);
         draw(class, marked.is_some(), c.encode_utf8(&mut [0; 4]));
     }
     segments
@@ -92,20 +94,26 @@ pub fn segments(line: &str, piece: Range<usize>, known: Known<'_>) -> Vec<Segmen
 
 #[cfg(test)]
 mod tests {
-    use super::super::syntax::Kind;
+    use super::super::syntax::SyntaxTokenKind;
     use super::*;
     use std::slice::from_ref;
 
     #[test]
-    fn a_hidden_character_shows_in_a_coloured_token_and_in_a_mark() {
+    fn invisible_character_is_revealed_inside_a_token_and_a_change() {
         let line = "\"a\u{202e}b\" 1";
-        let tokens = [Token { range: 0..7, kind: Kind::Text }, Token { range: 8..9, kind: Kind::Number }];
+        let tokens = [
+            SyntaxToken { range: 0..7, kind: SyntaxTokenKind::Text },
+            SyntaxToken { range: 8..9, kind: SyntaxTokenKind::Number },
+        ];
         let mark = 2..6;
-        let drawn =
-            segments(line, 0..line.len(), Known { tokens: &tokens, marks: from_ref(&mark), ..Known::default() });
-        let told: Vec<(&str, &str, bool)> =
-            drawn.iter().map(|segment| (segment.text.as_str(), segment.class, segment.marked)).collect();
-        let wanted = [
+        let drawn = styled_segments(
+            line,
+            0..line.len(),
+            LineAnnotations { tokens: &tokens, changes: from_ref(&mark), ..LineAnnotations::default() },
+        );
+        let actual: Vec<(&str, &str, bool)> =
+            drawn.iter().map(|segment| (segment.text.as_str(), segment.class, segment.is_changed)).collect();
+        let expected = [
             ("\"a", "s", false),
             ("⟨U+202E⟩", "h", true),
             ("b", "s", true),
@@ -113,47 +121,56 @@ mod tests {
             (" ", "", false),
             ("1", "n", false),
         ];
-        assert_eq!(told, wanted);
+        assert_eq!(actual, expected);
     }
 
     #[test]
-    fn a_piece_of_a_line_has_the_colours_of_its_place() {
-        let tokens = [Token { range: 2..6, kind: Kind::Key }];
-        let drawn = segments("abcdefgh", 4..8, Known { tokens: &tokens, ..Known::default() });
-        assert_eq!(drawn[0], Segment { text: "ef".into(), class: "k", marked: false });
+    fn piece_is_coloured_by_the_tokens_of_the_whole_line() {
+        let tokens = [SyntaxToken { range: 2..6, kind: SyntaxTokenKind::Key }];
+        let drawn =
+            styled_segments("abcdefgh", 4..8, LineAnnotations { tokens: &tokens, ..LineAnnotations::default() });
+        assert_eq!(drawn[0], StyledSegment { text: "ef".into(), class: "k", is_changed: false });
         assert_eq!(drawn[1].text, "gh");
     }
-    fn told(line: &str, piece: Range<usize>, known: Known<'_>) -> Vec<(String, &'static str, bool)> {
-        let drawn = segments(line, piece, known);
-        drawn.into_iter().map(|segment| (segment.text, segment.class, segment.marked)).collect()
+    fn segment_tuples(
+        line: &str,
+        piece: Range<usize>,
+        annotations: LineAnnotations<'_>,
+    ) -> Vec<(String, &'static str, bool)> {
+        let drawn = styled_segments(line, piece, annotations);
+        drawn.into_iter().map(|segment| (segment.text, segment.class, segment.is_changed)).collect()
     }
 
     #[test]
-    fn colours_of_a_terminal_are_drawn_also_in_a_later_piece() {
+    fn ansi_colours_carry_over_to_later_pieces() {
         let line = "\u{1b}[32m+\u{1b}[0m a\u{1b}[2K\u{1b}[31mbcd";
-        let wanted = [("+", "ink-green"), (" a", ""), ("⟨U+001B⟩", "h"), ("[2K", ""), ("bcd", "ink-red")];
-        let wanted = wanted.map(|(text, class)| (text.to_owned(), class, false));
-        assert_eq!(told(line, 0..line.len(), Known::default()), wanted);
-        assert_eq!(told(line, line.len() - 2..line.len(), Known::default()), [("cd".to_owned(), "ink-red", false)]);
-    }
-
-    #[test]
-    fn a_secret_is_dots_of_one_length_and_marked_where_it_changes() {
-        let (secret, mark) = (2..9, 4..5);
-        let known = Known { secrets: from_ref(&secret), marks: from_ref(&mark), ..Known::default() };
-        let wanted = [("a:", "", false), (DOTS, "x", true), (",", "", false)];
+        let expected = [("+", "ink-green"), (" a", ""), ("⟨U+001B⟩", "h"), ("[2K", ""), ("bcd", "ink-red")];
+        let expected = expected.map(|(text, class)| (text.to_owned(), class, false));
+        assert_eq!(segment_tuples(line, 0..line.len(), LineAnnotations::default()), expected);
         assert_eq!(
-            told("a:hunter2,", 0..10, known),
-            wanted.map(|(text, class, marked)| (text.to_owned(), class, marked))
+            segment_tuples(line, line.len() - 2..line.len(), LineAnnotations::default()),
+            [("cd".to_owned(), "ink-red", false)]
         );
     }
 
     #[test]
-    fn what_is_invisible_shows_where_nothing_else_changes() {
+    fn secret_is_masked_with_fixed_dots_and_highlighted_if_changed() {
+        let (secret, mark) = (2..9, 4..5);
+        let annotations =
+            LineAnnotations { secrets: from_ref(&secret), changes: from_ref(&mark), ..LineAnnotations::default() };
+        let expected = [("a:", "", false), (SECRET_MASK, "x", true), (",", "", false)];
+        assert_eq!(
+            segment_tuples("a:hunter2,", 0..10, annotations),
+            expected.map(|(text, class, marked)| (text.to_owned(), class, marked))
+        );
+    }
+
+    #[test]
+    fn invisible_character_is_revealed_if_it_is_the_only_change() {
         let line = "می\u{200c}خواهم";
         let mark = 4..7;
-        let known = Known { marks: from_ref(&mark), ..Known::default() };
-        assert_eq!(told(line, 0..line.len(), known)[1], ("⟨U+200C⟩".to_owned(), "h", true));
-        assert_eq!(told(line, 0..line.len(), Known::default()).len(), 1);
+        let annotations = LineAnnotations { changes: from_ref(&mark), ..LineAnnotations::default() };
+        assert_eq!(segment_tuples(line, 0..line.len(), annotations)[1], ("⟨U+200C⟩".to_owned(), "h", true));
+        assert_eq!(segment_tuples(line, 0..line.len(), LineAnnotations::default()).len(), 1);
     }
 }

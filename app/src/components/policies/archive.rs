@@ -4,14 +4,14 @@ use governance::ids::TemplateId;
 use leptos::prelude::*;
 use words::view;
 
-use super::binding_changes::Reason;
+use super::binding_changes::ChangeReasonField;
 use crate::form;
 use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
 use crate::server_functions::policies::archive::ArchivePolicy;
 
 /// An archive button with a confirmation dialog that says how many bindings will be removed.
 #[component]
-pub fn Archive(
+pub fn ArchivePolicyCard(
     id: TemplateId,
     name: String,
     /// The number of bindings that the policy has.
@@ -21,10 +21,10 @@ pub fn Archive(
         0 => t!(policies.archive_unused).to_owned(),
         count => t!(policies.archive_places, count),
     };
-    let typed = form::of::<ArchivePolicy>();
+    let submitted = form::state_for::<ArchivePolicy>();
     // Archiving an unbound policy doesn't require approval, so it needs no reason.
     let reason = (bindings > 0).then(|| {
-        view! { <Reason id="archive-reason" typed=typed.value("reason", "") error=typed.error("reason") /> }
+        view! { <ChangeReasonField id="archive-reason" submitted_value=submitted.value("reason", "") error=submitted.error("reason") /> }
     });
     view! {
         <Card title=t!(policies.archive_title) class="danger-zone">

@@ -5,16 +5,16 @@ use governance::policy::Mode;
 use leptos::prelude::*;
 use words::view;
 
-use super::LockedOut;
-use super::binding_changes::Reason;
-use super::scope::title;
-use crate::form::{self, Once};
+use super::LockoutConfirmation;
+use super::binding_changes::ChangeReasonField;
+use super::scope::scope_title;
+use crate::form::{self, IdempotencyKeyInput};
 use crate::kit::{Button, Choice, ChoiceLayout, ErrorSummary, Field, Form, FormFooter, Glyph, RadioGroup, Select};
 use crate::server_functions::bindings::bind::Bind;
 
 /// The side of the binding that the user chooses in a [`BindForm`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Open {
+pub enum BindFormChoice {
     /// The policy is fixed, and the user chooses a resource. At the organization level, there is nothing to choose.
     Resource { policy: String, choices: Vec<Choice> },
     /// The resource is fixed, and the user chooses a policy. `resource` is an id, and is unused for the organization.
@@ -25,14 +25,14 @@ pub enum Open {
 pub fn BindForm(
     /// The policy's scope.
     level: Scope,
-    open: Open,
+    to_choose: BindFormChoice,
     /// The page to return to after submitting.
     next: String,
 ) -> impl IntoView {
-    let form = form::of::<Bind>();
+    let form = form::state_for::<Bind>();
     let labels = [
         ("policy", t!(bindings.policy_label)),
-        (level.word(), title(level)),
+        (level.word(), scope_title(level)),
         ("reason", t!(bindings.reason_label)),
         ("mode", t!(bindings.mode_label)),
     ];
@@ -51,17 +51,17 @@ pub fn BindForm(
         .into_any()
     };
     let hidden = |name: &'static str, value: String| view! { <input type="hidden" name=name value=value /> }.into_any();
-    let (given, chosen) = match (open, level) {
-        (Open::Resource { policy, .. }, Scope::Organization) => {
+    let (fixed_field, chosen) = match (to_choose, level) {
+        (BindFormChoice::Resource { policy, .. }, Scope::Organization) => {
             (hidden("policy", policy), hidden("organization", "true".to_owned()))
         }
-        (Open::Resource { policy, choices }, _) => {
-            (hidden("policy", policy), field(level.word(), title(level), choices))
+        (BindFormChoice::Resource { policy, choices }, _) => {
+            (hidden("policy", policy), field(level.word(), scope_title(level), choices))
         }
-        (Open::Policy { choices, .. }, Scope::Organization) => {
+        (BindFormChoice::Policy { choices, .. }, Scope::Organization) => {
             (hidden("organization", "true".to_owned()), field("policy", t!(bindings.policy_label), choices))
         }
-        (Open::Policy { resource, choices }, _) => {
+        (BindFormChoice::Policy { resource, choices }, _) => {
             (hidden(level.word(), resource), field("policy", t!(bindings.policy_label), choices))
         }
     };
@@ -72,10 +72,10 @@ pub fn BindForm(
     view! {
         <Form action={form::action::<Bind>()}>
             <ErrorSummary errors=form.problems(&labels) title=t!(bindings.bind_failed) />
-            {given}
+            {fixed_field}
             <input type="hidden" name="level" value=level.word() />
             <input type="hidden" name="next" value=next />
-            <Once />
+            <IdempotencyKeyInput />
             {chosen}
             <RadioGroup
                 name="mode"
@@ -85,8 +85,8 @@ pub fn BindForm(
                 selected=form.value("mode", Mode::Enforce.word())
                 error=form.error("mode")
             />
-            <Reason id="reason" typed=form.value("reason", "") error=form.error("reason") />
-            <LockedOut form=form.clone() />
+            <ChangeReasonField id="reason" submitted_value=form.value("reason", "") error=form.error("reason") />
+            <LockoutConfirmation form=form.clone() />
             <FormFooter>
                 <Button icon=Glyph::Link>{t!(bindings.bind)}</Button>
             </FormFooter>

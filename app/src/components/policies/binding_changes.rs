@@ -5,14 +5,14 @@ use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Filled};
+use crate::form::{self, FormState};
 use crate::kit::{Button, Dialog, Field, Form, Size, TextArea, Variant, VisuallyHidden};
 use crate::server_functions::bindings::set_mode::SetMode;
 use crate::server_functions::bindings::unbind::Unbind;
 
 /// Buttons to switch a binding's mode or to unbind it, each with a confirmation dialog.
 #[component]
-pub fn BindingChanges(
+pub fn BindingActions(
     binding: BindingView,
     /// The page to return to after submitting.
     next: String,
@@ -33,9 +33,9 @@ pub fn BindingChanges(
         ),
     };
     let (mode_dialog, unbind_dialog) = (format!("mode-{id}"), format!("unbind-{id}"));
-    let typed = |form: Filled| (form.value("reason", ""), form.error("reason"));
-    let (mode_reason, mode_error) = typed(form::of_row::<SetMode>("binding", &id.to_string()));
-    let (unbind_reason, unbind_error) = typed(form::of_row::<Unbind>("binding", &id.to_string()));
+    let typed = |form: FormState| (form.value("reason", ""), form.error("reason"));
+    let (mode_reason, mode_error) = typed(form::state_for_row::<SetMode>("binding", &id.to_string()));
+    let (unbind_reason, unbind_error) = typed(form::state_for_row::<Unbind>("binding", &id.to_string()));
     let mode_next = next.clone();
     let (mode_at, unbind_at) = (
         t!(bindings.which, policy = policy.name, place = name),
@@ -47,13 +47,13 @@ pub fn BindingChanges(
             <Button size=Size::Small opens=mode_dialog.clone()>{button} <VisuallyHidden>{mode_at}</VisuallyHidden></Button>
             <Button size=Size::Small variant=Variant::DangerQuiet opens=unbind_dialog.clone()>{t!(bindings.unbind)} <VisuallyHidden>{unbind_at}</VisuallyHidden></Button>
         </div>
-        <Question id=mode_dialog title consequence action={form::action::<SetMode>()} button variant=mode_variant>
+        <BindingConfirmDialog id=mode_dialog title consequence action={form::action::<SetMode>()} button variant=mode_variant>
             <input type="hidden" name="binding" value=id.to_string() />
             <input type="hidden" name="mode" value=other.word() />
             <input type="hidden" name="next" value=mode_next />
-            <Reason id=format!("reason-mode-{id}") typed=mode_reason error=mode_error />
-        </Question>
-        <Question
+            <ChangeReasonField id=format!("reason-mode-{id}") submitted_value=mode_reason error=mode_error />
+        </BindingConfirmDialog>
+        <BindingConfirmDialog
             id=unbind_dialog
             title=t!(bindings.unbind_title, policy = policy.name, place = name)
             consequence=t!(bindings.unbind_text)
@@ -63,14 +63,14 @@ pub fn BindingChanges(
         >
             <input type="hidden" name="binding" value=id.to_string() />
             <input type="hidden" name="next" value=next />
-            <Reason id=format!("reason-unbind-{id}") typed=unbind_reason error=unbind_error />
-        </Question>
+            <ChangeReasonField id=format!("reason-unbind-{id}") submitted_value=unbind_reason error=unbind_error />
+        </BindingConfirmDialog>
     }
 }
 
 /// A confirmation dialog that contains one form.
 #[component]
-fn Question(
+fn BindingConfirmDialog(
     id: String,
     #[prop(into)] title: String,
     consequence: &'static str,
@@ -97,10 +97,10 @@ fn Question(
 
 /// The reason field. Changing the policies that protect an environment can itself require approval.
 #[component]
-pub(super) fn Reason(
+pub(super) fn ChangeReasonField(
     #[prop(into)] id: String,
     /// The previously submitted value.
-    typed: String,
+    submitted_value: String,
     #[prop(optional_no_strip)] error: Option<String>,
 ) -> impl IntoView {
     view! {
@@ -111,7 +111,7 @@ pub(super) fn Reason(
             error
             hint=t!(bindings.reason_hint)
         >
-            <TextArea rows=2 value=typed />
+            <TextArea rows=2 value=submitted_value />
         </Field>
     }
 }

@@ -7,11 +7,11 @@ use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
 
-use super::scope::{capital, glyph, path_of};
+use super::scope::{bound_resource_path, capital, scope_icon};
 use crate::kit::{Badge, Chip, Glyph, Tone};
 
 /// Further bindings are shown only as a count.
-const MOST: usize = 6;
+const MAX_VISIBLE_CHIPS: usize = 6;
 
 /// A chip that links to the bound resource, and says if the binding is in test mode.
 #[component]
@@ -21,12 +21,12 @@ pub fn BindingChip(
     organization: OrganizationId,
 ) -> impl IntoView {
     let observed = (binding.mode == Mode::Observe).then_some(t!(bindings.chip_test_mode));
-    let href = path_of(&binding, organization);
-    view! { <Chip icon=glyph(binding.level) href=href>{capital_of(&binding)} {observed}</Chip> }
+    let href = bound_resource_path(&binding, organization);
+    view! { <Chip icon=scope_icon(binding.level) href=href>{binding_label(&binding)} {observed}</Chip> }
 }
 
 /// Returns the bound resource's name. Only the organization's label is capitalized, so slugs keep their case.
-fn capital_of(binding: &BindingView) -> String {
+fn binding_label(binding: &BindingView) -> String {
     if binding.resource.is_none() { capital(&binding.name) } else { binding.name.clone() }
 }
 
@@ -39,9 +39,12 @@ pub fn BindingChips(bindings: Vec<BindingView>, organization: OrganizationId) ->
     }
     let mut bindings = bindings;
     bindings.sort_by_cached_key(|binding| (binding.level, sort_key(&binding.name)));
-    let more = bindings.len().saturating_sub(MOST);
-    let chips: Vec<_> =
-        bindings.into_iter().take(MOST).map(|binding| view! { <BindingChip binding organization /> }).collect();
+    let more = bindings.len().saturating_sub(MAX_VISIBLE_CHIPS);
+    let chips: Vec<_> = bindings
+        .into_iter()
+        .take(MAX_VISIBLE_CHIPS)
+        .map(|binding| view! { <BindingChip binding organization /> })
+        .collect();
     view! {
         <div class="chips">
             {chips}
@@ -61,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chips_are_sorted_without_regard_to_capitals_and_accents() {
+    fn chips_are_sorted_ignoring_case_and_accents() {
         let sorted = ["api / dev", "api / Étude", "api / Live"];
         let binding = |name: &str| BindingView {
             id: BindingId(Uuid::nil()),

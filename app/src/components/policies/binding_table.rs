@@ -6,9 +6,9 @@ use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
 
-use super::binding_changes::BindingChanges;
-use super::locked_out::LockedOutStep;
-use super::scope::{capital, glyph, path_of};
+use super::binding_changes::BindingActions;
+use super::locked_out::LockoutConfirmationForm;
+use super::scope::{bound_resource_path, capital, scope_icon};
 use crate::form;
 use crate::kit::{Badge, Cell, Column, ErrorSummary, Glyph, Icon, Row, Table, Tone};
 use crate::server_functions::bindings::set_mode::SetMode;
@@ -33,18 +33,18 @@ pub fn BindingTable(
     let rows: Vec<_> = bindings
         .into_iter()
         .map(|binding| {
-            let href = path_of(&binding, organization);
+            let href = bound_resource_path(&binding, organization);
             let name = if binding.resource.is_none() { capital(&binding.name) } else { binding.name.clone() };
             let level = binding.level;
             let mode = binding.mode;
             let changes = next.clone().map(|next| {
-                view! { <Cell actions=true><BindingChanges binding next /></Cell> }
+                view! { <Cell actions=true><BindingActions binding next /></Cell> }
             });
             view! {
                 <Row>
                     <Cell>
                         <div class="flex items-center gap-2">
-                            <Icon glyph=glyph(level) class="text-muted" />
+                            <Icon glyph=scope_icon(level) class="text-muted" />
                             <a class="cell-title" href=href>{name}</a>
                         </div>
                     </Cell>
@@ -72,11 +72,11 @@ pub fn ModeBadge(mode: Mode) -> impl IntoView {
 
 /// Shows the errors of a refused binding change, and the lockout confirmation if one is needed.
 #[component]
-pub fn ChangeRefused() -> impl IntoView {
-    let (mode, unbind) = (form::of::<SetMode>(), form::of::<Unbind>());
+pub fn BindingChangeErrors() -> impl IntoView {
+    let (mode, unbind) = (form::state_for::<SetMode>(), form::state_for::<Unbind>());
     let problems: Vec<_> = [&mode, &unbind].into_iter().flat_map(|form| form.problems(&[])).collect();
     view! {
         <ErrorSummary title=t!(bindings.change_failed) errors=problems />
-        <LockedOutStep form=mode action={form::action::<SetMode>()} submit=t!(bindings.enforce) />
+        <LockoutConfirmationForm form=mode action={form::action::<SetMode>()} submit=t!(bindings.enforce) />
     }
 }

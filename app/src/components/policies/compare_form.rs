@@ -4,12 +4,12 @@ use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::components::comparison::{FieldChanges, Strength};
+use crate::components::comparison::{FieldChanges, StrengthComparison};
 use crate::kit::{Button, Card, Choice, Glyph, Select};
 
 /// A GET form to choose the two versions.
 #[component]
-pub fn CompareForm(
+pub fn CompareVersionsForm(
     /// All version numbers, newest first.
     versions: Vec<u32>,
     /// The selected old version.
@@ -36,7 +36,7 @@ pub fn CompareForm(
 
 /// Shows the fields that differ between two versions, and whether the policy got weaker or stronger.
 #[component]
-pub fn Compared(comparison: ComparisonView) -> impl IntoView {
+pub fn VersionComparisonCard(comparison: ComparisonView) -> impl IntoView {
     let title = match comparison.to {
         Some(to) => t!(policies.compared_versions, from = comparison.from, to),
         None => t!(policies.compared_with_draft, from = comparison.from),
@@ -45,7 +45,7 @@ pub fn Compared(comparison: ComparisonView) -> impl IntoView {
     view! {
         <Card title id="comparison">
             <div class="grid gap-4">
-                <Strength comparison />
+                <StrengthComparison comparison />
                 <FieldChanges changes />
             </div>
         </Card>

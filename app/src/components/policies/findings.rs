@@ -9,7 +9,7 @@ use words::view;
 
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
-pub fn about(all: &[PolicyFinding], policy: TemplateId) -> Vec<PolicyFinding> {
+pub fn findings_for_policy(all: &[PolicyFinding], policy: TemplateId) -> Vec<PolicyFinding> {
     all.iter().filter(|finding| finding.policy.id == policy.0).cloned().collect()
 }
 
@@ -30,12 +30,12 @@ pub fn FindingsSummary(
         }
         let concerned: BTreeSet<_> = findings.iter().map(|finding| finding.policy.id).collect();
         let title = t!(policies.need_attention, count = concerned.len());
-        let lines: Vec<_> = flaws.into_iter().map(|(flaw, policies)| line(flaw, policies)).collect();
+        let lines: Vec<_> = flaws.into_iter().map(|(flaw, policies)| flaw_list_item(flaw, policies)).collect();
         view! { <Notice tone=Tone::Warn title><ul>{lines}</ul></Notice> }
     })
 }
 
-fn line(flaw: PolicyFlaw, policies: Vec<(String, String)>) -> impl IntoView {
+fn flaw_list_item(flaw: PolicyFlaw, policies: Vec<(String, String)>) -> impl IntoView {
     let links: Vec<_> = policies
         .into_iter()
         .enumerate()

@@ -12,15 +12,15 @@ use crate::moment::Moment;
 
 /// The policy whose earlier versions the user can restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Restorable {
+pub struct RestorablePolicy {
     pub id: TemplateId,
     /// Whether the policy has bindings, in which case restoring can require approval.
-    pub bound: bool,
+    pub is_bound: bool,
 }
 
 /// A timeline of versions, each with its author, time and changed fields.
 #[component]
-pub fn History(
+pub fn VersionHistory(
     id: TemplateId,
     /// Newest first.
     versions: Vec<VersionView>,
@@ -28,24 +28,24 @@ pub fn History(
     current: u32,
     /// `Some` if the user can restore earlier versions.
     #[prop(optional_no_strip)]
-    restorable: Option<Restorable>,
+    restorable: Option<RestorablePolicy>,
     moment: Moment,
 ) -> impl IntoView {
     let items: Vec<_> = versions
         .into_iter()
         .map(|version| {
             let restorable = restorable.filter(|_| version.version != current);
-            item(id, version, current, restorable, moment)
+            version_item(id, version, current, restorable, moment)
         })
         .collect();
     view! { <Timeline>{items}</Timeline> }
 }
 
-fn item(
+fn version_item(
     id: TemplateId,
     version: VersionView,
     current: u32,
-    restorable: Option<Restorable>,
+    restorable: Option<RestorablePolicy>,
     moment: Moment,
 ) -> impl IntoView {
     let number = version.version;
@@ -57,10 +57,10 @@ fn item(
         view! { {rich!(policies.saved_version, name = <strong>{name}</strong>, number)} }.into_any()
     };
     let changes = version.changes;
-    let what = (!first).then(|| view! { <FieldChanges changes /> });
-    let whole: Vec<_> =
+    let changed_fields = (!first).then(|| view! { <FieldChanges changes /> });
+    let all_fields: Vec<_> =
         version.fields.into_iter().map(|field| view! { <Fact term=field.field>{field.says}</Fact> }).collect();
-    let compared = (number != current).then(|| {
+    let compare_link = (number != current).then(|| {
         let href = format!("/approval-policies/{id}/versions?from={number}&to={current}");
         view! { <a class="link text-sm" href=href>{t!(policies.compare_with_current, number)}</a> }
     });
@@ -72,16 +72,16 @@ fn item(
             <RestoreDialog restorable version=number />
         }
     });
-    let actions = (compared.is_some() || restore.is_some())
-        .then(|| view! { <div class="flex flex-wrap items-center gap-3">{compared}{restore}</div> });
+    let actions = (compare_link.is_some() || restore.is_some())
+        .then(|| view! { <div class="flex flex-wrap items-center gap-3">{compare_link}{restore}</div> });
     view! {
         <TimelineItem
             icon=if first { Glyph::Plus } else { Glyph::Pencil }
             sentence
             time=moment.ago(version.saved_at)
         >
-            {what}
-            <Disclosure summary=t!(policies.every_field)><Facts>{whole}</Facts></Disclosure>
+            {changed_fields}
+            <Disclosure summary=t!(policies.every_field)><Facts>{all_fields}</Facts></Disclosure>
             {actions}
         </TimelineItem>
     }

@@ -9,11 +9,11 @@ use crate::kit::{Glyph, Icon, Notice, Tone};
 /// Explains why the current members can't satisfy a policy, and for which requesters. Renders nothing if the policy is
 /// feasible for everyone.
 #[component]
-pub fn Infeasible(
+pub fn InfeasibleNotice(
     /// A minimal set of reasons why no request can be approved.
     reasons: Vec<String>,
     /// Sentences that name the requesters whose requests can't be approved, although other requests can.
-    in_vain: Vec<String>,
+    blocked_requesters: Vec<String>,
     #[prop(optional)] can_invite: bool,
 ) -> impl IntoView {
     let invite = move || {
@@ -32,11 +32,11 @@ pub fn Infeasible(
             </Notice>
         }
     });
-    let not_for_all = (!in_vain.is_empty()).then(|| {
+    let not_for_all = (!blocked_requesters.is_empty()).then(|| {
         view! {
             <Notice tone=Tone::Warn title=t!(policies.partly_infeasible_title)>
                 <p>{t!(policies.partly_infeasible_text)}</p>
-                <ul>{lines(in_vain)}</ul>
+                <ul>{lines(blocked_requesters)}</ul>
                 {invite()}
             </Notice>
         }
@@ -50,15 +50,15 @@ pub fn InfeasibleLine(
     /// A minimal set of reasons why no request can be approved.
     reasons: Vec<String>,
     /// Sentences that name the requesters whose requests can't be approved, although other requests can.
-    in_vain: Vec<String>,
+    blocked_requesters: Vec<String>,
 ) -> impl IntoView {
     let never = (!reasons.is_empty()).then(|| t!(policies.infeasible_because, reasons = reasons.join("; ")));
-    let lines = never.into_iter().chain(in_vain.into_iter().map(|sentence| format!("{sentence}.")));
-    let lines = lines.map(|says| {
+    let lines = never.into_iter().chain(blocked_requesters.into_iter().map(|sentence| format!("{sentence}.")));
+    let lines = lines.map(|text| {
         view! {
             <p class="flex gap-1.5 text-sm text-warn">
                 <Icon glyph=Glyph::TriangleAlert />
-                <span>{says}</span>
+                <span>{text}</span>
             </p>
         }
     });

@@ -8,7 +8,7 @@ use service::policies::PendingChange;
 use words::view;
 
 use super::scope::capital;
-use super::{BindingChips, FindingLines, InfeasibleLine, PendingChips, about};
+use super::{BindingChips, FindingLines, InfeasibleLine, PendingChips, findings_for_policy};
 use crate::kit::{Cell, Column, Row, Table};
 
 /// A table of policies with their quorum, conditions and bindings.
@@ -30,11 +30,12 @@ pub fn PolicyList(
     ]
     .map(Column::text)
     .to_vec();
-    let rows: Vec<_> = policies.into_iter().map(|policy| row(policy, &findings, &pending, organization)).collect();
+    let rows: Vec<_> =
+        policies.into_iter().map(|policy| policy_row(policy, &findings, &pending, organization)).collect();
     view! { <Table caption=t!(policies.title) columns tall=true>{rows}</Table> }
 }
 
-fn row(
+fn policy_row(
     policy: PolicyView,
     findings: &[PolicyFinding],
     pending: &[PendingChange],
@@ -43,14 +44,14 @@ fn row(
     let id = policy.id;
     let mut changes = pending.to_vec();
     changes.retain(|change| change.policy == id);
-    let findings = about(findings, policy.id);
+    let findings = findings_for_policy(findings, policy.id);
     let body = policy.body;
     // Mention approvers only if the policy restricts them.
     let approvers = body.approvers.is_some().then_some(policy.approvers_say);
     let reason = body.conditions.require_reason.then_some(t!(policies.reason_is_required));
     // An archived policy blocks no requests, so its feasibility doesn't matter.
     let infeasible = (!policy.archived).then(|| {
-        view! { <InfeasibleLine reasons=policy.infeasible in_vain=policy.in_vain /> }
+        view! { <InfeasibleLine reasons=policy.infeasible blocked_requesters=policy.in_vain /> }
     });
     let bound = if policy.archived {
         view! { <span class="text-muted">{t!(policies.archived)}</span> }.into_any()
@@ -75,7 +76,7 @@ fn row(
             <Cell label=t!(policies.needs_column)>
                 <div class="lg:min-w-40">
                     <p>{capital(&policy.quorum_says)}</p>
-                    {approvers.map(|says| view! { <p class="text-sm text-muted">{says}</p> })}
+                    {approvers.map(|text| view! { <p class="text-sm text-muted">{text}</p> })}
                 </div>
             </Cell>
             <Cell label=t!(policies.applies_column)>

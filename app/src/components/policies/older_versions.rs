@@ -7,17 +7,17 @@ use words::view;
 use crate::kit::{Notice, Tone};
 
 /// Returns a sentence with the number of such requests, or `None` if `count` is zero.
-pub fn on_older_versions(count: u64) -> Option<String> {
+pub fn older_versions_message(count: u64) -> Option<String> {
     (count > 0).then(|| t!(policies.older_versions_title, count))
 }
 
 /// Shows the number of such requests, with a link to them. Renders nothing if `count` is zero.
 #[component]
-pub fn OlderVersions(id: TemplateId, count: u64) -> impl IntoView {
-    on_older_versions(count).map(|says| {
+pub fn OlderVersionsNotice(id: TemplateId, count: u64) -> impl IntoView {
+    older_versions_message(count).map(|message| {
         let href = format!("/approvals?view=pending&policy={id}");
         view! {
-            <Notice tone=Tone::Warn title=says>
+            <Notice tone=Tone::Warn title=message>
                 {rich!(policies.older_versions_text, link = <a class="link" href=href>{t!(policies.view_pending)}</a>)}
             </Notice>
         }

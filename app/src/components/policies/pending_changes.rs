@@ -8,9 +8,9 @@ use words::view;
 use crate::kit::{Chip, Glyph, Notice, Tone};
 
 /// Returns each request that would change `policy` once, with a description of its changes.
-fn requests_about(changes: &[PendingChange], policy: TemplateId) -> Vec<(&PendingChange, String)> {
-    let mine: Vec<_> = changes.iter().filter(|change| change.policy == policy).collect();
-    let by_request = mine.chunk_by(|one, next| one.request == next.request);
+fn pending_requests_for_policy(changes: &[PendingChange], policy: TemplateId) -> Vec<(&PendingChange, String)> {
+    let policy_changes: Vec<_> = changes.iter().filter(|change| change.policy == policy).collect();
+    let by_request = policy_changes.chunk_by(|one, next| one.request == next.request);
     by_request
         .map(|all| (all[0], all.iter().map(|change| change.says.as_str()).collect::<Vec<_>>().join(", ")))
         .collect()
@@ -23,10 +23,10 @@ pub fn PendingChips(
     changes: Vec<PendingChange>,
     policy: TemplateId,
 ) -> impl IntoView {
-    let chips = requests_about(&changes, policy).into_iter().map(|(change, _)| {
+    let chips = pending_requests_for_policy(&changes, policy).into_iter().map(|(change, _)| {
         let href = format!("/approvals/{}", change.request);
-        let says = t!(policies.change_pending, number = change.number);
-        view! { <Chip icon=Glyph::Clock href=href>{says}</Chip> }
+        let text = t!(policies.change_pending, number = change.number);
+        view! { <Chip icon=Glyph::Clock href=href>{text}</Chip> }
     });
     let chips: Vec<_> = chips.collect();
     (!chips.is_empty()).then(|| view! { <div class="chips">{chips}</div> })
@@ -39,11 +39,11 @@ pub fn PendingNotices(
     changes: Vec<PendingChange>,
     policy: TemplateId,
 ) -> impl IntoView {
-    let notices = requests_about(&changes, policy).into_iter().map(|(change, says)| {
+    let notices = pending_requests_for_policy(&changes, policy).into_iter().map(|(change, description)| {
         let (href, number) = (format!("/approvals/{}", change.request), format!("#{}", change.number));
         view! {
             <Notice tone=Tone::Info icon=Glyph::Clock title=t!(policies.change_pending_title)>
-                {says} " · " <a class="link" href=href>{number}</a>
+                {description} " · " <a class="link" href=href>{number}</a>
             </Notice>
         }
     });

@@ -4,11 +4,11 @@ use governance::policy::presets::{Preset, presets};
 use leptos::prelude::*;
 use words::view;
 
-use super::scope::{glyph, title};
+use super::scope::{scope_icon, scope_title};
 use crate::kit::{Badge, LinkButton, Size, VisuallyHidden};
 
 /// Finds a preset by key, and clears its time zone so that it uses the organization's.
-pub fn preset(key: &str) -> Option<Preset> {
+pub fn find_preset(key: &str) -> Option<Preset> {
     let mut preset = presets().into_iter().find(|preset| preset.key == key)?;
     preset.body.conditions.timezone = None;
     Some(preset)
@@ -16,7 +16,7 @@ pub fn preset(key: &str) -> Option<Preset> {
 
 /// Shows each preset as a card that links to the editor.
 #[component]
-pub fn Presets(
+pub fn PresetCards(
     /// The key of the preset that the editor started from.
     #[prop(into, optional)]
     chosen: String,
@@ -26,9 +26,9 @@ pub fn Presets(
         .map(|preset| {
             let current = preset.key == chosen;
             let level = preset.body.scope.parse().ok().map(|scope| {
-                view! { <Badge icon=glyph(scope)>{title(scope)}</Badge> }
+                view! { <Badge icon=scope_icon(scope)>{scope_title(scope)}</Badge> }
             });
-            let way = if current {
+            let link_or_status = if current {
                 view! { <span class="text-sm text-muted">{t!(policies.example_in_use)}</span> }.into_any()
             } else {
                 let href = format!("/approval-policies/new?preset={}", preset.key);
@@ -45,7 +45,7 @@ pub fn Presets(
                         <p class="text-sm">{preset.body.description}</p>
                         <p class="text-sm text-muted">{preset.when}</p>
                     </div>
-                    <div>{way}</div>
+                    <div>{link_or_status}</div>
                 </li>
             }
         })

@@ -8,7 +8,7 @@ use words::view;
 use crate::kit::{Card, Glyph, Timeline, TimelineItem};
 use crate::moment::Moment;
 
-pub const RECENT: u64 = 4;
+pub const MAX_RECENT_VERSIONS: u64 = 4;
 
 /// Lists the latest versions, with a link to the full history.
 #[component]
@@ -17,7 +17,7 @@ pub fn RecentVersions(
     /// Newest first.
     versions: Vec<VersionView>,
     /// The total number of versions.
-    all: u32,
+    total: u32,
     moment: Moment,
 ) -> impl IntoView {
     let items: Vec<_> = versions
@@ -28,7 +28,7 @@ pub fn RecentVersions(
             view! { <TimelineItem icon=Glyph::History sentence time=moment.ago(version.saved_at) /> }
         })
         .collect();
-    let says = t!(policies.view_versions, count = all);
-    let footer = view! { <a class="link" href=format!("/approval-policies/{id}/versions")>{says}</a> };
+    let link_text = t!(policies.view_versions, count = total);
+    let footer = view! { <a class="link" href=format!("/approval-policies/{id}/versions")>{link_text}</a> };
     view! { <Card title=t!(policies.versions_title) footer=footer.into_any()><Timeline>{items}</Timeline></Card> }
 }

@@ -3,24 +3,24 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::binding_changes::Reason;
-use super::history::Restorable;
+use super::binding_changes::ChangeReasonField;
+use super::history::RestorablePolicy;
 use crate::form;
 use crate::kit::{Button, Dialog, Form, Variant};
 use crate::server_functions::policies::restore::RestorePolicy;
 
 /// The dialog's id is `restore-<version>`. Pass that id to a button's `opens` prop.
 #[component]
-pub fn RestoreDialog(restorable: Restorable, version: u32) -> impl IntoView {
-    let Restorable { id, bound } = restorable;
+pub fn RestoreDialog(restorable: RestorablePolicy, version: u32) -> impl IntoView {
+    let RestorablePolicy { id, is_bound: bound } = restorable;
     let dialog = format!("restore-{version}");
-    let typed = form::of_row::<RestorePolicy>("version", &version.to_string());
+    let typed = form::state_for_row::<RestorePolicy>("version", &version.to_string());
     // Changing an unbound policy doesn't require approval, so it needs no reason.
     let reason = bound.then(|| {
         view! {
-            <Reason
+            <ChangeReasonField
                 id=format!("reason-restore-{version}")
-                typed=typed.value("reason", "")
+                submitted_value=typed.value("reason", "")
                 error=typed.error("reason")
             />
         }

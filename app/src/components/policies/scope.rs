@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use crate::kit::Glyph;
 
-pub fn glyph(scope: Scope) -> Glyph {
+pub fn scope_icon(scope: Scope) -> Glyph {
     match scope {
         Scope::Organization => Glyph::Building2,
         Scope::Project => Glyph::Box,
@@ -18,7 +18,7 @@ pub fn glyph(scope: Scope) -> Glyph {
 }
 
 /// Returns the scope's capitalized name.
-pub fn title(scope: Scope) -> &'static str {
+pub fn scope_title(scope: Scope) -> &'static str {
     match scope {
         Scope::Organization => t!(policies.level_organization),
         Scope::Project => t!(policies.level_project),
@@ -33,6 +33,6 @@ pub fn resource_path(scope: Scope, id: Uuid) -> String {
 }
 
 /// Returns the path of the bound resource's page.
-pub fn path_of(binding: &BindingView, organization: OrganizationId) -> String {
+pub fn bound_resource_path(binding: &BindingView, organization: OrganizationId) -> String {
     resource_path(binding.level, binding.resource.as_ref().map_or(organization.0, |resource| resource.id))
 }

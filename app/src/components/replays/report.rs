@@ -5,7 +5,7 @@ use governance::wire::replays::{ReplayGroup, ReplayView, ReplayedRequest};
 use leptos::prelude::*;
 use words::view;
 
-use super::summary::{ReplaySummary, glyph};
+use super::summary::{ReplaySummary, difference_icon};
 use crate::kit::{Card, Cell, Column, Icon, Row, Stat, Table};
 use crate::moment::Moment;
 
@@ -19,7 +19,8 @@ pub fn ReplayReport(replay: ReplayView, moment: Moment) -> impl IntoView {
     ];
     let stats = stats.into_iter().map(|(label, value)| view! { <Stat label value=value.to_string() /> });
     let stats = stats.collect_view();
-    let groups = replay.differences.clone().into_iter().map(|group| self::group(group, moment)).collect_view();
+    let groups =
+        replay.differences.clone().into_iter().map(|group| self::difference_card(group, moment)).collect_view();
     view! {
         <div class="stack">
             <Card title=t!(replay.summary_title)>
@@ -33,7 +34,7 @@ pub fn ReplayReport(replay: ReplayView, moment: Moment) -> impl IntoView {
     }
 }
 
-fn group(group: ReplayGroup, moment: Moment) -> impl IntoView {
+fn difference_card(group: ReplayGroup, moment: Moment) -> impl IntoView {
     let title = format!("{} ({})", group.difference.title(), group.count);
     let rest = group.count.saturating_sub(group.requests.len() as u64);
     let more = (rest > 0).then(|| {
@@ -45,9 +46,9 @@ fn group(group: ReplayGroup, moment: Moment) -> impl IntoView {
         .into_iter()
         .chain(changes.then_some(t!(replay.approvers_column)))
         .map(Column::text);
-    let (caption, mark) = (group.difference.title(), glyph(group.difference));
+    let (caption, mark) = (group.difference.title(), difference_icon(group.difference));
     let columns = columns.collect();
-    let rows = group.requests.into_iter().map(|request| row(request, changes, moment)).collect_view();
+    let rows = group.requests.into_iter().map(|request| request_row(request, changes, moment)).collect_view();
     view! {
         <Card title flush=true>
             <p class="flex gap-2 px-4 py-2 text-sm text-muted"><Icon glyph=mark class="icon mt-0.5" /> <span>{group.says}</span></p>
@@ -57,11 +58,11 @@ fn group(group: ReplayGroup, moment: Moment) -> impl IntoView {
     }
 }
 
-fn row(request: ReplayedRequest, changes: bool, moment: Moment) -> impl IntoView {
+fn request_row(request: ReplayedRequest, show_approvers: bool, moment: Moment) -> impl IntoView {
     let headline = format!("#{} {} {}", request.number, request.verb, request.target);
-    let approvers = changes.then(|| {
-        let says = change(&request);
-        view! { <Cell label=t!(replay.approvers_column)>{says}</Cell> }
+    let approvers = show_approvers.then(|| {
+        let description = describe_approver_changes(&request);
+        view! { <Cell label=t!(replay.approvers_column)>{description}</Cell> }
     });
     view! {
         <Row>
@@ -74,25 +75,25 @@ fn row(request: ReplayedRequest, changes: bool, moment: Moment) -> impl IntoView
 }
 
 /// Further people are shown only as a count.
-const NAMED: usize = 5;
+const MAX_LISTED_NAMES: usize = 5;
 
 /// Describes how the approvers would differ, such as "Without Cy and Di. Different approvals."
-fn change(request: &ReplayedRequest) -> String {
-    let mut says = Vec::new();
+fn describe_approver_changes(request: &ReplayedRequest) -> String {
+    let mut sentences = Vec::new();
     if !request.gained.is_empty() {
-        says.push(t!(replay.approvers_gained, names = names(&request.gained)));
+        sentences.push(t!(replay.approvers_gained, names = join_names(&request.gained)));
     }
     if !request.lost.is_empty() {
-        says.push(t!(replay.approvers_lost, names = names(&request.lost)));
+        sentences.push(t!(replay.approvers_lost, names = join_names(&request.lost)));
     }
     if request.quorum {
-        says.push(t!(replay.different_approvals).to_owned());
+        sentences.push(t!(replay.different_approvals).to_owned());
     }
-    says.join(". ")
+    sentences.join(". ")
 }
 
-fn names(people: &[Ref]) -> String {
-    let named: Vec<&str> = people.iter().take(NAMED).map(|member| member.name.as_str()).collect();
+fn join_names(people: &[Ref]) -> String {
+    let named: Vec<&str> = people.iter().take(MAX_LISTED_NAMES).map(|member| member.name.as_str()).collect();
     match people.len() - named.len() {
         0 => named.join(", "),
         rest => t!(replay.names_and_others, names = named.join(", "), count = rest),

@@ -16,7 +16,7 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
     let lines = replay.differences.iter().map(|group| {
         view! {
             <li class="requirement">
-                <Icon glyph={glyph(group.difference)} class="icon-sm" />
+                <Icon glyph={difference_icon(group.difference)} class="icon-sm" />
                 <span>{group.difference.title()} ": " <strong>{group.count}</strong></span>
             </li>
         }
@@ -26,18 +26,18 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
     } else {
         view! { <ul class="requirements">{lines.collect_view()}</ul> }.into_any()
     };
-    let waiting = (newly > 0).then(|| view! { <p class="text-sm">{wait(newly, replay.waiting)}</p> });
+    let waiting = (newly > 0).then(|| view! { <p class="text-sm">{describe_wait_estimate(newly, replay.waiting)}</p> });
     view! {
         <div class="grid gap-2">
-            <p>{head(&replay)}</p>
+            <p>{summary_sentence(&replay)}</p>
             {differences}
             {waiting}
-            <p class="text-sm text-muted">{caveat(&replay)}</p>
+            <p class="text-sm text-muted">{describe_caveats(&replay)}</p>
         </div>
     }
 }
 
-pub(super) fn glyph(difference: Difference) -> Glyph {
+pub(super) fn difference_icon(difference: Difference) -> Glyph {
     match difference {
         Difference::NewlyGated => Glyph::Lock,
         Difference::NoLongerGated => Glyph::Unlink,
@@ -47,7 +47,7 @@ pub(super) fn glyph(difference: Difference) -> Glyph {
     }
 }
 
-fn head(replay: &ReplayView) -> String {
+fn summary_sentence(replay: &ReplayView) -> String {
     let places = match replay.places.as_slice() {
         [] => t!(replay.places_none).to_owned(),
         [one] => t!(replay.places_one, place = one, count = replay.gated_now),
@@ -60,30 +60,30 @@ fn head(replay: &ReplayView) -> String {
 }
 
 /// Describes the estimated wait for the requests that would newly require approval.
-fn wait(newly: u64, waiting: Option<WaitingView>) -> String {
+fn describe_wait_estimate(newly: u64, waiting: Option<WaitingView>) -> String {
     let Some(waiting) = waiting else {
         return t!(replay.no_estimate).to_owned();
     };
-    let told = |seconds: i64| length_in_words(TimeDelta::seconds(seconds));
+    let format_seconds = |seconds: i64| length_in_words(TimeDelta::seconds(seconds));
     t!(
         replay.estimate,
         count = waiting.decisions,
-        median = told(waiting.median_seconds),
-        slow = told(waiting.p90_seconds),
+        median = format_seconds(waiting.median_seconds),
+        slow = format_seconds(waiting.p90_seconds),
         requests = t!(replay.estimate_requests, count = newly),
-        total_median = told(waiting.total_median_seconds),
-        total_slow = told(waiting.total_p90_seconds)
+        total_median = format_seconds(waiting.total_median_seconds),
+        total_slow = format_seconds(waiting.total_p90_seconds)
     )
 }
 
 /// Describes the replay's assumptions and limits.
-fn caveat(replay: &ReplayView) -> String {
-    let mut says = vec![t!(replay.caveat).to_owned()];
+fn describe_caveats(replay: &ReplayView) -> String {
+    let mut sentences = vec![t!(replay.caveat).to_owned()];
     if replay.gone > 0 {
-        says.push(t!(replay.caveat_gone, count = replay.gone));
+        sentences.push(t!(replay.caveat_gone, count = replay.gone));
     }
     if replay.observed > 0 {
-        says.push(t!(replay.caveat_test_mode, count = replay.observed));
+        sentences.push(t!(replay.caveat_test_mode, count = replay.observed));
     }
-    says.join(" ")
+    sentences.join(" ")
 }

@@ -5,10 +5,10 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
-use super::visible::visible;
+use super::hidden_chars::reveal_hidden;
+use crate::app_error::to_sentence;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Notice, Tone};
-use crate::refused::sentence;
 use crate::server_functions::requests::AllowOlderRequest;
 use crate::status::violation_text;
 
@@ -28,7 +28,7 @@ pub fn BlockedNotice(request: RequestView) -> impl IntoView {
     });
     let reasons: Vec<_> = blocked_by
         .iter()
-        .map(|violation| view! { <li>{visible(&sentence(&violation_text(violation))).0}</li> })
+        .map(|violation| view! { <li>{reveal_hidden(&to_sentence(&violation_text(violation))).0}</li> })
         .collect();
     (!reasons.is_empty()).then(move || {
         view! {

@@ -4,7 +4,7 @@ use governance::wire::requests::{RequestRef, RequestView};
 use leptos::prelude::*;
 use words::view;
 
-use super::visible::visible;
+use super::hidden_chars::reveal_hidden;
 use crate::moment::Moment;
 
 /// Renders a line such as "Ethan Brooks through the token ci · 5 minutes ago · resubmits #47".
@@ -17,9 +17,10 @@ pub fn Byline(
     resubmissions: Vec<RequestRef>,
     moment: Moment,
 ) -> impl IntoView {
-    let of = request.opened_by.map(|owner| t!(request.of_owner, owner = visible(&owner.name).0)).unwrap_or_default();
+    let of =
+        request.opened_by.map(|owner| t!(request.of_owner, owner = reveal_hidden(&owner.name).0)).unwrap_or_default();
     let through = request.via_token.then(|| match token {
-        Some(name) => t!(request.through_token, token = visible(&name).0, of),
+        Some(name) => t!(request.through_token, token = reveal_hidden(&name).0, of),
         None => t!(request.through_unnamed_token, of),
     });
     let link = |of: RequestRef| {
@@ -32,7 +33,7 @@ pub fn Byline(
     let later = (!later.is_empty()).then(|| view! { <span>{rich!(request.resubmitted_as, requests = later)}</span> });
     view! {
         <p class="row-meta request-by">
-            <span><bdi>{visible(&request.requester.name).0}</bdi> {through}</span>
+            <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
             <span>{moment.ago(request.created_at)}</span>
             {earlier}
             {later}

@@ -8,11 +8,11 @@ use leptos::prelude::*;
 use words::view;
 
 use super::reject::is_rejecting;
-use super::review::{After, ReviewForm};
-use crate::form::{self, Filled};
+use super::review::{AfterReviewRedirect, ReviewForm};
+use crate::form::{self, FormState};
 use crate::kit::{Button, Form, Glyph, Icon, Variant};
 use crate::server_functions::requests::RetractApproval;
-use crate::session::Ways;
+use crate::session::AvailableFactors;
 
 /// A sticky bar with the review form, or with the reason why the user can't review.
 #[component]
@@ -21,13 +21,13 @@ pub fn DecisionCard(
     /// The current user.
     me: MemberId,
     /// The state of the review form.
-    form: Filled,
+    form: FormState,
     /// The page to open after the decision.
     #[prop(optional)]
-    after: After,
+    after: AfterReviewRedirect,
     /// The user's second factors, if approving requires one.
     #[prop(optional_no_strip)]
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
     debug_assert_eq!(request.state, StateName::Pending);
     if request.can_approve.eligible {

@@ -5,32 +5,32 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
-use super::marks::headline;
+use super::badges::headline;
 use crate::components::markdown;
-use crate::form::{self, Filled, Once};
+use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{Button, Dialog, Field, Form, Glyph, TextArea, Variant};
 use crate::server_functions::requests::{CancelRequest, CommentOnRequest};
 
-pub const CANCEL: &str = "cancel";
+pub const CANCEL_DIALOG_ID: &str = "cancel";
 
 /// Asks for confirmation and an optional reason.
 #[component]
-pub fn CancelDialog(request: RequestView, form: Filled) -> impl IntoView {
+pub fn CancelDialog(request: RequestView, form: FormState) -> impl IntoView {
     let consequence = match request.state {
         StateName::Approved => t!(request.cancel_approved_text),
         _ => t!(request.cancel_pending_text),
     };
     view! {
-        <Dialog id=CANCEL title=t!(request.cancel_title, number = request.number)>
+        <Dialog id=CANCEL_DIALOG_ID title=t!(request.cancel_title, number = request.number)>
             <p class="font-medium">{headline(&request)}</p>
             <p class="text-muted">{consequence}</p>
             <Form action={form::action::<CancelRequest>()}>
                 <input type="hidden" name="request" value=request.id.to_string() />
-                <Field name="comment" id="cancel-comment" label=t!(request.cancel_reason_label) hint=t!(request.cancel_reason_hint, markdown_hint = markdown::HINT) error=form.error("comment")>
+                <Field name="comment" id="cancel-comment" label=t!(request.cancel_reason_label) hint=t!(request.cancel_reason_hint, markdown_hint = markdown::SYNTAX_HINT) error=form.error("comment")>
                     <TextArea rows=2 value=form.value("comment", "") />
                 </Field>
                 <div class="dialog-footer">
-                    <Button closes=CANCEL variant=Variant::Ghost>{t!(request.keep_request)}</Button>
+                    <Button closes=CANCEL_DIALOG_ID variant=Variant::Ghost>{t!(request.keep_request)}</Button>
                     <Button variant=Variant::Danger>{t!(request.cancel_confirm, number = request.number)}</Button>
                 </div>
             </Form>
@@ -42,17 +42,17 @@ pub fn CancelDialog(request: RequestView, form: Filled) -> impl IntoView {
 #[component]
 pub fn CommentForm(
     request: RequestView,
-    form: Filled,
+    form: FormState,
     /// The comment from a review that came too late, prefilled so that the user can still post it.
-    unsaid: String,
+    draft_comment: String,
 ) -> impl IntoView {
     let error = form.error("comment").or_else(|| form.message());
     view! {
         <Form action={form::action::<CommentOnRequest>()}>
             <input type="hidden" name="request" value=request.id.to_string() />
-            <Once />
-            <Field name="comment" id="new-comment" label=t!(request.comment_label) hint=markdown::HINT error>
-                <TextArea rows=2 value=form.value("comment", &unsaid) />
+            <IdempotencyKeyInput />
+            <Field name="comment" id="new-comment" label=t!(request.comment_label) hint=markdown::SYNTAX_HINT error>
+                <TextArea rows=2 value=form.value("comment", &draft_comment) />
             </Field>
             <div><Button icon=Glyph::MessageSquare>{t!(request.add_comment)}</Button></div>
         </Form>

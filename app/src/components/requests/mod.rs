@@ -1,39 +1,39 @@
 //! Components for request lists and for the sections of a request's page.
 
-pub mod ask;
+pub mod badges;
 pub mod blocked;
-pub mod bound;
+pub mod bound_inputs;
+pub mod bulk_review;
 pub mod byline;
-pub mod changes;
 pub mod changes_requested;
+pub mod collapsible;
 pub mod decision;
+pub mod details;
 pub mod dialogs;
-pub mod execution;
 pub mod executor;
-pub mod finish;
-pub mod fold;
-pub mod foresee;
-pub mod foreseen;
-pub mod keys;
-pub mod marks;
-pub mod names;
-pub mod newer;
+pub mod hidden_chars;
+pub mod inactive_pipeline;
+pub mod newer_versions;
+pub mod on_behalf_of;
+pub mod outcome;
 pub mod policies;
+pub mod policy_changes;
+pub mod preview;
+pub mod preview_result;
+pub mod progress;
 pub mod reject;
 pub mod review;
 pub mod row;
 pub mod run;
 pub mod selection;
-pub mod several;
-pub mod silent;
+pub mod shortcuts;
 pub mod stale;
-pub mod standing;
+pub mod suggested_approvers;
 pub mod superseded;
 pub mod upcoming;
-pub mod visible;
 
 /// Returns whether the new-request form offers this action. Binding changes and break-glass sessions have their own
 /// forms.
-pub fn can_ask(action: governance::Action) -> bool {
+pub fn is_in_request_form(action: governance::Action) -> bool {
     !matches!(action, governance::Action::EnvironmentPolicyUpdate | governance::Action::BreakGlassInitiate)
 }

@@ -9,14 +9,14 @@ use governance::wire::requests::{BindingRef, FinishView, PolicyProgress};
 use leptos::prelude::*;
 use words::view;
 
-use super::finish::FinishLine;
-use super::fold::Fold;
-use super::standing::steps;
-use super::visible::visible;
+use super::collapsible::CollapsibleCard;
+use super::hidden_chars::reveal_hidden;
+use super::progress::approval_counts;
+use super::suggested_approvers::SuggestedApproversLine;
 use crate::kit::{Badge, EmptyState, Glyph, Icon, Tone, VisuallyHidden};
 
 /// Further approvers are shown only as a count, such as "and 4 more".
-const NAMED: usize = 6;
+const MAX_LISTED_NAMES: usize = 6;
 
 /// Lists the enforced policies, followed by the policies in test mode.
 #[component]
@@ -35,9 +35,9 @@ pub fn PoliciesCard(
 ) -> impl IntoView {
     if policies.is_empty() && observed.is_empty() {
         return view! {
-            <Fold title=t!(request.policies_title)>
+            <CollapsibleCard title=t!(request.policies_title)>
                 <EmptyState icon=Glyph::ShieldCheck title=t!(request.no_policy_title) text=t!(request.no_policy_text) />
-            </Fold>
+            </CollapsibleCard>
         }
         .into_any();
     }
@@ -45,15 +45,16 @@ pub fn PoliciesCard(
     let stuck = |policy: &PolicyProgress| !policy.infeasible.is_empty() || policy.eligible.is_empty();
     let open = pending && policies.iter().any(|policy| !policy.satisfied && stuck(policy));
     let enforced =
-        policies.into_iter().map(|policy| view! { <PolicyStanding policy pending bypassed /> }).collect_view();
+        policies.into_iter().map(|policy| view! { <EnforcedPolicy policy pending bypassed /> }).collect_view();
     let observed = observed.into_iter().map(|policy| view! { <ObservedPolicy policy /> }).collect_view();
-    let finish = finish.map(|finish| view! { <div class="policy"><FinishLine finish /></div> });
-    view! { <Fold title=t!(request.policies_title) open>{finish} {enforced} {observed}</Fold> }.into_any()
+    let finish = finish.map(|finish| view! { <div class="policy"><SuggestedApproversLine finish /></div> });
+    view! { <CollapsibleCard title=t!(request.policies_title) open>{finish} {enforced} {observed}</CollapsibleCard> }
+        .into_any()
 }
 
 /// Shows one enforced policy with its requirements and eligible approvers.
 #[component]
-pub fn PolicyStanding(
+pub fn EnforcedPolicy(
     policy: PolicyProgress,
     /// Whether the request is still pending.
     pending: bool,
@@ -67,19 +68,19 @@ pub fn PolicyStanding(
         view! { <Badge tone=Tone::Ok icon=Glyph::Check>{t!(request.policy_satisfied)}</Badge> }.into_any()
     } else {
         let tone = if pending { Tone::Accent } else { Tone::Neutral };
-        let (done, total) = steps(&policy);
+        let (done, total) = approval_counts(&policy);
         view! { <Badge tone icon=Glyph::Clock>{t!(request.progress, done, total)}</Badge> }.into_any()
     };
     let open = pending && !policy.satisfied;
-    let requirements = policy.finding.because.iter().map(|finding| requirement(finding, open)).collect_view();
-    let who = open.then(|| who(&policy.eligible));
+    let requirements = policy.finding.because.iter().map(|finding| requirement_item(finding, open)).collect_view();
+    let who = open.then(|| describe_eligible_approvers(&policy.eligible));
     let stuck = if open { policy.infeasible.clone() } else { Vec::new() };
     let away = if open { policy.away.clone() } else { Vec::new() };
     let uncounted = if policy.satisfied || bypassed { Vec::new() } else { policy.uncounted.clone() };
     view! {
         <div class="policy">
-            {head(&policy, badge)}
-            <p class="policy-why">{why(&policy)}</p>
+            {policy_header(&policy, badge)}
+            <p class="policy-why">{describe_applicability(&policy)}</p>
             <ul class="requirements">
                 {requirements}
                 {stuck.into_iter().map(|reason| view! {
@@ -90,10 +91,10 @@ pub fn PolicyStanding(
                 }).collect_view()}
             </ul>
             {uncounted.into_iter().map(|approval| view! {
-                <p class="policy-why">{t!(request.approval_not_counted, name = visible(&approval.by.name).0, reason = visible(&approval.reason).0)}</p>
+                <p class="policy-why">{t!(request.approval_not_counted, name = reveal_hidden(&approval.by.name).0, reason = reveal_hidden(&approval.reason).0)}</p>
             }).collect_view()}
             {who.map(|who| view! { <p class="policy-why">{who}</p> })}
-            {absences(&away)}
+            {absence_lines(&away)}
         </div>
     }
 }
@@ -108,13 +109,13 @@ fn ObservedPolicy(policy: PolicyProgress) -> impl IntoView {
     };
     view! {
         <div class="policy">
-            {head(&policy, badge)}
-            <p class="policy-why">{rich!(request.would_have_required, why = why(&policy), verdict)}</p>
+            {policy_header(&policy, badge)}
+            <p class="policy-why">{rich!(request.would_have_required, why = describe_applicability(&policy), verdict)}</p>
         </div>
     }
 }
 
-fn head(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {
+fn policy_header(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {
     view! {
         <div class="policy-head">
             <div>
@@ -127,7 +128,7 @@ fn head(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {
 }
 
 /// Explains why a policy applies: "Bound to environment api / production. Applies from 18:00 to 09:00 (UTC)."
-fn why(policy: &PolicyProgress) -> String {
+fn describe_applicability(policy: &PolicyProgress) -> String {
     let place = |binding: &BindingRef| match binding.level {
         Scope::Organization => t!(request.the_organization).to_owned(),
         level => format!("{level} {}", binding.name),
@@ -140,14 +141,14 @@ fn why(policy: &PolicyProgress) -> String {
     t!(request.bound_to, places = bound, when)
 }
 
-fn requirement(finding: &Finding, open: bool) -> AnyView {
-    let (class, glyph, word) = match (finding.holds, open) {
+fn requirement_item(finding: &Finding, is_pending: bool) -> AnyView {
+    let (class, glyph, word) = match (finding.holds, is_pending) {
         (true, _) => ("requirement requirement-met", Glyph::CircleCheck, t!(request.requirement_met)),
         (false, true) => ("requirement", Glyph::CircleDashed, t!(request.requirement_missing)),
         (false, false) => ("requirement", Glyph::Circle, t!(request.requirement_not_met)),
     };
     // Drop the redundant second half of "0 of 2 approvals: needs 2 approvals".
-    let says = match finding.rule {
+    let text = match finding.rule {
         Rule::MinApprovals => finding.says.split(':').next().unwrap_or_default().to_owned(),
         Rule::MinDistinctTeams => capital(finding.says.split(':').next().unwrap_or_default()),
         _ => finding.says.clone(),
@@ -155,25 +156,31 @@ fn requirement(finding: &Finding, open: bool) -> AnyView {
     view! {
         <li class=class>
             <Icon glyph class="icon-sm" />
-            <span><VisuallyHidden>{word}</VisuallyHidden>{says}</span>
+            <span><VisuallyHidden>{word}</VisuallyHidden>{text}</span>
         </li>
     }
     .into_any()
 }
 
 /// Lists the eligible approvers who are away, and their delegates.
-pub fn absences(away: &[Absence]) -> AnyView {
-    let line = |absence: &Absence| view! { <p class="policy-why">{visible(&absence.says()).0}</p> };
+pub fn absence_lines(away: &[Absence]) -> AnyView {
+    let line = |absence: &Absence| view! { <p class="policy-why">{reveal_hidden(&absence.describe()).0}</p> };
     away.iter().map(line).collect_view().into_any()
 }
 
 /// Returns a sentence such as "Ana, Bo or Cy can approve."
-fn who(eligible: &[Ref]) -> String {
+fn describe_eligible_approvers(eligible: &[Ref]) -> String {
     let names: Vec<&str> = eligible.iter().map(|member| member.name.as_str()).collect();
     match names.as_slice() {
         [] => t!(request.no_approvers).to_owned(),
         [one] => t!(request.one_approver, name = one),
-        [rest @ .., last] if names.len() <= NAMED => t!(request.several_approvers, names = rest.join(", "), last),
-        names => t!(request.many_approvers, names = names[..NAMED].join(", "), count = names.len() - NAMED),
+        [rest @ .., last] if names.len() <= MAX_LISTED_NAMES => {
+            t!(request.several_approvers, names = rest.join(", "), last)
+        }
+        names => t!(
+            request.many_approvers,
+            names = names[..MAX_LISTED_NAMES].join(", "),
+            count = names.len() - MAX_LISTED_NAMES
+        ),
     }
 }

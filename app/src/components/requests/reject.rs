@@ -3,23 +3,23 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::review::{sent, typed};
+use super::review::{submitted_text, submitting_template};
 use crate::components::markdown;
-use crate::form::Filled;
+use crate::form::FormState;
 use crate::kit::{Button, Dialog, Field, Glyph, TextArea, Tone, Variant};
 
-pub const REJECT: &str = "reject";
+pub const REJECT_DIALOG_ID: &str = "reject";
 
 /// The request or requests to reject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rejected {
+pub enum RejectionSubject {
     /// The request with this number. The reviewer can request changes instead.
     One(u64),
     /// This many requests at once.
     Many(usize),
 }
 
-impl Rejected {
+impl RejectionSubject {
     /// Returns a title such as "Reject #48" or "Reject all 3 requests".
     fn title(self) -> String {
         match self {
@@ -30,18 +30,19 @@ impl Rejected {
 }
 
 /// Returns whether the form was submitted to reject or to request changes, and was refused.
-pub fn is_rejecting(form: &Filled) -> bool {
+pub fn is_rejecting(form: &FormState) -> bool {
     form.refused.is_some() && matches!(form.value("verdict", "").as_str(), "reject" | "changes")
 }
 
 /// Asks for the rejection reason. The dialog is inside the review form, so a comment that was already typed is
 /// submitted too.
 #[component]
-pub fn RejectDialog(rejected: Rejected) -> impl IntoView {
-    let cancel = view! { <Button closes=REJECT variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
+pub fn RejectDialog(subject: RejectionSubject) -> impl IntoView {
+    let cancel =
+        view! { <Button closes=REJECT_DIALOG_ID variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
     view! {
-        <Dialog id=REJECT title=format!("{}?", rejected.title())>
-            <div class="form">{question(rejected, &Filled::default(), cancel)}</div>
+        <Dialog id=REJECT_DIALOG_ID title=format!("{}?", subject.title())>
+            <div class="form">{reject_fields(subject, &FormState::default(), cancel)}</div>
         </Dialog>
     }
 }
@@ -49,38 +50,38 @@ pub fn RejectDialog(rejected: Rejected) -> impl IntoView {
 /// Shows the rejection fields inline after a failed submission, because a dialog can't open by itself without
 /// JavaScript.
 #[component]
-pub fn RejectQuestion(rejected: Rejected, form: Filled) -> impl IntoView {
+pub fn InlineRejectFields(subject: RejectionSubject, form: FormState) -> impl IntoView {
     // "Cancel" submits the form, to return to the review with the typed text preserved.
     let cancel =
         view! { <Button name="verdict" value="back" variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
     view! {
-        <p class="font-medium">{format!("{}?", rejected.title())}</p>
-        {question(rejected, &form, cancel)}
+        <p class="font-medium">{format!("{}?", subject.title())}</p>
+        {reject_fields(subject, &form, cancel)}
     }
 }
 
-fn question(rejected: Rejected, form: &Filled, cancel: AnyView) -> AnyView {
-    let (says, changes) = match rejected {
-        Rejected::One(_) => (
+fn reject_fields(subject: RejectionSubject, form: &FormState, cancel: AnyView) -> AnyView {
+    let (explanation, changes) = match subject {
+        RejectionSubject::One(_) => (
             t!(decision.reject_text),
             Some(view! { <Button guarded=true name="verdict" value="changes">{t!(decision.request_changes)}</Button> }),
         ),
-        Rejected::Many(_) => (t!(decision.reject_all_text), None),
+        RejectionSubject::Many(_) => (t!(decision.reject_all_text), None),
     };
-    let (typed, error) = (typed(form), form.error("reason").or_else(|| form.error("comment")));
+    let (typed, error) = (submitted_text(form), form.error("reason").or_else(|| form.error("comment")));
     view! {
         <div role="status"></div>
-        {sent("reject", Glyph::CircleX, Tone::Danger, t!(decision.sending_rejection))}
-        {sent("changes", Glyph::MessageSquare, Tone::Warn, t!(decision.sending_changes))}
+        {submitting_template("reject", Glyph::CircleX, Tone::Danger, t!(decision.sending_rejection))}
+        {submitting_template("changes", Glyph::MessageSquare, Tone::Warn, t!(decision.sending_changes))}
         <div class="form" data-unsent="">
-            <p class="text-muted">{says}</p>
-            <Field name="reason" label=t!(decision.reason_label) required=true hint=markdown::HINT error>
+            <p class="text-muted">{explanation}</p>
+            <Field name="reason" label=t!(decision.reason_label) required=true hint=markdown::SYNTAX_HINT error>
                 <TextArea rows=3 value=typed />
             </Field>
             <div class="dialog-footer">
                 {cancel}
                 {changes}
-                <Button variant=Variant::Danger name="verdict" value="reject">{rejected.title()}</Button>
+                <Button variant=Variant::Danger name="verdict" value="reject">{subject.title()}</Button>
             </div>
         </div>
     }

@@ -6,32 +6,32 @@ use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
 use words::view;
 
-use super::names::name_field;
-use super::reject::{REJECT, RejectDialog, RejectQuestion, Rejected, is_rejecting};
-use super::superseded::SupersededChoice;
+use super::on_behalf_of::on_behalf_of_field;
+use super::reject::{InlineRejectFields, REJECT_DIALOG_ID, RejectDialog, RejectionSubject, is_rejecting};
+use super::superseded::ApproveOlderField;
 use crate::components::accounts::StepUp;
-use crate::form::{self, Filled, Once};
+use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{Button, Field, Form, Glyph, Icon, Notice, Script, Size, TextArea, Tone, Variant};
-use crate::server_functions::requests::{ReviewRequest, ReviewRequests, all_typed};
-use crate::session::Ways;
+use crate::server_functions::requests::{ReviewRequest, ReviewRequests, join_reason_and_comment};
+use crate::session::AvailableFactors;
 
 /// Returns the reason and the comment of a submitted review form as one text.
-pub fn typed(form: &Filled) -> String {
-    all_typed(&form.value("reason", ""), &form.value("comment", ""))
+pub fn submitted_text(form: &FormState) -> String {
+    join_reason_and_comment(&form.value("reason", ""), &form.value("comment", ""))
 }
 
 /// The page to open after a decision.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct After {
+pub struct AfterReviewRedirect {
     /// The number of the next request in the adjacent list.
     pub next: Option<u64>,
     /// The list's query string, without the question mark.
-    pub list: String,
+    pub list_query: String,
 }
 
-impl After {
-    fn fields(self) -> impl IntoView {
-        let Self { next, list } = self;
+impl AfterReviewRedirect {
+    fn hidden_fields(self) -> impl IntoView {
+        let Self { next, list_query: list } = self;
         view! {
             {next.map(|next| view! { <input type="hidden" name="next" value=next.to_string() /> })}
             {(!list.is_empty()).then(|| view! { <input type="hidden" name="list" value=list /> })}
@@ -51,34 +51,34 @@ pub fn ReviewForm(
     names: Vec<Ref>,
     /// The current user.
     me: MemberId,
-    form: Filled,
-    after: After,
+    form: FormState,
+    after: AfterReviewRedirect,
     /// The user's second factors, if approving requires one.
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
-    let (rejected, problem) = (Rejected::One(number), problem(&form));
-    let name = name_field(&names, me, &form, is_rejecting(&form));
+    let (rejected, problem) = (RejectionSubject::One(number), error_notice(&form));
+    let name = on_behalf_of_field(&names, me, &form, is_rejecting(&form));
     let fields = if is_rejecting(&form) {
-        view! { {name} <RejectQuestion rejected form /> }.into_any()
+        view! { {name} <InlineRejectFields subject=rejected form /> }.into_any()
     } else {
         view! {
             <div role="status"></div>
-            {sent("approve", Glyph::CircleCheck, Tone::Ok, t!(decision.sending_approval))}
+            {submitting_template("approve", Glyph::CircleCheck, Tone::Ok, t!(decision.sending_approval))}
             <div class="form decision-fields" data-unsent="">
-                <SupersededChoice number newer=superseded_by />
+                <ApproveOlderField number newer=superseded_by />
                 {name}
                 {step_up.map(|ways| view! { <StepUp ways only="approve" form=form.clone() /> })}
                 <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
-                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=typed(&form) />
+                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=submitted_text(&form) />
                 </Field>
                 <div class="review-buttons">
                     <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">
                         {t!(decision.approve)}
                     </Button>
-                    <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT>{t!(decision.reject)}</Button>
+                    <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT_DIALOG_ID>{t!(decision.reject)}</Button>
                 </div>
             </div>
-            <RejectDialog rejected />
+            <RejectDialog subject=rejected />
         }
         .into_any()
     };
@@ -87,8 +87,8 @@ pub fn ReviewForm(
             <Form action={form::action::<ReviewRequest>()}>
                 {problem}
                 <input type="hidden" name="request" value=request.to_string() />
-                {after.fields()}
-                <Once />
+                {after.hidden_fields()}
+                <IdempotencyKeyInput />
                 {fields}
             </Form>
         </review-form>
@@ -98,21 +98,21 @@ pub fn ReviewForm(
 
 /// The review form for several requests. After submitting, the page shows the result for each.
 #[component]
-pub fn ReviewManyForm(
+pub fn BulkReviewForm(
     requests: Vec<RequestId>,
     /// The comment from the previous bulk review, prefilled to retry the requests that were refused.
-    said: String,
-    form: Filled,
+    previous_comment: String,
+    form: FormState,
     /// The user's second factors, if approving requires one.
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
-    let (rejected, problem) = (Rejected::Many(requests.len()), problem(&form));
+    let (rejected, problem) = (RejectionSubject::Many(requests.len()), error_notice(&form));
     let fields = if is_rejecting(&form) {
-        view! { <RejectQuestion rejected form /> }.into_any()
+        view! { <InlineRejectFields subject=rejected form /> }.into_any()
     } else {
         let count = requests.len();
         let (approve, reject) = (t!(decision.approve_all, count), t!(decision.reject_all, count));
-        let comment = if form.refused.is_some() { typed(&form) } else { said };
+        let comment = if form.refused.is_some() { submitted_text(&form) } else { previous_comment };
         view! {
             <div class="form decision-fields">
                 <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
@@ -123,12 +123,12 @@ pub fn ReviewManyForm(
                     <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">
                         {approve}
                     </Button>
-                    <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT>{reject}</Button>
+                    <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT_DIALOG_ID>{reject}</Button>
                 </div>
             </div>
             <p class="sr-only" role="status"></p>
             <template data-verdict="approve">{t!(decision.sending_reviews)}</template>
-            <RejectDialog rejected />
+            <RejectDialog subject=rejected />
         }
         .into_any()
     };
@@ -136,7 +136,7 @@ pub fn ReviewManyForm(
         <review-form>
             <Form action={form::action::<ReviewRequests>()}>
                 {problem}
-                {ids(requests)}
+                {hidden_request_ids(requests)}
                 {fields}
             </Form>
         </review-form>
@@ -144,7 +144,7 @@ pub fn ReviewManyForm(
     }
 }
 
-fn ids(requests: Vec<RequestId>) -> Vec<impl IntoView + use<>> {
+fn hidden_request_ids(requests: Vec<RequestId>) -> Vec<impl IntoView + use<>> {
     requests.into_iter().map(|id| view! { <input type="hidden" name="requests[]" value=id.to_string() /> }).collect()
 }
 
@@ -154,25 +154,30 @@ fn ReviewScript() -> impl IntoView {
 }
 
 /// Renders the template that the script shows while a decision is being submitted.
-pub(super) fn sent(verdict: &'static str, glyph: Glyph, tone: Tone, says: &'static str) -> impl IntoView {
+pub(super) fn submitting_template(
+    verdict: &'static str,
+    glyph: Glyph,
+    tone: Tone,
+    text: &'static str,
+) -> impl IntoView {
     view! {
         <template data-verdict=verdict>
             <p class=format!("review-sent {}", tone.class())>
                 <Icon glyph />
-                <span><strong>{says}</strong> <span class="text-muted">{t!(decision.being_recorded)}</span></span>
+                <span><strong>{text}</strong> <span class="text-muted">{t!(decision.being_recorded)}</span></span>
             </p>
         </template>
     }
 }
 
 /// Shows why the review was refused. Returns `None` if there is no error, such as after "Cancel".
-fn problem(form: &Filled) -> Option<impl IntoView + use<>> {
+fn error_notice(form: &FormState) -> Option<impl IntoView + use<>> {
     let refused = form.refused.clone().filter(|refused| !refused.message.is_empty())?;
-    let says = refused.errors.get("requests").cloned().unwrap_or(refused.message);
+    let message = refused.errors.get("requests").cloned().unwrap_or(refused.message);
     let details: Vec<_> = refused.details.into_iter().map(|detail| view! { <li>{detail}</li> }).collect();
     Some(view! {
         <Notice tone=Tone::Danger live=true>
-            <p>{says}</p>
+            <p>{message}</p>
             {(!details.is_empty()).then(|| view! { <ul>{details}</ul> })}
         </Notice>
     })

@@ -8,19 +8,19 @@ use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
 use words::view;
 
-use super::marks::{RiskBadge, StaleBadge, StateBadge, action_glyph};
-use super::names::delegate_badge;
-use super::selection::SELECTION;
-use super::standing::{Standing, StandingLine};
+use super::badges::{RiskBadge, StaleBadge, StateBadge, action_glyph};
+use super::hidden_chars::reveal_hidden;
+use super::on_behalf_of::delegate_badge;
+use super::progress::{ApprovalProgress, ProgressLine};
+use super::selection::SELECTION_FORM_ID;
 use super::superseded::SupersededBadge;
-use super::visible::visible;
 use crate::components::break_glass::BypassBadge;
 use crate::components::plain_text::one_line;
 use crate::kit::{Badge, Glyph, Icon, Tone};
 use crate::moment::Moment;
 
 /// A row shows the expiry time if it's within this period.
-const SOON: TimeDelta = TimeDelta::hours(24);
+const EXPIRY_WARNING_PERIOD: TimeDelta = TimeDelta::hours(24);
 
 #[component]
 pub fn RequestRow(
@@ -31,42 +31,42 @@ pub fn RequestRow(
     /// Adds a checkbox column to select requests for a bulk review. The list must have a
     /// [`BulkSelectionForm`](super::selection::BulkSelectionForm).
     #[prop(optional)]
-    choose: bool,
+    selectable: bool,
     /// Whether the user can approve every request in the list, so rows omit that badge.
     #[prop(optional)]
-    needed: bool,
+    all_need_user: bool,
     /// Whether the user opened every request in the list, so rows omit that badge.
     #[prop(optional)]
-    own: bool,
+    all_own: bool,
     /// Overrides the link to the request's page, for example to preserve the list's filters.
     #[prop(into, optional)]
     href: String,
 ) -> impl IntoView {
     let pending = request.state == StateName::Pending;
-    let standing = pending.then(|| Standing::of(&request)).flatten();
-    let chooser = choose.then(|| chooser(&request));
+    let standing = pending.then(|| ApprovalProgress::from_request(&request)).flatten();
+    let chooser = selectable.then(|| selection_checkbox(&request));
     let mark = if !pending {
-        decided(&request, moment)
-    } else if (needed && request.can_approve.eligible) || (own && !request.can_approve.eligible) {
+        decided_status(&request, moment)
+    } else if (all_need_user && request.can_approve.eligible) || (all_own && !request.can_approve.eligible) {
         ().into_any()
     } else {
-        can_approve(&request, me)
+        eligibility_badge(&request, me)
     };
     let href = if href.is_empty() { format!("/approvals/{}", request.id) } else { href };
     let reason = one_line(&request.reason);
-    let what = view! { {format!("{} ", request.verb)} <TargetName target=request.target.clone() /> };
+    let action_and_target = view! { {format!("{} ", request.verb)} <TargetName target=request.target.clone() /> };
     // The reason is the most informative title. Fall back to the action if there is none.
-    let (title, what) = if reason.is_empty() {
-        (what.into_any(), None)
+    let (title, action_and_target) = if reason.is_empty() {
+        (action_and_target.into_any(), None)
     } else {
         (
             view! { <span class="row-reason" dir="auto">{reason}</span> }.into_any(),
-            Some(view! { <span class="row-what">{what}</span> }),
+            Some(view! { <span class="row-what">{action_and_target}</span> }),
         )
     };
     let emergency = request.bypass.is_some() || request.action == Action::BreakGlassInitiate;
     let through = match &request.opened_by {
-        Some(owner) => t!(inbox.through_owner, owner = visible(&owner.name).0),
+        Some(owner) => t!(inbox.through_owner, owner = reveal_hidden(&owner.name).0),
         None if request.via_token => t!(inbox.through_token).to_owned(),
         None => String::new(),
     };
@@ -84,17 +84,17 @@ pub fn RequestRow(
                     {delegate_badge(&request.can_approve, me)}
                 </p>
                 <p class="row-meta">
-                    {what}
+                    {action_and_target}
                     <span>{format!("#{}", request.number)}</span>
-                    <span><bdi>{visible(&request.requester.name).0}</bdi> {through}</span>
+                    <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
                     <span>{moment.ago(request.created_at)}</span>
-                    {soon(&request, moment)}
+                    {expiry_warning(&request, moment)}
                 </p>
             </div>
-            <div class="row-side">{standing.map(|standing| view! { <StandingLine standing /> })}</div>
+            <div class="row-side">{standing.map(|standing| view! { <ProgressLine progress=standing /> })}</div>
             <div class="row-end" data-live-gone="">
                 {mark}
-                {choose.then(|| view! { <span class="row-unlike" hidden=true></span> })}
+                {selectable.then(|| view! { <span class="row-unlike" hidden=true></span> })}
             </div>
         </li>
     }
@@ -103,8 +103,8 @@ pub fn RequestRow(
 /// Shows a request's target, with the environment emphasized.
 #[component]
 pub fn TargetName(target: TargetView) -> impl IntoView {
-    let name = visible(&target.name).0;
-    let environment = target.environment.as_ref().map(|name| visible(name).0);
+    let name = reveal_hidden(&target.name).0;
+    let environment = target.environment.as_ref().map(|name| reveal_hidden(name).0);
     // The target's name dates from when the request was opened. The environment might have been renamed since.
     let parts = environment.and_then(|environment| {
         let (project, rest) = name.split_once(" / ")?;
@@ -124,7 +124,7 @@ pub fn TargetName(target: TargetView) -> impl IntoView {
 
 /// Renders a checkbox if the user can approve the request, or else a placeholder. Its data attributes let the script
 /// restrict a selection to the same action and payload.
-fn chooser(request: &RequestView) -> AnyView {
+fn selection_checkbox(request: &RequestView) -> AnyView {
     if !request.can_approve.eligible {
         return view! { <span></span> }.into_any();
     }
@@ -133,7 +133,7 @@ fn chooser(request: &RequestView) -> AnyView {
         <label class="choice row-choose">
             <input
                 type="checkbox"
-                form=SELECTION
+                form=SELECTION_FORM_ID
                 name="request"
                 value=request.id.to_string()
                 data-action=action
@@ -146,20 +146,20 @@ fn chooser(request: &RequestView) -> AnyView {
 }
 
 /// Shows the expiry time if the request expires soon.
-fn soon(request: &RequestView, moment: Moment) -> Option<impl IntoView + use<>> {
-    let ends = request.expires_at.filter(|ends| *ends - moment.now <= SOON)?;
+fn expiry_warning(request: &RequestView, moment: Moment) -> Option<impl IntoView + use<>> {
+    let ends = request.expires_at.filter(|ends| *ends - moment.now <= EXPIRY_WARNING_PERIOD)?;
     let what = if request.state == StateName::Approved { t!(inbox.approval_expires) } else { t!(inbox.expires) };
-    Some(view! { <span class="row-soon">{what} {moment.distance(ends)}</span> })
+    Some(view! { <span class="row-soon">{what} {moment.relative_time(ends)}</span> })
 }
 
 /// Shows whether the user can approve a pending request, or why not.
-fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
+fn eligibility_badge(request: &RequestView, me: MemberId) -> AnyView {
     if request.can_approve.eligible {
         return view! { <Badge plain=true tone=Tone::Accent icon=Glyph::CircleCheck>{t!(inbox.can_approve)}</Badge> }
             .into_any();
     }
-    let mine = request.reviews.iter().find(|review| review.by.id == me.0);
-    let (tone, icon, says) = match mine.map(|review| review.verdict) {
+    let own_review = request.reviews.iter().find(|review| review.by.id == me.0);
+    let (tone, icon, text) = match own_review.map(|review| review.verdict) {
         Some(Verdict::Approve) => (Tone::Ok, Glyph::Check, t!(inbox.you_approved)),
         Some(Verdict::Reject) => (Tone::Danger, Glyph::X, t!(inbox.you_rejected)),
         None if request.requester.id == me.0 => (Tone::Neutral, Glyph::User, t!(inbox.your_request)),
@@ -170,7 +170,7 @@ fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
     view! {
         <details class="row-why">
             <summary>
-                <Badge plain=true tone icon>{says}</Badge>
+                <Badge plain=true tone icon>{text}</Badge>
                 <Icon glyph=Glyph::ChevronDown class="icon-sm" />
                 <span class="sr-only">{t!(inbox.why_not_label)}</span>
             </summary>
@@ -181,7 +181,7 @@ fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
 }
 
 /// Shows a decided request's state and the time at which it entered that state.
-fn decided(request: &RequestView, moment: Moment) -> AnyView {
+fn decided_status(request: &RequestView, moment: Moment) -> AnyView {
     view! {
         <StateBadge state=request.state plain=true />
         <span>{moment.ago(request.since)}</span>

@@ -16,7 +16,7 @@ pub fn StartForm(request: RequestId, action: Action) -> impl IntoView {
     view! {
         <Form action={form::action::<StartRun>()} bare=true>
             <input type="hidden" name="request" value=request.to_string() />
-            <Button icon=Glyph::Play variant=Variant::Primary>{Definition::of_built_in(action).map_or(t!(request_run.start_now), Definition::start)}</Button>
+            <Button icon=Glyph::Play variant=Variant::Primary>{Definition::for_built_in(action).map_or(t!(request_run.start_now), Definition::start_label)}</Button>
         </Form>
     }
 }
@@ -24,7 +24,7 @@ pub fn StartForm(request: RequestId, action: Action) -> impl IntoView {
 /// Asks the person who started a run to report success or failure.
 #[component]
 pub fn ReportForm(request: RequestId, claim: ClaimId) -> impl IntoView {
-    let form = form::of::<FinishRun>();
+    let form = form::state_for::<FinishRun>();
     view! {
         <Form action={form::action::<FinishRun>()}>
             <input type="hidden" name="request" value=request.to_string() />

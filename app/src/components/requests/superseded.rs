@@ -18,7 +18,7 @@ pub fn SupersededBadge(
 /// Links to the newer request in a review form, with a checkbox to approve the older request anyway. Renders nothing if
 /// there is no newer request.
 #[component]
-pub fn SupersededChoice(
+pub fn ApproveOlderField(
     /// The number of the older request.
     number: u64,
     newer: Option<RequestRef>,
@@ -27,7 +27,7 @@ pub fn SupersededChoice(
         let value = newer.number.to_string();
         view! {
             <Notice tone=Tone::Warn icon=Glyph::Layers>
-                {replaced_by(&newer)}
+                {newer_request_link(&newer)}
                 <Checkbox name="supersededBy" value label=t!(decision.approve_older, number) />
             </Notice>
         }
@@ -37,10 +37,10 @@ pub fn SupersededChoice(
 /// Links to the newer request, for users who can't review the superseded one.
 #[component]
 pub fn SupersededNotice(newer: RequestRef) -> impl IntoView {
-    view! { <Notice tone=Tone::Warn icon=Glyph::Layers>{replaced_by(&newer)}</Notice> }
+    view! { <Notice tone=Tone::Warn icon=Glyph::Layers>{newer_request_link(&newer)}</Notice> }
 }
 
-fn replaced_by(newer: &RequestRef) -> impl IntoView + use<> {
+fn newer_request_link(newer: &RequestRef) -> impl IntoView + use<> {
     let href = format!("/approvals/{}", newer.id);
     view! { <p>{rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)}</p> }
 }

@@ -3,5 +3,5 @@
 mod facts;
 mod level;
 
-pub use facts::{ResourceFacts, Sight};
-pub use level::{Level, LevelCard};
+pub use facts::{RelatedResource, ResourceFacts};
+pub use level::{ScopeBindings, ScopeBindingsCard};

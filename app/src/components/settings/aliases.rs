@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Field, TextArea};
 
 /// A field that takes one name per line.
 #[component]
 pub fn AliasesField(
-    form: Typed,
+    form: FormHandle,
     /// The stored aliases.
     aliases: Vec<String>,
     /// A prefix for the element id, for pages with more than one `aliases` field.

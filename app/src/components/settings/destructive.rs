@@ -20,7 +20,7 @@ pub fn DangerCard(#[prop(into)] title: String, #[prop(into)] text: String, child
 
 /// A card whose button opens a confirmation dialog. Confirming posts `target` as the `id` field.
 #[component]
-pub fn Destructive(
+pub fn DestructiveActionCard(
     /// The dialog's element id.
     #[prop(into)]
     id: String,
@@ -47,11 +47,11 @@ pub fn Destructive(
 ) -> impl IntoView {
     let opens = id.clone();
     let closes = id.clone();
-    let asks = format!("{title}…");
-    let before = text.clone();
+    let button_text = format!("{title}…");
+    let card_text = text.clone();
     view! {
-        <DangerCard title=title.clone() text=before>
-            <Button opens variant=Variant::DangerQuiet icon>{asks}</Button>
+        <DangerCard title=title.clone() text=card_text>
+            <Button opens variant=Variant::DangerQuiet icon>{button_text}</Button>
         </DangerCard>
         <Dialog id title=question>
             <p class="text-muted">{text}</p>

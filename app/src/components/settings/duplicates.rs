@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::ConfirmImpact;
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Button, Card, ErrorSummary, Form, Notice, Tone, Variant};
 use crate::server_functions::members::{KeepMember, SeparateMember};
 
@@ -36,15 +36,15 @@ pub fn DuplicatesNotice(duplicates: Vec<MemberView>) -> impl IntoView {
 pub fn DuplicateCard(
     id: String,
     /// The member that currently counts instead of the duplicate.
-    counted: MemberView,
+    primary: MemberView,
     /// Whether the user can manage members.
-    can_keep: bool,
+    can_manage: bool,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<KeepMember>());
-    let href = format!("/settings/members/{}", counted.id);
-    let explanation = t!(members.keep_text, email = counted.email);
+    let form = FormHandle::new(form::state_for::<KeepMember>());
+    let href = format!("/settings/members/{}", primary.id);
+    let explanation = t!(members.keep_text, email = primary.email);
     let id_to_keep = id.clone();
-    let keep = can_keep.then(|| {
+    let keep = can_manage.then(|| {
         view! {
             <Form action={form::action::<KeepMember>()}>
                 <ErrorSummary title=t!(members.not_kept) errors=form.problems(&[]) />
@@ -54,7 +54,7 @@ pub fn DuplicateCard(
                 <div class="actions"><Button variant=Variant::DangerQuiet>{t!(members.keep)}</Button></div>
             </Form>
             <Form action={form::action::<SeparateMember>()}>
-                <ErrorSummary title=t!(members.not_separated) errors={form::of::<SeparateMember>().problems(&[])} />
+                <ErrorSummary title=t!(members.not_separated) errors={form::state_for::<SeparateMember>().problems(&[])} />
                 <input type="hidden" name="id" value=id />
                 <p class="text-muted">{t!(members.separate_text)}</p>
                 <div class="actions"><Button>{t!(members.separate)}</Button></div>
@@ -64,7 +64,7 @@ pub fn DuplicateCard(
     view! {
         <Card title=t!(members.duplicate_title)>
             <div class="form">
-                <p>{rich!(members.duplicate_text, other = <a class="link" href=href>{counted.email}</a>)}</p>
+                <p>{rich!(members.duplicate_text, other = <a class="link" href=href>{primary.email}</a>)}</p>
                 {keep}
             </div>
         </Card>

@@ -1,20 +1,20 @@
 //! The status of outgoing email, and the list of failed emails.
 
 use leptos::prelude::*;
-use messages::mail::Occasion;
-use service::mail::{FailedMail, Overview};
+use messages::mail::MailPurpose;
+use service::mail::{FailedMail, MailOverview};
 use words::view;
 
 use crate::form;
 use crate::kit::{Badge, Button, Card, Cell, Column, EmptyState, Fact, Facts, Form, Glyph, Row, Size, Table, Tone};
 use crate::moment::Moment;
 use crate::server_functions::email::{RetryMails, TestMail};
-use crate::status::sentence;
+use crate::status::to_sentence;
 
 /// Shows the sender and the counts of sent, waiting and failed emails, with a button to send a test.
 #[component]
 pub fn MailStatus(
-    overview: Overview,
+    overview: MailOverview,
     /// The sender's address.
     from: String,
 ) -> impl IntoView {
@@ -23,7 +23,7 @@ pub fn MailStatus(
             <Button size=Size::Small icon=Glyph::Send>{t!(email.send_test)}</Button>
         </Form>
     };
-    let Overview { waiting, sent, failed, .. } = overview;
+    let MailOverview { waiting, sent, failed, .. } = overview;
     view! {
         <Card
             title=t!(email.status)
@@ -63,7 +63,7 @@ pub fn FailedMails(failures: Vec<FailedMail>, moment: Moment) -> impl IntoView {
         .into_any()
     } else {
         let columns = [t!(email.to), t!(email.state), t!(email.error), t!(email.created)].map(Column::text).to_vec();
-        let rows: Vec<_> = failures.into_iter().map(|mail| view! { <FailedRow mail moment /> }).collect();
+        let rows: Vec<_> = failures.into_iter().map(|mail| view! { <FailedMailRow mail moment /> }).collect();
         view! { <Table caption=t!(email.caption) columns>{rows}</Table> }.into_any()
     };
     match retry {
@@ -73,7 +73,7 @@ pub fn FailedMails(failures: Vec<FailedMail>, moment: Moment) -> impl IntoView {
 }
 
 #[component]
-fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
+fn FailedMailRow(mail: FailedMail, moment: Moment) -> impl IntoView {
     let id = mail.id.to_string();
     let name = t!(email.retry_label, name = mail.to.name);
     let retry = mail.given_up.then(|| {
@@ -91,14 +91,14 @@ fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
         <Row>
             <Cell>
                 <span class="cell-title">{mail.to.name}</span>
-                <p class="text-sm text-muted">{title(mail.occasion)}</p>
+                <p class="text-sm text-muted">{occasion_label(mail.occasion)}</p>
             </Cell>
             <Cell label=t!(email.state)>
                 <Badge tone>{state}</Badge>
                 <p class="text-sm text-muted">{attempts}</p>
             </Cell>
             <Cell label=t!(email.error)>
-                <p class="break-words text-muted">{sentence(&mail.error)}</p>
+                <p class="break-words text-muted">{to_sentence(&mail.error)}</p>
                 {retry}
             </Cell>
             <Cell label=t!(email.created)>{moment.ago(mail.created_at)}</Cell>
@@ -107,11 +107,11 @@ fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
 }
 
 /// Returns a short label for an email's purpose.
-fn title(occasion: Occasion) -> &'static str {
+fn occasion_label(occasion: MailPurpose) -> &'static str {
     match occasion {
-        Occasion::News(kind) => kind.title(),
-        Occasion::Handled => t!(email.about_decision),
-        Occasion::Alert => t!(email.about_alert),
-        Occasion::Test => t!(email.about_test),
+        MailPurpose::Notification(kind) => kind.title(),
+        MailPurpose::Handled => t!(email.about_decision),
+        MailPurpose::Alert => t!(email.about_alert),
+        MailPurpose::Test => t!(email.about_test),
     }
 }

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::{AliasesField, LabelsField};
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Choice, Field, FormRow, Select, TextInput};
 
 /// Field names and labels, for the error summary.
@@ -20,7 +20,7 @@ pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
 /// Fields for an environment's name, hosting cluster, labels and aliases.
 #[component]
 pub fn EnvironmentFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored name.
     #[prop(into, optional)]
     name: String,

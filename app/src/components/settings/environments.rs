@@ -4,15 +4,15 @@ use governance::wire::directory::{ClusterView, EnvironmentView, ProjectView};
 use leptos::prelude::*;
 use words::view;
 
-use super::{ENVIRONMENT_LABELS, EnvironmentFields, labels_in_words};
-use crate::form::{self, Once, Typed};
+use super::{ENVIRONMENT_LABELS, EnvironmentFields, format_labels};
+use crate::form::{self, FormHandle, IdempotencyKeyInput};
 use crate::kit::{
     Badge, Button, Card, Cell, Chip, Column, Disclosure, EmptyState, ErrorSummary, Form, Glyph, Row, Table, Tone,
 };
 use crate::server_functions::environments::CreateEnvironment;
 
 /// The prefix for element ids in the new-environment form.
-const NEW: &str = "new-";
+const NEW_FORM_ID_PREFIX: &str = "new-";
 
 /// Shows environments as chips, and marks the frozen ones.
 #[component]
@@ -40,12 +40,12 @@ pub fn EnvironmentsCard(
     /// The clusters that can host a new environment.
     clusters: Vec<ClusterView>,
     /// Whether the user can add an environment.
-    may: bool,
+    can_add: bool,
 ) -> impl IntoView {
     let rows: Vec<_> =
         project.environments.into_iter().map(|environment| view! { <EnvironmentRow environment /> }).collect();
     // Most projects have at least two environments, so expand the form until then.
-    let next = rows.len() < 2;
+    let expand_form = rows.len() < 2;
     let list = if rows.is_empty() {
         view! {
             <EmptyState
@@ -59,7 +59,8 @@ pub fn EnvironmentsCard(
         let columns = [t!(environments.name), t!(settings.labels), t!(environments.cluster)].map(Column::text).to_vec();
         view! { <Table caption=t!(environments.title) columns>{rows}</Table> }.into_any()
     };
-    let new = may.then(|| view! { <NewEnvironment project=project.id.to_string() clusters next /> });
+    let new =
+        can_add.then(|| view! { <NewEnvironmentForm project=project.id.to_string() clusters expanded=expand_form /> });
     view! {
         <Card title=t!(environments.title) flush=true>
             {list}
@@ -81,7 +82,7 @@ fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
         .freeze
         .is_some()
         .then(|| view! { <Badge tone=Tone::Info icon=Glyph::Snowflake>{t!(environments.frozen)}</Badge> });
-    let labels = labels_in_words(&environment.labels, &environment.inherited_labels);
+    let labels = format_labels(&environment.labels, &environment.inherited_labels);
     view! {
         <Row>
             <Cell>
@@ -98,21 +99,21 @@ fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
 
 /// The form to add an environment. Starts expanded if `expanded` is set or the last submission was refused.
 #[component]
-fn NewEnvironment(project: String, clusters: Vec<ClusterView>, next: bool) -> impl IntoView {
-    let form = Typed::new(form::of::<CreateEnvironment>());
-    let open = next || form.is_refused();
+fn NewEnvironmentForm(project: String, clusters: Vec<ClusterView>, expanded: bool) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<CreateEnvironment>());
+    let open = expanded || form.is_refused();
     let problems = form.problems(&ENVIRONMENT_LABELS);
     // Prefix the field ids, because the project's form on the same page also has a name and aliases.
-    let here = |field: String| if field.is_empty() { field } else { format!("{NEW}{field}") };
-    let problems: Vec<_> = problems.into_iter().map(|(field, says)| (here(field), says)).collect();
+    let prefixed = |field: String| if field.is_empty() { field } else { format!("{NEW_FORM_ID_PREFIX}{field}") };
+    let problems: Vec<_> = problems.into_iter().map(|(field, message)| (prefixed(field), message)).collect();
     view! {
         <div class="border-t border-line p-4">
             <Disclosure summary=t!(environments.new) open>
                 <Form action={form::action::<CreateEnvironment>()}>
                     <ErrorSummary errors=problems />
                     <input type="hidden" name="project" value=project />
-                    <Once />
-                    <EnvironmentFields form prefix=NEW clusters />
+                    <IdempotencyKeyInput />
+                    <EnvironmentFields form prefix=NEW_FORM_ID_PREFIX clusters />
                     <div class="actions"><Button icon=Glyph::Plus>{t!(environments.add)}</Button></div>
                 </Form>
             </Disclosure>

@@ -4,14 +4,14 @@ use governance::wire::directory::MemberView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Field, Form, Glyph, TextInput, Variant};
 use crate::server_functions::members::EraseMember;
 
 /// The erasure form, for owners. Erasure can't be undone, so the user must type the member's name.
 #[component]
 pub fn EraseCard(member: MemberView) -> impl IntoView {
-    let form = Typed::new(form::of::<EraseMember>());
+    let form = FormHandle::new(form::state_for::<EraseMember>());
     let labels = [("memberName", t!(members.erase_name)), ("reason", t!(members.erase_reason))];
     view! {
         <Card title=t!(members.erase) class="danger-zone">
@@ -42,7 +42,7 @@ pub fn EraseCard(member: MemberView) -> impl IntoView {
                 <Checkbox
                     name="texts"
                     label=t!(members.erase_comments)
-                    checked=form.chosen("texts", "true", false)
+                    checked=form.is_selected("texts", "true", false)
                 />
                 <div class="actions">
                     <Button variant=Variant::Danger icon=Glyph::Trash2>{t!(members.erase)}</Button>

@@ -6,14 +6,14 @@ use governance::wire::directory::{ClusterBody, MemberView, OrgRoleBody, OrgRoleV
 use leptos::prelude::*;
 use words::view;
 
-use super::{AliasesField, LabelsField, permissions_in_words};
-use crate::form::Typed;
+use super::{AliasesField, LabelsField, summarize_permissions};
+use crate::form::FormHandle;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, Script, TextInput};
 
 /// Fields for a team's name and members.
 #[component]
 pub fn TeamFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored values.
     #[prop(optional)]
     stored: TeamBody,
@@ -48,7 +48,7 @@ pub fn TeamFields(
 /// Fields for an org role's name and permissions.
 #[component]
 pub fn OrgRoleFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored values.
     #[prop(optional)]
     stored: OrgRoleBody,
@@ -56,7 +56,8 @@ pub fn OrgRoleFields(
     #[prop(optional)]
     built_in: bool,
 ) -> impl IntoView {
-    let choices = Permission::ALL.iter().map(|each| Choice::new(each.key(), each.says()).hint(each.key())).collect();
+    let choices =
+        Permission::ALL.iter().map(|each| Choice::new(each.key(), each.description()).hint(each.key())).collect();
     let name = form.value("name", &stored.name);
     let name = if built_in {
         view! { <input type="hidden" name="name" value=stored.name.clone() /> }.into_any()
@@ -90,13 +91,13 @@ pub fn OrgRoleFields(
 /// Fields for the teams and org roles of a member or an invitation.
 #[component]
 pub fn MembershipFields(
-    form: Typed,
+    form: FormHandle,
     /// The ids of the currently assigned teams.
     #[prop(optional)]
-    in_teams: Vec<String>,
+    team_ids: Vec<String>,
     /// The ids of the currently assigned org roles.
     #[prop(optional)]
-    with_roles: Vec<String>,
+    role_ids: Vec<String>,
     /// All teams of the organization.
     teams: Vec<Ref>,
     /// All org roles of the organization.
@@ -104,11 +105,11 @@ pub fn MembershipFields(
 ) -> impl IntoView {
     let role_choices = roles
         .into_iter()
-        .map(|role| Choice::new(role.id.to_string(), role.name).hint(permissions_in_words(&role.permissions)))
+        .map(|role| Choice::new(role.id.to_string(), role.name).hint(summarize_permissions(&role.permissions)))
         .collect();
     let team_choices: Vec<_> = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
     let teams_hint = if team_choices.is_empty() { t!(members.no_teams_hint) } else { t!(members.teams_hint) };
-    let (count, selected, error) = (team_choices.len(), form.values("teams", &in_teams), form.error("teams"));
+    let (count, selected, error) = (team_choices.len(), form.values("teams", &team_ids), form.error("teams"));
     view! {
         <CheckboxGroup
             name="orgRoles[]"
@@ -116,7 +117,7 @@ pub fn MembershipFields(
             hint=t!(members.org_roles_hint)
             layout=ChoiceLayout::Scroll
             choices=role_choices
-            selected=form.values("orgRoles", &with_roles)
+            selected=form.values("orgRoles", &role_ids)
             error=form.error("orgRoles")
         />
         <ChoiceSearch label=t!(members.search_teams) count>
@@ -136,14 +137,14 @@ pub fn MembershipFields(
 /// Fields for a project's name, slug and aliases.
 #[component]
 pub fn ProjectFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored values.
     #[prop(optional)]
     stored: ProjectBody,
 ) -> impl IntoView {
     view! {
         <FormRow>
-            <Named form name=stored.name slug=stored.slug example="api" />
+            <NameAndSlugFields form name=stored.name slug=stored.slug example="api" />
         </FormRow>
         <AliasesField form aliases=stored.aliases.unwrap_or_default() example="acme/api" />
     }
@@ -152,7 +153,7 @@ pub fn ProjectFields(
 /// Fields for a cluster's name, slug, labels, aliases and the environment that it counts as.
 #[component]
 pub fn ClusterFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored values.
     #[prop(optional)]
     stored: ClusterBody,
@@ -160,7 +161,7 @@ pub fn ClusterFields(
     let environment = form.value("environment", stored.environment.as_deref().unwrap_or_default());
     view! {
         <FormRow>
-            <Named form name=stored.name slug=stored.slug example="eu-1" />
+            <NameAndSlugFields form name=stored.name slug=stored.slug example="eu-1" />
         </FormRow>
         <FormRow>
             <LabelsField
@@ -187,7 +188,7 @@ pub fn ClusterFields(
 
 /// Fields for a display name and a slug. If there is no slug yet, a script suggests one from the name.
 #[component]
-fn Named(form: Typed, name: String, slug: String, example: &'static str) -> impl IntoView {
+fn NameAndSlugFields(form: FormHandle, name: String, slug: String, example: &'static str) -> impl IntoView {
     let is_new = slug.is_empty();
     let hint = if is_new { t!(settings.new_slug_hint) } else { t!(settings.slug_hint) };
     let (name, slug) = (form.value("name", &name), form.value("slug", &slug));

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use super::Section;
+use super::SettingsSection;
 use crate::kit::{Crumb, PageHeader, Tab, Tabs};
 use crate::session::Viewer;
 
@@ -13,7 +13,7 @@ use crate::session::Viewer;
 pub fn SettingsFrame(
     viewer: Viewer,
     /// The section that the page belongs to.
-    section: Section,
+    section: SettingsSection,
     /// The page's title. Defaults to the section's name.
     #[prop(into, optional)]
     title: String,
@@ -22,7 +22,7 @@ pub fn SettingsFrame(
     description: String,
     /// Breadcrumbs between the section and this page.
     #[prop(optional)]
-    between: Vec<Crumb>,
+    parent_crumbs: Vec<Crumb>,
     /// Status badges next to the title.
     #[prop(optional_no_strip)]
     badges: Option<AnyView>,
@@ -31,14 +31,14 @@ pub fn SettingsFrame(
     actions: Option<AnyView>,
     children: Children,
 ) -> impl IntoView {
-    let within = !title.is_empty();
-    let title = if within { title } else { section.label().to_owned() };
+    let is_subpage = !title.is_empty();
+    let title = if is_subpage { title } else { section.label().to_owned() };
     let mut breadcrumb = vec![Crumb::new(t!(settings.title), "/settings")];
-    if within {
+    if is_subpage {
         breadcrumb.push(Crumb::new(section.label(), section.path()));
-        breadcrumb.extend(between);
+        breadcrumb.extend(parent_crumbs);
     }
-    let tabs = Section::open_to(&viewer.permissions)
+    let tabs = SettingsSection::accessible_with(&viewer.permissions)
         .map(|each| Tab::new(each.label(), each.path(), each == section))
         .collect();
     let header = match (badges, actions) {

@@ -4,7 +4,7 @@ use governance::wire::directory::EnvironmentView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, Notice, TextArea, Tone};
 use crate::moment::Moment;
 use crate::server_functions::environments::{FreezeEnvironment, UnfreezeEnvironment};
@@ -17,9 +17,9 @@ pub fn FreezeCard(
     #[prop(into)]
     frozen_by: String,
     /// The state of the freeze or unfreeze form, whichever is shown.
-    form: Typed,
+    form: FormHandle,
     /// Whether the user can freeze and unfreeze the environment.
-    may: bool,
+    can_change: bool,
     moment: Moment,
 ) -> impl IntoView {
     let frozen = environment.freeze.is_some();
@@ -39,7 +39,7 @@ pub fn FreezeCard(
         .into_any(),
     };
     let name = &environment.name;
-    let (action, button, refused, icon) = if frozen {
+    let (action, button, error_title, icon) = if frozen {
         (
             form::action::<UnfreezeEnvironment>(),
             t!(environments.unfreeze, name),
@@ -55,10 +55,10 @@ pub fn FreezeCard(
         )
     };
     let reason = form.value("reason", "");
-    let change = may.then(|| {
+    let change = can_change.then(|| {
         view! {
             <Form action>
-                <ErrorSummary title=refused errors=form.problems(&[("reason", t!(environments.reason))]) />
+                <ErrorSummary title=error_title errors=form.problems(&[("reason", t!(environments.reason))]) />
                 <input type="hidden" name="id" value=environment.id.to_string() />
                 <Field
                     name="reason"

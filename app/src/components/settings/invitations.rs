@@ -4,7 +4,7 @@ use governance::wire::directory::InvitationView;
 use leptos::prelude::*;
 use words::view;
 
-use super::Chips;
+use super::LinkChips;
 use crate::form;
 use crate::kit::{Button, Card, Cell, Column, Form, Row, Size, Table, Variant};
 use crate::moment::Moment;
@@ -26,7 +26,7 @@ pub fn InvitationTable(invitations: Vec<InvitationView>, moment: Moment) -> impl
     .map(Column::text)
     .to_vec();
     columns.push(Column::actions(t!(invitations.revoke)));
-    let rows: Vec<_> = invitations.into_iter().map(|invitation| row(invitation, moment)).collect();
+    let rows: Vec<_> = invitations.into_iter().map(|invitation| invitation_row(invitation, moment)).collect();
     Some(view! {
         <Card title=t!(invitations.pending) flush=true>
             <Table caption=t!(invitations.pending) columns>{rows}</Table>
@@ -34,15 +34,15 @@ pub fn InvitationTable(invitations: Vec<InvitationView>, moment: Moment) -> impl
     })
 }
 
-fn row(invitation: InvitationView, moment: Moment) -> impl IntoView {
+fn invitation_row(invitation: InvitationView, moment: Moment) -> impl IntoView {
     let label = t!(invitations.revoke_label, email = invitation.email);
     view! {
         <Row>
             <Cell><span class="cell-title">{invitation.email}</span></Cell>
-            <Cell label=t!(invitations.org_roles)><Chips things=invitation.org_roles under="/settings/org-roles" /></Cell>
-            <Cell label=t!(invitations.teams)><Chips things=invitation.teams under="/settings/teams" /></Cell>
+            <Cell label=t!(invitations.org_roles)><LinkChips items=invitation.org_roles base_path="/settings/org-roles" /></Cell>
+            <Cell label=t!(invitations.teams)><LinkChips items=invitation.teams base_path="/settings/teams" /></Cell>
             <Cell label=t!(invitations.invited_by)>{invitation.invited_by.name}</Cell>
-            <Cell label=t!(invitations.expires)>{moment.distance(invitation.expires_at)}</Cell>
+            <Cell label=t!(invitations.expires)>{moment.relative_time(invitation.expires_at)}</Cell>
             <Cell actions=true>
                 <Form action={form::action::<RevokeInvitation>()} bare=true>
                     <input type="hidden" name="id" value=invitation.id.to_string() />

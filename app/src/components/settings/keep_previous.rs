@@ -6,20 +6,20 @@ use crate::kit::{Choice, Field, Select};
 
 /// A select for the `keepPreviousHours` field, which defaults to one day.
 #[component]
-pub fn KeepPrevious(
+pub fn KeepPreviousSecretField(
     label: &'static str,
     /// The element id, for pages that have this field more than once.
     #[prop(into, optional)]
     id: String,
 ) -> impl IntoView {
-    let lasts = [
+    let periods = [
         ("0", t!(settings.keep_not_at_all)),
         ("1", t!(settings.keep_one_hour)),
         ("24", t!(settings.keep_one_day)),
         ("72", t!(settings.keep_three_days)),
         ("168", t!(settings.keep_one_week)),
     ];
-    let choices = lasts.into_iter().map(|(hours, label)| Choice::new(hours, label)).collect();
+    let choices = periods.into_iter().map(|(hours, label)| Choice::new(hours, label)).collect();
     view! {
         <Field name="keepPreviousHours" id label>
             <Select choices selected="24" />

@@ -4,13 +4,13 @@ use governance::labels::{Labels, texts};
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Field, TextArea};
 
 /// A field that takes one label per line.
 #[component]
 pub fn LabelsField(
-    form: Typed,
+    form: FormHandle,
     /// The stored labels.
     labels: Labels,
     /// A prefix for the element id, for pages with more than one `labels` field.
@@ -36,7 +36,7 @@ pub fn LabelsField(
 }
 
 /// Formats labels as "team: payments, tier: critical (from the cluster)".
-pub fn labels_in_words(own: &Labels, inherited: &Labels) -> String {
+pub fn format_labels(own: &Labels, inherited: &Labels) -> String {
     let inherited = texts(inherited).into_iter().map(|label| t!(settings.inherited_label, label));
     let all: Vec<String> = texts(own).into_iter().chain(inherited).collect();
     if all.is_empty() { t!(settings.none).to_owned() } else { all.join(", ") }

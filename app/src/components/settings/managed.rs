@@ -11,14 +11,16 @@ pub fn ManagedFields(
     #[prop(into)]
     provider: String,
     /// The names of the managed teams or roles, such as "SRE, tech-lead".
-    what: String,
+    managed_names: String,
     /// The field names and values to submit unchanged.
-    kept: Vec<(&'static str, String)>,
+    hidden_fields: Vec<(&'static str, String)>,
 ) -> impl IntoView {
-    (!what.is_empty()).then(|| {
-        let kept: Vec<_> =
-            kept.into_iter().map(|(name, value)| view! { <input type="hidden" name=name value=value /> }).collect();
-        let says = t!(settings.managed_by_provider, provider, managed = what);
-        view! { {kept} <Notice><p>{says}</p></Notice> }
+    (!managed_names.is_empty()).then(|| {
+        let hidden_fields: Vec<_> = hidden_fields
+            .into_iter()
+            .map(|(name, value)| view! { <input type="hidden" name=name value=value /> })
+            .collect();
+        let text = t!(settings.managed_by_provider, provider, managed = managed_names);
+        view! { {hidden_fields} <Notice><p>{text}</p></Notice> }
     })
 }

@@ -12,12 +12,12 @@ use crate::moment::Moment;
 
 /// A badge for a deactivated member. Renders nothing for an active member.
 #[component]
-pub fn MemberState(active: bool) -> impl IntoView {
+pub fn DeactivatedBadge(active: bool) -> impl IntoView {
     (!active).then(|| view! { <Badge icon=Glyph::Ban>{t!(members.deactivated)}</Badge> })
 }
 
 /// Returns the email address, or a placeholder if the member's data was erased.
-fn address(email: String) -> String {
+fn display_email(email: String) -> String {
     if is_erased(&email) { t!(members.no_email).to_owned() } else { email }
 }
 
@@ -31,15 +31,15 @@ pub fn MemberRow(member: MemberView) -> impl IntoView {
                     <div class="min-w-0">
                         <div class="flex flex-wrap items-center gap-x-2 gap-y-0.5">
                             <a class="cell-title" href=format!("/settings/members/{}", member.id)>{member.name}</a>
-                            <MemberState active=member.active />
+                            <DeactivatedBadge active=member.active />
                             {member.duplicate_of.map(|_| view! { <Badge tone=Tone::Warn icon=Glyph::Copy>{t!(members.duplicate)}</Badge> })}
                         </div>
-                        <p class="text-sm text-muted">{address(member.email)}</p>
+                        <p class="text-sm text-muted">{display_email(member.email)}</p>
                     </div>
                 </div>
             </Cell>
-            <Cell label=t!(members.teams)><Chips things=member.teams under="/settings/teams" /></Cell>
-            <Cell label=t!(members.org_roles)><Chips things=member.org_roles under="/settings/org-roles" /></Cell>
+            <Cell label=t!(members.teams)><LinkChips items=member.teams base_path="/settings/teams" /></Cell>
+            <Cell label=t!(members.org_roles)><LinkChips items=member.org_roles base_path="/settings/org-roles" /></Cell>
         </Row>
     }
 }
@@ -56,10 +56,10 @@ pub fn MemberFacts(
         <Card>
             <Facts>
                 <Fact term=t!(members.email)>
-                    {address(member.email)} " " {verified.map(|verified| view! { <VerifiedBadge verified /> })}
+                    {display_email(member.email)} " " {verified.map(|verified| view! { <VerifiedBadge verified /> })}
                 </Fact>
-                <Fact term=t!(members.org_roles)><Chips things=member.org_roles under="/settings/org-roles" /></Fact>
-                <Fact term=t!(members.teams)><Chips things=member.teams under="/settings/teams" /></Fact>
+                <Fact term=t!(members.org_roles)><LinkChips items=member.org_roles base_path="/settings/org-roles" /></Fact>
+                <Fact term=t!(members.teams)><LinkChips items=member.teams base_path="/settings/teams" /></Fact>
                 <Fact term=t!(members.joined)>{moment.ago(member.joined_at)}</Fact>
             </Facts>
         </Card>
@@ -68,17 +68,17 @@ pub fn MemberFacts(
 
 /// Shows items, such as teams or roles, as chips that link to their pages.
 #[component]
-pub fn Chips(
-    things: Vec<Ref>,
+pub fn LinkChips(
+    items: Vec<Ref>,
     /// Each chip links to `<base_path>/<id>`.
-    under: &'static str,
+    base_path: &'static str,
 ) -> impl IntoView {
-    if things.is_empty() {
+    if items.is_empty() {
         return view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any();
     }
-    let chips: Vec<_> = things
+    let chips: Vec<_> = items
         .into_iter()
-        .map(|thing| view! { <Chip href=format!("{under}/{}", thing.id)>{thing.name}</Chip> })
+        .map(|item| view! { <Chip href=format!("{base_path}/{}", item.id)>{item.name}</Chip> })
         .collect();
     view! { <div class="chips">{chips}</div> }.into_any()
 }

@@ -4,7 +4,7 @@ use governance::wire::directory::MessageSettings;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Form, Variant};
 use crate::server_functions::organization::SetMessageSettings;
 
@@ -21,7 +21,7 @@ pub fn MessagesCard(messages: MessageSettings) -> impl IntoView {
 
 #[component]
 pub fn MessagesForm(messages: MessageSettings) -> impl IntoView {
-    let form = Typed::new(form::of::<SetMessageSettings>());
+    let form = FormHandle::new(form::state_for::<SetMessageSettings>());
     view! {
         <Card title=t!(organization.messages_title) id="messages">
             <Form action={form::action::<SetMessageSettings>()}>
@@ -30,7 +30,7 @@ pub fn MessagesForm(messages: MessageSettings) -> impl IntoView {
                     name="showChanges"
                     label=t!(organization.changes_label)
                     hint=t!(organization.changes_hint)
-                    checked=form.chosen("showChanges", "true", messages.show_changes)
+                    checked=form.is_selected("showChanges", "true", messages.show_changes)
                 />
                 <div class="actions"><Button variant=Variant::Primary>{t!(organization.save_messages)}</Button></div>
             </Form>

@@ -4,7 +4,7 @@ use governance::wire::privacy::Retention;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::{self, Typed};
+use crate::form::{self, FormHandle};
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Field, Form, NumberInput, Variant};
 use crate::server_functions::organization::SetRetention;
 
@@ -15,14 +15,14 @@ const DESCRIPTION: &str = t!(organization.retention_description);
 pub fn RetentionCard(retention: Retention) -> impl IntoView {
     view! {
         <Card title=t!(organization.retention_title) description=DESCRIPTION>
-            <Facts><Fact term=t!(organization.retention_kept)>{retention.says()}</Fact></Facts>
+            <Facts><Fact term=t!(organization.retention_kept)>{retention.describe()}</Fact></Facts>
         </Card>
     }
 }
 
 #[component]
 pub fn RetentionForm(retention: Retention) -> impl IntoView {
-    let form = Typed::new(form::of::<SetRetention>());
+    let form = FormHandle::new(form::state_for::<SetRetention>());
     let months = form.value("payloadMonths", &retention.payload_months.to_string());
     view! {
         <Card title=t!(organization.retention_title) description=DESCRIPTION id="retention">

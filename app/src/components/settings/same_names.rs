@@ -9,15 +9,15 @@ use crate::kit::{Notice, Tone};
 
 /// Asks the user to rename duplicates. New duplicates are refused, but older data can contain some.
 #[component]
-pub fn SameNames(
+pub fn DuplicateNamesNotice(
     /// The plural noun for the items, such as "teams".
     kind: &'static str,
     /// Each item's name and page URL.
-    things: Vec<(String, String)>,
+    items: Vec<(String, String)>,
 ) -> impl IntoView {
     let mut groups: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
-    for thing in things {
-        groups.entry(names::key(&thing.0)).or_default().push(thing);
+    for item in items {
+        groups.entry(names::key(&item.0)).or_default().push(item);
     }
     let notice = |group: Vec<(String, String)>| {
         let title = t!(settings.same_names, count = group.len(), kind);

@@ -7,7 +7,7 @@ use governance::Permission;
 use crate::kit::Glyph;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Section {
+pub enum SettingsSection {
     Members,
     Invitations,
     Teams,
@@ -23,7 +23,7 @@ pub enum Section {
     Organization,
 }
 
-impl Section {
+impl SettingsSection {
     /// All sections, in menu order.
     const ALL: &[Self] = &[
         Self::Members,
@@ -42,13 +42,13 @@ impl Section {
     ];
 
     /// Returns the sections that a member with these permissions can open.
-    pub fn open_to(permissions: &BTreeSet<Permission>) -> impl Iterator<Item = Self> {
-        let open = |section: &Self| section.needs().iter().all(|needed| permissions.contains(needed));
+    pub fn accessible_with(permissions: &BTreeSet<Permission>) -> impl Iterator<Item = Self> {
+        let open = |section: &Self| section.required_permissions().iter().all(|needed| permissions.contains(needed));
         Self::ALL.iter().copied().filter(open)
     }
 
     /// Returns the permissions needed to open the section. Sections without any are open to every member.
-    fn needs(self) -> &'static [Permission] {
+    fn required_permissions(self) -> &'static [Permission] {
         match self {
             Self::Invitations => &[Permission::MembersManage],
             Self::Tokens => &[Permission::TokensManage],
@@ -112,7 +112,7 @@ impl Section {
         }
     }
 
-    pub fn says(self) -> &'static str {
+    pub fn description(self) -> &'static str {
         match self {
             Self::Members => t!(settings.members_description),
             Self::Invitations => t!(settings.invitations_description),
@@ -138,10 +138,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_section_is_not_offered_to_whom_it_would_refuse() {
+    fn sections_are_hidden_without_their_permissions() {
         let [(_, owner), .., (_, member)] = built_in_roles();
-        assert_eq!(Section::open_to(&owner).count(), Section::ALL.len());
-        let seen: Vec<_> = Section::open_to(&member).map(Section::label).collect();
-        assert_eq!(seen, ["Members", "Teams", "Org roles", "Projects", "Clusters", "Actions", "Organization"]);
+        assert_eq!(SettingsSection::accessible_with(&owner).count(), SettingsSection::ALL.len());
+        let labels: Vec<_> = SettingsSection::accessible_with(&member).map(SettingsSection::label).collect();
+        assert_eq!(labels, ["Members", "Teams", "Org roles", "Projects", "Clusters", "Actions", "Organization"]);
     }
 }

@@ -6,13 +6,13 @@ use governance::wire::service_accounts::ServiceAccountBody;
 use leptos::prelude::*;
 use words::view;
 
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{CheckboxGroup, Choice, Field, Select, TextInput};
 
 /// Fields for a service account's name, owning team and scopes.
 #[component]
 pub fn ServiceAccountFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored values.
     stored: ServiceAccountBody,
     /// All teams of the organization.
@@ -20,7 +20,7 @@ pub fn ServiceAccountFields(
 ) -> impl IntoView {
     let teams = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
     let scopes = TokenScope::ALL.into_iter().filter(|scope| *scope != TokenScope::TokensManage);
-    let scopes = scopes.map(|scope| Choice::new(scope.key(), scope.says()).hint(scope.key())).collect();
+    let scopes = scopes.map(|scope| Choice::new(scope.key(), scope.description()).hint(scope.key())).collect();
     let (name, team) =
         (form.value("name", &stored.name), form.value("team", stored.team.as_deref().unwrap_or_default()));
     view! {

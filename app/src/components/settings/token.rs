@@ -6,9 +6,11 @@ use governance::wire::directory::{EnvironmentView, TokenScope, TokenView};
 use leptos::prelude::*;
 use words::view;
 
-use super::KeepPrevious;
-use crate::form::{self, Once};
-use crate::kit::{Badge, Button, Cell, Choice, Code, Dialog, Field, Form, Glyph, Row, Select, Size, Variant, given};
+use super::KeepPreviousSecretField;
+use crate::form::{self, IdempotencyKeyInput};
+use crate::kit::{
+    Badge, Button, Cell, Choice, Code, Dialog, Field, Form, Glyph, Row, Select, Size, Variant, non_empty,
+};
 use crate::moment::Moment;
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
 
@@ -17,18 +19,18 @@ pub const ROTATE_LABELS: [(&str, &str); 2] =
     [("keepPreviousHours", t!(tokens.keep_previous_in_errors)), ("expiresInDays", t!(tokens.expires))];
 
 /// Returns the options for a token's lifetime. The values are in days.
-pub fn lives() -> Vec<Choice> {
-    let lives = [
+pub fn lifetime_choices() -> Vec<Choice> {
+    let lifetimes = [
         ("7", t!(tokens.in_one_week)),
         ("30", t!(tokens.in_one_month)),
         ("90", t!(tokens.in_three_months)),
         ("365", t!(tokens.in_one_year)),
     ];
-    lives.into_iter().map(|(days, label)| Choice::new(days, label)).collect()
+    lifetimes.into_iter().map(|(days, label)| Choice::new(days, label)).collect()
 }
 
 /// Joins the scopes' keys: "requests.open, requests.read".
-pub fn scopes_in_words(scopes: &[TokenScope]) -> String {
+pub fn format_scopes(scopes: &[TokenScope]) -> String {
     scopes.iter().map(|scope| scope.key()).collect::<Vec<_>>().join(", ")
 }
 
@@ -37,43 +39,44 @@ pub fn scopes_in_words(scopes: &[TokenScope]) -> String {
 #[component]
 pub fn TokenRow(
     token: TokenView,
-    reader: MemberId,
+    current_user: MemberId,
     moment: Moment,
     /// The path of the service account's page, if the row is shown there.
     #[prop(into, optional)]
-    back: String,
+    return_to: String,
 ) -> impl IntoView {
-    let scopes = scopes_in_words(&token.scopes);
+    let scopes = format_scopes(&token.scopes);
     let used = token.last_used_at.map_or_else(
         || view! { <span class="text-muted">{t!(tokens.never_used)}</span> }.into_any(),
-        |at| moment.distance(at),
+        |at| moment.relative_time(at),
     );
-    let gone = token.revoked_at.is_some() || token.expires_at.is_some_and(|at| at <= moment.now);
+    let is_inactive = token.revoked_at.is_some() || token.expires_at.is_some_and(|at| at <= moment.now);
     let ends = match (token.revoked_at, token.expires_at) {
         (Some(at), _) => {
-            view! { <Badge plain=true icon=Glyph::Ban>{t!(tokens.revoked)}</Badge> " " {moment.distance(at)} }
+            view! { <Badge plain=true icon=Glyph::Ban>{t!(tokens.revoked)}</Badge> " " {moment.relative_time(at)} }
                 .into_any()
         }
-        (None, Some(at)) if gone => {
-            view! { <Badge plain=true icon=Glyph::Hourglass>{t!(tokens.expired)}</Badge> " " {moment.distance(at)} }
+        (None, Some(at)) if is_inactive => {
+            view! { <Badge plain=true icon=Glyph::Hourglass>{t!(tokens.expired)}</Badge> " " {moment.relative_time(at)} }
                 .into_any()
         }
-        (None, Some(at)) => moment.distance(at),
+        (None, Some(at)) => moment.relative_time(at),
         (None, None) => t!(tokens.never_expires).into_any(),
     };
-    let previous = token.previous_until.filter(|until| !gone && *until > moment.now).map(|until| {
+    let previous = token.previous_until.filter(|until| !is_inactive && *until > moment.now).map(|until| {
         let used = match token.previous_used_at {
-            Some(at) => view! { {rich!(tokens.previous_used, when = moment.distance(at))} }.into_any(),
+            Some(at) => view! { {rich!(tokens.previous_used, when = moment.relative_time(at))} }.into_any(),
             None => t!(tokens.previous_unused).into_any(),
         };
         view! {
-            <p class="text-sm text-muted">{rich!(tokens.previous_valid, until = moment.both(until), usage = used)}</p>
+            <p class="text-sm text-muted">{rich!(tokens.previous_valid, until = moment.full_and_relative(until), usage = used)}</p>
         }
     });
-    let may_rotate = token.pipeline.is_none() && (token.owner.id == reader.0 || !back.is_empty());
-    let rotate = (!gone && may_rotate)
-        .then(|| view! { <Rotate token=token.clone() again=previous.is_some() back=back.clone() /> });
-    let revoke = (!gone).then(|| view! { <Revoke id=token.id.to_string() name=token.name.clone() back /> });
+    let can_rotate = token.pipeline.is_none() && (token.owner.id == current_user.0 || !return_to.is_empty());
+    let rotate = (!is_inactive && can_rotate)
+        .then(|| view! { <RotateTokenDialog token=token.clone() has_previous_secret=previous.is_some() return_to=return_to.clone() /> });
+    let revoke = (!is_inactive)
+        .then(|| view! { <RevokeTokenDialog id=token.id.to_string() name=token.name.clone() return_to /> });
     let at_github = token.pipeline.as_ref().filter(|pipeline| pipeline.host == CodeHost::GitHub);
     let outside_events = at_github.filter(|pipeline| pipeline.allow_outside_events != Some(false));
     let outside_events =
@@ -102,7 +105,7 @@ pub fn TokenRow(
 }
 
 #[component]
-fn Rotate(token: TokenView, again: bool, back: String) -> impl IntoView {
+fn RotateTokenDialog(token: TokenView, has_previous_secret: bool, return_to: String) -> impl IntoView {
     let TokenView { id, name, .. } = token;
     let dialog = format!("rotate-{id}");
     view! {
@@ -110,15 +113,15 @@ fn Rotate(token: TokenView, again: bool, back: String) -> impl IntoView {
         <Dialog id=dialog.clone() title=t!(tokens.rotate_title, name)>
             <p class="text-start whitespace-normal text-muted">
                 {t!(tokens.rotate_text)}
-                {again.then_some(t!(tokens.rotate_again))}
+                {has_previous_secret.then_some(t!(tokens.rotate_again))}
             </p>
             <Form action={form::action::<RotateToken>()}>
                 <input type="hidden" name="id" value=id.to_string() />
-                {given(back).map(|back| view! { <input type="hidden" name="back" value=back /> })}
-                <Once />
-                <KeepPrevious id=format!("keep-{id}") label=t!(tokens.keep_previous) />
+                {non_empty(return_to).map(|return_to| view! { <input type="hidden" name="back" value=return_to /> })}
+                <IdempotencyKeyInput />
+                <KeepPreviousSecretField id=format!("keep-{id}") label=t!(tokens.keep_previous) />
                 <Field name="expiresInDays" id=format!("expires-{id}") label=t!(tokens.new_expiry)>
-                    <Select choices=lives() blank=t!(tokens.keep_expiry) />
+                    <Select choices=lifetime_choices() blank=t!(tokens.keep_expiry) />
                 </Field>
                 <div class="dialog-footer">
                     <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
@@ -130,7 +133,7 @@ fn Rotate(token: TokenView, again: bool, back: String) -> impl IntoView {
 }
 
 #[component]
-fn Revoke(id: String, name: String, back: String) -> impl IntoView {
+fn RevokeTokenDialog(id: String, name: String, return_to: String) -> impl IntoView {
     let dialog = format!("revoke-{id}");
     view! {
         <Button opens=dialog.clone() size=Size::Small variant=Variant::DangerQuiet label=t!(tokens.revoke_label, name)>{t!(tokens.revoke)}</Button>
@@ -140,7 +143,7 @@ fn Revoke(id: String, name: String, back: String) -> impl IntoView {
             </p>
             <Form action={form::action::<RevokeToken>()}>
                 <input type="hidden" name="id" value=id />
-                {given(back).map(|back| view! { <input type="hidden" name="back" value=back /> })}
+                {non_empty(return_to).map(|return_to| view! { <input type="hidden" name="back" value=return_to /> })}
                 <div class="dialog-footer">
                     <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
                     <Button variant=Variant::Danger>{t!(tokens.revoke_confirm)}</Button>
@@ -153,25 +156,25 @@ fn Revoke(id: String, name: String, back: String) -> impl IntoView {
 /// Returns example shell commands that use the token to request an approval and wait for it. The example targets an
 /// existing environment if one is given. A service account's token must name the person who started the job, by email
 /// address.
-pub fn run_example(
+pub fn example_run_command(
     address: &str,
     secret: &str,
-    somewhere: Option<&EnvironmentView>,
+    example_environment: Option<&EnvironmentView>,
     started_by: Option<&str>,
 ) -> String {
     let (project, environment) =
-        somewhere.map_or(("api", "production"), |environment| (&environment.project.name, &environment.name));
-    let started_by = started_by.map(|email| format!("--triggered-by {} ", quoted(email))).unwrap_or_default();
+        example_environment.map_or(("api", "production"), |environment| (&environment.project.name, &environment.name));
+    let started_by = started_by.map(|email| format!("--triggered-by {} ", shell_quote(email))).unwrap_or_default();
     format!(
         "export COUNTERSIGN_URL={address}\nexport COUNTERSIGN_TOKEN={secret}\ncountersign run --action release.deploy \
          --project {} --environment {} \\\n  {started_by}--reason 'Try the token' -- echo done",
-        quoted(project),
-        quoted(environment),
+        shell_quote(project),
+        shell_quote(environment),
     )
 }
 
 /// Quotes a word for the shell, if necessary.
-fn quoted(word: &str) -> String {
+fn shell_quote(word: &str) -> String {
     let plain = word.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_./@".contains(letter));
     if plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }
@@ -181,19 +184,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_example_can_be_pasted_as_it_is() {
+    fn example_command_can_be_pasted_into_a_shell() {
         assert_eq!(
-            run_example("https://cs.example", "csn_1", None, None),
+            example_run_command("https://cs.example", "csn_1", None, None),
             "export COUNTERSIGN_URL=https://cs.example
 export COUNTERSIGN_TOKEN=csn_1
 countersign run --action release.deploy --project api --environment production \\
   --reason 'Try the token' -- echo done"
         );
-        let account = run_example("https://cs.example", "csn_1", None, Some("ana@example.com"));
+        let account = example_run_command("https://cs.example", "csn_1", None, Some("ana@example.com"));
         assert!(
             account.ends_with("\n  --triggered-by ana@example.com --reason 'Try the token' -- echo done"),
             "{account}"
         );
-        assert_eq!(quoted("Bo's $HOME"), r"'Bo'\''s $HOME'");
+        assert_eq!(shell_quote("Bo's $HOME"), r"'Bo'\''s $HOME'");
     }
 }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::{Glyph, Icon, Notice, Script, Tone, given};
+use crate::kit::{Glyph, Icon, Notice, Script, Tone, non_empty};
 
 /// A message that is shown once, above the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -12,40 +12,41 @@ pub struct Flash {
     /// One sentence that says what happened. An optional second line describes the current status.
     pub text: String,
     /// A link to the message's subject, if that is on another page.
-    pub about: Option<String>,
+    pub link: Option<String>,
 }
 
 impl Flash {
     /// Creates a success message.
     pub fn ok(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Ok, text: text.into(), about: None }
+        Self { tone: Tone::Ok, text: text.into(), link: None }
     }
 
     /// Creates an error message.
     pub fn danger(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Danger, text: text.into(), about: None }
+        Self { tone: Tone::Danger, text: text.into(), link: None }
     }
 
     #[must_use]
-    pub fn about(self, about: Option<String>) -> Self {
-        Self { about, ..self }
+    pub fn with_link(self, link: Option<String>) -> Self {
+        Self { link, ..self }
     }
 }
 
 /// Renders the flash message, if any. It stays until the user dismisses it or leaves the page.
 #[component]
 pub(super) fn FlashArea(flash: Option<Flash>) -> impl IntoView {
-    flash.map(|Flash { tone, text, about }| {
-        let (did, standing) = text.split_once('\n').unwrap_or((text.as_str(), ""));
-        let (did, standing) = (did.to_owned(), given(standing.to_owned()));
+    flash.map(|Flash { tone, text, link: about }| {
+        let (action_text, status_text) = text.split_once('\n').unwrap_or((text.as_str(), ""));
+        let (action_text, status_text) = (action_text.to_owned(), non_empty(status_text.to_owned()));
         let request = about.as_deref().and_then(|page| page.strip_prefix("/approvals/")).unwrap_or_default().to_owned();
-        let standing = standing.map(|standing| view! { " " <span data-until-news=request>{standing}</span> });
+        let status_text =
+            status_text.map(|status_text| view! { " " <span data-until-news=request>{status_text}</span> });
         view! {
             <flash-message class="flash">
                 <Notice tone live=true>
                     <p>
-                        {did}
-                        {standing}
+                        {action_text}
+                        {status_text}
                         {about.map(|about| view! { " " <a class="link" href=about>{t!(frame.flash_link)}</a> })}
                     </p>
                 </Notice>
@@ -63,9 +64,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn how_things_stand_is_apart_from_what_the_reader_did() {
+    fn status_line_is_rendered_in_its_own_element() {
         let html = |text: &str, about: Option<&str>| {
-            let flash = Some(Flash::ok(text).about(about.map(str::to_owned)));
+            let flash = Some(Flash::ok(text).with_link(about.map(str::to_owned)));
             Owner::new().with(|| view! { <FlashArea flash /> }.to_html().replace("<!>", ""))
         };
         let approved = html("You approved #5.\n1 more approval needed.", Some("/approvals/7"));

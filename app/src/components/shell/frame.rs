@@ -4,16 +4,16 @@ use leptos::prelude::*;
 use words::view;
 
 use super::{
-    BrandMark, Flash, Me, NavItem, OrganizationLink, Theme,
+    BrandMark, Flash, MenuUser, NavItem, OrganizationLink, Theme,
     flash::FlashArea,
-    live::{Live, LiveFrom},
-    me_menu::MeMenu,
+    live::{LiveUpdateState, LiveUpdates},
     navigation::Navigation,
     organization_menu::OrganizationMenu,
     search::SearchDialog,
     theme::ThemeMenu,
+    user_menu::UserMenu,
 };
-use crate::form::OnceScript;
+use crate::form::SubmitOnceScript;
 use crate::kit::{Glyph, LinkButton, Variant};
 
 /// Renders the top bar and the navigation around a page. The page must be a `<div class="page">`.
@@ -32,12 +32,12 @@ pub fn Frame(
     /// A banner above every page, such as for an active break-glass session or an audit log that failed verification.
     #[prop(optional)]
     bar: Option<AnyView>,
-    me: Me,
+    me: MenuUser,
     #[prop(optional)] theme: Theme,
     /// The result of the user's last action.
     #[prop(optional_no_strip)]
     flash: Option<Flash>,
-    live: LiveFrom,
+    live: LiveUpdateState,
     /// The path and query that the theme form redirects back to. Defaults to `path`.
     #[prop(into, optional)]
     return_to: String,
@@ -63,7 +63,7 @@ pub fn Frame(
                     <LinkButton href=help variant=Variant::Ghost icon=Glyph::CircleQuestionMark label=t!(frame.help) />
                     {bell}
                     <ThemeMenu theme return_to />
-                    <MeMenu me />
+                    <UserMenu me />
                 </div>
             </header>
             {bar}
@@ -72,8 +72,8 @@ pub fn Frame(
                 <FlashArea flash />
                 {children()}
             </main>
-            <Live from=live />
-            <OnceScript />
+            <LiveUpdates from=live />
+            <SubmitOnceScript />
         </div>
     }
 }

@@ -5,11 +5,11 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::kit::Script;
-use crate::kit::script::versioned;
+use crate::kit::script::versioned_file_name;
 
 /// The initial state that the live update script starts from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LiveFrom {
+pub struct LiveUpdateState {
     /// The organization's newest event when rendering began.
     pub since: i64,
     /// The logged-in member.
@@ -20,9 +20,9 @@ pub struct LiveFrom {
 
 /// Renders the status region that announces other members' actions, and its script. Pages also work without it.
 #[component]
-pub(super) fn Live(from: LiveFrom) -> impl IntoView {
+pub(super) fn LiveUpdates(from: LiveUpdateState) -> impl IntoView {
     // `live.js` loads this second script, which subscribes to the server's events.
-    let follow = versioned("follow.js", include_str!("../../../../public/follow.js"));
+    let follow = versioned_file_name("follow.js", include_str!("../../../../public/follow.js"));
     view! {
         <div
             id="live"

@@ -11,23 +11,23 @@ pub struct NavItem {
     label: String,
     href: String,
     glyph: Glyph,
-    waiting: Option<u64>,
+    waiting_count: Option<u64>,
 }
 
 impl NavItem {
     /// Creates an item. The label must be short enough for a phone's bottom bar.
     pub fn new(label: impl Into<String>, href: impl Into<String>, glyph: Glyph) -> Self {
-        Self { label: label.into(), href: href.into(), glyph, waiting: None }
+        Self { label: label.into(), href: href.into(), glyph, waiting_count: None }
     }
 
     /// Adds a counter of the things in this area that wait for the user.
     #[must_use]
-    pub fn waiting(self, waiting: u64) -> Self {
-        Self { waiting: Some(waiting), ..self }
+    pub fn with_waiting_count(self, count: u64) -> Self {
+        Self { waiting_count: Some(count), ..self }
     }
 
     /// Returns `"page"` if `path` is this item's page, and `"true"` if it's a page below it.
-    fn current(&self, path: &str) -> Option<&'static str> {
+    fn aria_current(&self, path: &str) -> Option<&'static str> {
         match path.strip_prefix(self.href.as_str()) {
             Some("") => Some("page"),
             Some(rest) if rest.starts_with('/') => Some("true"),
@@ -37,28 +37,28 @@ impl NavItem {
 }
 
 /// The number of slots in a phone's bottom bar. If there are more items, the last slot is "More".
-const PLACES: usize = 5;
+const PHONE_BAR_SLOTS: usize = 5;
 
 /// Returns whether a phone's bottom bar shows the item at `index`. It shows the first items and the current one.
-fn is_in_bar(place: usize, count: usize, current: Option<usize>) -> bool {
+fn is_in_phone_bar(index: usize, count: usize, current: Option<usize>) -> bool {
     // The slot next to "More". If the current item would be hidden under "More", it takes this slot.
-    let last = PLACES - 2;
-    count <= PLACES || place < last || place == current.unwrap_or(last).max(last)
+    let last = PHONE_BAR_SLOTS - 2;
+    count <= PHONE_BAR_SLOTS || index < last || index == current.unwrap_or(last).max(last)
 }
 
 /// Renders the navigation and highlights the item that `path` belongs to.
 #[component]
 pub(super) fn Navigation(items: Vec<NavItem>, path: String) -> impl IntoView {
-    let (count, current) = (items.len(), items.iter().position(|item| item.current(&path).is_some()));
+    let (count, current) = (items.len(), items.iter().position(|item| item.aria_current(&path).is_some()));
     let (mut links, mut more) = (Vec::new(), Vec::new());
-    for (place, item) in items.into_iter().enumerate() {
-        let class = if is_in_bar(place, count, current) {
+    for (index, item) in items.into_iter().enumerate() {
+        let class = if is_in_phone_bar(index, count, current) {
             None
         } else {
-            more.push(view! { <li>{link(item.clone(), &path)}</li> });
+            more.push(view! { <li>{nav_link(item.clone(), &path)}</li> });
             Some("nav-wide")
         };
-        links.push(view! { <li class=class>{link(item, &path)}</li> });
+        links.push(view! { <li class=class>{nav_link(item, &path)}</li> });
     }
     let more = (!more.is_empty()).then(|| {
         view! {
@@ -80,9 +80,9 @@ pub(super) fn Navigation(items: Vec<NavItem>, path: String) -> impl IntoView {
     }
 }
 
-fn link(item: NavItem, path: &str) -> AnyView {
-    let current = item.current(path);
-    let waiting = item.waiting.map(|waiting| {
+fn nav_link(item: NavItem, path: &str) -> AnyView {
+    let current = item.aria_current(path);
+    let waiting = item.waiting_count.map(|waiting| {
         view! {
             <span data-counted="" hidden=waiting == 0>
                 <Count value=waiting accent=true live="waiting" />
@@ -102,23 +102,24 @@ fn link(item: NavItem, path: &str) -> AnyView {
 
 #[cfg(test)]
 mod tests {
-    use super::{NavItem, is_in_bar};
+    use super::{NavItem, is_in_phone_bar};
     use crate::kit::Glyph;
 
     #[test]
-    fn an_area_is_current_on_its_page_and_below_it_and_nowhere_else() {
+    fn item_is_current_only_on_its_page_and_subpages() {
         let item = NavItem::new("Approvals", "/approvals", Glyph::Inbox);
-        assert_eq!(item.current("/approvals"), Some("page"));
-        assert_eq!(item.current("/approvals/42"), Some("true"));
-        assert_eq!(item.current("/approvals-policies"), None);
+        assert_eq!(item.aria_current("/approvals"), Some("page"));
+        assert_eq!(item.aria_current("/approvals/42"), Some("true"));
+        assert_eq!(item.aria_current("/approvals-policies"), None);
     }
 
     #[test]
-    fn a_phone_shows_the_first_areas_and_the_current_one() {
-        let shown = |count, current| (0..count).filter(|place| is_in_bar(*place, count, current)).collect::<Vec<_>>();
-        assert_eq!(shown(5, None), [0, 1, 2, 3, 4]);
-        assert_eq!(shown(7, None), [0, 1, 2, 3]);
-        assert_eq!(shown(7, Some(1)), [0, 1, 2, 3]);
-        assert_eq!(shown(7, Some(6)), [0, 1, 2, 6]);
+    fn phone_bar_shows_the_first_items_and_the_current_one() {
+        let visible =
+            |count, current| (0..count).filter(|index| is_in_phone_bar(*index, count, current)).collect::<Vec<_>>();
+        assert_eq!(visible(5, None), [0, 1, 2, 3, 4]);
+        assert_eq!(visible(7, None), [0, 1, 2, 3]);
+        assert_eq!(visible(7, Some(1)), [0, 1, 2, 3]);
+        assert_eq!(visible(7, Some(6)), [0, 1, 2, 6]);
     }
 }

@@ -17,16 +17,16 @@ pub struct OrganizationLink {
 /// Shows the current organization's name. With several organizations, it's a menu that posts to `/organization`.
 #[component]
 pub(super) fn OrganizationMenu(organizations: Vec<OrganizationLink>) -> impl IntoView {
-    let name = organizations.iter().find(|one| one.current).map(|one| one.name.clone()).unwrap_or_default();
+    let name = organizations.iter().find(|link| link.current).map(|link| link.name.clone()).unwrap_or_default();
     if organizations.len() < 2 {
         return view! { <span class="frame-organization"><span>{name}</span></span> }.into_any();
     }
     let items: Vec<_> = organizations
         .into_iter()
-        .map(|one| {
+        .map(|link| {
             view! {
-                <MenuItem name="organization" value=one.id icon=Glyph::Building2 current=one.current>
-                    {one.name}
+                <MenuItem name="organization" value=link.id icon=Glyph::Building2 current=link.current>
+                    {link.name}
                 </MenuItem>
             }
         })

@@ -6,7 +6,7 @@ use words::view;
 use crate::kit::{FilterForm, Glyph, Icon, Script};
 
 /// The element ID of the results, both on the search page and in the dialog.
-pub const FOUND: &str = "found";
+pub const SEARCH_RESULTS_ID: &str = "found";
 
 /// The accessible label of the search field.
 pub const SEARCH_LABEL: &str = t!(search.field_label);
@@ -20,7 +20,7 @@ pub(super) fn SearchDialog(
     let dialog = (path != "/search").then(|| {
         view! {
             <dialog class="dialog search-dialog" aria-label=t!(search.title)>
-                <FilterForm parts=FOUND>
+                <FilterForm parts=SEARCH_RESULTS_ID>
                     <form method="get" action="/search">
                         <div class="search">
                             <Icon glyph=Glyph::Search />
@@ -35,7 +35,7 @@ pub(super) fn SearchDialog(
                         </div>
                     </form>
                 </FilterForm>
-                <div id=FOUND></div>
+                <div id=SEARCH_RESULTS_ID></div>
             </dialog>
         }
     });

@@ -39,7 +39,7 @@ mod tests {
     use super::Shortcuts;
 
     #[test]
-    fn a_choice_comes_back_from_its_key_and_an_unknown_one_leaves_them_on() {
+    fn keys_round_trip_and_unknown_key_means_on() {
         for choice in Shortcuts::ALL {
             assert_eq!(Shortcuts::from_key(choice.key()), choice);
         }

@@ -90,7 +90,7 @@ mod tests {
     use super::Theme;
 
     #[test]
-    fn a_theme_comes_back_from_its_key_and_an_unknown_one_follows_the_system() {
+    fn keys_round_trip_and_unknown_key_means_system() {
         for theme in Theme::ALL {
             assert_eq!(Theme::from_key(theme.key()), theme);
         }

@@ -6,16 +6,16 @@ use governance::wire::simulations::{EligibleMember, SimulatedPolicy, SimulatedSt
 use leptos::prelude::*;
 use words::view;
 
-use super::tree::{Reasons, Tree};
+use super::tree::{FindingReasons, FindingTree};
 use crate::components::policies::scope::capital;
 use crate::kit::{Badge, Disclosure, Glyph, Notice, Tone};
 
 /// The number of approvers that are named in the collapsed summary.
-const NAMED: usize = 8;
+const MAX_SUMMARY_NAMES: usize = 8;
 
 /// Shows a policy that applies: its status, why it applies and who can approve.
 #[component]
-pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> impl IntoView {
+pub(super) fn MatchedPolicy(policy: SimulatedPolicy, standing: SimulatedStanding) -> impl IntoView {
     let badge = match (standing.mode, standing.satisfied) {
         (Mode::Observe, _) => view! { <Badge icon=Glyph::Eye>{t!(simulator.test_mode)}</Badge> }.into_any(),
         (Mode::Enforce, true) => {
@@ -43,18 +43,18 @@ pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> 
                 </div>
                 {badge}
             </div>
-            <p class="policy-why">{bound(&standing.bindings)}</p>
+            <p class="policy-why">{describe_bindings(&standing.bindings)}</p>
             {missing.map(|missing| view! { <p class="text-sm">{missing}</p> })}
             {infeasible.collect_view()}
-            <Tree finding=standing.verdict open=true />
-            <Tree finding=policy.why />
-            <People people=standing.eligible />
+            <FindingTree finding=standing.verdict open=true />
+            <FindingTree finding=policy.why />
+            <EligibleApprovers people=standing.eligible />
         </div>
     }
 }
 
 /// Describes the bindings in a sentence, such as "Bound to environment api / production."
-fn bound(bindings: &[BindingRef]) -> String {
+fn describe_bindings(bindings: &[BindingRef]) -> String {
     let place = |binding: &BindingRef| match binding.level {
         Scope::Organization => t!(simulator.the_organization).to_owned(),
         level => format!("{level} {}", binding.name),
@@ -64,11 +64,11 @@ fn bound(bindings: &[BindingRef]) -> String {
 
 /// Lists the members who can approve, and why each of them is eligible.
 #[component]
-fn People(people: Vec<EligibleMember>) -> impl IntoView {
+fn EligibleApprovers(people: Vec<EligibleMember>) -> impl IntoView {
     if people.is_empty() {
         return view! { <p class="text-sm">{t!(simulator.no_one_can_approve)}</p> }.into_any();
     }
-    let names: Vec<&str> = people.iter().take(NAMED).map(|member| member.name.as_str()).collect();
+    let names: Vec<&str> = people.iter().take(MAX_SUMMARY_NAMES).map(|member| member.name.as_str()).collect();
     let summary = match people.len() - names.len() {
         0 => t!(simulator.can_approve, names = names.join(", ")),
         rest => t!(simulator.can_approve_and_others, names = names.join(", "), count = rest),
@@ -81,7 +81,7 @@ fn People(people: Vec<EligibleMember>) -> impl IntoView {
 
 /// Shows a policy that doesn't apply, with the first unmet condition above a collapsed list of all conditions.
 #[component]
-pub(super) fn NotApplying(policy: SimulatedPolicy) -> impl IntoView {
+pub(super) fn UnmatchedPolicy(policy: SimulatedPolicy) -> impl IntoView {
     let reason = policy.why.because.iter().find(|reason| !reason.holds).map(|reason| reason.says.clone());
     view! {
         <div class="policy">
@@ -92,7 +92,7 @@ pub(super) fn NotApplying(policy: SimulatedPolicy) -> impl IntoView {
                 </div>
             </div>
             {reason.map(|reason| view! { <p class="policy-why">{capital(&reason)} "."</p> })}
-            <Disclosure summary=t!(simulator.each_condition) class="disclosure-small"><Reasons because=policy.why.because /></Disclosure>
+            <Disclosure summary=t!(simulator.each_condition) class="disclosure-small"><FindingReasons because=policy.why.because /></Disclosure>
         </div>
     }
 }

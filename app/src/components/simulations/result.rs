@@ -6,10 +6,10 @@ use governance::wire::simulations::{ReceivedReview, SimulatedPolicy, SimulationV
 use leptos::prelude::*;
 use words::view;
 
-use super::policy::{Applying, NotApplying};
+use super::policy::{MatchedPolicy, UnmatchedPolicy};
 use crate::components::policies::scope::capital;
-use crate::components::requests::finish::FinishLine;
-use crate::kit::{Card, Glyph, Icon, Notice, Tone, VisuallyHidden, absolute};
+use crate::components::requests::suggested_approvers::SuggestedApproversLine;
+use crate::kit::{Card, Glyph, Icon, Notice, Tone, VisuallyHidden, format_absolute};
 use crate::moment::Moment;
 
 /// Shows the simulated verdict, whether each review would be accepted, and the result of each policy.
@@ -29,43 +29,43 @@ pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl Into
             </Notice>
         }
     });
-    let asked = t!(
+    let request_summary = t!(
         simulator.request,
         requester = simulation.actor.name,
         action = simulation.action_name,
         target = simulation.target.name,
-        time = absolute(&moment.local(simulation.at))
+        time = format_absolute(&moment.local(simulation.at))
     );
     let (applying, others): (Vec<_>, Vec<_>) = simulation.policies.into_iter().partition(|policy| policy.matched);
-    let finish = simulation.finish.map(|finish| view! { <FinishLine finish /> });
+    let finish = simulation.finish.map(|finish| view! { <SuggestedApproversLine finish /> });
     view! {
         <section class="stack" aria-label=t!(simulator.result_label)>
             <Notice tone title={format!("{}.", capital(&simulation.says))}>
-                <p>{asked}</p>
+                <p>{request_summary}</p>
                 {finish}
             </Notice>
             {lacks}
-            {(!simulation.reviews.is_empty()).then(|| reviews(simulation.reviews))}
-            {(!applying.is_empty()).then(|| matched(applying))}
-            {(!others.is_empty()).then(|| unmatched(others))}
+            {(!simulation.reviews.is_empty()).then(|| reviews_card(simulation.reviews))}
+            {(!applying.is_empty()).then(|| matched_policies_card(applying))}
+            {(!others.is_empty()).then(|| unmatched_policies_card(others))}
         </section>
     }
 }
 
-fn matched(policies: Vec<SimulatedPolicy>) -> impl IntoView {
-    let each = policies.into_iter().filter_map(|mut policy| {
+fn matched_policies_card(policies: Vec<SimulatedPolicy>) -> impl IntoView {
+    let items = policies.into_iter().filter_map(|mut policy| {
         let standing = policy.standing.take()?;
-        Some(view! { <Applying policy standing /> })
+        Some(view! { <MatchedPolicy policy standing /> })
     });
-    view! { <Card title=t!(simulator.applying_title) flush=true>{each.collect_view()}</Card> }
+    view! { <Card title=t!(simulator.applying_title) flush=true>{items.collect_view()}</Card> }
 }
 
-fn unmatched(policies: Vec<SimulatedPolicy>) -> impl IntoView {
-    let each = policies.into_iter().map(|policy| view! { <NotApplying policy /> });
-    view! { <Card title=t!(simulator.not_applying_title) flush=true>{each.collect_view()}</Card> }
+fn unmatched_policies_card(policies: Vec<SimulatedPolicy>) -> impl IntoView {
+    let items = policies.into_iter().map(|policy| view! { <UnmatchedPolicy policy /> });
+    view! { <Card title=t!(simulator.not_applying_title) flush=true>{items.collect_view()}</Card> }
 }
 
-fn reviews(reviews: Vec<ReceivedReview>) -> impl IntoView {
+fn reviews_card(reviews: Vec<ReceivedReview>) -> impl IntoView {
     let lines = reviews.into_iter().map(|review| {
         let (class, word) = if review.says.is_some() {
             ("icon-sm text-danger", t!(simulator.icon_refused))

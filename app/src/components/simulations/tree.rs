@@ -7,21 +7,21 @@ use crate::kit::{Glyph, Icon, VisuallyHidden};
 
 /// Shows a finding that expands to its reasons.
 #[component]
-pub(super) fn Tree(
+pub(super) fn FindingTree(
     finding: Finding,
     /// Whether the finding starts expanded.
     #[prop(optional)]
     open: bool,
 ) -> impl IntoView {
     let Finding { holds, says, because, .. } = finding;
-    let line = move || line(holds, says.clone());
+    let line = move || finding_line(holds, says.clone());
     if because.is_empty() {
         return view! { <p class="requirement">{line()}</p> }.into_any();
     }
     view! {
         <details class="finding" open=open>
             <summary><Icon glyph=Glyph::ChevronRight class="icon-sm" /> {line()}</summary>
-            <Reasons because />
+            <FindingReasons because />
         </details>
     }
     .into_any()
@@ -29,12 +29,12 @@ pub(super) fn Tree(
 
 /// Lists a finding's reasons, fully expanded.
 #[component]
-pub(super) fn Reasons(because: Vec<Finding>) -> impl IntoView {
-    let reasons = because.into_iter().map(|finding| view! { <li><Tree finding open=true /></li> });
+pub(super) fn FindingReasons(because: Vec<Finding>) -> impl IntoView {
+    let reasons = because.into_iter().map(|finding| view! { <li><FindingTree finding open=true /></li> });
     view! { <ul class="findings">{reasons.collect_view()}</ul> }.into_any()
 }
 
-fn line(holds: bool, says: String) -> impl IntoView {
+fn finding_line(holds: bool, text: String) -> impl IntoView {
     let (glyph, class, word) = if holds {
         (Glyph::CircleCheck, "icon-sm text-ok", t!(simulator.icon_yes))
     } else {
@@ -42,6 +42,6 @@ fn line(holds: bool, says: String) -> impl IntoView {
     };
     view! {
         <Icon glyph class />
-        <span><VisuallyHidden>{word}</VisuallyHidden>{says}</span>
+        <span><VisuallyHidden>{word}</VisuallyHidden>{text}</span>
     }
 }

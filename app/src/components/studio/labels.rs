@@ -1,9 +1,9 @@
 //! The labels of the policy editor's fields, for use in error messages.
 
-use crate::refused::{quoted, sentence};
+use crate::app_error::{backticks_to_quotes, to_sentence};
 
 /// The name and label of each field that can have an error, in form order. Labels must match those in the form.
-pub const LABELS: [(&str, &str); 26] = [
+pub const EDITOR_FIELD_LABELS: [(&str, &str); 26] = [
     ("name", t!(editor.name_label)),
     ("description", t!(editor.description_label)),
     ("scope", t!(editor.scope_label)),
@@ -33,19 +33,19 @@ pub const LABELS: [(&str, &str); 26] = [
 ];
 
 /// Returns a field's label, or its name if it has no label.
-pub fn label(field: &str) -> &str {
-    LABELS.iter().find(|(name, _)| *name == field).map_or(field, |(_, label)| *label)
+pub fn editor_field_label(field: &str) -> &str {
+    EDITOR_FIELD_LABELS.iter().find(|(name, _)| *name == field).map_or(field, |(_, label)| *label)
 }
 
 /// Formats a validation message as a sentence, and replaces API field names such as `startHour` with their labels.
 /// Quoted user input is left unchanged.
-pub fn in_labels(message: &str) -> String {
-    let part = |text: &str| if text.ends_with('”') { text.to_owned() } else { labelled(text) };
-    sentence(&quoted(message).split_inclusive(['“', '”']).map(part).collect::<String>())
+pub fn message_with_labels(message: &str) -> String {
+    let part = |text: &str| if text.ends_with('”') { text.to_owned() } else { replace_field_names(text) };
+    to_sentence(&backticks_to_quotes(message).split_inclusive(['“', '”']).map(part).collect::<String>())
 }
 
-fn labelled(text: &str) -> String {
-    LABELS.iter().fold(text.to_owned(), |text, (field, label)| {
+fn replace_field_names(text: &str) -> String {
+    EDITOR_FIELD_LABELS.iter().fold(text.to_owned(), |text, (field, label)| {
         let name = field.rsplit('.').next().unwrap_or(field);
         // Only replace camelCase names. A single word such as "scope" could be ordinary text.
         if name.contains(char::is_uppercase) { text.replace(name, &format!("“{label}”")) } else { text }
@@ -57,9 +57,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_calls_fields_by_their_labels_and_leaves_what_somebody_wrote_as_it_is() {
-        assert_eq!(in_labels("is required with startHour"), "Is required with “From hour”.");
-        assert_eq!(in_labels("team `startHour` not found"), "Team “startHour” not found.");
-        assert_eq!(in_labels("must be one of organization, project"), "Must be one of organization, project.");
+    fn field_names_become_labels_except_in_quoted_input() {
+        assert_eq!(message_with_labels("is required with startHour"), "Is required with “From hour”.");
+        assert_eq!(message_with_labels("team `startHour` not found"), "Team “startHour” not found.");
+        assert_eq!(
+            message_with_labels("must be one of organization, project"),
+            "Must be one of organization, project."
+        );
     }
 }

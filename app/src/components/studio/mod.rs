@@ -1,11 +1,11 @@
 //! The policy preview next to the policy editor. It's rendered with the page, and again whenever a field changes.
 
+mod approvers;
 mod labels;
-mod next;
-mod people;
+mod next_days;
 mod problems;
 mod view;
 mod week;
 
-pub use labels::{LABELS, in_labels, label};
-pub use view::StudioView;
+pub use labels::{EDITOR_FIELD_LABELS, editor_field_label, message_with_labels};
+pub use view::PolicyPreviewCards;

@@ -4,18 +4,18 @@ use governance::FieldErrors;
 use leptos::prelude::*;
 use words::view;
 
-use super::{in_labels, label};
+use super::{editor_field_label, message_with_labels};
 
 /// Lists each invalid field with a link to it. Renders nothing if all fields are valid.
 #[component]
-pub(super) fn Problems(problems: FieldErrors) -> impl IntoView {
+pub(super) fn DraftProblems(problems: FieldErrors) -> impl IntoView {
     (!problems.is_empty()).then(|| {
         let lines: Vec<_> = problems
             .0
             .into_iter()
             .map(|problem| {
-                let (href, label) = (format!("#{}", problem.field), label(&problem.field).to_owned());
-                view! { <li><a class="link" href=href>{label}</a>": "{in_labels(&problem.message)}</li> }
+                let (href, label) = (format!("#{}", problem.field), editor_field_label(&problem.field).to_owned());
+                view! { <li><a class="link" href=href>{label}</a>": "{message_with_labels(&problem.message)}</li> }
             })
             .collect();
         view! {

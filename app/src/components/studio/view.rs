@@ -1,23 +1,23 @@
 //! The cards of the policy preview.
 
-use governance::preview::{Draft, Preview};
+use governance::preview::{DraftPreview, Preview};
 use leptos::prelude::*;
 use words::view;
 
-use super::next::NextDays;
-use super::people::{Satisfiable, WhoCanApprove};
-use super::problems::Problems;
-use super::week::WeekPicture;
+use super::approvers::{ApproverGroups, QuorumFeasibility};
+use super::next_days::NextDays;
+use super::problems::DraftProblems;
+use super::week::WeekGrid;
 use crate::kit::Card;
 
 /// Shows the policy's summary sentence, its weekly schedule, the next days and its approvers.
 ///
 /// The live regions are memoized, so a screen reader announces the sentence and the feasibility only when they change.
 #[component]
-pub fn StudioView(
+pub fn PolicyPreviewCards(
     /// The preview and the errors for the form's current values.
     #[prop(into)]
-    draft: Signal<Draft>,
+    draft: Signal<DraftPreview>,
     /// Whether the preview is of the last valid state, because the form's current values can't be parsed.
     #[prop(into, optional)]
     stale: Signal<bool>,
@@ -25,7 +25,7 @@ pub fn StudioView(
     #[prop(optional)]
     button: Option<AnyView>,
 ) -> impl IntoView {
-    let part = move |of: fn(Preview) -> AnyView| move || draft.with(|draft| draft.preview.clone()).map(of);
+    let part = move |render: fn(Preview) -> AnyView| move || draft.with(|draft| draft.preview.clone()).map(render);
     let sentence = Memo::new(move |_| {
         draft.with(|draft| match &draft.preview {
             Some(preview) => preview.sentence.clone(),
@@ -56,10 +56,10 @@ pub fn StudioView(
             <div class="grid gap-3">
                 <p class="sentence" aria-live="polite">{sentence}</p>
                 <div aria-live="polite">
-                    {move || satisfiable.get().map(|(infeasible, in_vain, for_all, smallest)| view! { <Satisfiable infeasible in_vain for_all smallest /> })}
+                    {move || satisfiable.get().map(|(infeasible, in_vain, for_all, smallest)| view! { <QuorumFeasibility infeasible blocked_requesters=in_vain blocks_everyone=for_all smallest_quorum=smallest /> })}
                 </div>
                 <div class="preview-remarks">
-                    {move || view! { <Problems problems=problems.get() /> }}
+                    {move || view! { <DraftProblems problems=problems.get() /> }}
                     {note}
                 </div>
             </div>
@@ -67,7 +67,7 @@ pub fn StudioView(
         <Card title=t!(preview.when_title)>
             <div class="grid gap-3">
                 <p class="text-sm text-muted">{zone}</p>
-                {move || when.get().map(|when| view! { <WeekPicture when /> })}
+                {move || when.get().map(|when| view! { <WeekGrid when /> })}
             </div>
         </Card>
         <Card title=t!(preview.next_title)>
@@ -76,7 +76,7 @@ pub fn StudioView(
         <Card title=t!(preview.approvers_title)>
             <div class="grid gap-3">
                 <p class="text-sm text-muted">{count}</p>
-                {part(|preview| view! { <WhoCanApprove preview /> }.into_any())}
+                {part(|preview| view! { <ApproverGroups preview /> }.into_any())}
             </div>
         </Card>
     }

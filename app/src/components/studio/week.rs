@@ -1,7 +1,7 @@
 //! The weekly schedule of a policy, drawn as a grid.
 
 use governance::policy::{TimeMatch, Week, Weekday};
-use governance::preview::When;
+use governance::preview::SchedulePreview;
 use leptos::prelude::*;
 
 use crate::kit::VisuallyHidden;
@@ -9,10 +9,10 @@ use crate::kit::VisuallyHidden;
 /// Draws a grid of seven days by 24 hours, with a text version. Outlines the cells that show the effect of the other
 /// "Day and hours" option.
 #[component]
-pub(super) fn WeekPicture(when: When) -> impl IntoView {
+pub(super) fn WeekGrid(when: SchedulePreview) -> impl IntoView {
     let cell = |day: Weekday, hour: u8| {
         let inside = when.week.covers(day, hour);
-        let outlined = when.other.is_some_and(|other| outlined(when.time_match, when.week, other, day, hour));
+        let outlined = when.other.is_some_and(|other| is_outlined(when.time_match, when.week, other, day, hour));
         match (inside, outlined) {
             (true, true) => "on other",
             (true, false) => "on",
@@ -37,7 +37,7 @@ pub(super) fn WeekPicture(when: When) -> impl IntoView {
             TimeMatch::All => ("", t!(preview.outlined_if_either)),
             TimeMatch::Any => ("on", t!(preview.outlined_if_both)),
         };
-        view! { <p class="week-legend"><i class=swatch aria-hidden="true"></i><span>{text}<VisuallyHidden>{format!(" {}.", other.says())}</VisuallyHidden></span></p> }
+        view! { <p class="week-legend"><i class=swatch aria-hidden="true"></i><span>{text}<VisuallyHidden>{format!(" {}.", other.describe())}</VisuallyHidden></span></p> }
     });
     view! {
         // Hidden from screen readers, because the text below has the same information.
@@ -52,6 +52,6 @@ pub(super) fn WeekPicture(when: When) -> impl IntoView {
 
 /// Returns whether to outline a cell. With "both", these are the cells that "either" would add. With "either", they're
 /// the cells that "both" would keep.
-fn outlined(time_match: TimeMatch, week: Week, other: Week, day: Weekday, hour: u8) -> bool {
+fn is_outlined(time_match: TimeMatch, week: Week, other: Week, day: Weekday, hour: u8) -> bool {
     other.covers(day, hour) && (time_match == TimeMatch::Any || !week.covers(day, hour))
 }

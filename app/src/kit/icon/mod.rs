@@ -5,7 +5,7 @@ mod glyph;
 pub use glyph::Glyph;
 use leptos::prelude::*;
 
-use super::{classes, given};
+use super::{classes, non_empty};
 
 /// An icon, 16 px unless it has the class `icon-sm` or `icon-lg`.
 ///
@@ -20,7 +20,7 @@ pub fn Icon(
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {
-    let label = given(label);
+    let label = non_empty(label);
     let (role, hidden) = if label.is_some() { (Some("img"), None) } else { (None, Some("true")) };
     view! {
         <svg

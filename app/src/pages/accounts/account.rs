@@ -8,7 +8,7 @@ use serde::Deserialize;
 use service::accounts::browsers::Browser;
 use service::accounts::code_hosts;
 use service::accounts::email::{Account, account};
-use service::accounts::providers::{Linked, linked};
+use service::accounts::providers::{ProviderLinkStatus, linked};
 use service::accounts::sessions::{Record, key, list_of_login};
 use service::delegations::{self, OwnDelegations};
 use service::notifications::preferences;
@@ -16,38 +16,48 @@ use words::view;
 
 use super::second_factors::SecondFactors;
 use crate::components::accounts::{
-    DelegationCard, EmailCard, FactorsCard, LinkedCard, NewLoginsCard, SessionLine, SessionsCard, ShortcutsCard,
-    ThemeCard, VerifiedBadge,
+    DelegationCard, EmailCard, FactorsCard, LinkedAccountsCard, LoginSessionRow, NewLoginsCard, SessionsCard,
+    ShortcutsCard, ThemeCard, VerifiedBadge,
 };
-use crate::components::notifications::PreferencesCard;
+use crate::components::notifications::NotificationPreferencesCard;
 use crate::components::shell::{Shortcuts, Theme};
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Field, Form, FormRow, PageHeader, Tab, Tabs, TextInput};
 use crate::moment::Moment;
 use crate::server_functions::accounts::{ChangePassword, EndSession, SetCodeHostNames};
-use crate::session::{Viewer, Who, login, session_id, system, viewer, visit};
-use crate::{Refused, form, page};
+use crate::session::{SessionUser, Viewer, login, session_id, system, viewer, visit};
+use crate::{AppError, form, page};
 
-struct Shown {
+struct AccountPageData {
     viewer: Viewer,
     account: Account,
     second_factors: SecondFactors,
-    linked: Vec<Linked>,
-    sessions: Vec<SessionLine>,
+    linked_providers: Vec<ProviderLinkStatus>,
+    sessions: Vec<LoginSessionRow>,
     /// The user's GitHub and GitLab usernames.
-    names: CodeHostNames,
+    code_host_names: CodeHostNames,
     delegations: OwnDelegations,
-    wanted: NotificationPreferences,
-    mail: bool,
+    notification_preferences: NotificationPreferences,
+    can_send_mail: bool,
     moment: Moment,
 }
 
 /// Shows the profile, login methods, sessions, code host usernames, delegations, notifications, theme and shortcuts.
 #[component]
 pub fn AccountPage() -> impl IntoView {
-    page::inside(load(), |shown| {
-        let Shown { viewer, account, second_factors, linked, sessions, names, delegations, wanted, mail, moment } =
-            shown;
+    page::load_in_frame(load(), |data| {
+        let AccountPageData {
+            viewer,
+            account,
+            second_factors,
+            linked_providers: linked,
+            sessions,
+            code_host_names: names,
+            delegations,
+            notification_preferences: wanted,
+            can_send_mail: mail,
+            moment,
+        } = data;
         let me = viewer.caller.member;
         let zone = moment.zone.name().to_owned();
         let theme = use_context::<Theme>().unwrap_or_default();
@@ -66,26 +76,26 @@ pub fn AccountPage() -> impl IntoView {
             (true, t!(account.notifications), "notifications"),
             (true, t!(account.theme_and_shortcuts), "theme"),
         ];
-        let sections = sections.into_iter().filter(|(is_there, ..)| *is_there);
+        let sections = sections.into_iter().filter(|(is_shown, ..)| *is_shown);
         let tabs = sections.map(|(_, label, id)| Tab::new(label, format!("#{id}"), false)).collect();
         view! {
             <Title text=t!(account.title) />
             <div class="page">
                 <PageHeader title=t!(account.title) />
-                <ErrorSummary title=t!(account.log_out_failed) errors={form::of::<EndSession>().problems(&[])} />
+                <ErrorSummary title=t!(account.log_out_failed) errors={form::state_for::<EndSession>().problems(&[])} />
                 <div class="split split-settings">
                     <Tabs side=true label=t!(account.title) tabs />
                     <div class="stack">
                         <ProfileCard viewer verified={(mail || verified).then_some(verified)} />
                         {mail.then(|| view! { <EmailCard email verified has_password is_confirmed=can_change /> })}
                         {has_password.then(|| view! { <PasswordCard /> })}
-                        <FactorsCard own can_change has_passkeys has_password moment />
-                        <LinkedCard linked is_confirmed=can_change moment />
+                        <FactorsCard user_factors=own can_change has_passkeys has_password moment />
+                        <LinkedAccountsCard linked is_confirmed=can_change moment />
                         <SessionsCard sessions moment />
-                        {mail.then(|| view! { <NewLoginsCard wanted=mails_new_logins /> })}
+                        {mail.then(|| view! { <NewLoginsCard enabled=mails_new_logins /> })}
                         <CodeHostsCard names />
-                        <DelegationCard own=delegations me />
-                        <PreferencesCard wanted mail zone />
+                        <DelegationCard user_delegations=delegations me />
+                        <NotificationPreferencesCard preferences=wanted can_send_mail=mail zone />
                         <ThemeCard theme />
                         <ShortcutsCard shortcuts />
                     </div>
@@ -95,25 +105,25 @@ pub fn AccountPage() -> impl IntoView {
     })
 }
 
-async fn load() -> Result<Shown, Refused> {
+async fn load() -> Result<AccountPageData, AppError> {
     let (system, login) = (system()?, login().await?);
     let current = session_id()?.map(|id| key(&id));
-    let here = visit()?.browser().clone();
-    let kept = list_of_login(&system, login).await?;
+    let current_browser = visit()?.browser().clone();
+    let records = list_of_login(&system, login).await?;
     let line = |record: Record| {
         let current = current.as_ref() == Some(&record.key);
-        line(record, current.then(|| here.clone()))
+        session_line(record, current.then(|| current_browser.clone()))
     };
     let viewer = viewer().await?;
-    Ok(Shown {
+    Ok(AccountPageData {
         account: account(&system, login).await?,
         second_factors: SecondFactors::load().await?,
-        linked: linked(&system, login).await?,
-        sessions: kept.into_iter().filter_map(line).collect(),
-        names: code_hosts::show(&system, &viewer.caller).await?,
-        delegations: delegations::own(&system, &viewer.caller).await?,
-        wanted: preferences(&system, &viewer.caller).await?,
-        mail: system.mail_from().is_some(),
+        linked_providers: linked(&system, login).await?,
+        sessions: records.into_iter().filter_map(line).collect(),
+        code_host_names: code_hosts::show(&system, &viewer.caller).await?,
+        delegations: delegations::list_own(&system, &viewer.caller).await?,
+        notification_preferences: preferences(&system, &viewer.caller).await?,
+        can_send_mail: system.mail_from().is_some(),
         moment: viewer.moment,
         viewer,
     })
@@ -121,26 +131,26 @@ async fn load() -> Result<Shown, Refused> {
 
 /// The parts of a stored session that this page needs.
 #[derive(Deserialize)]
-struct Data {
+struct StoredSessionData {
     /// The logged-in user, and the time of their last activity.
-    who: Who,
+    who: SessionUser,
     /// Sessions from earlier releases have no browser until they're used again.
     browser: Option<Browser>,
 }
 
 /// Builds a row of the session list. Pass `current_browser` only for the current session. Returns `None` if the login
 /// is still waiting for its second factor.
-fn line(record: Record, here: Option<Browser>) -> Option<SessionLine> {
-    let data = serde_json::from_slice::<Data>(&record.data).ok()?;
-    let current = here.is_some();
-    let browser = here.or(data.browser);
-    Some(SessionLine {
+fn session_line(record: Record, current_browser: Option<Browser>) -> Option<LoginSessionRow> {
+    let data = serde_json::from_slice::<StoredSessionData>(&record.data).ok()?;
+    let current = current_browser.is_some();
+    let browser = current_browser.or(data.browser);
+    Some(LoginSessionRow {
         current,
-        browser: browser.as_ref().map_or_else(|| t!(account.unknown_browser).to_owned(), Browser::in_words),
+        browser: browser.as_ref().map_or_else(|| t!(account.unknown_browser).to_owned(), Browser::describe),
         address: browser.map(|browser| browser.address.to_string()).unwrap_or_default(),
         key: record.key,
-        began: record.created_at,
-        seen: data.who.seen,
+        started_at: record.created_at,
+        last_used_at: data.who.seen,
     })
 }
 
@@ -150,7 +160,8 @@ fn ProfileCard(
     /// Whether the email address is verified, or `None` if it can't be verified because the server sends no email.
     verified: Option<bool>,
 ) -> impl IntoView {
-    let organizations: Vec<_> = viewer.memberships.iter().map(|held| held.organization.name.clone()).collect();
+    let organizations: Vec<_> =
+        viewer.memberships.iter().map(|membership| membership.organization.name.clone()).collect();
     let term = if organizations.len() == 1 { t!(account.organization) } else { t!(account.organizations) };
     view! {
         <Card id="profile" title=t!(account.profile)>
@@ -170,7 +181,7 @@ fn ProfileCard(
 
 #[component]
 fn PasswordCard() -> impl IntoView {
-    let form = Typed::new(form::of::<ChangePassword>());
+    let form = FormHandle::new(form::state_for::<ChangePassword>());
     let labels = [("oldPassword", t!(account.current_password)), ("newPassword", t!(account.new_password))];
     view! {
         <Card id="change-password" title=t!(account.password) description=t!(account.password_description)>
@@ -198,7 +209,7 @@ fn PasswordCard() -> impl IntoView {
 
 #[component]
 fn CodeHostsCard(names: CodeHostNames) -> impl IntoView {
-    let form = Typed::new(form::of::<SetCodeHostNames>());
+    let form = FormHandle::new(form::state_for::<SetCodeHostNames>());
     let github = form.value("github", names.github.as_deref().unwrap_or_default());
     let gitlab = form.value("gitlab", names.gitlab.as_deref().unwrap_or_default());
     view! {

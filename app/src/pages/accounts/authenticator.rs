@@ -3,17 +3,17 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::accounts::factors::{self, App};
+use service::accounts::factors::{self, AuthenticatorSetup};
 use words::view;
 
 use super::second_factors::SecondFactors;
 use crate::components::accounts::QrCode;
 use crate::components::shell::BareFrame;
-use crate::form::{OnceScript, Typed};
+use crate::form::{FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, CopyButton, ErrorSummary, Field, Form, LinkButton, Size, TextInput, Variant};
 use crate::server_functions::factors::AddApp;
 use crate::session::visit;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Shows the QR code for the app, and a field for its first code. Also works for users who are locked out of all their
 /// organizations until they add a second factor.
@@ -28,21 +28,21 @@ pub fn AuthenticatorPage() -> impl IntoView {
                 page::redirect("/account#second-factor");
                 return Ok(None);
             }
-            let kept = visit.new_app().await?;
-            let app = factors::new_app(visit.system(), login, kept).await?;
-            visit.keep_new_app(&app.secret).await?;
-            Ok::<_, Refused>(Some(app))
+            let pending_secret = visit.pending_app_secret().await?;
+            let app = factors::new_app(visit.system(), login, pending_secret).await?;
+            visit.store_pending_app_secret(&app.secret).await?;
+            Ok::<_, AppError>(Some(app))
         },
         |app| match app {
-            Some(app) => Either::Left(view! { <AppForm app /> }),
+            Some(app) => Either::Left(view! { <AuthenticatorForm app /> }),
             None => Either::Right(()),
         },
     )
 }
 
 #[component]
-fn AppForm(app: App) -> impl IntoView {
-    let form = Typed::new(form::of::<AddApp>());
+fn AuthenticatorForm(app: AuthenticatorSetup) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<AddApp>());
     let groups: Vec<&str> = app.secret.as_bytes().chunks(4).filter_map(|group| str::from_utf8(group).ok()).collect();
     let secret = groups.join(" ");
     view! {
@@ -76,7 +76,7 @@ fn AppForm(app: App) -> impl IntoView {
                     </Form>
                 </div>
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }

@@ -6,7 +6,7 @@ use words::view;
 
 use crate::components::shell::BareFrame;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// Explains why the link no longer works and how to get a new one. Responds with 404.
 #[component]
@@ -17,7 +17,7 @@ pub fn DeadLink(
     /// Instructions for getting a new link.
     children: Children,
 ) -> impl IntoView {
-    page::answer(&Refused::not_found());
+    page::set_error_status(&AppError::not_found());
     view! {
         <Title text=t!(login.dead_link_title) />
         <BareFrame wide=true>

@@ -6,11 +6,11 @@ use leptos_meta::Title;
 use words::view;
 
 use crate::components::shell::BareFrame;
-use crate::form::{OnceScript, Typed};
+use crate::form::{FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, Code, ErrorSummary, Field, Form, LinkButton, Size, TextInput, Variant};
 use crate::server_functions::accounts::RequestPasswordReset;
 use crate::session::system;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Offers to email a reset link. If the server can't send email, it tells the user to ask an admin.
 #[component]
@@ -20,16 +20,20 @@ pub fn ForgotPasswordPage() -> impl IntoView {
         if !system.has_passwords() {
             page::redirect("/login");
         }
-        Ok::<_, Refused>(system.mail_from().is_some())
+        Ok::<_, AppError>(system.mail_from().is_some())
     };
     page::load(mail, |mail| {
-        let way = if mail { Either::Left(view! { <AskForm /> }) } else { Either::Right(view! { <AskSomeone /> }) };
+        let content = if mail {
+            Either::Left(view! { <ResetRequestForm /> })
+        } else {
+            Either::Right(view! { <AskAdminInstructions /> })
+        };
         view! {
             <Title text=t!(login.forgot_title) />
             <BareFrame>
                 <Card>
                     <h1 class="mb-4">{t!(login.forgot_title)}</h1>
-                    {way}
+                    {content}
                 </Card>
             </BareFrame>
         }
@@ -37,8 +41,8 @@ pub fn ForgotPasswordPage() -> impl IntoView {
 }
 
 #[component]
-fn AskForm() -> impl IntoView {
-    let form = Typed::new(form::of::<RequestPasswordReset>());
+fn ResetRequestForm() -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<RequestPasswordReset>());
     view! {
         <Form action={form::action::<RequestPasswordReset>()}>
             <ErrorSummary errors=form.problems(&[("email", t!(login.email))]) />
@@ -53,12 +57,12 @@ fn AskForm() -> impl IntoView {
             </Field>
             <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.forgot_submit)}</Button>
         </Form>
-        <OnceScript />
+        <SubmitOnceScript />
     }
 }
 
 #[component]
-fn AskSomeone() -> impl IntoView {
+fn AskAdminInstructions() -> impl IntoView {
     view! {
         <div class="grid gap-4">
             <p>{t!(login.forgot_ask_admin)}</p>

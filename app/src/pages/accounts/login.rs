@@ -10,11 +10,11 @@ use super::providers::ProviderLogin;
 use super::second_step::SecondStep;
 use crate::components::accounts::{DemoLoginCard, ProviderLinks};
 use crate::components::shell::{BareFrame, Flash};
-use crate::form::{OnceScript, Typed};
+use crate::form::{FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Size, TextInput, Variant};
 use crate::server_functions::accounts::LogIn;
 use crate::session::{DemoLogins, caller, has_passwords, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Shows the login form or its second step, then redirects to `?next=…`. A logged-in user is redirected immediately. If
 /// the server has no organization yet, it redirects to `/`, which explains the setup.
@@ -22,13 +22,13 @@ use crate::{Refused, form, page};
 pub fn LoginPage() -> impl IntoView {
     page::load(
         async {
-            let next = page::local(&page::query("next").unwrap_or_default()).to_owned();
+            let next = page::safe_redirect_path(&page::query("next").unwrap_or_default()).to_owned();
             if caller().await.is_ok() {
                 leptos_axum::redirect(&next);
             } else if setup::needed(&system()?).await? {
                 leptos_axum::redirect("/");
             }
-            Ok::<_, Refused>((SecondStep::load().await?, next))
+            Ok::<_, AppError>((SecondStep::load().await?, next))
         },
         |(second_step, next)| match second_step {
             Some(step) => step.view(next),
@@ -40,10 +40,10 @@ pub fn LoginPage() -> impl IntoView {
 
 #[component]
 fn LoginForm(next: String) -> impl IntoView {
-    let form = Typed::new(form::of::<LogIn>());
+    let form = FormHandle::new(form::state_for::<LogIn>());
     let demo = use_context::<DemoLogins>().unwrap_or_default().0;
     let wide = !demo.is_empty();
-    let first = !form.is_refused();
+    let is_first_attempt = !form.is_refused();
     let (next_for_demo, next_for_passkey, next_for_providers) = (next.clone(), next.clone(), next.clone());
     view! {
         <Title text=t!(login.log_in) />
@@ -54,10 +54,10 @@ fn LoginForm(next: String) -> impl IntoView {
                     <ErrorSummary title=t!(login.failed) errors=form.problems(&[]) />
                     <input type="hidden" name="next" value=next />
                     <Field name="email" label=t!(login.email) required=true>
-                        <TextInput kind="email" value=form.value("email", "") autocomplete="username" autofocus=first />
+                        <TextInput kind="email" value=form.value("email", "") autocomplete="username" autofocus=is_first_attempt />
                     </Field>
                     <Field name="password" label=t!(login.password) required=true>
-                        <TextInput kind="password" autocomplete="current-password" autofocus=!first />
+                        <TextInput kind="password" autocomplete="current-password" autofocus=!is_first_attempt />
                     </Field>
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.log_in)}</Button>
                     <a class="link" href="/login/forgot-password">{t!(login.forgot_password)}</a>
@@ -65,7 +65,7 @@ fn LoginForm(next: String) -> impl IntoView {
                 <PasskeyLogin next=next_for_passkey />
                 <ProviderLinks next=next_for_providers />
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
             {wide.then(|| view! { <DemoLoginCard logins=demo next=next_for_demo /> })}
         </BareFrame>
     }

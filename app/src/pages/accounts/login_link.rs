@@ -9,11 +9,11 @@ use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
-use crate::form::OnceScript;
+use crate::form::SubmitOnceScript;
 use crate::kit::{Button, Card, Code, ErrorSummary, Form, Size, Variant};
 use crate::server_functions::accounts::UseLoginLink;
 use crate::session::system;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Logs in with a one-time link. Opening the page doesn't consume the link, because some programs open links
 /// automatically.
@@ -23,13 +23,13 @@ pub fn LoginLinkPage() -> impl IntoView {
         async {
             let secret: String = page::param("secret")?;
             match login_link::check(&system()?, &secret).await {
-                Ok(()) => Ok::<_, Refused>(Some(secret)),
+                Ok(()) => Ok::<_, AppError>(Some(secret)),
                 Err(Error::NotFound(_)) => Ok(None),
                 Err(error) => Err(error.into()),
             }
         },
         |secret| match secret {
-            Some(secret) => Either::Left(view! { <UseForm secret /> }),
+            Some(secret) => Either::Left(view! { <LoginLinkForm secret /> }),
             None => Either::Right(view! {
                 <DeadLink text=t!(login.link_dead)>
                     {rich!(login.link_dead_next, command = <Code>"server admin login-link"</Code>)}
@@ -40,7 +40,7 @@ pub fn LoginLinkPage() -> impl IntoView {
 }
 
 #[component]
-fn UseForm(secret: String) -> impl IntoView {
+fn LoginLinkForm(secret: String) -> impl IntoView {
     view! {
         <Title text=t!(login.log_in) />
         <BareFrame>
@@ -50,12 +50,12 @@ fn UseForm(secret: String) -> impl IntoView {
                     <p class="text-muted">{t!(login.link_description)}</p>
                 </div>
                 <Form action={form::action::<UseLoginLink>()}>
-                    <ErrorSummary title=t!(login.failed) errors={form::of::<UseLoginLink>().problems(&[])} />
+                    <ErrorSummary title=t!(login.failed) errors={form::state_for::<UseLoginLink>().problems(&[])} />
                     <input type="hidden" name="secret" value=secret />
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.log_in)}</Button>
                 </Form>
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }

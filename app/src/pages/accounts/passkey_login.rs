@@ -16,7 +16,7 @@ pub(super) fn PasskeyLogin(
     /// The path to redirect to after logging in.
     next: String,
 ) -> impl IntoView {
-    let form = form::of::<LogInWithPasskey>();
+    let form = form::state_for::<LogInWithPasskey>();
     let error = form.error("passkey").or_else(|| form.message());
     system().is_ok_and(|system| has_passkeys(&system)).then(|| {
         view! {

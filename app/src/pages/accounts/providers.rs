@@ -23,7 +23,7 @@ pub(super) fn ProviderLogin(
         <BareFrame>
             <Card>
                 <h1 class="mb-4">{t!(login.log_in)}</h1>
-                <ErrorSummary title=t!(login.failed) errors={form::of::<LogIn>().problems(&[])} />
+                <ErrorSummary title=t!(login.failed) errors={form::state_for::<LogIn>().problems(&[])} />
                 <ProviderLinks next />
             </Card>
         </BareFrame>
@@ -35,18 +35,18 @@ pub(super) fn ProviderLogin(
 pub(super) fn ProviderJoin(
     /// The invitation's secret.
     secret: String,
-    shown: InvitationShown,
+    details: InvitationShown,
 ) -> impl IntoView {
-    let title = t!(login.join_title, organization = shown.organization);
+    let title = t!(login.join_title, organization = details.organization);
     view! {
         <Title text=title.clone() />
         <BareFrame>
             <Card>
                 <div class="mb-5 grid gap-1">
                     <h1>{title}</h1>
-                    <p class="text-muted">{t!(login.join_description_with_provider, email = shown.email)}</p>
+                    <p class="text-muted">{t!(login.join_description_with_provider, email = details.email)}</p>
                 </div>
-                <ErrorSummary title=t!(login.join_failed) errors={form::of::<AcceptInvitation>().problems(&[])} />
+                <ErrorSummary title=t!(login.join_failed) errors={form::state_for::<AcceptInvitation>().problems(&[])} />
                 <ProviderLinks invitation=secret />
             </Card>
         </BareFrame>

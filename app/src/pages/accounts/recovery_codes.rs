@@ -8,7 +8,7 @@ use words::view;
 use crate::components::shell::{BareFrame, Flash};
 use crate::kit::{Card, CopyButton, LinkButton, Notice, Size, Tone, Variant};
 use crate::session::login;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Shows the codes that the last form submission generated, or redirects to the account page if there are none.
 #[component]
@@ -20,17 +20,17 @@ pub fn RecoveryCodesPage() -> impl IntoView {
             if codes.is_none() {
                 page::redirect("/account#second-factor");
             }
-            Ok::<_, Refused>(codes)
+            Ok::<_, AppError>(codes)
         },
         |codes| match codes {
-            Some(codes) => Either::Left(view! { <Codes codes /> }),
+            Some(codes) => Either::Left(view! { <RecoveryCodesCard codes /> }),
             None => Either::Right(()),
         },
     )
 }
 
 #[component]
-fn Codes(codes: String) -> impl IntoView {
+fn RecoveryCodesCard(codes: String) -> impl IntoView {
     view! {
         <Title text=t!(second_factor.codes_title) />
         <BareFrame flash=form::notice().map(Flash::ok)>

@@ -9,11 +9,11 @@ use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
-use crate::form::{OnceScript, Typed};
+use crate::form::{FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Size, TextInput, Variant};
 use crate::server_functions::accounts::ResetPassword;
 use crate::session::system;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 #[component]
 pub fn ResetPasswordPage() -> impl IntoView {
@@ -21,7 +21,7 @@ pub fn ResetPasswordPage() -> impl IntoView {
         async {
             let secret: String = page::param("secret")?;
             match recovery::show(&system()?, &secret).await {
-                Ok(email) => Ok::<_, Refused>(Some((secret, email))),
+                Ok(email) => Ok::<_, AppError>(Some((secret, email))),
                 Err(Error::NotFound(_)) => Ok(None),
                 Err(error) => Err(error.into()),
             }
@@ -39,7 +39,7 @@ pub fn ResetPasswordPage() -> impl IntoView {
 
 #[component]
 fn PasswordForm(secret: String, email: String) -> impl IntoView {
-    let form = Typed::new(form::of::<ResetPassword>());
+    let form = FormHandle::new(form::state_for::<ResetPassword>());
     view! {
         <Title text=t!(login.reset_title) />
         <BareFrame>
@@ -66,7 +66,7 @@ fn PasswordForm(secret: String, email: String) -> impl IntoView {
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.reset_submit)}</Button>
                 </Form>
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }

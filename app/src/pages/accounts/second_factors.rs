@@ -3,7 +3,7 @@
 use service::accounts::factors::{self, OwnFactors};
 use service::accounts::providers;
 
-use crate::Refused;
+use crate::AppError;
 use crate::session::visit;
 
 /// The user's second factors. Can be loaded even if the user is locked out of all organizations until they add one.
@@ -20,10 +20,10 @@ pub(super) struct SecondFactors {
 
 impl SecondFactors {
     /// Loads the factors of the logged-in user.
-    pub(super) async fn load() -> Result<Self, Refused> {
+    pub(super) async fn load() -> Result<Self, AppError> {
         let visit = visit()?;
         let (system, login) = (visit.system(), visit.login().await?);
-        let own = factors::own(system, login).await?;
+        let own = factors::list(system, login).await?;
         let can_change = own.can_change(visit.proof().await?, system.now());
         let has_password = providers::has_password(system, login).await?;
         Ok(Self { own, can_change, has_passkeys: factors::has_passkeys(system), has_password })

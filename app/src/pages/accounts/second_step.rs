@@ -8,49 +8,51 @@ use service::accounts::factors;
 use words::view;
 
 use super::second_factors::SecondFactors;
-use crate::components::accounts::{AddFactor, ConfirmFirst, ProveFields, code_label};
+use crate::components::accounts::{AddFactor, ConfirmIdentity, SecondFactorFields, code_label};
 use crate::components::shell::{BareFrame, Flash};
-use crate::form::{self, OnceScript, Typed};
+use crate::form::{self, FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, ErrorSummary, Form, Size, Variant};
 use crate::server_functions::accounts::LogIn;
 use crate::server_functions::factors::FinishLogin;
-use crate::session::{Ways, visit};
-use crate::{Refused, page};
+use crate::session::{AvailableFactors, visit};
+use crate::{AppError, page};
 
 /// The remaining step before a login is complete.
 #[derive(Clone, Debug)]
 pub(super) enum SecondStep {
     /// The user must authenticate with one of their second factors.
-    Prove(Ways),
+    VerifyFactor(AvailableFactors),
     /// The organization requires a second factor. The user must add one, or switch to an organization that doesn't.
-    Add(SecondFactors, Vec<Membership>),
+    EnrollFactor(SecondFactors, Vec<Membership>),
 }
 
 impl SecondStep {
     /// Returns the current user's pending step, if any.
-    pub(super) async fn load() -> Result<Option<Self>, Refused> {
+    pub(super) async fn load() -> Result<Option<Self>, AppError> {
         let visit = visit()?;
         if matches!(visit.caller().await, Err(Error::SecondFactorMissing)) {
-            let others = factors::open_without(visit.system(), visit.login().await?).await?;
-            return Ok(Some(Self::Add(SecondFactors::load().await?, others)));
+            let others = factors::memberships_not_requiring_factor(visit.system(), visit.login().await?).await?;
+            return Ok(Some(Self::EnrollFactor(SecondFactors::load().await?, others)));
         }
-        let Some(signed_in) = visit.second_step().await? else { return Ok(None) };
-        let own = factors::own(visit.system(), signed_in.login).await?;
-        Ok(Some(Self::Prove(Ways::from(&own))))
+        let Some(signed_in) = visit.pending_login().await? else { return Ok(None) };
+        let own = factors::list(visit.system(), signed_in.login).await?;
+        Ok(Some(Self::VerifyFactor(AvailableFactors::from(&own))))
     }
 
     /// Renders the step's page, which redirects to `next` on success.
     pub(super) fn view(self, next: String) -> AnyView {
         match self {
-            Self::Prove(ways) => view! { <ProveForm ways next /> }.into_any(),
-            Self::Add(second_factors, others) => view! { <AddFirst second_factors others next /> }.into_any(),
+            Self::VerifyFactor(ways) => view! { <VerifyFactorForm ways next /> }.into_any(),
+            Self::EnrollFactor(second_factors, others) => {
+                view! { <EnrollFactorForm second_factors others next /> }.into_any()
+            }
         }
     }
 }
 
 #[component]
-fn ProveForm(ways: Ways, next: String) -> impl IntoView {
-    let form = Typed::new(form::of::<FinishLogin>());
+fn VerifyFactorForm(ways: AvailableFactors, next: String) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<FinishLogin>());
     view! {
         <Title text=t!(second_factor.login_title) />
         <BareFrame>
@@ -59,23 +61,24 @@ fn ProveForm(ways: Ways, next: String) -> impl IntoView {
                 <Form action={form::action::<FinishLogin>()}>
                     <ErrorSummary title=t!(login.failed) errors=form.problems(&[("code", code_label(ways))]) />
                     <input type="hidden" name="next" value=next />
-                    <ProveFields ways form autofocus=true />
+                    <SecondFactorFields ways form autofocus=true />
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(second_factor.login_submit)}</Button>
                 </Form>
-                <StartAgain />
+                <CancelLoginButton />
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }
 
 #[component]
-fn AddFirst(second_factors: SecondFactors, others: Vec<Membership>, next: String) -> impl IntoView {
+fn EnrollFactorForm(second_factors: SecondFactors, others: Vec<Membership>, next: String) -> impl IntoView {
     let SecondFactors { own, can_change, has_passkeys, has_password } = second_factors;
     let change = if can_change {
         view! { <AddFactor has_passkeys /> }.into_any()
     } else {
-        view! { <ConfirmFirst ways=Ways::from(&own) has_password next=page::login_address(&next) /> }.into_any()
+        view! { <ConfirmIdentity ways=AvailableFactors::from(&own) has_password next=page::login_url(&next) /> }
+            .into_any()
     };
     view! {
         <Title text=t!(second_factor.required_title) />
@@ -88,13 +91,13 @@ fn AddFirst(second_factors: SecondFactors, others: Vec<Membership>, next: String
                     </p>
                 </div>
                 <div class="form">
-                    <ErrorSummary title=t!(account.provider_refused) errors={form::of::<LogIn>().problems(&[])} />
+                    <ErrorSummary title=t!(account.provider_refused) errors={form::state_for::<LogIn>().problems(&[])} />
                     {change}
                 </div>
                 <OtherOrganizations others />
-                <StartAgain />
+                <CancelLoginButton />
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }
@@ -102,8 +105,8 @@ fn AddFirst(second_factors: SecondFactors, others: Vec<Membership>, next: String
 /// Offers a button for each of the user's organizations that doesn't require a second factor.
 #[component]
 fn OtherOrganizations(others: Vec<Membership>) -> impl IntoView {
-    let open = |held: Membership| {
-        let (id, name) = (held.organization.id.to_string(), held.organization.name);
+    let open = |membership: Membership| {
+        let (id, name) = (membership.organization.id.to_string(), membership.organization.name);
         view! {
             <Button name="organization" value=id wide=true>
                 {t!(second_factor.open_other_organization, organization = name)}
@@ -122,7 +125,7 @@ fn OtherOrganizations(others: Vec<Membership>) -> impl IntoView {
 
 /// A button that ends the session, so that the user can log in as someone else.
 #[component]
-fn StartAgain() -> impl IntoView {
+fn CancelLoginButton() -> impl IntoView {
     view! {
         <Form action="/logout" bare=true class="mt-4">
             <Button variant=Variant::Ghost wide=true>{t!(second_factor.cancel)}</Button>

@@ -10,13 +10,13 @@ use words::view;
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
 use crate::components::zones::ZoneList;
-use crate::form::{OnceScript, Typed};
+use crate::form::{FormHandle, SubmitOnceScript};
 use crate::kit::{Button, Card, Code, ErrorSummary, Field, Form, Script, Size, TextInput, Variant};
 use crate::server_functions::accounts::SetUp;
 use crate::session::{has_passwords, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-const ZONES: &str = "zones";
+const ZONE_LIST_ID: &str = "zones";
 
 /// Sets up a new installation with a one-time link.
 #[component]
@@ -25,7 +25,7 @@ pub fn SetupPage() -> impl IntoView {
         async {
             let secret: String = page::param("secret")?;
             match setup::check(&system()?, &secret).await {
-                Ok(()) => Ok::<_, Refused>(Some(secret)),
+                Ok(()) => Ok::<_, AppError>(Some(secret)),
                 Err(Error::NotFound(_)) => Ok(None),
                 Err(error) => Err(error.into()),
             }
@@ -43,7 +43,7 @@ pub fn SetupPage() -> impl IntoView {
 
 #[component]
 fn SetupForm(secret: String) -> impl IntoView {
-    let form = Typed::new(form::of::<SetUp>());
+    let form = FormHandle::new(form::state_for::<SetUp>());
     let labels = [
         ("organization", t!(login.organization)),
         ("timezone", t!(login.time_zone)),
@@ -71,9 +71,9 @@ fn SetupForm(secret: String) -> impl IntoView {
                         hint=t!(login.time_zone_hint)
                         error=form.error("timezone")
                     >
-                        <OwnZone form />
+                        <TimeZoneInput form />
                     </Field>
-                    <ZoneList id=ZONES />
+                    <ZoneList id=ZONE_LIST_ID />
                     <Field name="name" label=t!(login.your_name) required=true error=form.error("name")>
                         <TextInput value=form.value("name", "") autocomplete="name" />
                     </Field>
@@ -100,15 +100,15 @@ fn SetupForm(secret: String) -> impl IntoView {
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.setup_submit)}</Button>
                 </Form>
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }
 
 /// The time zone input. It defaults to the browser's zone, and keeps the submitted value after a refusal.
 #[component]
-fn OwnZone(form: Typed) -> impl IntoView {
-    let field = view! { <TextInput value=form.value("timezone", "UTC") autocomplete="off" attr:list=ZONES /> };
+fn TimeZoneInput(form: FormHandle) -> impl IntoView {
+    let field = view! { <TextInput value=form.value("timezone", "UTC") autocomplete="off" attr:list=ZONE_LIST_ID /> };
     if form.is_refused() {
         return field.into_any();
     }

@@ -9,11 +9,11 @@ use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
-use crate::form::OnceScript;
+use crate::form::SubmitOnceScript;
 use crate::kit::{Button, Card, ErrorSummary, Form, Size, Variant};
 use crate::server_functions::accounts::VerifyEmail;
 use crate::session::{login, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Asks for confirmation before verifying, because some mail clients open every link automatically.
 #[component]
@@ -22,7 +22,7 @@ pub fn VerifyEmailPage() -> impl IntoView {
         async {
             let secret: String = page::param("secret")?;
             match email::show(&system()?, login().await?, &secret).await {
-                Ok(email) => Ok::<_, Refused>(Some((secret, email))),
+                Ok(email) => Ok::<_, AppError>(Some((secret, email))),
                 Err(Error::NotFound(_)) => Ok(None),
                 Err(error) => Err(error.into()),
             }
@@ -51,13 +51,13 @@ fn VerifyForm(secret: String, email: String) -> impl IntoView {
                 <Form action={form::action::<VerifyEmail>()}>
                     <ErrorSummary
                         title=t!(login.verify_failed)
-                        errors={form::of::<VerifyEmail>().problems(&[])}
+                        errors={form::state_for::<VerifyEmail>().problems(&[])}
                     />
                     <input type="hidden" name="secret" value=secret />
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.verify_submit)}</Button>
                 </Form>
             </Card>
-            <OnceScript />
+            <SubmitOnceScript />
         </BareFrame>
     }
 }

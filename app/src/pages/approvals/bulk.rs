@@ -1,81 +1,89 @@
 //! The bulk review page, which reviews several requests with one decision and then shows the result for each.
 
 use governance::ids::RequestId;
-use governance::request::{Matter, TOGETHER_MOST};
+use governance::request::{BulkReviewKey, MAX_BULK_REVIEW_REQUESTS};
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::requests;
 use words::view;
 
-use crate::components::payload::{PayloadCard, Reading, Shown, Turn, View};
-use crate::components::requests::bound::BoundCard;
+use crate::components::payload::{PayloadCard, PayloadLayout, RenderPermit, RenderedPayload, ViewerOptions};
+use crate::components::requests::bound_inputs::BoundInputsCard;
+use crate::components::requests::bulk_review::{BulkRequestItem, BulkResultsCard, MismatchNotice};
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::reject::is_rejecting;
-use crate::components::requests::review::ReviewManyForm;
-use crate::components::requests::several::{DifferNotice, RequestItem, ResultsCard};
+use crate::components::requests::review::BulkReviewForm;
 use crate::components::requests::superseded::SupersededBadge;
-use crate::components::requests::visible::visible;
-use crate::form::{self, Filled, Reviewed};
+use crate::form::{self, BulkReviewResults, FormState};
 use crate::kit::{Badge, Card, Crumb, EmptyState, Glyph, LinkButton, PageHeader};
 use crate::moment::Moment;
 use crate::server_functions::requests::ReviewRequests;
-use crate::session::{Ways, caller, step_up, system};
-use crate::{Refused, page};
+use crate::session::{AvailableFactors, caller, step_up_factors, system};
+use crate::{AppError, page};
 use governance::payload::BoundInputs;
 
-struct Seen {
-    chosen: Chosen,
+struct BulkPageData {
+    selection: BulkSelection,
     /// The requests' shared payload. Only loaded before the decision.
-    payload: Option<Shown>,
+    payload: Option<RenderedPayload>,
     /// The inputs that the digest covers. They're the same for all requests, because the requests share a digest.
-    bound: BoundInputs,
+    bound_inputs: BoundInputs,
     /// The results of the decision that was just submitted.
-    reviewed: Option<Reviewed>,
+    results: Option<BulkReviewResults>,
     /// The factors with which the user can confirm an approval, if step-up authentication is required.
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
     moment: Moment,
 }
 
-enum Chosen {
+enum BulkSelection {
     TooMany,
-    These(Vec<RequestView>),
+    Requests(Vec<RequestView>),
 }
 
 /// `/approvals/bulk?request=…&request=…`
 #[component]
 pub fn BulkPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let ids = page::query_all("request").into_iter().map(|text| text.parse());
-            let ids: Vec<RequestId> = ids.collect::<Result<_, _>>().map_err(|_| Refused::not_found())?;
-            let chosen = if ids.len() > TOGETHER_MOST {
-                Chosen::TooMany
+            let ids: Vec<RequestId> = ids.collect::<Result<_, _>>().map_err(|_| AppError::not_found())?;
+            let chosen = if ids.len() > MAX_BULK_REVIEW_REQUESTS {
+                BulkSelection::TooMany
             } else {
-                Chosen::These(requests::show_many(&system()?, &caller().await?, &ids).await?)
+                BulkSelection::Requests(requests::show_for_bulk_review(&system()?, &caller().await?, &ids).await?)
             };
             let must_confirm = |request: &RequestView| request.require_step_up && request.can_approve.eligible;
-            let must_confirm = matches!(&chosen, Chosen::These(requests) if requests.iter().any(must_confirm));
-            let reviewed = form::reviewed();
+            let must_confirm =
+                matches!(&chosen, BulkSelection::Requests(requests) if requests.iter().any(must_confirm));
+            let reviewed = form::bulk_review_results();
             let payload = match (&chosen, &reviewed) {
-                (Chosen::These(requests), None) => payload_of(requests.first()).await?,
+                (BulkSelection::Requests(requests), None) => load_shared_payload(requests.first()).await?,
                 _ => None,
             };
-            let (step_up, moment) = (step_up(must_confirm).await?, Moment::load().await?);
+            let (step_up, moment) = (step_up_factors(must_confirm).await?, Moment::load().await?);
             let bound = match &chosen {
-                Chosen::These(chosen) if reviewed.is_none() && !chosen.is_empty() => {
+                BulkSelection::Requests(chosen) if reviewed.is_none() && !chosen.is_empty() => {
                     requests::bound_inputs(&system()?, &caller().await?, chosen[0].id).await?
                 }
                 _ => BoundInputs::default(),
             };
-            Ok::<_, Refused>(Seen { chosen, payload, bound, reviewed, step_up, moment })
+            Ok::<_, AppError>(BulkPageData {
+                selection: chosen,
+                payload,
+                bound_inputs: bound,
+                results: reviewed,
+                step_up,
+                moment,
+            })
         },
-        |seen| {
+        |data| {
             view! {
                 <Title text=t!(decision.together_tab_title) />
                 <div class="page page-narrow">
                     <div class="request request-several">
                         <PageHeader title=t!(decision.together_title) breadcrumb=vec![Crumb::new(t!(inbox.title), "/approvals")] />
-                        {show(seen)}
+                        {page_content(data)}
                     </div>
                 </div>
             }
@@ -84,109 +92,115 @@ pub fn BulkPage() -> impl IntoView {
 }
 
 /// Loads a request's payload for display. It omits the diff, because the previous version can differ between requests.
-async fn payload_of(one: Option<&RequestView>) -> Result<Option<Shown>, Refused> {
-    let Some(id) = one.map(|request| request.id) else { return Ok(None) };
+async fn load_shared_payload(first_request: Option<&RequestView>) -> Result<Option<RenderedPayload>, AppError> {
+    let Some(id) = first_request.map(|request| request.id) else { return Ok(None) };
     let (system, caller) = (system()?, caller().await?);
-    let turn = Turn::wait(requests::has_large_payload(&system, &caller, id).await?).await?;
+    let turn = RenderPermit::acquire(requests::has_large_payload(&system, &caller, id).await?).await?;
     let (_, payload) = requests::payload(&system, &caller, id).await?;
     let Some(payload) = payload else { return Ok(None) };
     let work = move || {
-        let reading = Reading::of(&format!("/approvals/{id}"), "", |_| None);
-        let view = if payload.before().is_some() { View::Whole } else { View::Changes };
-        let shown = Shown::of(&payload, reading.viewed(view));
-        Some(Shown { views: Vec::new(), before: false, ..shown })
+        let reading = ViewerOptions::from_query(&format!("/approvals/{id}"), "", |_| None);
+        let view = if payload.before().is_some() { PayloadLayout::Whole } else { PayloadLayout::Changes };
+        let shown = RenderedPayload::new(&payload, reading.with_layout(view));
+        Some(RenderedPayload { layouts: Vec::new(), has_before: false, ..shown })
     };
-    turn.work(work).await
+    turn.run(work).await
 }
 
-fn show(seen: Seen) -> AnyView {
-    let Seen { chosen, payload, bound, reviewed, step_up, moment } = seen;
+fn page_content(data: BulkPageData) -> AnyView {
+    let BulkPageData { selection: chosen, payload, bound_inputs: bound, results: reviewed, step_up, moment } = data;
     let requests = match chosen {
-        Chosen::TooMany => {
-            let text = t!(decision.too_many_text, most = TOGETHER_MOST);
-            return back(t!(decision.too_many_title), text);
+        BulkSelection::TooMany => {
+            let text = t!(decision.too_many_text, most = MAX_BULK_REVIEW_REQUESTS);
+            return empty_state(t!(decision.too_many_title), text);
         }
-        Chosen::These(none) if none.is_empty() => {
+        BulkSelection::Requests(none) if none.is_empty() => {
             let text = t!(decision.none_selected_text);
-            return back(t!(decision.none_selected_title), text.to_owned());
+            return empty_state(t!(decision.none_selected_title), text.to_owned());
         }
-        Chosen::These(requests) => requests,
+        BulkSelection::Requests(requests) => requests,
     };
-    let matters: Vec<Matter> = requests.iter().map(Matter::from).collect();
-    if let Err(differ) = Matter::of_all(&matters) {
-        let all = requests.clone().into_iter().map(|request| view! { <RequestItem request moment digest=true /> });
+    let matters: Vec<BulkReviewKey> = requests.iter().map(BulkReviewKey::from).collect();
+    if let Err(differ) = BulkReviewKey::common_key(&matters) {
+        let all = requests.clone().into_iter().map(|request| view! { <BulkRequestItem request moment digest=true /> });
         let all: Vec<_> = all.collect();
         return view! {
-            <DifferNotice requests differ />
+            <MismatchNotice requests mismatches=differ />
             <Card flush=true title=t!(decision.selected_title)><ul class="rows">{all}</ul></Card>
             <div><LinkButton href="/approvals">{t!(decision.back_to_approvals)}</LinkButton></div>
         }
         .into_any();
     }
-    let form = form::of::<ReviewRequests>();
-    let (open, closed): (Vec<_>, Vec<_>) = requests.iter().cloned().partition(|request| request.can_approve.eligible);
-    let after = reviewed.is_some();
-    let change = (!after).then(|| {
+    let form = form::state_for::<ReviewRequests>();
+    let (reviewable, excluded): (Vec<_>, Vec<_>) =
+        requests.iter().cloned().partition(|request| request.can_approve.eligible);
+    let is_submitted = reviewed.is_some();
+    let change = (!is_submitted).then(|| {
         let (id, digest) = (requests[0].id, requests[0].payload.digest);
-        view! { <BoundCard bound /> <PayloadCard shown=payload digest download=format!("/approvals/{id}/payload") /> }
+        view! { <BoundInputsCard bound /> <PayloadCard rendered=payload digest download_url=format!("/approvals/{id}/payload") /> }
     });
     // If some reviews were refused, preserve the comment: prefill the form with it, or show it for copying.
-    let said =
+    let comment =
         reviewed.as_ref().filter(|reviewed| !reviewed.refused.is_empty()).map(|reviewed| reviewed.comment.clone());
-    let said = said.filter(|said| !said.is_empty());
-    let unsaid = said.clone().filter(|_| open.is_empty());
-    let ids: Vec<RequestId> = open.iter().map(|request| request.id).collect();
+    let comment = comment.filter(|comment| !comment.is_empty());
+    let unsent_comment = comment.clone().filter(|_| reviewable.is_empty());
+    let ids: Vec<RequestId> = reviewable.iter().map(|request| request.id).collect();
     view! {
-        {reviewed.map(|reviewed| view! { <ResultsCard requests reviewed moment /> })}
-        {unsaid.map(|unsaid| view! {
+        {reviewed.map(|reviewed| view! { <BulkResultsCard requests reviewed moment /> })}
+        {unsent_comment.map(|unsent_comment| view! {
             <Card title=t!(decision.unsent_comment_title) description=t!(decision.unsent_comment_text)>
-                <p class="quote" dir="auto">{visible(&unsaid).0}</p>
+                <p class="quote" dir="auto">{reveal_hidden(&unsent_comment).0}</p>
             </Card>
         })}
-        {(!open.is_empty()).then(|| to_review(open, moment))}
-        {(!after && !closed.is_empty()).then(|| others(closed, moment))}
+        {(!reviewable.is_empty()).then(|| reviewable_requests_card(reviewable, moment))}
+        {(!is_submitted && !excluded.is_empty()).then(|| excluded_requests_card(excluded, moment))}
         {change}
-        {after.then(|| view! { <div><LinkButton href="/approvals">{t!(decision.back_to_approvals)}</LinkButton></div> })}
-        {(!ids.is_empty()).then(|| decision(ids, said.unwrap_or_default(), form, step_up))}
+        {is_submitted.then(|| view! { <div><LinkButton href="/approvals">{t!(decision.back_to_approvals)}</LinkButton></div> })}
+        {(!ids.is_empty()).then(|| decision_section(ids, comment.unwrap_or_default(), form, step_up))}
     }
     .into_any()
 }
 
 /// Renders the decision form, which stays in view as it does on a single request's page.
-fn decision(ids: Vec<RequestId>, said: String, form: Filled, step_up: Option<Ways>) -> AnyView {
+fn decision_section(
+    ids: Vec<RequestId>,
+    comment: String,
+    form: FormState,
+    step_up: Option<AvailableFactors>,
+) -> AnyView {
     let class = if is_rejecting(&form) { "decision decision-asked" } else { "decision" };
     view! {
         <section class=class id="review">
             <h2 class="sr-only">{t!(decision.title)}</h2>
-            <ReviewManyForm requests=ids said form step_up />
+            <BulkReviewForm requests=ids previous_comment=comment form step_up />
         </section>
     }
     .into_any()
 }
 
 /// Lists the requests that the user can review.
-fn to_review(open: Vec<RequestView>, moment: Moment) -> AnyView {
-    let title = t!(decision.review_requests, count = open.len());
-    let items = open.into_iter().map(|request| {
+fn reviewable_requests_card(reviewable: Vec<RequestView>, moment: Moment) -> AnyView {
+    let title = t!(decision.review_requests, count = reviewable.len());
+    let items = reviewable.into_iter().map(|request| {
         let mark = request.superseded_by.as_ref().map(|newer| {
             let why = t!(decision.newer_exists, number = newer.number);
             view! { <SupersededBadge /> <span>{why}</span> }.into_any()
         });
-        view! { <RequestItem request moment mark /> }
+        view! { <BulkRequestItem request moment status=mark /> }
     });
     let items: Vec<_> = items.collect();
     view! { <Card flush=true title><ul class="rows">{items}</ul></Card> }.into_any()
 }
 
 /// Lists the requests that the user can't review, each with the reason.
-fn others(closed: Vec<RequestView>, moment: Moment) -> AnyView {
-    let items = closed.into_iter().map(|request| {
+fn excluded_requests_card(excluded: Vec<RequestView>, moment: Moment) -> AnyView {
+    let items = excluded.into_iter().map(|request| {
         let why = request.can_approve.reason.clone().unwrap_or_default();
         let mark = view! {
             <Badge plain=true icon=Glyph::Lock>{t!(decision.left_out)}</Badge>
             <span>{why}</span>
         };
-        view! { <RequestItem request moment mark=Some(mark.into_any()) /> }
+        view! { <BulkRequestItem request moment status=Some(mark.into_any()) /> }
     });
     let items: Vec<_> = items.collect();
     view! {
@@ -198,7 +212,7 @@ fn others(closed: Vec<RequestView>, moment: Moment) -> AnyView {
 }
 
 /// Renders an empty state with a link back to the inbox.
-fn back(title: &'static str, text: String) -> AnyView {
+fn empty_state(title: &'static str, text: String) -> AnyView {
     view! {
         <EmptyState icon=Glyph::CheckCheck title text>
             <LinkButton href="/approvals">{t!(decision.go_to_approvals)}</LinkButton>

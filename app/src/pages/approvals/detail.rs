@@ -6,87 +6,97 @@ use governance::{Action, Permission, Risk, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
-use service::requests::{self, Detail};
+use service::requests::{self, RequestDetail};
 use words::view;
 
-use super::beside::Beside;
+use super::sidebar::InboxSidebar;
 use crate::components::break_glass::{BypassBadge, BypassNotice, RequestedSession};
 use crate::components::events::EventItem;
-use crate::components::payload::{PayloadCard, Reading, Shown, SinceCard, SinceShown, Turn, shared};
+use crate::components::payload::{
+    PayloadCard, RenderPermit, RenderedPayload, RenderedResubmissionDiff, ResubmissionCard, ViewerOptions,
+    render_cached,
+};
 use crate::components::plain_text::PlainText;
-use crate::components::requests::ask::RequestFacts;
-use crate::components::requests::bound::BoundCard;
+use crate::components::requests::badges::{RiskBadge, StaleBadge, StateBadge, headline};
+use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::byline::Byline;
-use crate::components::requests::changes::ChangesCard;
-use crate::components::requests::changes_requested::{ChangesRequested, changes_requested};
+use crate::components::requests::changes_requested::{ChangesRequestedNotice, find_change_request};
+use crate::components::requests::collapsible::CollapsibleCard;
 use crate::components::requests::decision::DecisionCard;
-use crate::components::requests::dialogs::{CANCEL, CancelDialog, CommentForm};
-use crate::components::requests::execution::OutcomeCard;
+use crate::components::requests::details::RequestFacts;
+use crate::components::requests::dialogs::{CANCEL_DIALOG_ID, CancelDialog, CommentForm};
 use crate::components::requests::executor;
-use crate::components::requests::fold::Fold;
-use crate::components::requests::marks::{RiskBadge, StaleBadge, StateBadge, headline};
-use crate::components::requests::newer::NewerVersions;
+use crate::components::requests::inactive_pipeline::InactivePipelineNotice;
+use crate::components::requests::newer_versions::NewerVersionsNotice;
+use crate::components::requests::outcome::OutcomeCard;
 use crate::components::requests::policies::PoliciesCard;
-use crate::components::requests::review::{After, typed};
-use crate::components::requests::silent::SilentPipeline;
+use crate::components::requests::policy_changes::PolicyChangesCard;
+use crate::components::requests::progress::{ApprovalProgress, ApprovalsLine};
+use crate::components::requests::review::{AfterReviewRedirect, submitted_text};
 use crate::components::requests::stale::StaleCard;
-use crate::components::requests::standing::{ApprovalsLine, Standing};
 use crate::components::requests::superseded::{SupersededBadge, SupersededNotice};
-use crate::components::requests::upcoming::UpcomingLine;
-use crate::form::{self, Filled};
+use crate::components::requests::upcoming::NextReminderLine;
+use crate::form::{self, FormState};
 use crate::kit::{
     Button, Count, Crumb, Disclosure, Glyph, LinkButton, Notice, PageHeader, Size, Timeline, TimelineItem, Tone,
     Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::requests::{
-    AllowOlderRequest, CancelRequest, CarryOut, CommentOnRequest, FinishRun, NudgeRequest, ReevaluateRequest,
-    ResumeExecution, RetractApproval, ReviewRequest, StartRun,
+    AllowOlderRequest, CancelRequest, CommentOnRequest, FinishRun, NudgeRequest, ReevaluateRequest, ResumeExecution,
+    RetractApproval, ReviewRequest, RunRequestNow, StartRun,
 };
-use crate::session::{Ways, caller, step_up, system, viewer};
-use crate::{Refused, page};
+use crate::session::{AvailableFactors, caller, step_up_factors, system, viewer};
+use crate::{AppError, page};
 
 struct RequestPageData {
-    detail: Detail,
+    detail: RequestDetail,
     me: MemberId,
-    may_open: bool,
-    may_reevaluate: bool,
-    may_manage: bool,
+    can_open_requests: bool,
+    can_reevaluate: bool,
+    can_manage_requests: bool,
     moment: Moment,
-    payload: Option<Shown>,
+    payload: Option<RenderedPayload>,
     /// The differences from the earlier request that this one follows, if any.
-    since: Option<SinceShown>,
-    beside: Beside,
+    changes_since_earlier: Option<RenderedResubmissionDiff>,
+    sidebar: InboxSidebar,
     /// The factors with which the user can confirm an approval, if step-up authentication is required.
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
 }
 
 /// `/approvals/{id}`
 #[component]
 pub fn RequestPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let id: RequestId = page::param("id")?;
-            let read = |prefix| Reading::of(&format!("/approvals/{id}"), prefix, page::query);
-            let beside = Beside::read(&system()?, &caller().await?).await?;
-            let (of_payload, of_since) =
-                (read("").keeping(beside.list.kept()), read("since-").keeping(beside.list.kept()));
-            let (of_payload, of_since) = (of_payload.clone().beside(&of_since), of_since.beside(&of_payload));
-            if page::is_seen() {
-                notifications::open_request(&system()?, &caller().await?, id).await?;
+            let read = |prefix| ViewerOptions::from_query(&format!("/approvals/{id}"), prefix, page::query);
+            let beside = InboxSidebar::load(&system()?, &caller().await?).await?;
+            let (payload_options, since_options) = (
+                read("").with_extra_params(beside.list.sidebar_params()),
+                read("since-").with_extra_params(beside.list.sidebar_params()),
+            );
+            let (payload_options, since_options) = (
+                payload_options.clone().preserving_options_of(&since_options),
+                since_options.preserving_options_of(&payload_options),
+            );
+            if page::is_user_visit() {
+                notifications::mark_request_read(&system()?, &caller().await?, id).await?;
             }
             let viewer = viewer().await?;
             let large = requests::has_large_payload(&system()?, &viewer.caller, id).await?;
-            let turn = Turn::wait(large).await?;
+            let turn = RenderPermit::acquire(large).await?;
             let mut detail = requests::detail(&system()?, &viewer.caller, id).await?;
-            let step_up = step_up(detail.request.require_step_up && detail.request.can_approve.eligible).await?;
-            let may_open = viewer.may(Permission::RequestsOpen);
-            let may_reevaluate = viewer.may(Permission::PoliciesManage);
-            let may_manage = viewer.may(Permission::RequestsManage);
+            let step_up =
+                step_up_factors(detail.request.require_step_up && detail.request.can_approve.eligible).await?;
+            let may_open = viewer.can(Permission::RequestsOpen);
+            let may_reevaluate = viewer.can(Permission::PoliciesManage);
+            let may_manage = viewer.can(Permission::RequestsManage);
             let (me, moment) = (viewer.caller.member, Moment::load().await?);
             let work = move || {
-                let since = SinceShown::of(&detail, of_since, large);
-                let shown = |payload| shared(large, of_payload, |reading| Shown::of(payload, reading));
+                let since = RenderedResubmissionDiff::from_detail(&detail, since_options, large);
+                let shown =
+                    |payload| render_cached(large, payload_options, |reading| RenderedPayload::new(payload, reading));
                 let payload = detail.payload.as_ref().map(shown);
                 if large && detail.request.action != Action::BreakGlassInitiate {
                     // Free the large payloads now, because rendering doesn't need them.
@@ -94,28 +104,48 @@ pub fn RequestPage() -> impl IntoView {
                 }
                 (detail, payload, since)
             };
-            let (detail, payload, since) = turn.work(work).await?;
-            Ok::<_, Refused>(RequestPageData {
+            let (detail, payload, since) = turn.run(work).await?;
+            Ok::<_, AppError>(RequestPageData {
                 detail,
                 me,
-                may_open,
-                may_reevaluate,
-                may_manage,
+                can_open_requests: may_open,
+                can_reevaluate: may_reevaluate,
+                can_manage_requests: may_manage,
                 moment,
                 payload,
-                since,
-                beside,
+                changes_since_earlier: since,
+                sidebar: beside,
                 step_up,
             })
         },
-        show,
+        render_page,
     )
 }
 
-fn show(data: RequestPageData) -> impl IntoView {
-    let RequestPageData { detail, me, may_open, may_reevaluate, may_manage, moment, payload, since, beside, step_up } =
-        data;
-    let Detail { request, payload: asked, bound, earlier, changes, timeline, resubmissions, silent_since, .. } = detail;
+fn render_page(data: RequestPageData) -> impl IntoView {
+    let RequestPageData {
+        detail,
+        me,
+        can_open_requests: may_open,
+        can_reevaluate: may_reevaluate,
+        can_manage_requests: may_manage,
+        moment,
+        payload,
+        changes_since_earlier: since,
+        sidebar: beside,
+        step_up,
+    } = data;
+    let RequestDetail {
+        request,
+        payload: requested_payload,
+        bound,
+        earlier,
+        changes,
+        timeline,
+        resubmissions,
+        silent_since,
+        ..
+    } = detail;
     let id = request.id.to_string();
     let pending = request.state == StateName::Pending;
     let title = headline(&request);
@@ -127,9 +157,9 @@ fn show(data: RequestPageData) -> impl IntoView {
         {request.stale.then(|| view! { <StaleBadge large=true /> })}
         {request.superseded_by.is_some().then(|| view! { <SupersededBadge large=true /> })}
     };
-    let cancel = request
-        .can_cancel
-        .then(|| view! { <Button opens=CANCEL variant=Variant::DangerQuiet>{t!(request.cancel_button)}</Button> });
+    let cancel = request.can_cancel.then(
+        || view! { <Button opens=CANCEL_DIALOG_ID variant=Variant::DangerQuiet>{t!(request.cancel_button)}</Button> },
+    );
     let simulator = format!("/simulator?request={}", request.id);
     let simulate = may_open.then(|| {
         view! { <div class="actions"><LinkButton href=simulator icon=Glyph::Play size=Size::Small>{t!(request.simulate)}</LinkButton></div> }
@@ -137,50 +167,57 @@ fn show(data: RequestPageData) -> impl IntoView {
     let by = |kind: EventKind| timeline.iter().rev().find(|event| event.kind == Some(kind));
     let token = by(EventKind::RequestOpened).and_then(|event| event.token.clone());
     let claimed_by = by(EventKind::RequestClaimed).and_then(|event| Some(event.actor.as_ref()?.name.clone()));
-    let given_up = executor::given_up(&timeline);
+    let given_up = executor::given_up_message(&timeline);
     let download = format!("/approvals/{}/payload", request.id);
     let removed = request.payload.removed.map(|removed| {
         let day = moment.local(removed.at).format("%-d %B %Y").to_string();
         t!(request.payload_removed, day, count = removed.after_months)
     });
     let removed = removed.unwrap_or_default();
-    let card = view! { <PayloadCard shown=payload digest=request.payload.digest download removed /> };
-    let changes_requested = changes_requested(&request, &timeline).cloned();
+    let card = view! { <PayloadCard rendered=payload digest=request.payload.digest download_url=download removed /> };
+    let changes_requested = find_change_request(&request, &timeline).cloned();
     let changes_requested =
-        changes_requested.map(|by| view! { <ChangesRequested request=request.clone() by me may_open moment /> });
+        changes_requested.map(|by| view! { <ChangesRequestedNotice request=request.clone() comment=by me can_open_requests=may_open moment /> });
     let upcoming = request.upcoming.clone();
-    let waits = pending.then(|| Standing::of(&request)).flatten().filter(|standing| !standing.needs.is_empty());
+    let pending_standing = pending
+        .then(|| ApprovalProgress::from_request(&request))
+        .flatten()
+        .filter(|standing| !standing.needs.is_empty());
     // Live updates leave a half-written review alone, as long as the user can still submit it.
     let newer = request.superseded_by.as_ref().map_or_else(String::new, |newer| newer.number.to_string());
-    let deciding = if request.can_approve.eligible { format!("review {newer}") } else { String::new() };
-    let after = After { next: beside.next(request.id), list: in_address(beside.list.kept()) };
-    let review = form::of::<ReviewRequest>();
-    let unsaid = if request.can_approve.eligible { String::new() } else { typed(&review) };
+    let decision_live_key = if request.can_approve.eligible { format!("review {newer}") } else { String::new() };
+    let after = AfterReviewRedirect {
+        next: beside.next_request_number(request.id),
+        list_query: to_query_string(beside.list.sidebar_params()),
+    };
+    let review = form::state_for::<ReviewRequest>();
+    let unsaid = if request.can_approve.eligible { String::new() } else { submitted_text(&review) };
     // Show a review's error next to its form. Without a form, show it at the top, where live updates don't remove it.
     let can_decide = pending && request.can_approve.eligible;
     // If the user can review, the decision card shows the superseded notice instead.
     let superseded = request.superseded_by.clone().filter(|_| !can_decide);
-    let (review, outside) = if can_decide { (review, Filled::default()) } else { (Filled::default(), review) };
+    let (review, refused_review) =
+        if can_decide { (review, FormState::default()) } else { (FormState::default(), review) };
     let decision = pending.then(|| view! { <DecisionCard request=request.clone() me form=review after step_up /> });
     // A member who started the run in person also reports its result. If a token claimed it, the pipeline reports.
     let started = by(EventKind::RequestClaimed).filter(|event| event.actor.is_some() && event.token.is_none());
     let running = started.is_some() && (request.requester.id == me.0 || may_manage);
     let outcome = (!pending).then(
-        || view! { <OutcomeCard request=request.clone() claimed_by given_up=given_up.clone() may_open running moment /> },
+        || view! { <OutcomeCard request=request.clone() claimed_by given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running moment /> },
     );
-    let again = executor::look_again(&request);
-    let cancel_form = form::of::<CancelRequest>();
+    let again = executor::poll_interval_ms(&request);
+    let cancel_form = form::state_for::<CancelRequest>();
     let bypassed = request.bypass.clone().map(|bypass| view! { <BypassNotice bypass moment /> });
-    let nudged = form::of::<NudgeRequest>();
+    let nudged = form::state_for::<NudgeRequest>();
     let refusals = [
-        outside,
-        form::of::<RetractApproval>(),
-        form::of::<CarryOut>(),
-        form::of::<StartRun>(),
-        form::of::<FinishRun>(),
-        form::of::<AllowOlderRequest>(),
-        form::of::<ResumeExecution>(),
-        form::of::<ReevaluateRequest>(),
+        refused_review,
+        form::state_for::<RetractApproval>(),
+        form::state_for::<RunRequestNow>(),
+        form::state_for::<StartRun>(),
+        form::state_for::<FinishRun>(),
+        form::state_for::<AllowOlderRequest>(),
+        form::state_for::<ResumeExecution>(),
+        form::state_for::<ReevaluateRequest>(),
         nudged,
         cancel_form.clone(),
     ];
@@ -190,12 +227,12 @@ fn show(data: RequestPageData) -> impl IntoView {
     } else {
         view! { <div class="quote request-why"><PlainText text=reason /></div> }.into_any()
     };
-    let comment = form::of::<CommentOnRequest>();
-    let happened = timeline.len() as u64;
+    let comment = form::state_for::<CommentOnRequest>();
+    let event_count = timeline.len() as u64;
     let timeline_open = !pending || !unsaid.is_empty() || comment.refused.is_some();
     // Each collapsible section's closure needs its own copy.
     let (commented, detailed) = (request.clone(), request.clone());
-    let back = beside.list.at(beside.list.after.as_deref());
+    let inbox_url = beside.list.page_url(beside.list.after.as_deref());
     let pane = beside.view(request.id);
     let class = if pane.is_some() { "page page-beside" } else { "page page-request" };
     view! {
@@ -204,19 +241,19 @@ fn show(data: RequestPageData) -> impl IntoView {
             {pane}
             <div class="request">
                 <div id="request-head" class="request-head" data-live="">
-                    <PageHeader title breadcrumb=vec![Crumb::new(t!(inbox.title), back)] badges=badges.into_any() actions=cancel.into_any() />
+                    <PageHeader title breadcrumb=vec![Crumb::new(t!(inbox.title), inbox_url)] badges=badges.into_any() actions=cancel.into_any() />
                     <Byline request=request.clone() token resubmissions moment />
                 </div>
-                {refusals.into_iter().filter_map(refusal).collect_view()}
+                {refusals.into_iter().filter_map(refusal_notice).collect_view()}
                 <div id="asked" data-live="">{why}</div>
                 <div id="bypassed" data-live="">{bypassed}</div>
                 <div id="result" data-live="" data-live-again=again>{outcome}</div>
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>
-                {since.map(|since| view! { <SinceCard since /> })}
-                <ChangesCard changes />
-                <BoundCard bound earlier=earlier.map(|earlier| earlier.bound) />
-                <RequestedSession request=request.clone() payload=asked />
+                {since.map(|since| view! { <ResubmissionCard diff=since /> })}
+                <PolicyChangesCard changes />
+                <BoundInputsCard bound earlier=earlier.map(|earlier| earlier.bound) />
+                <RequestedSession request=request.clone() payload=requested_payload />
                 {if request.action == Action::BreakGlassInitiate {
                     view! { <Disclosure summary=t!(request.show_payload)>{card}</Disclosure> }.into_any()
                 } else {
@@ -224,12 +261,12 @@ fn show(data: RequestPageData) -> impl IntoView {
                 }}
                 <div id="standing" class="stack" data-live="">
                     {pending.then(|| view! { <ApprovalsLine request=request.clone() /> })}
-                    {silent_since.map(|since| view! { <SilentPipeline since moment /> })}
-                    <StaleCard request=request.clone() may_open moment />
+                    {silent_since.map(|since| view! { <InactivePipelineNotice since moment /> })}
+                    <StaleCard request=request.clone() can_open_requests=may_open moment />
                 </div>
                 <div class="folds">
                     <div id="policies" data-live="">
-                        <NewerVersions request=request.clone() may=may_reevaluate />
+                        <NewerVersionsNotice request=request.clone() can_reevaluate=may_reevaluate />
                         <PoliciesCard
                             policies=request.policies.clone()
                             observed=request.observed.clone()
@@ -238,42 +275,42 @@ fn show(data: RequestPageData) -> impl IntoView {
                             finish=request.finish.clone()
                         />
                     </div>
-                    <Fold title=t!(request.activity_title) open=timeline_open more=Some(view! { <span id="happened" data-live=""><Count value=happened /></span> }.into_any())>
+                    <CollapsibleCard title=t!(request.activity_title) open=timeline_open title_suffix=Some(view! { <span id="happened" data-live=""><Count value=event_count /></span> }.into_any())>
                         <div id="timeline" data-live=""><Timeline>
                             {timeline.into_iter().map(|event| view! { <EventItem event moment /> }).collect_view()}
-                            {waits.map(|standing| view! {
+                            {pending_standing.map(|standing| view! {
                                 <TimelineItem icon=Glyph::Clock tone=Tone::Accent
                                     sentence=view! {
                                         <span class="text-muted">{t!(request.waiting, needs = standing.needs)}</span>
-                                        {upcoming.map(|upcoming| view! { <UpcomingLine upcoming moment /> })}
+                                        {upcoming.map(|upcoming| view! { <NextReminderLine upcoming moment /> })}
                                     }.into_any() />
                             })}
                         </Timeline></div>
-                        <CommentForm request=commented form=comment unsaid />
-                    </Fold>
-                    <Fold title=t!(request.details_title)>
+                        <CommentForm request=commented form=comment draft_comment=unsaid />
+                    </CollapsibleCard>
+                    <CollapsibleCard title=t!(request.details_title)>
                         <div id="details" data-live=""><RequestFacts request=detailed given_up moment /></div>
                         {simulate}
-                    </Fold>
+                    </CollapsibleCard>
                 </div>
-                <div id="decision" data-live=deciding data-live-unsaid="#new-comment">{decision}</div>
+                <div id="decision" data-live=decision_live_key data-live-unsaid="#new-comment">{decision}</div>
             </div>
             <div id="dialogs" data-live="">{request.can_cancel.then(|| view! { <CancelDialog request form=cancel_form /> })}</div>
         </div>
     }
 }
 
-fn in_address(fields: Vec<(String, String)>) -> String {
+fn to_query_string(fields: Vec<(String, String)>) -> String {
     form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish()
 }
 
 /// Renders the error notice of a refused action on the request.
-fn refusal(form: Filled) -> Option<impl IntoView> {
+fn refusal_notice(form: FormState) -> Option<impl IntoView> {
     let refused = form.refused.filter(|refused| !refused.message.is_empty())?;
-    let says: Vec<String> = refused.details.into_iter().chain(refused.errors.into_values()).collect();
+    let messages: Vec<String> = refused.details.into_iter().chain(refused.errors.into_values()).collect();
     Some(view! {
         <Notice tone=Tone::Danger live=true title=refused.message>
-            {(!says.is_empty()).then(|| view! { <ul>{says.into_iter().map(|says| view! { <li>{says}</li> }).collect_view()}</ul> })}
+            {(!messages.is_empty()).then(|| view! { <ul>{messages.into_iter().map(|messages| view! { <li>{messages}</li> }).collect_view()}</ul> })}
         </Notice>
     })
 }

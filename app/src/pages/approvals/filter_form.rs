@@ -13,15 +13,15 @@ use leptos::prelude::*;
 use service::requests::Order;
 use words::view;
 
-use super::filters::{Wanted, field};
-use crate::components::insights::age_range;
-use crate::components::requests::marks::state_mark;
-use crate::components::requests::visible::visible;
-use crate::kit::{ActiveFilter, Button, Checkbox, Choice, FilterFold, Glyph, SearchInput, Select};
-use crate::pages::filters::{label_of, of_service_account};
+use super::filters::{InboxQuery, field};
+use crate::components::insights::format_age_range;
+use crate::components::requests::badges::state_appearance;
+use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::kit::{ActiveFilter, Button, Checkbox, Choice, CollapsibleFilters, Glyph, SearchInput, Select};
+use crate::pages::filters::{choice_label, service_account_choice};
 
 /// The options of the inbox's filter selects.
-pub struct Choices {
+pub struct InboxFilterChoices {
     pub projects: Vec<ProjectView>,
     /// Cluster slugs.
     pub clusters: Vec<String>,
@@ -30,7 +30,7 @@ pub struct Choices {
     pub service_accounts: Vec<Ref>,
 }
 
-struct Field {
+struct FilterSelect {
     name: &'static str,
     label: &'static str,
     /// The label of the empty option, such as "Any project".
@@ -38,17 +38,17 @@ struct Field {
     choices: Vec<Choice>,
 }
 
-impl Choices {
+impl InboxFilterChoices {
     /// Returns the selects of the current tab. An unknown filter value, such as an ID, an email address or a deleted
     /// item, is added as an extra option.
-    fn fields(self, wanted: &Wanted) -> Vec<Field> {
+    fn into_selects(self, query: &InboxQuery) -> Vec<FilterSelect> {
         let plain = |name: String| Choice::new(name.clone(), name);
         let environments = self.projects.iter().flat_map(|project| &project.environments);
         // List each environment name once, even if projects spell it differently.
         let environments: BTreeMap<String, String> =
             environments.map(|one| (names::key(&one.name), one.name.to_lowercase())).collect();
         let member = |member: MemberView| {
-            let name = visible(&member.name).0;
+            let name = reveal_hidden(&member.name).0;
             let label = if member.active { name } else { t!(inbox.deactivated_member, name) };
             Choice::new(member.id.to_string(), label)
         };
@@ -56,11 +56,11 @@ impl Choices {
         let kinds = ActionType::ALL.map(|kind| Choice::new(kind.word(), capital(kind.word()))).to_vec();
         let projects = self.projects.into_iter().map(|project| plain(project.slug)).collect();
         let clusters = self.clusters.into_iter().map(plain).collect();
-        let accounts = self.service_accounts.iter().map(of_service_account);
+        let accounts = self.service_accounts.iter().map(service_account_choice);
         let members = [me].into_iter().chain(self.members.into_iter().map(member)).chain(accounts).collect();
-        let states: Vec<Choice> = wanted.view.states().into_iter().map(state).collect();
-        let age = |age: Age| Choice::new(age.word, age_range(age));
-        let ages: Vec<Choice> = if wanted.view.is_pending() { Age::ALL.map(age).into() } else { Vec::new() };
+        let states: Vec<Choice> = query.view.states().into_iter().map(state_choice).collect();
+        let age = |age: Age| Choice::new(age.word, format_age_range(age));
+        let ages: Vec<Choice> = if query.view.is_pending() { Age::ALL.map(age).into() } else { Vec::new() };
         let fields = [
             (field::KIND, t!(inbox.type_label), t!(inbox.any_type), kinds),
             (field::PROJECT, t!(inbox.project_label), t!(inbox.any_project), projects),
@@ -76,28 +76,28 @@ impl Choices {
                 field::REQUESTER,
                 t!(inbox.requester_label),
                 t!(inbox.any_requester),
-                if wanted.view.of_anybody() { members } else { Vec::new() },
+                if query.view.has_requester_filter() { members } else { Vec::new() },
             ),
             (field::STATUS, t!(inbox.status_label), t!(inbox.any_status), states),
             (field::AGE, t!(inbox.age_label), t!(inbox.any_age), ages),
         ];
         let field = |(name, label, blank, mut choices): (_, _, _, Vec<Choice>)| {
-            let given = wanted.value(name);
-            if !given.is_empty() && !choices.iter().any(|choice| choice.value == given) {
-                choices.push(plain(given));
+            let current = query.value(name);
+            if !current.is_empty() && !choices.iter().any(|choice| choice.value == current) {
+                choices.push(plain(current));
             }
-            Field { name, label, blank, choices }
+            FilterSelect { name, label, blank, choices }
         };
         fields.into_iter().filter(|(.., choices)| !choices.is_empty()).map(field).collect()
     }
 }
 
-fn state(state: StateName) -> Choice {
-    Choice::new(state.word(), state_mark(state).2)
+fn state_choice(state: StateName) -> Choice {
+    Choice::new(state.word(), state_appearance(state).2)
 }
 
 /// Returns three labels for a sort order: its name, the link to the first page and the link to the next page.
-pub fn order_words(order: Order) -> (&'static str, &'static str, &'static str) {
+pub fn order_labels(order: Order) -> (&'static str, &'static str, &'static str) {
     match order {
         Order::Newest => (t!(inbox.newest_first), t!(inbox.page_newest), t!(inbox.page_older)),
         Order::Oldest => (t!(inbox.oldest_first), t!(inbox.page_oldest), t!(inbox.page_newer)),
@@ -107,71 +107,71 @@ pub fn order_words(order: Order) -> (&'static str, &'static str, &'static str) {
 
 /// Returns the form and the active filters. The form has the search, the sort order and the filters, which collapse on
 /// narrow screens.
-pub fn filter_form(wanted: &Wanted, choices: Choices) -> (AnyView, Vec<ActiveFilter>) {
-    let fields = choices.fields(wanted);
-    let filters = active(wanted, &fields);
-    let active = wanted.given().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
-    let selects = fields.into_iter().map(|Field { name, label, blank, choices }| {
-        view! { <Select name label blank choices selected=wanted.value(name) /> }
+pub fn filter_form(query: &InboxQuery, choices: InboxFilterChoices) -> (AnyView, Vec<ActiveFilter>) {
+    let fields = choices.into_selects(query);
+    let filters = active_filters(query, &fields);
+    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
+    let selects = fields.into_iter().map(|FilterSelect { name, label, blank, choices }| {
+        view! { <Select name label blank choices selected=query.value(name) /> }
     });
     let selects: Vec<_> = selects.collect();
-    let stale = wanted
+    let stale = query
         .view
-        .may_be_stale()
-        .then(|| view! { <Checkbox name=field::STALE label=t!(inbox.stale_only) checked=wanted.stale /> });
+        .has_stale_filter()
+        .then(|| view! { <Checkbox name=field::STALE label=t!(inbox.stale_only) checked=query.stale /> });
     // The default order is omitted from the URL, so it's the blank option.
-    let usual = order_words(Order::default()).0;
+    let default_label = order_labels(Order::default()).0;
     let orders = Order::ALL.into_iter().filter(|order| *order != Order::default());
-    let orders = orders.map(|order| Choice::new(order.word(), order_words(order).0)).collect();
+    let orders = orders.map(|order| Choice::new(order.word(), order_labels(order).0)).collect();
     let form = view! {
         <form method="get" class="filters inbox-filters" role="search" aria-label=t!(inbox.filters_label) autocomplete="off">
-            {wanted.view.key().map(|key| view! { <input type="hidden" name="view" value=key /> })}
-            <SearchInput label=t!(inbox.search_label) value=wanted.value(field::TEXT) />
+            {query.view.key().map(|key| view! { <input type="hidden" name="view" value=key /> })}
+            <SearchInput label=t!(inbox.search_label) value=query.value(field::TEXT) />
             <label class="filters-named inbox-order">
-                {rich!(inbox.order, select = <Select name="order" blank=usual choices=orders selected=wanted.order.word() />)}
+                {rich!(inbox.order, select = <Select name="order" blank=default_label choices=orders selected=query.order.word() />)}
             </label>
             <Button icon=Glyph::Funnel class="filters-send">{t!(inbox.filter_button)}</Button>
-            <FilterFold active>
+            <CollapsibleFilters active>
                 {selects}
                 {stale}
-            </FilterFold>
+            </CollapsibleFilters>
         </form>
     };
     (form.into_any(), filters)
 }
 
-fn active(wanted: &Wanted, fields: &[Field]) -> Vec<ActiveFilter> {
+fn active_filters(query: &InboxQuery, fields: &[FilterSelect]) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, &str)| {
         let field = fields.iter().find(|field| field.name == name);
         let label = match (name, field) {
             (field::STALE, _) => t!(inbox.stale_only).to_owned(),
-            (field::TEXT, _) => t!(inbox.active_search, text = visible(value).0),
-            (_, Some(field)) => format!("{}: {}", field.label, label_of(&field.choices, value)),
+            (field::TEXT, _) => t!(inbox.active_search, text = reveal_hidden(value).0),
+            (_, Some(field)) => format!("{}: {}", field.label, choice_label(&field.choices, value)),
             (name, None) => format!("{name}: {value}"),
         };
-        ActiveFilter::new(label, wanted.without(name))
+        ActiveFilter::new(label, query.url_without(name))
     };
-    wanted.given().into_iter().map(filter).collect()
+    query.active_params().into_iter().map(filter).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::filters::View;
+    use super::super::filters::InboxTab;
     use super::*;
 
     #[test]
     fn tabs_of_pending_requests_offer_an_age() {
-        let offers_age = |view: View| {
-            let choices = Choices {
+        let offers_age = |view: InboxTab| {
+            let choices = InboxFilterChoices {
                 projects: Vec::new(),
                 clusters: Vec::new(),
                 policies: Vec::new(),
                 members: Vec::new(),
                 service_accounts: Vec::new(),
             };
-            choices.fields(&Wanted { view, ..Wanted::default() }).iter().any(|one| one.name == field::AGE)
+            choices.into_selects(&InboxQuery { view, ..InboxQuery::default() }).iter().any(|one| one.name == field::AGE)
         };
-        assert!([View::Waiting, View::Others, View::Pending].into_iter().all(offers_age));
-        assert!(![View::Mine, View::Decided].into_iter().any(offers_age));
+        assert!([InboxTab::Waiting, InboxTab::Others, InboxTab::Pending].into_iter().all(offers_age));
+        assert!(![InboxTab::Mine, InboxTab::Decided].into_iter().any(offers_age));
     }
 }

@@ -4,14 +4,14 @@ use governance::StateName;
 use governance::action::ActionType;
 use governance::ids::RequestId;
 use governance::insights::Age;
-use service::requests::{Filter, Order, Status};
+use service::requests::{Order, RequestListFilter, StatusFilter};
 
 use crate::page;
 use crate::pages::link::link;
 
 /// A tab of the inbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum View {
+pub enum InboxTab {
     /// Pending requests that need the user's approval.
     #[default]
     Waiting,
@@ -25,12 +25,12 @@ pub enum View {
     Decided,
 }
 
-impl View {
+impl InboxTab {
     /// All tabs, in display order.
     pub const ALL: [Self; 5] = [Self::Waiting, Self::Others, Self::Pending, Self::Mine, Self::Decided];
 
     /// Returns whether this tab is shown while `current` is selected.
-    pub fn has_tab(self, current: Self) -> bool {
+    pub fn is_visible(self, current: Self) -> bool {
         self != Self::Pending || current == Self::Pending
     }
 
@@ -55,11 +55,11 @@ impl View {
         }
     }
 
-    pub fn of_anybody(self) -> bool {
+    pub fn has_requester_filter(self) -> bool {
         self != Self::Mine
     }
 
-    pub fn may_be_stale(self) -> bool {
+    pub fn has_stale_filter(self) -> bool {
         self != Self::Decided
     }
 
@@ -81,8 +81,8 @@ impl View {
 
 /// The inbox's tab, filters, sort order and cursor. Invalid values, and filters that the tab doesn't have, are ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
-    pub view: View,
+pub struct InboxQuery {
+    pub view: InboxTab,
     pub kind: Option<ActionType>,
     pub project: Option<String>,
     pub environment: Option<String>,
@@ -112,12 +112,12 @@ pub mod field {
     pub const TEXT: &str = "q";
 }
 
-impl Wanted {
+impl InboxQuery {
     /// Parses the current page's query string.
-    pub fn read() -> Self {
+    pub fn from_url() -> Self {
         let view = page::query("view");
-        let wanted = Self {
-            view: View::ALL.into_iter().find(|one| one.key() == view.as_deref()).unwrap_or_default(),
+        let query = Self {
+            view: InboxTab::ALL.into_iter().find(|one| one.key() == view.as_deref()).unwrap_or_default(),
             kind: page::query(field::KIND).and_then(|text| text.parse().ok()),
             project: page::query(field::PROJECT),
             environment: page::query(field::ENVIRONMENT),
@@ -131,37 +131,37 @@ impl Wanted {
             order: page::query("order").and_then(|text| text.parse().ok()).unwrap_or_default(),
             after: page::query("after"),
         };
-        wanted.fit()
+        query.restrict_to_tab()
     }
 
     /// Drops the filters that the tab doesn't have.
-    fn fit(self) -> Self {
+    fn restrict_to_tab(self) -> Self {
         Self {
-            requester: self.requester.filter(|_| self.view.of_anybody()),
+            requester: self.requester.filter(|_| self.view.has_requester_filter()),
             status: self.status.filter(|state| self.view.states().contains(state)),
-            stale: self.stale && self.view.may_be_stale(),
+            stale: self.stale && self.view.has_stale_filter(),
             age: self.age.filter(|_| self.view.is_pending()),
             ..self
         }
     }
 
     /// Converts the query to the service's filter.
-    pub fn filter(&self) -> Filter {
+    pub fn filter(&self) -> RequestListFilter {
         let status = match self.view {
-            View::Waiting | View::Others | View::Pending => Some(Status::Pending),
-            View::Mine => self.status.map(Status::Only),
-            View::Decided => Some(self.status.map_or(Status::Decided, Status::Only)),
+            InboxTab::Waiting | InboxTab::Others | InboxTab::Pending => Some(StatusFilter::Pending),
+            InboxTab::Mine => self.status.map(StatusFilter::Only),
+            InboxTab::Decided => Some(self.status.map_or(StatusFilter::Decided, StatusFilter::Only)),
         };
-        Filter {
+        RequestListFilter {
             status,
             kind: self.kind,
             can_approve: None,
             needs_me: match self.view {
-                View::Waiting => Some(true),
-                View::Others => Some(false),
+                InboxTab::Waiting => Some(true),
+                InboxTab::Others => Some(false),
                 _ => None,
             },
-            requester: if self.view == View::Mine { Some("me".to_owned()) } else { self.requester.clone() },
+            requester: if self.view == InboxTab::Mine { Some("me".to_owned()) } else { self.requester.clone() },
             project: self.project.clone(),
             environment: self.environment.clone(),
             cluster: self.cluster.clone(),
@@ -176,7 +176,7 @@ impl Wanted {
     }
 
     /// Returns the active filters as parameter names and values, in form order.
-    pub fn given(&self) -> Vec<(&'static str, &str)> {
+    pub fn active_params(&self) -> Vec<(&'static str, &str)> {
         let fields = [
             (field::TEXT, self.text.as_deref()),
             (field::KIND, self.kind.map(ActionType::word)),
@@ -194,60 +194,62 @@ impl Wanted {
 
     /// Returns a filter's value, or an empty string if it isn't set.
     pub fn value(&self, name: &str) -> String {
-        self.given()
+        self.active_params()
             .into_iter()
             .find(|(field, _)| *field == name)
             .map(|(_, value)| value.to_owned())
             .unwrap_or_default()
     }
 
-    pub fn narrowed(&self) -> bool {
-        !self.given().is_empty()
+    pub fn has_filters(&self) -> bool {
+        !self.active_params().is_empty()
     }
 
     /// Returns this list's URL with the given cursor.
-    pub fn at(&self, after: Option<&str>) -> String {
-        self.address(|_| true, after)
+    pub fn page_url(&self, after: Option<&str>) -> String {
+        self.build_url(|_| true, after)
     }
 
     /// Returns the first page's URL with one filter removed.
-    pub fn without(&self, name: &str) -> String {
-        self.address(|field| field != name, None)
+    pub fn url_without(&self, name: &str) -> String {
+        self.build_url(|field| field != name, None)
     }
 
     /// Returns the URL with the same tab and sort order, but no filters.
-    pub fn whole(&self) -> String {
-        self.address(|_| false, None)
+    pub fn unfiltered_url(&self) -> String {
+        self.build_url(|_| false, None)
     }
 
     /// Returns another tab's URL, keeping the filters that it supports.
-    pub fn tab(&self, view: View) -> String {
-        Self { view, ..self.clone() }.fit().at(None)
+    pub fn tab_url(&self, view: InboxTab) -> String {
+        Self { view, ..self.clone() }.restrict_to_tab().page_url(None)
     }
 
     /// Returns a request's URL, with this list as its sidebar.
-    pub fn request(&self, id: RequestId) -> String {
-        link(&format!("/approvals/{id}"), &self.query(|_| true, self.after.as_deref()))
+    pub fn request_url(&self, id: RequestId) -> String {
+        link(&format!("/approvals/{id}"), &self.query_params(|_| true, self.after.as_deref()))
     }
 
     /// Returns the query parameters that a request's URL needs to keep this list as its sidebar.
-    pub fn kept(&self) -> Vec<(String, String)> {
-        let query = self.query(|_| true, self.after.as_deref()).into_iter();
+    pub fn sidebar_params(&self) -> Vec<(String, String)> {
+        let query = self.query_params(|_| true, self.after.as_deref()).into_iter();
         query.filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect()
     }
 
-    fn address(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> String {
-        link("/approvals", &self.query(keep, after))
+    fn build_url(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> String {
+        link("/approvals", &self.query_params(keep, after))
     }
 
-    fn query<'a>(
+    fn query_params<'a>(
         &'a self,
         keep: impl Fn(&str) -> bool,
         after: Option<&'a str>,
     ) -> Vec<(&'static str, Option<&'a str>)> {
         let order = Some(self.order.word()).filter(|_| self.order != Order::default());
         let mut query = vec![("view", self.view.key())];
-        query.extend(self.given().into_iter().filter(|(name, _)| keep(name)).map(|(name, value)| (name, Some(value))));
+        query.extend(
+            self.active_params().into_iter().filter(|(name, _)| keep(name)).map(|(name, value)| (name, Some(value))),
+        );
         query.extend([("order", order), ("after", after)]);
         query
     }
@@ -257,67 +259,68 @@ impl Wanted {
 mod tests {
     use super::*;
 
-    fn wanted() -> Wanted {
-        Wanted {
-            view: View::Pending,
+    fn sample_query() -> InboxQuery {
+        InboxQuery {
+            view: InboxTab::Pending,
             kind: Some(ActionType::Release),
             project: Some("api".into()),
             requester: Some("me".into()),
             stale: true,
             text: Some("a & b".into()),
             order: Order::Oldest,
-            ..Wanted::default()
+            ..InboxQuery::default()
         }
     }
 
     #[test]
-    fn an_address_says_everything_that_narrows_and_the_order() {
+    fn url_includes_all_filters_and_the_sort_order() {
         assert_eq!(
-            wanted().at(Some("7")),
+            sample_query().page_url(Some("7")),
             "/approvals?view=pending&q=a+%26+b&type=release&project=api&requester=me&stale=true&order=oldest&after=7"
         );
-        assert_eq!(Wanted::default().at(None), "/approvals");
+        assert_eq!(InboxQuery::default().page_url(None), "/approvals");
     }
 
     #[test]
-    fn a_request_keeps_the_list_beside_it() {
+    fn request_url_preserves_the_list_query() {
         let id = RequestId(uuid::Uuid::nil());
-        assert_eq!(Wanted::default().request(id), format!("/approvals/{id}"));
-        let narrowed = Wanted { project: Some("api".into()), after: Some("7".into()), ..Wanted::default() };
-        assert_eq!(narrowed.request(id), format!("/approvals/{id}?project=api&after=7"));
-        assert_eq!(narrowed.kept(), [("project".into(), "api".into()), ("after".into(), "7".into())]);
+        assert_eq!(InboxQuery::default().request_url(id), format!("/approvals/{id}"));
+        let narrowed = InboxQuery { project: Some("api".into()), after: Some("7".into()), ..InboxQuery::default() };
+        assert_eq!(narrowed.request_url(id), format!("/approvals/{id}?project=api&after=7"));
+        assert_eq!(narrowed.sidebar_params(), [("project".into(), "api".into()), ("after".into(), "7".into())]);
     }
 
     #[test]
-    fn one_filter_can_be_taken_away_and_all_of_them() {
+    fn one_filter_or_all_filters_can_be_removed() {
         assert_eq!(
-            wanted().without(field::PROJECT),
+            sample_query().url_without(field::PROJECT),
             "/approvals?view=pending&q=a+%26+b&type=release&requester=me&stale=true&order=oldest"
         );
-        assert_eq!(wanted().whole(), "/approvals?view=pending&order=oldest");
+        assert_eq!(sample_query().unfiltered_url(), "/approvals?view=pending&order=oldest");
     }
 
     #[test]
-    fn another_tab_keeps_the_filters_that_it_has_too() {
-        let paged = Wanted { after: Some("7".into()), ..wanted() };
+    fn switching_tabs_keeps_the_supported_filters() {
+        let paged = InboxQuery { after: Some("7".into()), ..sample_query() };
         assert_eq!(
-            paged.tab(View::Mine),
+            paged.tab_url(InboxTab::Mine),
             "/approvals?view=mine&q=a+%26+b&type=release&project=api&stale=true&order=oldest"
         );
         assert_eq!(
-            paged.tab(View::Decided),
+            paged.tab_url(InboxTab::Decided),
             "/approvals?view=decided&q=a+%26+b&type=release&project=api&requester=me&order=oldest"
         );
-        let rejected = Wanted { view: View::Decided, status: Some(StateName::Rejected), ..Wanted::default() };
-        assert_eq!(rejected.tab(View::Pending), "/approvals?view=pending");
-        assert_eq!(rejected.tab(View::Mine), "/approvals?view=mine&status=rejected");
+        let rejected =
+            InboxQuery { view: InboxTab::Decided, status: Some(StateName::Rejected), ..InboxQuery::default() };
+        assert_eq!(rejected.tab_url(InboxTab::Pending), "/approvals?view=pending");
+        assert_eq!(rejected.tab_url(InboxTab::Mine), "/approvals?view=mine&status=rejected");
     }
 
     #[test]
-    fn an_age_narrows_pending_requests_only() {
-        let aged = Wanted { view: View::Pending, age: "1-4h".parse().ok(), ..Wanted::default() };
+    fn age_filter_only_applies_to_pending_requests() {
+        let aged = InboxQuery { view: InboxTab::Pending, age: "1-4h".parse().ok(), ..InboxQuery::default() };
         assert_eq!(aged.filter().age, Some(Age::ALL[1]));
-        assert_eq!(aged.at(Some("7")), "/approvals?view=pending&age=1-4h&after=7");
-        assert_eq!(aged.tab(View::Decided), "/approvals?view=decided");
+        assert_eq!(aged.page_url(Some("7")), "/approvals?view=pending&age=1-4h&after=7");
+        assert_eq!(aged.tab_url(InboxTab::Decided), "/approvals?view=decided");
     }
 }

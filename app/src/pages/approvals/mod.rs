@@ -1,12 +1,12 @@
 //! The inbox, the request page and the bulk review page.
 
-mod beside;
 mod bulk;
 mod detail;
+mod empty_state;
 mod filter_form;
 mod filters;
 mod inbox;
-mod nothing;
+mod sidebar;
 
 pub use bulk::BulkPage;
 pub use detail::RequestPage;

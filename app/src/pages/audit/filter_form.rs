@@ -6,30 +6,30 @@ use leptos::prelude::*;
 use service::audit::export::Format;
 use words::view;
 
-use super::filters::{Wanted, field};
-use super::kinds::{Area, KindPicker};
-use crate::components::requests::visible::visible;
+use super::filters::{AuditQuery, field};
+use super::kinds::{EventArea, KindPicker};
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{ActiveFilter, Checkbox, Filters, Glyph, Icon, Menu, MenuItem, Select};
 use crate::moment::Moment;
-use crate::pages::filters::{Choices, DayFields, day_in_words, label_of};
+use crate::pages::filters::{DayFields, FilterChoices, choice_label, day_filter_label};
 
 /// Renders the filter form. The request and session filters have no control, so they're kept in hidden fields and
 /// removed through their chips.
-pub fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
-    let given = wanted.given();
-    let kept = given.iter().filter(|(name, _)| [field::REQUEST, field::SESSION].contains(name));
-    let kept: Vec<_> =
-        kept.map(|(name, value)| view! { <input type="hidden" name=*name value=value.clone() /> }).collect();
+pub fn filter_form(query: &AuditQuery, choices: &FilterChoices) -> AnyView {
+    let params = query.active_params();
+    let hidden_fields = params.iter().filter(|(name, _)| [field::REQUEST, field::SESSION].contains(name));
+    let hidden_fields: Vec<_> =
+        hidden_fields.map(|(name, value)| view! { <input type="hidden" name=*name value=value.clone() /> }).collect();
     let kinds: Vec<String> =
-        given.iter().filter(|(name, _)| *name == field::KIND).map(|(_, value)| value.clone()).collect();
-    let active = given.iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
-    let value = |name: &str| wanted.value(name);
+        params.iter().filter(|(name, _)| *name == field::KIND).map(|(_, value)| value.clone()).collect();
+    let active = params.iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
+    let value = |name: &str| query.value(name);
     let (text, actor, resource) = (value(field::TEXT), value(field::ACTOR), value(field::RESOURCE));
-    let (days, prominent) = (wanted.days, wanted.prominent);
+    let (days, prominent) = (query.days, query.prominent);
     let (members, resources) = (choices.actors(&actor), choices.resources(&resource));
     view! {
         <Filters label=t!(audit.filters_label) search=t!(audit.search_placeholder) searched=text active>
-            {kept}
+            {hidden_fields}
             <KindPicker name=field::KIND chosen=kinds />
             <Select name=field::ACTOR label=t!(audit.actor_label) blank=t!(audit.anyone) choices=members selected=actor />
             <Select name=field::RESOURCE label=t!(audit.resource_label) blank=t!(audit.anywhere) choices=resources selected=resource />
@@ -41,61 +41,63 @@ pub fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
 }
 
 /// Returns a removable chip for each active filter.
-pub fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
+pub fn active_filters(query: &AuditQuery, choices: &FilterChoices) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, String)| {
         let label = match name {
-            field::TEXT => t!(audit.active_search, text = visible(&value).0),
-            field::ACTOR => t!(audit.active_actor, name = label_of(&choices.actors(&value), &value)),
-            field::KIND => match (value.parse::<EventKind>(), Area::named(&value)) {
+            field::TEXT => t!(audit.active_search, text = reveal_hidden(&value).0),
+            field::ACTOR => t!(audit.active_actor, name = choice_label(&choices.actors(&value), &value)),
+            field::KIND => match (value.parse::<EventKind>(), EventArea::from_key(&value)) {
                 (Ok(kind), _) => kind.title().to_owned(),
-                (_, Some(area)) => area.all(),
+                (_, Some(area)) => area.filter_label(),
                 _ => value.clone(),
             },
-            field::RESOURCE => t!(audit.active_resource, resource = label_of(&choices.resources(&value), &value)),
-            field::REQUEST => t!(audit.active_request, request = visible(&value).0),
+            field::RESOURCE => t!(audit.active_resource, resource = choice_label(&choices.resources(&value), &value)),
+            field::REQUEST => t!(audit.active_request, request = reveal_hidden(&value).0),
             field::SESSION => t!(audit.active_session).to_owned(),
             field::PROMINENT => t!(audit.important_only).to_owned(),
-            _ => day_in_words(name, &value),
+            _ => day_filter_label(name, &value),
         };
-        ActiveFilter::new(label, wanted.without(name, &value))
+        ActiveFilter::new(label, query.url_without(name, &value))
     };
-    wanted.given().into_iter().map(filter).collect()
+    query.active_params().into_iter().map(filter).collect()
 }
 
 /// Renders the export menu. It says what the export contains and what each format is for, and links to the public key
 /// that verifies signed exports.
-pub fn exports(wanted: &Wanted, known: &VerificationView, moment: Moment) -> AnyView {
-    let count = known.count;
-    let narrowing = wanted.narrowing();
-    let (label, what) = match narrowing.len() {
+pub fn export_menu(query: &AuditQuery, verification: &VerificationView, moment: Moment) -> AnyView {
+    let count = verification.count;
+    let filter_labels = query.active_filter_labels();
+    let (label, description) = match filter_labels.len() {
         0 => (t!(audit.export_all_label), t!(audit.export_all, count)),
-        count => (t!(audit.export_filtered_label), t!(audit.export_filtered, count, filters = narrowing.join(", "))),
+        count => {
+            (t!(audit.export_filtered_label), t!(audit.export_filtered, count, filters = filter_labels.join(", ")))
+        }
     };
     let formats = Format::ALL.map(|format| {
-        let href = wanted.export(format, moment.zone);
-        let good_for = match (format, narrowing.is_empty()) {
+        let href = query.export_url(format, moment.zone);
+        let hint = match (format, filter_labels.is_empty()) {
             (Format::Csv, _) => t!(audit.csv_hint),
             (Format::Jsonl, true) => t!(audit.signed_hint),
             (Format::Jsonl, false) => t!(audit.signed_filtered_hint),
         };
         view! {
             <MenuItem href icon=Glyph::Download>
-                <span class="menu-words">{format.title()} <small>{good_for}</small></span>
+                <span class="menu-words">{format.title()} <small>{hint}</small></span>
             </MenuItem>
         }
     });
-    let key = known.key.as_ref().map(|key| {
-        let says = t!(audit.public_key_hint, key);
+    let key = verification.key.as_ref().map(|key| {
+        let key_hint = t!(audit.public_key_hint, key);
         view! {
             <MenuItem href="/api/v1/audit-events/key.pem" icon=Glyph::Download>
-                <span class="menu-words">{t!(audit.public_key)} <small>{says}</small></span>
+                <span class="menu-words">{t!(audit.public_key)} <small>{key_hint}</small></span>
             </MenuItem>
         }
     });
     let button = view! { <Icon glyph=Glyph::Download /> {t!(audit.export)} }.into_any();
     view! {
         <Menu id="audit-export-menu" label button class="btn btn-secondary" end=true>
-            <p class="menu-label">{what}</p>
+            <p class="menu-label">{description}</p>
             {formats.collect_view()}
             {key}
         </Menu>

@@ -3,24 +3,26 @@
 use governance::event::EventKind;
 use governance::ids::BreakGlassSessionId;
 use governance::zone::Tz;
-use service::audit::Filter;
+use service::audit::AuditFilter;
 use service::audit::export::Format;
 
-use super::kinds::Area;
+use super::kinds::EventArea;
 use crate::page;
-use crate::pages::filters::{DayRange, FROM, Resource, UNTIL, instant, parsed, read_value};
+use crate::pages::filters::{
+    DayRange, FROM, ResourceFilter, UNTIL, format_timestamp, parse_or_none, parse_query_param,
+};
 use crate::pages::link::link;
 
 /// The audit log's filters and cursor. Invalid values are ignored and reported in `warnings`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub struct AuditQuery {
     /// A member's ID.
     pub actor: Option<String>,
     /// An event matches if it has one of these kinds or belongs to one of `areas`.
     pub kinds: Vec<EventKind>,
-    pub areas: Vec<&'static Area>,
+    pub areas: Vec<&'static EventArea>,
     /// The project, environment or cluster that an event concerns.
-    pub resource: Option<Resource>,
+    pub resource: Option<ResourceFilter>,
     /// A request's number or ID.
     pub request: Option<String>,
     pub session: Option<BreakGlassSessionId>,
@@ -31,7 +33,7 @@ pub struct Wanted {
     /// The pagination cursor.
     pub after: Option<String>,
     /// One sentence for each invalid value.
-    pub strange: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 /// The names of the filters' query parameters.
@@ -45,24 +47,25 @@ pub mod field {
     pub const TEXT: &str = "q";
 }
 
-impl Wanted {
+impl AuditQuery {
     /// Parses the current page's query string.
-    pub fn read() -> Self {
-        let mut strange = Vec::new();
+    pub fn from_url() -> Self {
+        let mut warnings = Vec::new();
         let (mut kinds, mut areas) = (Vec::new(), Vec::new());
         for text in page::query_all(field::KIND).iter().filter(|text| !text.is_empty()) {
-            match (text.parse::<EventKind>(), Area::named(text)) {
+            match (text.parse::<EventKind>(), EventArea::from_key(text)) {
                 (Ok(kind), _) if !kinds.contains(&kind) => kinds.push(kind),
                 (_, Some(area)) if !areas.contains(&area) => areas.push(area),
-                (Err(()), None) => strange.push(t!(audit.not_a_kind, text)),
+                (Err(()), None) => warnings.push(t!(audit.not_a_kind, text)),
                 _ => {}
             }
         }
         // Drop kinds that a selected area already covers.
-        kinds.retain(|kind| !areas.iter().any(|area| area.holds(*kind)));
-        let resource = read_value(field::RESOURCE, &mut strange, Resource::read, t!(filters.not_a_resource));
-        let session = read_value(field::SESSION, &mut strange, parsed, t!(filters.not_a_session_id));
-        let days = DayRange::read(&mut strange);
+        kinds.retain(|kind| !areas.iter().any(|area| area.contains(*kind)));
+        let resource =
+            parse_query_param(field::RESOURCE, &mut warnings, ResourceFilter::parse, t!(filters.not_a_resource));
+        let session = parse_query_param(field::SESSION, &mut warnings, parse_or_none, t!(filters.not_a_session_id));
+        let days = DayRange::from_url(&mut warnings);
         Self {
             actor: page::query(field::ACTOR),
             kinds,
@@ -74,15 +77,15 @@ impl Wanted {
             prominent: page::query(field::PROMINENT).is_some(),
             text: page::query(field::TEXT),
             after: page::query("after"),
-            strange,
+            warnings,
         }
     }
 
     /// Converts the query to the service's filter.
-    pub fn filter(&self, zone: Tz) -> Filter {
-        let [project, environment, cluster] = Resource::places(self.resource.as_ref());
+    pub fn filter(&self, zone: Tz) -> AuditFilter {
+        let [project, environment, cluster] = ResourceFilter::split_by_level(self.resource.as_ref());
         let [from, until] = self.days.instants(zone);
-        Filter {
+        AuditFilter {
             actor: self.actor.clone(),
             kinds: self.areas.iter().flat_map(|area| area.kinds()).chain(self.kinds.iter().copied()).collect(),
             project,
@@ -98,30 +101,30 @@ impl Wanted {
     }
 
     /// Returns the active filters as parameter names and values, in form order.
-    pub fn given(&self) -> Vec<(&'static str, String)> {
-        let mut given = vec![(field::TEXT, self.text.clone()), (field::ACTOR, self.actor.clone())];
-        let kinds = self.areas.iter().map(|area| area.word).chain(self.kinds.iter().map(|kind| kind.key()));
-        given.extend(kinds.map(|word| (field::KIND, Some(word.to_owned()))));
-        given.extend([
+    pub fn active_params(&self) -> Vec<(&'static str, String)> {
+        let mut params = vec![(field::TEXT, self.text.clone()), (field::ACTOR, self.actor.clone())];
+        let kinds = self.areas.iter().map(|area| area.key).chain(self.kinds.iter().map(|kind| kind.key()));
+        params.extend(kinds.map(|word| (field::KIND, Some(word.to_owned()))));
+        params.extend([
             (field::RESOURCE, self.resource.as_ref().map(ToString::to_string)),
             (field::REQUEST, self.request.clone()),
             (field::SESSION, self.session.map(|id| id.to_string())),
         ]);
-        given.extend(self.days.given());
-        given.push((field::PROMINENT, self.prominent.then(|| "true".to_owned())));
-        given.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+        params.extend(self.days.query_params());
+        params.push((field::PROMINENT, self.prominent.then(|| "true".to_owned())));
+        params.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
     /// Returns a filter's value, or an empty string if it isn't set.
     pub fn value(&self, name: &str) -> String {
-        self.given().into_iter().find(|(field, _)| *field == name).map(|(_, value)| value).unwrap_or_default()
+        self.active_params().into_iter().find(|(field, _)| *field == name).map(|(_, value)| value).unwrap_or_default()
     }
 
     /// Returns the label of each active filter once, in form order.
-    pub fn narrowing(&self) -> Vec<&'static str> {
-        let mut names: Vec<&str> = self.given().into_iter().map(|(name, _)| name).collect();
+    pub fn active_filter_labels(&self) -> Vec<&'static str> {
+        let mut names: Vec<&str> = self.active_params().into_iter().map(|(name, _)| name).collect();
         names.dedup();
-        let words = |name| match name {
+        let label = |name| match name {
             field::TEXT => t!(audit.filter_text),
             field::ACTOR => t!(audit.filter_actor),
             field::KIND => t!(audit.filter_kind),
@@ -133,39 +136,39 @@ impl Wanted {
             field::PROMINENT => t!(audit.filter_important),
             other => other,
         };
-        names.into_iter().map(words).collect()
+        names.into_iter().map(label).collect()
     }
 
     /// Returns this list's URL with the given cursor.
-    pub fn at(&self, after: Option<&str>) -> String {
-        self.address(|_, _| true, after)
+    pub fn page_url(&self, after: Option<&str>) -> String {
+        self.build_url(|_, _| true, after)
     }
 
     /// Returns the first page's URL with one value of a filter removed.
-    pub fn without(&self, name: &str, value: &str) -> String {
-        self.address(|field, other| field != name || other != value, None)
+    pub fn url_without(&self, name: &str, value: &str) -> String {
+        self.build_url(|field, other| field != name || other != value, None)
     }
 
     /// Returns the first page's URL with another date range.
-    pub fn within(&self, days: DayRange) -> String {
-        Self { days, ..self.clone() }.at(None)
+    pub fn url_for_days(&self, days: DayRange) -> String {
+        Self { days, ..self.clone() }.page_url(None)
     }
 
-    fn address(&self, keep: impl Fn(&str, &str) -> bool, after: Option<&str>) -> String {
-        let given = self.given();
-        let kept = given.iter().filter(|(name, value)| keep(name, value));
+    fn build_url(&self, keep: impl Fn(&str, &str) -> bool, after: Option<&str>) -> String {
+        let params = self.active_params();
+        let kept = params.iter().filter(|(name, value)| keep(name, value));
         let query: Vec<_> = kept.map(|(name, value)| (*name, Some(value.as_str()))).chain([("after", after)]).collect();
         link("/audit", &query)
     }
 
     /// Returns the REST URL that exports the events matching this query.
-    pub fn export(&self, format: Format, zone: Tz) -> String {
+    pub fn export_url(&self, format: Format, zone: Tz) -> String {
         let filter = self.filter(zone);
         let kinds = filter.kinds.iter().map(|kind| kind.key()).collect::<Vec<_>>().join(",");
         link(
             "/api/v1/audit-events/export",
             &[
-                ("format", Some(format.word())),
+                ("format", Some(format.key())),
                 // Without a byte order mark, Excel doesn't detect UTF-8.
                 ("bom", (format == Format::Csv).then_some("true")),
                 (field::ACTOR, filter.actor.as_deref()),
@@ -175,8 +178,8 @@ impl Wanted {
                 ("cluster", filter.cluster.as_deref()),
                 (field::REQUEST, filter.request.as_deref()),
                 (field::SESSION, filter.session.map(|id| id.to_string()).as_deref()),
-                (FROM, instant(filter.from).as_deref()),
-                (UNTIL, instant(filter.until).as_deref()),
+                (FROM, format_timestamp(filter.from).as_deref()),
+                (UNTIL, format_timestamp(filter.until).as_deref()),
                 (field::PROMINENT, filter.prominent.then_some("true")),
                 (field::TEXT, filter.text.as_deref()),
             ],
@@ -188,67 +191,67 @@ impl Wanted {
 mod tests {
     use super::*;
 
-    fn wanted() -> Wanted {
-        Wanted {
+    fn sample_query() -> AuditQuery {
+        AuditQuery {
             kinds: vec![EventKind::RequestOpened, EventKind::PolicyChanged],
-            resource: Resource::read("environment:api/production"),
+            resource: ResourceFilter::parse("environment:api/production"),
             request: Some("42".into()),
             days: DayRange { from: None, until: "2026-03-29".parse().ok() },
             text: Some("a & b".into()),
-            ..Wanted::default()
+            ..AuditQuery::default()
         }
     }
 
     #[test]
-    fn an_address_says_everything_that_narrows() {
+    fn url_includes_all_filters() {
         assert_eq!(
-            wanted().at(Some("7")),
+            sample_query().page_url(Some("7")),
             "/audit?q=a+%26+b&kind=request.opened&kind=policy.changed&resource=environment%3Aapi%2Fproduction\
              &request=42&until=2026-03-29&after=7"
         );
-        assert_eq!(Wanted::default().at(None), "/audit");
+        assert_eq!(AuditQuery::default().page_url(None), "/audit");
     }
 
     #[test]
-    fn an_area_stands_for_all_of_its_kinds() {
-        let wanted = Wanted { areas: Area::named("people").into_iter().collect(), ..wanted() };
+    fn area_filter_expands_to_all_of_its_kinds() {
+        let wanted = AuditQuery { areas: EventArea::from_key("people").into_iter().collect(), ..sample_query() };
         assert!(
-            wanted.at(None).contains("&kind=people&kind=request.opened&kind=policy.changed&"),
+            wanted.page_url(None).contains("&kind=people&kind=request.opened&kind=policy.changed&"),
             "{}",
-            wanted.at(None)
+            wanted.page_url(None)
         );
         let kinds = wanted.filter(Tz::UTC).kinds;
         assert!(kinds.contains(&EventKind::TeamCreated) && kinds.contains(&EventKind::RequestOpened), "{kinds:?}");
-        assert_eq!(wanted.without(field::KIND, "people"), self::wanted().at(None));
+        assert_eq!(wanted.url_without(field::KIND, "people"), self::sample_query().page_url(None));
     }
 
     #[test]
-    fn a_span_of_time_keeps_the_other_filters() {
+    fn changing_the_date_range_keeps_the_other_filters() {
         let days = DayRange { from: "2026-02-01".parse().ok(), until: "2026-02-28".parse().ok() };
-        let request = Wanted { request: Some("42".into()), after: Some("7".into()), ..Wanted::default() };
-        assert_eq!(request.within(days), "/audit?request=42&from=2026-02-01&until=2026-02-28");
-        assert_eq!(wanted().within(DayRange::default()), wanted().without(UNTIL, "2026-03-29"));
+        let request = AuditQuery { request: Some("42".into()), after: Some("7".into()), ..AuditQuery::default() };
+        assert_eq!(request.url_for_days(days), "/audit?request=42&from=2026-02-01&until=2026-02-28");
+        assert_eq!(sample_query().url_for_days(DayRange::default()), sample_query().url_without(UNTIL, "2026-03-29"));
     }
 
     #[test]
-    fn what_narrows_is_told_once_each() {
-        assert_eq!(wanted().narrowing(), ["text", "kind", "resource", "request", "until"]);
+    fn each_active_filter_is_labelled_once() {
+        assert_eq!(sample_query().active_filter_labels(), ["text", "kind", "resource", "request", "until"]);
     }
 
     #[test]
-    fn one_filter_can_be_taken_away_and_of_several_kinds_one() {
+    fn single_filter_value_can_be_removed() {
         assert_eq!(
-            wanted().without(field::KIND, "request.opened"),
+            sample_query().url_without(field::KIND, "request.opened"),
             "/audit?q=a+%26+b&kind=policy.changed&resource=environment%3Aapi%2Fproduction&request=42&until=2026-03-29"
         );
-        let alone = Wanted { request: Some("42".into()), ..Wanted::default() };
-        assert_eq!(alone.without(field::REQUEST, "42"), "/audit");
+        let alone = AuditQuery { request: Some("42".into()), ..AuditQuery::default() };
+        assert_eq!(alone.url_without(field::REQUEST, "42"), "/audit");
     }
 
     #[test]
-    fn an_export_has_the_same_filters_as_the_interface_names_them() {
+    fn export_url_uses_the_rest_parameter_names() {
         assert_eq!(
-            wanted().export(Format::Csv, Tz::Europe__Berlin),
+            sample_query().export_url(Format::Csv, Tz::Europe__Berlin),
             "/api/v1/audit-events/export?format=csv&bom=true&kind=request.opened%2Cpolicy.changed&environment=api%2Fproduction\
              &request=42&until=2026-03-29T22%3A00%3A00Z&q=a+%26+b"
         );

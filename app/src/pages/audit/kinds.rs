@@ -8,45 +8,45 @@ use crate::kit::{Button, Count, Glyph, Icon, Menu, Script};
 
 /// A group of related event kinds.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Area {
+pub struct EventArea {
     /// The area's value in the URL. Unlike the key of an event kind, it has no dot.
-    pub word: &'static str,
+    pub key: &'static str,
     pub title: &'static str,
     /// The parts before the dot in the keys of the area's event kinds.
-    keys: &'static [&'static str],
+    prefixes: &'static [&'static str],
 }
 
-impl Area {
+impl EventArea {
     /// All areas, with those that auditors use most first.
     pub const ALL: &'static [Self] = &[
-        Self { word: "break-glass", title: t!(audit.area_break_glass), keys: &["break_glass"] },
-        Self { word: "requests", title: t!(audit.area_requests), keys: &["request"] },
-        Self { word: "policies", title: t!(audit.area_policies), keys: &["policy", "binding", "action"] },
-        Self { word: "people", title: t!(audit.area_people), keys: &["member", "delegation", "team", "org_role"] },
-        Self { word: "resources", title: t!(audit.area_resources), keys: &["project", "environment", "cluster"] },
+        Self { key: "break-glass", title: t!(audit.area_break_glass), prefixes: &["break_glass"] },
+        Self { key: "requests", title: t!(audit.area_requests), prefixes: &["request"] },
+        Self { key: "policies", title: t!(audit.area_policies), prefixes: &["policy", "binding", "action"] },
+        Self { key: "people", title: t!(audit.area_people), prefixes: &["member", "delegation", "team", "org_role"] },
+        Self { key: "resources", title: t!(audit.area_resources), prefixes: &["project", "environment", "cluster"] },
         Self {
-            word: "integrations",
+            key: "integrations",
             title: t!(audit.area_integrations),
-            keys: &["token", "service_account", "webhook", "executor"],
+            prefixes: &["token", "service_account", "webhook", "executor"],
         },
-        Self { word: "organization", title: t!(audit.area_organization), keys: &["organization", "audit"] },
+        Self { key: "organization", title: t!(audit.area_organization), prefixes: &["organization", "audit"] },
     ];
 
-    pub fn named(word: &str) -> Option<&'static Self> {
-        Self::ALL.iter().find(|area| area.word == word)
+    pub fn from_key(key: &str) -> Option<&'static Self> {
+        Self::ALL.iter().find(|area| area.key == key)
     }
 
-    pub fn holds(&self, kind: EventKind) -> bool {
-        kind.key().split('.').next().is_some_and(|start| self.keys.contains(&start))
+    pub fn contains(&self, kind: EventKind) -> bool {
+        kind.key().split('.').next().is_some_and(|start| self.prefixes.contains(&start))
     }
 
     /// Returns the area's event kinds, in filter order.
     pub fn kinds(&self) -> impl Iterator<Item = EventKind> + '_ {
-        EventKind::ALL.iter().copied().filter(move |kind| self.holds(*kind))
+        EventKind::ALL.iter().copied().filter(move |kind| self.contains(*kind))
     }
 
     /// Returns the filter label for the whole area, such as "Break-glass: all events".
-    pub fn all(&self) -> String {
+    pub fn filter_label(&self) -> String {
         t!(audit.active_area, area = self.title)
     }
 }
@@ -70,12 +70,12 @@ pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
             </label>
         }
     };
-    let areas = Area::ALL.iter().map(|area| {
+    let areas = EventArea::ALL.iter().map(|area| {
         let kinds: Vec<_> = area.kinds().map(|kind| option(kind.key(), kind.title().to_owned())).collect();
         view! {
             <fieldset class="kinds-area">
                 <legend>{area.title}</legend>
-                {option(area.word, t!(audit.all_of_area).to_owned())}
+                {option(area.key, t!(audit.all_of_area).to_owned())}
                 <div class="kinds-single">{kinds}</div>
             </fieldset>
         }
@@ -103,15 +103,15 @@ mod tests {
     #[test]
     fn every_kind_belongs_to_one_area() {
         for kind in EventKind::ALL {
-            assert_eq!(Area::ALL.iter().filter(|area| area.holds(*kind)).count(), 1, "{}", kind.key());
+            assert_eq!(EventArea::ALL.iter().filter(|area| area.contains(*kind)).count(), 1, "{}", kind.key());
         }
     }
 
     #[test]
-    fn an_area_is_offered_as_a_whole_and_kind_by_kind() {
+    fn picker_has_a_checkbox_for_each_area_and_each_kind() {
         let chosen = vec!["people".to_owned(), "break_glass.bypassed".to_owned()];
         let html = Owner::new().with(|| view! { <KindPicker name="kind" chosen /> }.to_html());
-        assert_eq!(html.matches("type=\"checkbox\"").count(), EventKind::ALL.len() + Area::ALL.len(), "{html}");
+        assert_eq!(html.matches("type=\"checkbox\"").count(), EventKind::ALL.len() + EventArea::ALL.len(), "{html}");
         assert_eq!(html.matches(" checked").count(), 2, "{html}");
         assert!(html.contains(">Break-glass<"), "{html}");
     }

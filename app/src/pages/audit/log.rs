@@ -6,67 +6,67 @@ use governance::wire::events::EventView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::audit;
-use service::page::Seek;
+use service::page::PageRequest;
 use words::view;
 
 use super::days::EventDays;
-use super::filter_form::{active_filters, exports, filter_form};
-use super::filters::Wanted;
+use super::filter_form::{active_filters, export_menu, filter_form};
+use super::filters::AuditQuery;
 use crate::components::audit_status::AuditStatus;
 use crate::kit::{Card, EmptyState, FilterChips, FilterForm, Glyph, LinkButton, PageHeader, Pagination, Tabs};
 use crate::moment::Moment;
-use crate::pages::filters::{Choices, Period, period_tabs, strange};
+use crate::pages::filters::{FilterChoices, Period, ignored_filters_notice, period_tabs};
 use crate::session::{caller, system};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// The date range shortcuts above the log.
 const PERIODS: [Period; 4] = [Period::Today, Period::LastWeek, Period::LastMonth, Period::LastQuarter];
 
-struct Log {
-    wanted: Wanted,
-    found: Page<EventView>,
-    choices: Choices,
-    known: VerificationView,
+struct AuditPageData {
+    query: AuditQuery,
+    results: Page<EventView>,
+    choices: FilterChoices,
+    verification: VerificationView,
     moment: Moment,
 }
 
 /// `/audit`. Responds with 403 without the `audit.read` permission.
 #[component]
 pub fn AuditPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let wanted = Wanted::read();
+            let query = AuditQuery::from_url();
             let (system, caller) = (system()?, caller().await?);
             let moment = Moment::load().await?;
-            let seek = Seek { after: wanted.after.clone(), limit: None };
-            let found = audit::list(&system, &caller, &wanted.filter(moment.zone), &seek).await?;
-            let choices = Choices::load(&system, &caller).await?;
-            let known = audit::verification(&system, &caller).await?;
-            Ok::<_, Refused>(Log { wanted, found, choices, known, moment })
+            let seek = PageRequest { after: query.after.clone(), limit: None };
+            let results = audit::list(&system, &caller, &query.filter(moment.zone), &seek).await?;
+            let choices = FilterChoices::load(&system, &caller).await?;
+            let verification = audit::verification(&system, &caller).await?;
+            Ok::<_, AppError>(AuditPageData { query, results, choices, verification, moment })
         },
-        show,
+        render_page,
     )
 }
 
-fn show(data: Log) -> impl IntoView {
-    let Log { wanted, found, choices, known, moment } = data;
-    let newest = wanted.after.as_ref().map(|_| wanted.at(None));
-    let older = found.next.as_deref().map(|next| wanted.at(Some(next)));
-    let summary = summary(&wanted, &found);
+fn render_page(data: AuditPageData) -> impl IntoView {
+    let AuditPageData { query, results, choices, verification, moment } = data;
+    let newest = query.after.as_ref().map(|_| query.page_url(None));
+    let older = results.next.as_deref().map(|next| query.page_url(Some(next)));
+    let summary = result_summary(&query, &results);
     let today = moment.local(moment.now).date_naive();
-    let tabs = period_tabs(&PERIODS, wanted.days, today, |days| wanted.within(days));
-    let (form, filters) = (filter_form(&wanted, &choices), active_filters(&wanted, &choices));
-    let export = exports(&wanted, &known, moment);
-    let says = summary.clone();
-    let list = match (found.items.is_empty(), older.clone()) {
-        (false, _) => view! { <EventDays events=found.items moment /> }.into_any(),
+    let tabs = period_tabs(&PERIODS, query.days, today, |days| query.url_for_days(days));
+    let (form, filters) = (filter_form(&query, &choices), active_filters(&query, &choices));
+    let export = export_menu(&query, &verification, moment);
+    let announcement = summary.clone();
+    let list = match (results.items.is_empty(), older.clone()) {
+        (false, _) => view! { <EventDays events=results.items moment /> }.into_any(),
         (true, Some(older)) => view! {
             <EmptyState icon=Glyph::Search title=t!(audit.search_paused_title) text=t!(audit.search_paused_text)>
                 <LinkButton href=older>{t!(audit.search_older)}</LinkButton>
             </EmptyState>
         }
         .into_any(),
-        (true, None) if wanted.session.is_some() => view! {
+        (true, None) if query.session.is_some() => view! {
             <EmptyState icon=Glyph::ScrollText title=t!(audit.no_session_events_title) text=t!(audit.no_session_events_text)>
                 <LinkButton href="/break-glass">{t!(audit.all_sessions)}</LinkButton>
             </EmptyState>
@@ -87,11 +87,11 @@ fn show(data: Log) -> impl IntoView {
                 description=t!(audit.description, zone = moment.zone)
                 actions=view! { <div id="audit-export">{export}</div> }.into_any()
             />
-            <AuditStatus known moment />
+            <AuditStatus verification moment />
             <div id="audit-time"><Tabs label=t!(audit.time_label) tabs=tabs /></div>
             <FilterForm parts="audit-export audit-time audit-found">{form}</FilterForm>
-            <div id="audit-found" class="stack" data-found=says>
-                {strange(&wanted.strange, wanted.at(None))}
+            <div id="audit-found" class="stack" data-found=announcement>
+                {ignored_filters_notice(&query.warnings, query.page_url(None))}
                 <FilterChips filters clear="/audit" />
                 <Card flush=true>{list}</Card>
                 <Pagination newest older summary />
@@ -100,9 +100,9 @@ fn show(data: Log) -> impl IntoView {
     }
 }
 
-fn summary(wanted: &Wanted, found: &Page<EventView>) -> String {
-    let count = found.items.len();
-    match (&wanted.text, &found.next) {
+fn result_summary(query: &AuditQuery, results: &Page<EventView>) -> String {
+    let count = results.items.len();
+    match (&query.text, &results.next) {
         (Some(_), Some(_)) => t!(audit.events_in_part, count),
         _ => t!(audit.events, count),
     }

@@ -8,83 +8,103 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, SessionFilter};
-use service::page::Seek;
+use service::page::PageRequest;
 use words::view;
 
-use super::filters::{Wanted, field};
+use super::filters::{SessionListQuery, field};
 use super::table::SessionsTable;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::row::RequestRow;
-use crate::components::requests::visible::visible;
 use crate::kit::{
     ActiveFilter, Card, Choice, EmptyState, FilterChips, FilterForm, Filters, Glyph, LinkButton, PageHeader,
     Pagination, Select, Tabs, Variant,
 };
 use crate::moment::Moment;
-use crate::pages::filters::{Choices, DayFields, FROM, Period, UNTIL, day_in_words, label_of, period_tabs, strange};
+use crate::pages::filters::{
+    DayFields, FROM, FilterChoices, Period, UNTIL, choice_label, day_filter_label, ignored_filters_notice, period_tabs,
+};
 use crate::session::{system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// The date range shortcuts above the list.
 const PERIODS: [Period; 4] = [Period::ThisWeek, Period::LastWeek, Period::LastMonth, Period::LastQuarter];
 
-struct Sessions {
-    wanted: Wanted,
-    found: Page<SessionView>,
+struct SessionsPageData {
+    query: SessionListQuery,
+    results: Page<SessionView>,
     /// The number of sessions that need a review.
-    owing: u64,
+    unreviewed_count: u64,
     /// Requests to start a session that are waiting for approval.
-    waiting: Vec<RequestView>,
-    choices: Choices,
+    pending_requests: Vec<RequestView>,
+    choices: FilterChoices,
     me: MemberId,
-    may_start: bool,
+    can_start: bool,
     moment: Moment,
 }
 
 /// `/break-glass`
 #[component]
 pub fn SessionsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let wanted = Wanted::read();
+            let query = SessionListQuery::from_url();
             let (system, viewer) = (system()?, viewer().await?);
             let (caller, moment) = (&viewer.caller, viewer.moment);
-            let seek = Seek { after: wanted.after.clone(), limit: None };
-            let found = break_glass::find(&system, caller, &wanted.filter(moment.zone), &seek).await?;
-            let owing = break_glass::count(&system, caller, SessionFilter::Owing).await?;
-            let waiting = break_glass::waiting(&system, caller, false).await?;
-            let choices = Choices::load(&system, caller).await?;
-            let may_start = viewer.may(Permission::BreakGlassInitiate) && viewer.running.mine.is_none();
+            let seek = PageRequest { after: query.after.clone(), limit: None };
+            let results = break_glass::find(&system, caller, &query.filter(moment.zone), &seek).await?;
+            let unreviewed_count = break_glass::count(&system, caller, SessionFilter::Owing).await?;
+            let waiting = break_glass::pending_starts(&system, caller, false).await?;
+            let choices = FilterChoices::load(&system, caller).await?;
+            let can_start = viewer.can(Permission::BreakGlassInitiate) && viewer.active_break_glass.mine.is_none();
             let me = caller.member;
-            Ok::<_, Refused>(Sessions { wanted, found, owing, waiting, choices, me, may_start, moment })
+            Ok::<_, AppError>(SessionsPageData {
+                query,
+                results,
+                unreviewed_count,
+                pending_requests: waiting,
+                choices,
+                me,
+                can_start,
+                moment,
+            })
         },
-        show,
+        render_page,
     )
 }
 
-fn show(data: Sessions) -> impl IntoView {
-    let Sessions { wanted, found, owing, waiting, choices, me, may_start, moment } = data;
-    let start = may_start.then(|| {
+fn render_page(data: SessionsPageData) -> impl IntoView {
+    let SessionsPageData {
+        query,
+        results,
+        unreviewed_count,
+        pending_requests: waiting,
+        choices,
+        me,
+        can_start,
+        moment,
+    } = data;
+    let start = can_start.then(|| {
         view! { <LinkButton href="/break-glass/start" variant=Variant::Primary icon=Glyph::Siren>{t!(break_glass.start)}</LinkButton> }
     });
-    let export = view! { <LinkButton href=wanted.export(moment.zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
+    let export = view! { <LinkButton href=query.export_url(moment.zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
     let today = moment.local(moment.now).date_naive();
-    let tabs = period_tabs(&PERIODS, wanted.days, today, |days| wanted.within(days));
-    let (form, filters) = (filter_form(&wanted, &choices), active_filters(&wanted, &choices));
-    let first = wanted.after.as_ref().map(|_| wanted.at(None));
-    let further = found.next.as_deref().map(|next| wanted.at(Some(next)));
-    let oldest_first = matches!(wanted.sessions, SessionFilter::Owing | SessionFilter::Overdue);
+    let tabs = period_tabs(&PERIODS, query.days, today, |days| query.url_for_days(days));
+    let (form, filters) = (filter_form(&query, &choices), active_filters(&query, &choices));
+    let first = query.after.as_ref().map(|_| query.page_url(None));
+    let next_url = results.next.as_deref().map(|next| query.page_url(Some(next)));
+    let oldest_first = matches!(query.sessions, SessionFilter::Owing | SessionFilter::Overdue);
     let (to_newest, to_older) = if oldest_first {
         (t!(break_glass.page_oldest), t!(break_glass.page_newer))
     } else {
         (t!(break_glass.page_newest), t!(break_glass.page_older))
     };
-    let summary = t!(break_glass.sessions, count = found.items.len());
-    let says = summary.clone();
-    let to_review = if wanted.sessions == SessionFilter::Owing { None } else { to_review(owing) };
-    let list = if found.items.is_empty() {
-        nothing(&wanted, further.clone())
+    let summary = t!(break_glass.sessions, count = results.items.len());
+    let announcement = summary.clone();
+    let to_review = if query.sessions == SessionFilter::Owing { None } else { unreviewed_notice(unreviewed_count) };
+    let list = if results.items.is_empty() {
+        empty_state(&query, next_url.clone())
     } else {
-        view! { <SessionsTable sessions=found.items moment /> }.into_any()
+        view! { <SessionsTable sessions=results.items moment /> }.into_any()
     };
     view! {
         <Title text=t!(break_glass.title) />
@@ -96,49 +116,49 @@ fn show(data: Sessions) -> impl IntoView {
                     actions=view! { {export} {start} }.into_any()
                 />
             </div>
-            <div id="sessions-waiting" class="stack" data-live=""><Waiting requests=waiting me moment /></div>
+            <div id="sessions-waiting" class="stack" data-live=""><PendingSessionRequests requests=waiting me moment /></div>
             <div id="sessions-time"><Tabs label=t!(break_glass.time_label) tabs=tabs /></div>
             <FilterForm parts="sessions-head sessions-time sessions">{form}</FilterForm>
-            <div id="sessions" class="stack" data-live="" data-live-sessions="" data-found=says>
-                {strange(&wanted.strange, wanted.at(None))}
+            <div id="sessions" class="stack" data-live="" data-live-sessions="" data-found=announcement>
+                {ignored_filters_notice(&query.warnings, query.page_url(None))}
                 <FilterChips filters clear="/break-glass" />
                 {to_review}
                 <Card flush=true class="hazard-topped">{list}</Card>
-                <Pagination newest=first older=further to_newest to_older summary />
+                <Pagination newest=first older=next_url to_newest to_older summary />
             </div>
         </div>
     }
 }
 
 /// Says how many sessions need a review, and links to them.
-fn to_review(owing: u64) -> Option<AnyView> {
-    let says = match owing {
+fn unreviewed_notice(unreviewed_count: u64) -> Option<AnyView> {
+    let text = match unreviewed_count {
         0 => return None,
         count => t!(break_glass.need_review, count),
     };
-    let href = Wanted { sessions: SessionFilter::Owing, ..Wanted::default() }.at(None);
-    Some(view! { <p>{says} <a class="link" href=href>{t!(break_glass.show_need_review)}</a></p> }.into_any())
+    let href = SessionListQuery { sessions: SessionFilter::Owing, ..SessionListQuery::default() }.page_url(None);
+    Some(view! { <p>{text} <a class="link" href=href>{t!(break_glass.show_need_review)}</a></p> }.into_any())
 }
 
 /// Renders the empty state that replaces the table.
-fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
-    let given = wanted.given();
-    let in_time = !given.is_empty() && given.iter().all(|(name, _)| [FROM, UNTIL].contains(name));
-    if let Some(further) = further {
+fn empty_state(query: &SessionListQuery, next_url: Option<String>) -> AnyView {
+    let params = query.active_params();
+    let has_only_date_filters = !params.is_empty() && params.iter().all(|(name, _)| [FROM, UNTIL].contains(name));
+    if let Some(next_url) = next_url {
         view! {
             <EmptyState icon=Glyph::Search title=t!(break_glass.search_paused_title) text=t!(break_glass.search_paused_text)>
-                <LinkButton href=further>{t!(break_glass.search_on)}</LinkButton>
+                <LinkButton href=next_url>{t!(break_glass.search_on)}</LinkButton>
             </EmptyState>
         }
         .into_any()
-    } else if in_time {
+    } else if has_only_date_filters {
         view! {
             <EmptyState icon=Glyph::Siren title=t!(break_glass.quiet_period_title) text=t!(break_glass.quiet_period_text)>
                 <LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton>
             </EmptyState>
         }
         .into_any()
-    } else if !given.is_empty() || wanted.after.is_some() {
+    } else if !params.is_empty() || query.after.is_some() {
         view! {
             <EmptyState icon=Glyph::Siren title=t!(break_glass.no_matches_title) text=t!(break_glass.no_matches_text)>
                 <LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton>
@@ -160,7 +180,7 @@ fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
 }
 
 /// The options of the status filter, with their labels.
-const REVIEWS: [(SessionFilter, &str); 7] = [
+const STATUS_OPTIONS: [(SessionFilter, &str); 7] = [
     (SessionFilter::Active, t!(break_glass.filter_active)),
     (SessionFilter::Over, t!(break_glass.filter_ended)),
     (SessionFilter::Owing, t!(break_glass.needs_review)),
@@ -170,13 +190,13 @@ const REVIEWS: [(SessionFilter, &str); 7] = [
     (SessionFilter::Unjustified, t!(break_glass.not_justified)),
 ];
 
-fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
-    let value = |name: &str| wanted.value(name);
+fn filter_form(query: &SessionListQuery, choices: &FilterChoices) -> AnyView {
+    let value = |name: &str| query.value(name);
     let (text, holder, resource) = (value(field::TEXT), value(field::HOLDER), value(field::RESOURCE));
     let (members, resources) = (choices.members(&holder), choices.resources(&resource));
-    let reviews = REVIEWS.map(|(sessions, label)| Choice::new(sessions.word(), label)).to_vec();
-    let (days, review) = (wanted.days, wanted.sessions.word());
-    let active = wanted.given().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
+    let reviews = STATUS_OPTIONS.map(|(sessions, label)| Choice::new(sessions.key(), label)).to_vec();
+    let (days, review) = (query.days, query.sessions.key());
+    let active = query.active_params().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
     view! {
         <Filters label=t!(break_glass.filters_label) search=t!(break_glass.search_placeholder) searched=text active>
             <Select name=field::HOLDER label=t!(break_glass.person_label) blank=t!(break_glass.anyone) choices=members selected=holder />
@@ -189,26 +209,28 @@ fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
 }
 
 /// Returns a removable chip for each active filter.
-fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
+fn active_filters(query: &SessionListQuery, choices: &FilterChoices) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, String)| {
         let label = match name {
-            field::TEXT => t!(break_glass.active_search, text = visible(&value).0),
-            field::HOLDER => t!(break_glass.active_person, name = label_of(&choices.members(&value), &value)),
-            field::RESOURCE => t!(break_glass.active_where, resource = label_of(&choices.resources(&value), &value)),
+            field::TEXT => t!(break_glass.active_search, text = reveal_hidden(&value).0),
+            field::HOLDER => t!(break_glass.active_person, name = choice_label(&choices.members(&value), &value)),
+            field::RESOURCE => {
+                t!(break_glass.active_where, resource = choice_label(&choices.resources(&value), &value))
+            }
             field::SESSIONS => {
-                let review = REVIEWS.into_iter().find(|(sessions, _)| *sessions == wanted.sessions);
+                let review = STATUS_OPTIONS.into_iter().find(|(sessions, _)| *sessions == query.sessions);
                 review.map_or(value, |(_, label)| label.to_owned())
             }
-            _ => day_in_words(name, &value),
+            _ => day_filter_label(name, &value),
         };
-        ActiveFilter::new(label, wanted.without(name))
+        ActiveFilter::new(label, query.url_without(name))
     };
-    wanted.given().into_iter().map(filter).collect()
+    query.active_params().into_iter().map(filter).collect()
 }
 
 /// Lists the requests to start a session that are waiting for approval. Renders nothing if there are none.
 #[component]
-fn Waiting(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
+fn PendingSessionRequests(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     if requests.is_empty() {
         return None;
     }

@@ -9,20 +9,20 @@ use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::break_glass::{self, AlertedMember, FollowUpOwner, Story};
+use service::break_glass::{self, AlertedMember, FollowUpOwner, SessionDetails};
 use service::{notifications, requests};
 use words::view;
 
 use crate::actions;
 use crate::components::break_glass::{
-    BypassedList, EndForm, FollowUps, ReviewBadge, ReviewForm, SessionBadge, ended_by_holder,
+    BypassedList, EndSessionForm, FollowUps, ReviewBadge, ReviewForm, SessionBadge, was_ended_by_holder,
 };
 use crate::components::events::EventItem;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::row::RequestRow;
-use crate::components::requests::visible::visible;
-use crate::form::{self, Filled};
+use crate::form::{self, FormState};
 use crate::kit::{
     Button, Card, Code, Crumb, Dialog, EmptyState, Fact, Facts, Glyph, LinkButton, Notice, PageHeader, Person,
     Timeline, TimelineItem, Tone, Variant,
@@ -30,103 +30,109 @@ use crate::kit::{
 use crate::moment::Moment;
 use crate::server_functions::break_glass::{FinishFollowUp, RevokeSession};
 use crate::session::{caller, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// The ID of the dialog that confirms ending the session.
-const REVOKE: &str = "revoke";
+const REVOKE_DIALOG_ID: &str = "revoke";
 
 struct SessionPageData {
     /// The session with its timeline and notified members.
-    story: Story,
+    story: SessionDetails,
     bypassed: Vec<RequestView>,
     me: MemberId,
     /// Whether to show the confirmation for ending the session on the page itself (`?end`).
-    ending: bool,
+    confirm_end: bool,
     moment: Moment,
 }
 
 /// `/break-glass/{id}`
 #[component]
 pub fn SessionPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let id: BreakGlassSessionId = page::param("id")?;
             let system = system()?;
-            if page::is_seen() {
-                notifications::open_session(&system, &caller().await?, id).await?;
+            if page::is_user_visit() {
+                notifications::mark_session_alerts_read(&system, &caller().await?, id).await?;
             }
             let viewer = viewer().await?;
             let caller = &viewer.caller;
-            let story = break_glass::story(&system, caller, id).await?;
+            let story = break_glass::details(&system, caller, id).await?;
             let bypassed = match story.bypassed.as_slice() {
                 [] => Vec::new(),
                 ids => requests::show_all(&system, caller, ids).await?,
             };
             let ending = story.session.can_revoke && page::query("end").is_some();
-            Ok::<_, Refused>(SessionPageData { story, bypassed, me: caller.member, ending, moment: viewer.moment })
+            Ok::<_, AppError>(SessionPageData {
+                story,
+                bypassed,
+                me: caller.member,
+                confirm_end: ending,
+                moment: viewer.moment,
+            })
         },
-        show,
+        render_page,
     )
 }
 
-fn show(data: SessionPageData) -> impl IntoView {
-    let SessionPageData { story, bypassed, me, ending, moment } = data;
-    let Story { session, timeline, told, owners, .. } = story;
-    let title = t!(break_glass_session.title, name = visible(&session.holder.name).0);
+fn render_page(data: SessionPageData) -> impl IntoView {
+    let SessionPageData { story, bypassed, me, confirm_end: ending, moment } = data;
+    let SessionDetails { session, timeline, told, owners, .. } = story;
+    let title = t!(break_glass_session.title, name = reveal_hidden(&session.holder.name).0);
     let active = session.state == SessionState::Active;
     let badges = view! {
-        <SessionBadge state=session.state by_holder=ended_by_holder(&session) large=true />
-        <ReviewBadge debt=session.debt justified=session.review.as_ref().map(|review| review.justified) large=true />
+        <SessionBadge state=session.state by_holder=was_ended_by_holder(&session) large=true />
+        <ReviewBadge review_status=session.debt justified=session.review.as_ref().map(|review| review.justified) large=true />
     };
-    let lapsing: Vec<RequestView> =
+    let expiring_requests: Vec<RequestView> =
         bypassed.iter().filter(|request| request.state == StateName::Approved).cloned().collect();
-    let jump = session.can_review.then(|| {
+    let review_link = session.can_review.then(|| {
         view! { <LinkButton href="#session-review" variant=Variant::Primary icon=Glyph::Eye>{t!(break_glass_session.review_button)}</LinkButton> }
     });
     let end = (session.can_revoke && ending)
-        .then(|| view! { <RevokeCard session=session.clone() lapsing=lapsing.clone() /> });
-    let dialog = (session.can_revoke && !ending).then(|| view! { <RevokeDialog session=session.clone() lapsing /> });
+        .then(|| view! { <RevokeCard session=session.clone() expiring_requests=expiring_requests.clone() /> });
+    let dialog =
+        (session.can_revoke && !ending).then(|| view! { <RevokeDialog session=session.clone() expiring_requests /> });
     let revoke = (session.can_revoke && !ending).then(|| {
-        view! { <Button opens=REVOKE variant=Variant::Danger icon=Glyph::X>{t!(break_glass_session.end_button)}</Button> }
+        view! { <Button opens=REVOKE_DIALOG_ID variant=Variant::Danger icon=Glyph::X>{t!(break_glass_session.end_button)}</Button> }
     });
     let hazard = active.then(|| {
         view! {
             <Notice tone=Tone::Hazard title=t!(break_glass_session.active_title)>
-                <p>{rich!(break_glass_session.active_text, when = moment.distance(session.ends_at))}</p>
+                <p>{rich!(break_glass_session.active_text, when = moment.relative_time(session.ends_at))}</p>
             </Notice>
         }
     });
-    let unwritten = unwritten_end(&session, &timeline, moment);
-    let refusals = [form::of::<RevokeSession>(), form::of::<FinishFollowUp>()];
-    let kept = if session.can_review { "review" } else { "" };
-    let review =
-        view! { <div id="session-review" data-live=kept><Review session=session.clone() owners moment /></div> };
+    let end_item = unrecorded_end_item(&session, &timeline, moment);
+    let refusals = [form::state_for::<RevokeSession>(), form::state_for::<FinishFollowUp>()];
+    let review_live_key = if session.can_review { "review" } else { "" };
+    let review = view! { <div id="session-review" data-live=review_live_key><SessionReviewCard session=session.clone() owners moment /></div> };
     // The review form needs room, so it goes in the main column.
     let (wide, beside) = if session.can_review { (Some(review), None) } else { (None, Some(review)) };
     view! {
         <Title text=title.clone() />
         <div class="page">
             <div id="session-head" data-live="" data-live-sessions="">
-                <PageHeader title breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")] badges=badges.into_any() actions=view! { {jump} {revoke} }.into_any() />
+                <PageHeader title breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")] badges=badges.into_any() actions=view! { {review_link} {revoke} }.into_any() />
             </div>
-            {refusals.into_iter().filter_map(refusal).collect_view()}
+            {refusals.into_iter().filter_map(refusal_notice).collect_view()}
             <div id="session-hazard" data-live="">{hazard}</div>
             {end}
             <div class="split">
                 <div class="stack">
                     <div id="session-facts" data-live=""><SessionFacts session=session.clone() moment /></div>
-                    <div id="session-bypassed" data-live=""><Bypassed requests=bypassed me moment /></div>
+                    <div id="session-bypassed" data-live=""><BypassedRequestsCard requests=bypassed me moment /></div>
                     <Card title=t!(break_glass_session.timeline_title)>
                         <div id="timeline" data-live=""><Timeline>
-                            {named_once(timeline).into_iter().map(|event| view! { <EventItem event moment story=true /> }).collect_view()}
-                            {unwritten}
+                            {dedup_request_refs(timeline).into_iter().map(|event| view! { <EventItem event moment in_session=true /> }).collect_view()}
+                            {end_item}
                         </Timeline></div>
                     </Card>
                     {wide}
                 </div>
                 <aside class="stack" aria-label=t!(break_glass_session.aside_label)>
                     {beside}
-                    <div id="session-told" data-live=""><WhoWasTold told /></div>
+                    <div id="session-told" data-live=""><NotifiedMembersCard told /></div>
                 </aside>
             </div>
             <div id="dialogs" data-live="">{dialog}</div>
@@ -135,7 +141,7 @@ fn show(data: SessionPageData) -> impl IntoView {
 }
 
 /// Removes the request reference from an event if the previous event has the same one.
-fn named_once(mut timeline: Vec<EventView>) -> Vec<EventView> {
+fn dedup_request_refs(mut timeline: Vec<EventView>) -> Vec<EventView> {
     let mut last = None;
     for event in &mut timeline {
         let request = event.request.as_ref().map(|request| request.id);
@@ -148,15 +154,15 @@ fn named_once(mut timeline: Vec<EventView>) -> Vec<EventView> {
 }
 
 /// Returns a timeline item for the end of a session that has expired, if no event records that yet.
-fn unwritten_end(session: &SessionView, timeline: &[EventView], moment: Moment) -> Option<AnyView> {
+fn unrecorded_end_item(session: &SessionView, timeline: &[EventView], moment: Moment) -> Option<AnyView> {
     let ended_at = session.ended_at?;
-    let ends = |kind| matches!(kind, EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired);
-    if timeline.iter().filter_map(|event| event.kind).any(ends) {
+    let is_end = |kind| matches!(kind, EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired);
+    if timeline.iter().filter_map(|event| event.kind).any(is_end) {
         return None;
     }
-    let says = Happening::BreakGlassExpired { seconds: session.seconds }.sentence();
-    let sentence = view! { <strong>"Countersign"</strong> " " {says} }.into_any();
-    let time = moment.whole(ended_at);
+    let text = Happening::BreakGlassExpired { seconds: session.seconds }.sentence();
+    let sentence = view! { <strong>"Countersign"</strong> " " {text} }.into_any();
+    let time = moment.full_date(ended_at);
     Some(view! { <TimelineItem icon=Glyph::Hourglass sentence time /> }.into_any())
 }
 
@@ -166,41 +172,41 @@ fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
     let actions: Vec<_> = actions
         .map(|action| view! { <li>{actions::name(action)} " " <Code>{action.to_string()}</Code></li> })
         .collect();
-    let tokens: Vec<String> = session.tokens.iter().map(|token| visible(&token.name).0).collect();
+    let tokens: Vec<String> = session.tokens.iter().map(|token| reveal_hidden(&token.name).0).collect();
     let ended = session.ended_at.map(|at| match &session.revoked_by {
-        Some(_) if ended_by_holder(&session) => {
-            view! { {rich!(break_glass_session.ended_early, when = moment.both(at))} }.into_any()
+        Some(_) if was_ended_by_holder(&session) => {
+            view! { {rich!(break_glass_session.ended_early, when = moment.full_and_relative(at))} }.into_any()
         }
         Some(by) => {
-            view! { {t!(break_glass_session.ended_by, name = visible(&by.name).0)} {moment.both(at)} }.into_any()
+            view! { {t!(break_glass_session.ended_by, name = reveal_hidden(&by.name).0)} {moment.full_and_relative(at)} }.into_any()
         }
-        None => view! { {rich!(break_glass_session.expired, when = moment.both(at))} }.into_any(),
+        None => view! { {rich!(break_glass_session.expired, when = moment.full_and_relative(at))} }.into_any(),
     });
-    let because = session.revoked_because.clone();
+    let revoke_reason = session.revoked_because.clone();
     let length = chrono::TimeDelta::seconds(session.seconds);
-    let lasts = if ended.is_some() { duration_in_words(length) } else { length_in_words(length) };
+    let duration = if ended.is_some() { duration_in_words(length) } else { length_in_words(length) };
     view! {
         <Card>
             <Facts>
                 <Fact term=t!(break_glass_session.person_term)><Person name=session.holder.name /></Fact>
                 <Fact term=t!(break_glass_session.reason_term)><div class="quote"><PlainText text=session.reason /></div></Fact>
                 <Fact term=t!(break_glass_session.actions_term)><ul>{actions}</ul></Fact>
-                <Fact term=t!(break_glass_session.where_term)>{visible(&session.scope_says).0}</Fact>
+                <Fact term=t!(break_glass_session.where_term)>{reveal_hidden(&session.scope_says).0}</Fact>
                 <Fact term=t!(break_glass_session.tokens_term)>{if tokens.is_empty() { t!(break_glass_session.no_tokens).to_owned() } else { tokens.join(", ") }}</Fact>
                 <Fact term=t!(break_glass_session.request_term)><a class="link" href=format!("/approvals/{}", session.request)>{t!(break_glass_session.view_request)}</a></Fact>
-                <Fact term=t!(break_glass_session.started_term)>{moment.both(session.started_at)}</Fact>
+                <Fact term=t!(break_glass_session.started_term)>{moment.full_and_relative(session.started_at)}</Fact>
                 <Fact term=if ended.is_some() { t!(break_glass_session.ended_term) } else { t!(break_glass_session.ends_term) }>
-                    {ended.unwrap_or_else(|| moment.both(session.ends_at))}
-                    {(!because.is_empty()).then(|| view! { <div class="quote"><Markdown text=because.clone() /></div> })}
+                    {ended.unwrap_or_else(|| moment.full_and_relative(session.ends_at))}
+                    {(!revoke_reason.is_empty()).then(|| view! { <div class="quote"><Markdown text=revoke_reason.clone() /></div> })}
                 </Fact>
-                <Fact term=t!(break_glass_session.duration_term)>{lasts}</Fact>
+                <Fact term=t!(break_glass_session.duration_term)>{duration}</Fact>
             </Facts>
         </Card>
     }
 }
 
 #[component]
-fn Bypassed(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
+fn BypassedRequestsCard(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     let content = if requests.is_empty() {
         view! { <EmptyState icon=Glyph::ShieldCheck title=t!(break_glass_session.nothing_skipped_title) text=t!(break_glass_session.nothing_skipped_text) /> }
             .into_any()
@@ -218,11 +224,13 @@ fn Bypassed(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl In
 }
 
 #[component]
-fn Review(session: SessionView, owners: Vec<FollowUpOwner>, moment: Moment) -> impl IntoView {
-    let due = session.review_due.map(|due| view! { {rich!(break_glass_session.review_due, when = moment.both(due))} });
+fn SessionReviewCard(session: SessionView, owners: Vec<FollowUpOwner>, moment: Moment) -> impl IntoView {
+    let due = session
+        .review_due
+        .map(|due| view! { {rich!(break_glass_session.review_due, when = moment.full_and_relative(due))} });
     let content = match (session.debt, session.review.clone()) {
         (_, Some(review)) => {
-            let (tone, says) = if review.justified {
+            let (tone, verdict) = if review.justified {
                 (Tone::Ok, t!(break_glass.justified))
             } else {
                 (Tone::Danger, t!(break_glass.not_justified))
@@ -230,7 +238,7 @@ fn Review(session: SessionView, owners: Vec<FollowUpOwner>, moment: Moment) -> i
             let follow_ups = review.follow_ups.clone();
             view! {
                 <div class="grid gap-3">
-                    <Notice tone title=says><p>{t!(break_glass_session.reviewed_by, name = visible(&review.by.name).0)} {moment.both(review.at)}</p></Notice>
+                    <Notice tone title=verdict><p>{t!(break_glass_session.reviewed_by, name = reveal_hidden(&review.by.name).0)} {moment.full_and_relative(review.at)}</p></Notice>
                     <div class="quote"><Markdown text=review.account /></div>
                     {if follow_ups.is_empty() {
                         view! { <p class="text-muted">{t!(break_glass_session.no_follow_ups)}</p> }.into_any()
@@ -258,14 +266,14 @@ fn Review(session: SessionView, owners: Vec<FollowUpOwner>, moment: Moment) -> i
 }
 
 #[component]
-fn WhoWasTold(told: Vec<AlertedMember>) -> impl IntoView {
+fn NotifiedMembersCard(told: Vec<AlertedMember>) -> impl IntoView {
     let item = |told: AlertedMember| {
-        let says = match (told.read, told.alerts) {
+        let read_status = match (told.read, told.alerts) {
             (read, alerts) if read == alerts => t!(break_glass_session.all_read).to_owned(),
             (0, _) => t!(break_glass_session.none_read).to_owned(),
             (read, alerts) => t!(break_glass_session.some_read, read, total = alerts),
         };
-        view! { <li class="told"><Person name=told.member.name /> <span class="text-muted text-sm">{says}</span></li> }
+        view! { <li class="told"><Person name=told.member.name /> <span class="text-muted text-sm">{read_status}</span></li> }
     };
     let content = if told.is_empty() {
         view! { <p class="text-muted">{t!(break_glass_session.no_one_notified)}</p> }.into_any()
@@ -276,28 +284,28 @@ fn WhoWasTold(told: Vec<AlertedMember>) -> impl IntoView {
 }
 
 #[component]
-fn RevokeDialog(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoView {
-    let keep = view! { <Button closes=REVOKE variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</Button> }
+fn RevokeDialog(session: SessionView, expiring_requests: Vec<RequestView>) -> impl IntoView {
+    let keep = view! { <Button closes=REVOKE_DIALOG_ID variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</Button> }
         .into_any();
     view! {
-        <Dialog id=REVOKE title=t!(break_glass_session.end_title)><EndForm session lapsing keep /></Dialog>
+        <Dialog id=REVOKE_DIALOG_ID title=t!(break_glass_session.end_title)><EndSessionForm session expiring=expiring_requests cancel=keep /></Dialog>
     }
 }
 
 /// The confirmation of [`RevokeDialog`] as a card on the page. Users who end a session from another page are sent here
 /// if that would make approvals expire.
 #[component]
-fn RevokeCard(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoView {
+fn RevokeCard(session: SessionView, expiring_requests: Vec<RequestView>) -> impl IntoView {
     let href = format!("/break-glass/{}", session.id);
     let keep = view! { <LinkButton href variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</LinkButton> }
         .into_any();
     view! {
-        <Card title=t!(break_glass_session.end_title) id="end"><div class="form"><EndForm session lapsing keep /></div></Card>
+        <Card title=t!(break_glass_session.end_title) id="end"><div class="form"><EndSessionForm session expiring=expiring_requests cancel=keep /></div></Card>
     }
 }
 
 /// Renders the error notice of a refused action on the session.
-fn refusal(form: Filled) -> Option<impl IntoView> {
+fn refusal_notice(form: FormState) -> Option<impl IntoView> {
     let refused = form.refused?;
     Some(view! { <Notice tone=Tone::Danger live=true title=refused.message /> })
 }

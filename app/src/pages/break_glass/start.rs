@@ -17,67 +17,75 @@ use words::view;
 
 use crate::actions;
 use crate::components::accounts::StepUp;
-use crate::components::break_glass::Obstacle;
-use crate::components::requests::visible::visible;
-use crate::form::{self, Once, Typed};
+use crate::components::break_glass::StartRefusalNotice;
+use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::form::{self, FormHandle, IdempotencyKeyInput};
 use crate::kit::{
     Button, Card, Checkbox, CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Code, Crumb, Disclosure, ErrorSummary,
     Field, Form, Glyph, Icon, LinkButton, Notice, PageHeader, RadioGroup, Select, Size, TextArea, Tone, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::break_glass::StartSession;
-use crate::session::{Ways, step_up, system, viewer};
-use crate::{Refused, page};
+use crate::session::{AvailableFactors, step_up_factors, system, viewer};
+use crate::{AppError, page};
 
 /// The durations offered in addition to the configured minimum and maximum.
-const LENGTHS: [i64; 9] = [15, 30, 60, 120, 180, 240, 480, 720, 1440];
+const DURATION_OPTIONS_MINUTES: [i64; 9] = [15, 30, 60, 120, 180, 240, 480, 720, 1440];
 
 struct StartPageData {
     readiness: Readiness,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
     /// The user's requests to start a session that are waiting for approval.
-    waiting: Vec<RequestView>,
+    pending_requests: Vec<RequestView>,
     /// The user's active session, if any.
     active: Option<BreakGlassSessionId>,
     /// The factors with which the user can confirm the start, if step-up authentication is required.
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
     moment: Moment,
 }
 
 /// `/break-glass/start`
 #[component]
 pub fn StartPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let (system, viewer) = (system()?, viewer().await?);
             let caller = &viewer.caller;
             let readiness = break_glass::readiness(&system, caller).await?;
             let projects = directory::projects::list(&system, caller).await?;
             let clusters = directory::clusters::list(&system, caller).await?;
-            let waiting = break_glass::waiting(&system, caller, true).await?;
-            let step_up = step_up(readiness.limits.require_step_up == Some(true)).await?;
-            let (active, moment) = (viewer.running.mine.map(|mine| mine.id), viewer.moment);
-            Ok::<_, Refused>(StartPageData { readiness, projects, clusters, waiting, active, step_up, moment })
+            let waiting = break_glass::pending_starts(&system, caller, true).await?;
+            let step_up = step_up_factors(readiness.limits.require_step_up == Some(true)).await?;
+            let (active, moment) = (viewer.active_break_glass.mine.map(|mine| mine.id), viewer.moment);
+            Ok::<_, AppError>(StartPageData {
+                readiness,
+                projects,
+                clusters,
+                pending_requests: waiting,
+                active,
+                step_up,
+                moment,
+            })
         },
-        show,
+        render_page,
     )
 }
 
-fn show(data: StartPageData) -> impl IntoView {
-    let StartPageData { readiness, projects, clusters, waiting, active, step_up, moment } = data;
+fn render_page(data: StartPageData) -> impl IntoView {
+    let StartPageData { readiness, projects, clusters, pending_requests: waiting, active, step_up, moment } = data;
     let Readiness { limits, tokens, obstacle, policies, reviewable } = readiness;
-    let waits = waiting.into_iter().map(|request| {
-        let says = t!(break_glass_start.pending_link, number = request.number);
+    let pending_notices = waiting.into_iter().map(|request| {
+        let link_text = t!(break_glass_start.pending_link, number = request.number);
         view! {
             <Notice tone=Tone::Info title=t!(break_glass_start.pending_title)>
-                <p>{rich!(break_glass_start.pending_text, link = <a class="link" href=format!("/approvals/{}", request.id)>{says}</a>)}</p>
+                <p>{rich!(break_glass_start.pending_text, link = <a class="link" href=format!("/approvals/{}", request.id)>{link_text}</a>)}</p>
             </Notice>
         }
     });
     let content = match obstacle {
         Some(refusal) => view! {
-            <Obstacle refusal active moment />
+            <StartRefusalNotice refusal active moment />
             <div class="actions"><LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton></div>
         }
         .into_any(),
@@ -91,7 +99,7 @@ fn show(data: StartPageData) -> impl IntoView {
                 breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")]
                 description=t!(break_glass_start.description)
             />
-            {waits.collect_view()}
+            {pending_notices.collect_view()}
             {content}
         </div>
     }
@@ -109,9 +117,9 @@ fn StartForm(
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
     /// The factors with which the user can confirm the start, if step-up authentication is required.
-    step_up: Option<Ways>,
+    step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<StartSession>());
+    let form = FormHandle::new(form::state_for::<StartSession>());
     let labels = [
         ("reason", t!(break_glass_start.reason_label)),
         ("actions", t!(break_glass_start.actions_label)),
@@ -122,29 +130,29 @@ fn StartForm(
         ("code", t!(break_glass_start.code_field)),
         ("passkey", t!(break_glass_start.passkey_field)),
     ];
-    let gated = !policies.is_empty();
-    let first = gated.then(|| {
-        let names = policies.iter().map(|name| visible(name).0).collect::<Vec<_>>().join(", ");
+    let needs_approval = !policies.is_empty();
+    let approval_notice = needs_approval.then(|| {
+        let names = policies.iter().map(|name| reveal_hidden(name).0).collect::<Vec<_>>().join(", ");
         view! {
             <Notice tone=Tone::Info title=t!(break_glass_start.approval_title, policies = names)>
                 <p>{t!(break_glass_start.approval_text)}</p>
             </Notice>
         }
     });
-    let alone = (!reviewable).then(|| {
+    let no_reviewer_notice = (!reviewable).then(|| {
         view! {
             <Notice tone=Tone::Warn title=t!(break_glass_start.no_reviewer_title)>
                 <p>{rich!(break_glass_start.no_reviewer_text, permission = <Code>"break_glass.review"</Code>)}</p>
             </Notice>
         }
     });
-    let nowhere = projects.is_empty() && clusters.is_empty();
-    let mut places = vec![Choice::new("organization", t!(break_glass_start.scope_organization))];
-    if !nowhere {
-        places.insert(0, Choice::new("resources", t!(break_glass_start.scope_resources)));
+    let has_no_resources = projects.is_empty() && clusters.is_empty();
+    let mut scope_choices = vec![Choice::new("organization", t!(break_glass_start.scope_organization))];
+    if !has_no_resources {
+        scope_choices.insert(0, Choice::new("resources", t!(break_glass_start.scope_resources)));
     }
-    let scope = form.value("scope", if nowhere { "organization" } else { "resources" });
-    let named = (!tokens.is_empty()).then(|| {
+    let scope = form.value("scope", if has_no_resources { "organization" } else { "resources" });
+    let tokens_card = (!tokens.is_empty()).then(|| {
         view! {
             <Card title=t!(break_glass_start.tokens_title) description=t!(break_glass_start.tokens_text)>
                 <CheckboxGroup
@@ -158,14 +166,14 @@ fn StartForm(
             </Card>
         }
     });
-    let submit = if gated { t!(break_glass_start.submit_for_approval) } else { t!(break_glass_start.submit) };
-    let covered = covered();
+    let submit = if needs_approval { t!(break_glass_start.submit_for_approval) } else { t!(break_glass_start.submit) };
+    let covered = action_choices();
     view! {
-        {first}
-        {alone}
+        {approval_notice}
+        {no_reviewer_notice}
         <Form action={form::action::<StartSession>()} id="start-session">
             <ErrorSummary errors=form.problems(&labels) />
-            <Once />
+            <IdempotencyKeyInput />
             <Card title=t!(break_glass_start.why_title) description=t!(break_glass_start.why_text)>
                 <Field name="reason" label=t!(break_glass_start.reason_label) required=true error=form.error("reason")>
                     <TextArea rows=3 value=form.value("reason", "") />
@@ -189,20 +197,20 @@ fn StartForm(
                     <RadioGroup
                         name="scope"
                         legend=t!(break_glass_start.scope_label)
-                        choices=places
+                        choices=scope_choices
                         selected=scope
                         layout=ChoiceLayout::Inline
                         error=form.error("scope")
                     />
-                    <div class="form start-resources">{resources(form, &projects, &clusters)}</div>
+                    <div class="form start-resources">{resource_fields(form, &projects, &clusters)}</div>
                 </div>
             </Card>
             <Card title=t!(break_glass_start.duration_title) description=t!(break_glass_start.duration_text)>
                 <Field name="minutes" label=t!(break_glass_start.duration_label) required=true error=form.error("minutes")>
-                    <Select choices=lengths(&limits) selected=form.value("minutes", &limits.shortest_minutes.to_string()) />
+                    <Select choices=duration_choices(&limits) selected=form.value("minutes", &limits.shortest_minutes.to_string()) />
                 </Field>
             </Card>
-            {named}
+            {tokens_card}
             <Card class="start-understand" title=t!(break_glass_start.expect_title)>
                 <div class="form">
                     <ul class="list-disc ps-5">
@@ -215,13 +223,13 @@ fn StartForm(
                         <Checkbox
                             name="understood"
                             label=t!(break_glass_start.understood_label)
-                            checked=form.chosen("understood", "true", false)
+                            checked=form.is_selected("understood", "true", false)
                         />
                         {form.error("understood").map(|error| view! {
                             <p class="field-error"><Icon glyph=Glyph::CircleAlert class="icon-sm" /> <span>{error}</span></p>
                         })}
                     </div>
-                    {step_up.map(|ways| view! { <StepUp ways form={form::of::<StartSession>()} /> })}
+                    {step_up.map(|ways| view! { <StepUp ways form={form::state_for::<StartSession>()} /> })}
                     <div class="actions">
                         <Button variant=Variant::Danger size=Size::Large icon=Glyph::Siren>{submit}</Button>
                         <LinkButton href="/break-glass" variant=Variant::Ghost size=Size::Large>{t!(break_glass_start.cancel)}</LinkButton>
@@ -233,19 +241,22 @@ fn StartForm(
 }
 
 /// Returns all actions that a session can cover, grouped by category.
-fn covered() -> Vec<Choice> {
+fn action_choices() -> Vec<Choice> {
     let known = actions::known();
     let covered = known.all().filter(|definition| definition.action != Action::BreakGlassInitiate);
     let choice = |definition: &Definition| {
-        Choice::new(definition.action.key(), definition.name.clone()).group(actions::group(definition))
+        Choice::new(definition.action.key(), definition.name.clone()).group(actions::group_heading(definition))
     };
     covered.map(choice).collect()
 }
 
-fn lengths(limits: &LimitsBody) -> Vec<Choice> {
-    let (least, most) = (limits.shortest_minutes, limits.longest_minutes);
-    let mut minutes: Vec<i64> =
-        LENGTHS.into_iter().chain([least, most]).filter(|it| (least..=most).contains(it)).collect();
+fn duration_choices(limits: &LimitsBody) -> Vec<Choice> {
+    let (min_minutes, max_minutes) = (limits.shortest_minutes, limits.longest_minutes);
+    let mut minutes: Vec<i64> = DURATION_OPTIONS_MINUTES
+        .into_iter()
+        .chain([min_minutes, max_minutes])
+        .filter(|it| (min_minutes..=max_minutes).contains(it))
+        .collect();
     minutes.sort_unstable();
     minutes.dedup();
     minutes
@@ -254,28 +265,28 @@ fn lengths(limits: &LimitsBody) -> Vec<Choice> {
         .collect()
 }
 
-fn resources(form: Typed, projects: &[ProjectView], clusters: &[ClusterView]) -> impl IntoView + use<> {
-    let of = |project: &ProjectView| {
+fn resource_fields(form: FormHandle, projects: &[ProjectView], clusters: &[ClusterView]) -> impl IntoView + use<> {
+    let environment_choices = |project: &ProjectView| {
         let slug = project.slug.clone();
         let choice = move |environment: &EnvironmentView| {
             Choice::new(format!("{slug}/{}", environment.name), environment.name.clone()).group(slug.clone())
         };
         project.environments.iter().map(choice).collect::<Vec<_>>()
     };
-    let environments: Vec<Choice> = projects.iter().flat_map(of).collect();
+    let environments: Vec<Choice> = projects.iter().flat_map(environment_choices).collect();
     let projects: Vec<Choice> =
         projects.iter().map(|project| Choice::new(project.slug.clone(), project.slug.clone())).collect();
     let clusters: Vec<Choice> =
         clusters.iter().map(|cluster| Choice::new(cluster.slug.clone(), cluster.slug.clone())).collect();
     // Environments come first, because they're the narrowest scope. Projects and clusters start collapsed.
     let selected = move |name: &str| form.values(name, &[]);
-    let narrow = (!environments.is_empty()).then(|| {
+    let environment_field = (!environments.is_empty()).then(|| {
         let selected = selected("environments");
         view! {
             <CheckboxGroup name="environments[]" legend=t!(break_glass_start.environments_label) choices=environments selected layout=ChoiceLayout::Folded />
         }
     });
-    let wide = move |name: &'static str, legend: &'static str, choices: Vec<Choice>| {
+    let collapsible_field = move |name: &'static str, legend: &'static str, choices: Vec<Choice>| {
         let selected = selected(name.trim_end_matches("[]"));
         let (open, summary) = (!selected.is_empty(), format!("{legend} ({})", choices.len()));
         (!choices.is_empty()).then(|| {
@@ -287,9 +298,9 @@ fn resources(form: Typed, projects: &[ProjectView], clusters: &[ClusterView]) ->
         })
     };
     view! {
-        {narrow}
-        {wide("projects[]", t!(break_glass_start.projects_label), projects)}
-        {wide("clusters[]", t!(break_glass_start.clusters_label), clusters)}
+        {environment_field}
+        {collapsible_field("projects[]", t!(break_glass_start.projects_label), projects)}
+        {collapsible_field("clusters[]", t!(break_glass_start.clusters_label), clusters)}
     }
 }
 
@@ -298,7 +309,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lengths_stay_within_the_limits_and_name_both_ends() {
+    fn durations_stay_within_the_limits_and_include_both() {
         let limits = LimitsBody {
             shortest_minutes: 20,
             longest_minutes: 90,
@@ -308,13 +319,13 @@ mod tests {
             review_blocks: false,
             require_step_up: None,
         };
-        let labels: Vec<String> = lengths(&limits).into_iter().map(|choice| choice.label).collect();
+        let labels: Vec<String> = duration_choices(&limits).into_iter().map(|choice| choice.label).collect();
         assert_eq!(labels, ["20 minutes", "30 minutes", "1 hour", "1 hour 30 minutes"]);
     }
 
     #[test]
     fn a_session_never_covers_starting_another() {
-        assert!(covered().iter().all(|choice| choice.value != "break_glass.initiate"));
-        assert_eq!(covered().len(), Action::BUILT_IN.len() - 1);
+        assert!(action_choices().iter().all(|choice| choice.value != "break_glass.initiate"));
+        assert_eq!(action_choices().len(), Action::BUILT_IN.len() - 1);
     }
 }

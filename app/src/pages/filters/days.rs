@@ -7,7 +7,7 @@ use governance::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 
-use super::{parsed, read_value};
+use super::{parse_or_none, parse_query_param};
 use crate::kit::{Tab, TextInput};
 
 /// The query parameter for the first day.
@@ -25,11 +25,11 @@ pub struct DayRange {
 
 impl DayRange {
     /// Parses the range from the current page's query string. Adds a warning for each invalid value.
-    pub fn read(strange: &mut Vec<String>) -> Self {
-        let mut day = |name| read_value(name, strange, parsed, t!(filters.not_a_day));
+    pub fn from_url(warnings: &mut Vec<String>) -> Self {
+        let mut day = |name| parse_query_param(name, warnings, parse_or_none, t!(filters.not_a_day));
         let days = Self { from: day(FROM), until: day(UNTIL) };
         if days.is_reversed() {
-            strange.push(t!(filters.days_reversed).to_owned());
+            warnings.push(t!(filters.days_reversed).to_owned());
         }
         days
     }
@@ -39,31 +39,31 @@ impl DayRange {
     }
 
     /// Returns the range to filter by. A reversed range is ignored.
-    fn narrowing(self) -> Self {
+    fn effective(self) -> Self {
         if self.is_reversed() { Self::default() } else { self }
     }
 
     /// Returns the effective range as query parameter names and values.
-    pub fn given(self) -> [(&'static str, Option<String>); 2] {
-        let Self { from, until } = self.narrowing();
+    pub fn query_params(self) -> [(&'static str, Option<String>); 2] {
+        let Self { from, until } = self.effective();
         [(FROM, from), (UNTIL, until)].map(|(name, day)| (name, day.map(|day| day.to_string())))
     }
 
     /// Returns the start of the first day and the exclusive end of the last day.
     pub fn instants(self, zone: Tz) -> [Option<Timestamp>; 2] {
-        let Self { from, until } = self.narrowing();
+        let Self { from, until } = self.effective();
         let after = until.and_then(|day| day.checked_add_days(Days::new(1)));
         [from, after].map(|day| day.map(|day| start_of_day(day, zone)))
     }
 }
 
 /// Formats a timestamp as RFC 3339, for the REST API.
-pub fn instant(at: Option<Timestamp>) -> Option<String> {
+pub fn format_timestamp(at: Option<Timestamp>) -> Option<String> {
     at.map(|at| at.to_rfc3339_opts(SecondsFormat::Secs, true))
 }
 
 /// Returns the chip label of a date filter, such as "From 31 Jan 2026".
-pub fn day_in_words(name: &str, value: &str) -> String {
+pub fn day_filter_label(name: &str, value: &str) -> String {
     let day = value.parse::<NaiveDate>().map_or_else(|_| value.to_owned(), |day| day.format("%-d %b %Y").to_string());
     if name == FROM { t!(filters.from_day, day) } else { t!(filters.until_day, day) }
 }
@@ -102,19 +102,19 @@ impl Period {
 
     /// Returns the period's days relative to `today`, or `None` if a date is out of range.
     pub fn days(self, today: NaiveDate) -> Option<DayRange> {
-        let (from, until) = self.ends(today)?;
+        let (from, until) = self.first_and_last_day(today)?;
         Some(DayRange { from: Some(from), until: Some(until) })
     }
 
-    fn ends(self, today: NaiveDate) -> Option<(NaiveDate, NaiveDate)> {
+    fn first_and_last_day(self, today: NaiveDate) -> Option<(NaiveDate, NaiveDate)> {
         match self {
             Self::Today => Some((today, today)),
             Self::ThisWeek => {
-                let monday = monday(today)?;
+                let monday = start_of_week(today)?;
                 Some((monday, monday.checked_add_days(Days::new(6))?))
             }
             Self::LastWeek => {
-                let monday = monday(today)?;
+                let monday = start_of_week(today)?;
                 Some((monday.checked_sub_days(Days::new(7))?, monday.pred_opt()?))
             }
             Self::LastMonth => {
@@ -129,19 +129,19 @@ impl Period {
     }
 }
 
-fn monday(day: NaiveDate) -> Option<NaiveDate> {
+fn start_of_week(day: NaiveDate) -> Option<NaiveDate> {
     day.checked_sub_days(Days::new(day.weekday().num_days_from_monday().into()))
 }
 
 /// Returns an "All time" tab and a tab for each period. `href` builds the list's URL for a range.
 pub fn period_tabs(
     periods: &[Period],
-    shown: DayRange,
+    current: DayRange,
     today: NaiveDate,
     href: impl Fn(DayRange) -> String,
 ) -> Vec<Tab> {
-    let shown = shown.narrowing();
-    let tab = |title: &str, days: DayRange| Tab::new(title, href(days), days == shown);
+    let current = current.effective();
+    let tab = |title: &str, days: DayRange| Tab::new(title, href(days), days == current);
     let all = tab(t!(filters.all_time), DayRange::default());
     let named = periods.iter().filter_map(|period| Some(tab(period.title(), period.days(today)?)));
     std::iter::once(all).chain(named).collect()
@@ -160,28 +160,28 @@ mod tests {
     }
 
     #[test]
-    fn a_day_is_a_day_of_the_organizations_zone_and_the_last_one_is_included() {
+    fn range_uses_the_organization_zone_and_includes_the_last_day() {
         let [from, until] = range("2026-03-29", "2026-03-29").instants(Tz::Europe__Berlin);
         assert_eq!(from.unwrap().to_string(), "2026-03-28 23:00:00 UTC");
         assert_eq!(until.unwrap().to_string(), "2026-03-29 22:00:00 UTC");
     }
 
     #[test]
-    fn reversed_days_narrow_nothing() {
+    fn reversed_range_is_ignored() {
         let reversed = range("2026-03-30", "2026-03-29");
         assert_eq!(reversed.instants(Tz::UTC), [None, None]);
-        assert_eq!(reversed.given(), [(FROM, None), (UNTIL, None)]);
-        assert_eq!(range("2026-03-29", "").given(), [(FROM, Some("2026-03-29".into())), (UNTIL, None)]);
+        assert_eq!(reversed.query_params(), [(FROM, None), (UNTIL, None)]);
+        assert_eq!(range("2026-03-29", "").query_params(), [(FROM, Some("2026-03-29".into())), (UNTIL, None)]);
     }
 
     #[test]
-    fn a_day_that_narrows_is_told_as_people_write_it() {
-        assert_eq!(day_in_words(FROM, "2026-03-09"), "From 9 Mar 2026");
-        assert_eq!(day_in_words(UNTIL, "2026-03-29"), "Until 29 Mar 2026");
+    fn day_filter_label_has_a_readable_date() {
+        assert_eq!(day_filter_label(FROM, "2026-03-09"), "From 9 Mar 2026");
+        assert_eq!(day_filter_label(UNTIL, "2026-03-29"), "Until 29 Mar 2026");
     }
 
     #[test]
-    fn periods_are_those_of_the_calendar() {
+    fn periods_follow_calendar_boundaries() {
         for (today, period, first, last) in [
             // 22 December 2026 is a Tuesday.
             ("2026-12-22", Period::Today, "2026-12-22", "2026-12-22"),
@@ -201,11 +201,11 @@ mod tests {
     }
 
     #[test]
-    fn the_period_that_is_shown_is_marked() {
+    fn tab_of_the_selected_period_is_current() {
         let offered = [Period::LastMonth, Period::LastQuarter];
         let today = day("2026-12-22");
-        let current = |shown| {
-            let tabs = period_tabs(&offered, shown, today, |days| format!("{days:?}"));
+        let current = |selected| {
+            let tabs = period_tabs(&offered, selected, today, |days| format!("{days:?}"));
             tabs.into_iter().filter(|tab| tab.current).map(|tab| tab.label).collect::<Vec<_>>()
         };
         assert_eq!(current(DayRange::default()), ["All time"]);

@@ -2,8 +2,8 @@
 
 mod choices;
 mod days;
-mod strange;
+mod invalid_values;
 
-pub use choices::{Choices, Resource, label_of, of_service_account};
-pub use days::{DayFields, DayRange, FROM, Period, UNTIL, day_in_words, instant, period_tabs};
-pub use strange::{parsed, read_value, strange};
+pub use choices::{FilterChoices, ResourceFilter, choice_label, service_account_choice};
+pub use days::{DayFields, DayRange, FROM, Period, UNTIL, day_filter_label, format_timestamp, period_tabs};
+pub use invalid_values::{ignored_filters_notice, parse_or_none, parse_query_param};

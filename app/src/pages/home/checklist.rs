@@ -2,57 +2,57 @@
 
 use governance::Permission;
 use leptos::prelude::*;
-use service::home::SetUp;
+use service::home::SetupProgress;
 use words::view;
 
 use crate::kit::{Card, Glyph, Icon, LinkButton, PrefetchWasm, Size, Variant};
 use crate::session::Viewer;
 
-struct Step {
+struct ChecklistStep {
     done: bool,
     title: &'static str,
-    says: &'static str,
+    description: &'static str,
     /// The URL and the label of the link to the step's page.
-    way: (&'static str, &'static str),
-    needs: Permission,
+    link: (&'static str, &'static str),
+    required_permission: Permission,
 }
 
-fn steps(set_up: SetUp, pending: bool) -> [Step; 5] {
+fn steps(set_up: SetupProgress, has_pending_request: bool) -> [ChecklistStep; 5] {
     [
-        Step {
+        ChecklistStep {
             done: set_up.has_target,
             title: t!(home.project_title),
-            says: t!(home.project_text),
-            way: ("/settings/projects/new", t!(home.project_link)),
-            needs: Permission::ResourcesManage,
+            description: t!(home.project_text),
+            link: ("/settings/projects/new", t!(home.project_link)),
+            required_permission: Permission::ResourcesManage,
         },
-        Step {
+        ChecklistStep {
             done: set_up.is_protected,
             title: t!(home.policy_title),
-            says: t!(home.policy_text),
-            way: ("/approval-policies/new", t!(home.policy_link)),
-            needs: Permission::PoliciesManage,
+            description: t!(home.policy_text),
+            link: ("/approval-policies/new", t!(home.policy_link)),
+            required_permission: Permission::PoliciesManage,
         },
-        Step {
+        ChecklistStep {
             done: set_up.has_approvers,
             title: t!(home.invite_title),
-            says: t!(home.invite_text),
-            way: ("/settings/invitations", t!(home.invite_link)),
-            needs: Permission::MembersManage,
+            description: t!(home.invite_text),
+            link: ("/settings/invitations", t!(home.invite_link)),
+            required_permission: Permission::MembersManage,
         },
-        Step {
-            done: pending,
+        ChecklistStep {
+            done: has_pending_request,
             title: t!(home.request_title),
-            says: t!(home.request_text),
-            way: ("/requests/new", t!(home.request_link)),
-            needs: Permission::RequestsOpen,
+            description: t!(home.request_text),
+            link: ("/requests/new", t!(home.request_link)),
+            required_permission: Permission::RequestsOpen,
         },
-        Step {
+        ChecklistStep {
             done: false,
             title: t!(home.approval_title),
-            says: t!(home.approval_text),
-            way: ("/approvals?view=pending", t!(home.approval_link)),
-            needs: Permission::RequestsOpen,
+            description: t!(home.approval_text),
+            link: ("/approvals?view=pending", t!(home.approval_link)),
+            required_permission: Permission::RequestsOpen,
         },
     ]
 }
@@ -60,22 +60,22 @@ fn steps(set_up: SetUp, pending: bool) -> [Step; 5] {
 /// Lists the steps with their status, and highlights the next one that the user can do.
 #[component]
 pub fn Checklist(
-    set_up: SetUp,
+    set_up: SetupProgress,
     /// Whether any request is waiting for approval.
     pending: bool,
     viewer: Viewer,
 ) -> impl IntoView {
-    let policy_is_next = set_up.has_target && !set_up.is_protected && viewer.may(Permission::PoliciesManage);
+    let policy_is_next = set_up.has_target && !set_up.is_protected && viewer.can(Permission::PoliciesManage);
     let steps = steps(set_up, pending);
     let done = steps.iter().filter(|step| step.done).count();
-    let next = steps.iter().position(|step| !step.done && viewer.may(step.needs));
+    let next = steps.iter().position(|step| !step.done && viewer.can(step.required_permission));
     let description = t!(home.checklist_progress, done, total = steps.len());
-    let items = steps.into_iter().enumerate().map(|(place, step)| {
-        let Step { done, title, says, way: (href, label), needs } = step;
-        let variant = if next == Some(place) { Variant::Primary } else { Variant::Secondary };
+    let items = steps.into_iter().enumerate().map(|(index, step)| {
+        let ChecklistStep { done, title, description: says, link: (href, label), required_permission: needs } = step;
+        let variant = if next == Some(index) { Variant::Primary } else { Variant::Secondary };
         let (glyph, state) =
             if done { (Glyph::CircleCheck, t!(home.step_done)) } else { (Glyph::Circle, t!(home.step_to_do)) };
-        let way = (!done && viewer.may(needs))
+        let way = (!done && viewer.can(needs))
             .then(|| view! { <LinkButton href size=Size::Small variant>{label}</LinkButton> });
         view! {
             <li class=if done { "step step-done" } else { "step" }>

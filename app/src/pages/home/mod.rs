@@ -12,13 +12,13 @@ use words::view;
 use crate::components::shell::BareFrame;
 use crate::kit::{Card, Code, EmptyState, Glyph};
 use crate::session::system;
-use crate::{Refused, page};
+use crate::{AppError, page};
 use overview::Overview;
 
 /// Shows the member's overview, or the setup instructions if there is no organization yet.
 #[component]
 pub fn Home() -> impl IntoView {
-    page::load(async { Ok::<_, Refused>(service::accounts::setup::needed(&system()?).await?) }, |needed| {
+    page::load(async { Ok::<_, AppError>(service::accounts::setup::needed(&system()?).await?) }, |needed| {
         if needed { view! { <SetupNeeded /> }.into_any() } else { view! { <Overview /> }.into_any() }
     })
 }

@@ -7,106 +7,110 @@ use governance::wire::requests::RequestView;
 use governance::{Permission, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::break_glass::{self, Other, Running, SessionFilter};
-use service::home::{self, OwnFollowUp, SetUp};
-use service::insights::{self, Recent};
-use service::page::Seek;
-use service::requests::{self, Counts, Filter, Order, Status};
+use service::break_glass::{self, OtherActiveSession, SessionFilter, VisibleActiveSessions};
+use service::home::{self, OwnFollowUp, SetupProgress};
+use service::insights::{self, RecentFigures};
+use service::page::PageRequest;
+use service::requests::{self, InboxCounts, Order, RequestListFilter, StatusFilter};
 use service::{Caller, System};
 use words::view;
 
 use super::checklist::Checklist;
-use super::figures::Figures;
+use super::figures::RecentMetrics;
 use super::task::{ActiveSessions, FollowUpTask, ReviewTask};
 use crate::components::requests::row::RequestRow;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, Size, Variant};
 use crate::moment::Moment;
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// Longer lists are cut off, and link to the full list.
-const MOST: u64 = 5;
+const MAX_ITEMS_PER_LIST: u64 = 5;
 
-struct Today {
+struct HomePageData {
     viewer: Viewer,
     /// The onboarding progress. `None` after the organization's first approval, or if the user can't do the setup.
-    set_up: Option<SetUp>,
-    counts: Counts,
+    set_up: Option<SetupProgress>,
+    counts: InboxCounts,
     /// Requests that await the user's review. Emergencies come first, then the highest risk.
     approvals: Vec<RequestView>,
     /// Break-glass sessions that the user can review, oldest first.
     reviews: Vec<SessionView>,
     follow_ups: Vec<OwnFollowUp>,
     /// The user's unfinished requests, except those already in `approvals`.
-    own: Vec<RequestView>,
+    own_requests: Vec<RequestView>,
     /// Active break-glass sessions.
-    running: Running,
+    running: VisibleActiveSessions,
     /// Requests that failed or expired today.
-    troubles: Vec<RequestView>,
+    failed_or_expired: Vec<RequestView>,
     /// Metrics for the last 7 days, if the user can see Insights.
-    recent: Option<Recent>,
+    recent: Option<RecentFigures>,
 }
 
-async fn load() -> Result<Today, Refused> {
+async fn load() -> Result<HomePageData, AppError> {
     let (system, viewer) = (system()?, viewer().await?);
     let caller = &viewer.caller;
-    let few = Seek { after: None, limit: Some(MOST) };
-    let waiting = Filter {
-        status: Some(Status::Pending),
+    let few = PageRequest { after: None, limit: Some(MAX_ITEMS_PER_LIST) };
+    let waiting = RequestListFilter {
+        status: Some(StatusFilter::Pending),
         needs_me: Some(true),
         order: Order::Risk,
         emergencies_first: true,
-        ..Filter::default()
+        ..RequestListFilter::default()
     };
     let mut approvals = requests::list(&system, caller, &waiting, &few).await?.items;
-    approvals.truncate(usize::try_from(MOST).unwrap_or_default());
-    let (mut reviews, mut running) = (Vec::new(), viewer.running.clone());
-    if viewer.may(Permission::BreakGlassReview) {
+    approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
+    let (mut reviews, mut running) = (Vec::new(), viewer.active_break_glass.clone());
+    if viewer.can(Permission::BreakGlassReview) {
         // `viewer.running` only has others' sessions for members who get alerts or can end them, so load them for
         // reviewers.
         if running.others.is_empty() {
             let active = break_glass::list(&system, caller, SessionFilter::Active, &few).await?.items;
             let others = active.into_iter().filter(|session| session.holder.id != caller.member.0);
-            let other =
-                |session: SessionView| Other { id: session.id, holder: session.holder.name, ends_at: session.ends_at };
+            let other = |session: SessionView| OtherActiveSession {
+                id: session.id,
+                holder: session.holder.name,
+                ends_at: session.ends_at,
+            };
             running.others = others.map(other).collect();
         }
         // Fetch extra rows, because the result includes the user's own sessions, which they can't review.
-        let more = Seek { after: None, limit: Some(5 * MOST) };
+        let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
         reviews = break_glass::list(&system, caller, SessionFilter::Owing, &more).await?.items;
         reviews.retain(|session| session.can_review);
-        reviews.truncate(usize::try_from(MOST).unwrap_or_default());
+        reviews.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     }
     let Moment { now, zone } = viewer.moment;
     let today = start_of_day(now.with_timezone(&zone).date_naive(), zone);
-    let set_up = home::set_up(&system, caller).await?;
+    let set_up = home::setup_progress(&system, caller).await?;
     let counts = viewer.counts;
-    let mut own = if counts.mine > 0 { own_open(&system, caller).await? } else { Vec::new() };
+    let mut own = if counts.mine > 0 { load_own_open_requests(&system, caller).await? } else { Vec::new() };
     own.retain(|request| approvals.iter().all(|other| other.id != request.id));
-    own.truncate(usize::try_from(MOST).unwrap_or_default());
+    own.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     // There are no metrics to show before the first approval.
-    let has_figures = set_up.is_none() && viewer.may(Permission::AuditRead);
-    Ok(Today {
+    let has_figures = set_up.is_none() && viewer.can(Permission::AuditRead);
+    Ok(HomePageData {
         set_up,
         counts,
         approvals,
         reviews,
         follow_ups: home::follow_ups(&system, caller).await?,
-        own,
+        own_requests: own,
         running,
-        troubles: home::troubles(&system, caller, today).await?,
-        recent: if has_figures { Some(insights::recent(&system, caller).await?) } else { None },
+        failed_or_expired: home::recent_failures(&system, caller, today).await?,
+        recent: if has_figures { Some(insights::recent_figures(&system, caller).await?) } else { None },
         viewer,
     })
 }
 
 /// Returns the caller's unfinished requests. Approved ones, which are ready to run, come first.
-async fn own_open(system: &System, caller: &Caller) -> Result<Vec<RequestView>, Refused> {
-    let few = Seek { after: None, limit: Some(MOST) };
+async fn load_own_open_requests(system: &System, caller: &Caller) -> Result<Vec<RequestView>, AppError> {
+    let few = PageRequest { after: None, limit: Some(MAX_ITEMS_PER_LIST) };
     let mut own = Vec::new();
     for state in [StateName::Approved, StateName::Executing, StateName::Pending] {
         let requester = Some("me".to_owned());
-        let filter = Filter { status: Some(Status::Only(state)), requester, ..Filter::default() };
+        let filter =
+            RequestListFilter { status: Some(StatusFilter::Only(state)), requester, ..RequestListFilter::default() };
         own.extend(requests::list(system, caller, &filter, &few).await?.items);
     }
     Ok(own)
@@ -115,18 +119,29 @@ async fn own_open(system: &System, caller: &Caller) -> Result<Vec<RequestView>, 
 /// The home page of a logged-in member.
 #[component]
 pub fn Overview() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render_page)
 }
 
-fn body(today: Today) -> impl IntoView {
-    let Today { viewer, set_up, counts, approvals, reviews, follow_ups, own, running, troubles, recent } = today;
+fn render_page(today: HomePageData) -> impl IntoView {
+    let HomePageData {
+        viewer,
+        set_up,
+        counts,
+        approvals,
+        reviews,
+        follow_ups,
+        own_requests: own,
+        running,
+        failed_or_expired: troubles,
+        recent,
+    } = today;
     let (me, moment) = (viewer.caller.member, viewer.moment);
-    let actions = viewer.may(Permission::RequestsOpen).then(|| {
+    let actions = viewer.can(Permission::RequestsOpen).then(|| {
         // During onboarding, the checklist's next step has the primary button.
         let variant = if set_up.is_some() { Variant::Secondary } else { Variant::Primary };
         view! { <LinkButton href="/requests/new" variant icon=Glyph::Plus>{t!(home.new_request)}</LinkButton> }
     });
-    let Running { mine, others } = running;
+    let VisibleActiveSessions { mine, others } = running;
     let active = mine.is_some() || !others.is_empty();
     let (pending, open) = (counts.pending, counts.mine);
     view! {
@@ -135,11 +150,11 @@ fn body(today: Today) -> impl IntoView {
             <PageHeader title=t!(home.title) actions=view! { {actions} }.into_any() />
             <div id="home" class="stack" data-live="" data-live-requests="" data-live-sessions="">
                 {set_up.map(|set_up| view! { <Checklist set_up pending={pending > 0} viewer=viewer.clone() /> })}
-                <NeedsYou counts approvals reviews follow_ups me moment />
+                <TaskList counts approvals reviews follow_ups me moment />
                 <OwnRequests requests=own open me moment />
                 {active.then(|| view! { <ActiveSessions mine others moment /> })}
-                <Troubles requests=troubles me moment />
-                {recent.map(|recent| view! { <Figures recent pending moment /> })}
+                <FailedRequests requests=troubles me moment />
+                {recent.map(|recent| view! { <RecentMetrics recent pending moment /> })}
             </div>
         </div>
     }
@@ -147,8 +162,8 @@ fn body(today: Today) -> impl IntoView {
 
 /// Lists the user's tasks: requests to approve, break-glass sessions to review, and follow-ups.
 #[component]
-fn NeedsYou(
-    counts: Counts,
+fn TaskList(
+    counts: InboxCounts,
     approvals: Vec<RequestView>,
     reviews: Vec<SessionView>,
     follow_ups: Vec<OwnFollowUp>,
@@ -156,9 +171,10 @@ fn NeedsYou(
     moment: Moment,
 ) -> impl IntoView {
     let list = if approvals.is_empty() && reviews.is_empty() && follow_ups.is_empty() {
-        nothing(&counts)
+        empty_task_list(&counts)
     } else {
-        let approvals = approvals.into_iter().map(|request| view! { <RequestRow request me moment needed=true /> });
+        let approvals =
+            approvals.into_iter().map(|request| view! { <RequestRow request me moment all_need_user=true /> });
         let reviews = reviews.into_iter().map(|session| view! { <ReviewTask session moment /> });
         let follow_ups = follow_ups.into_iter().map(|follow_up| view! { <FollowUpTask follow_up moment /> });
         view! {
@@ -170,12 +186,13 @@ fn NeedsYou(
         }
         .into_any()
     };
-    let all = (counts.waiting_for_me > MOST).then(|| t!(home.view_all_waiting, count = counts.waiting_for_me));
-    let all = all.map(|says| view! { <LinkButton href="/approvals" size=Size::Small>{says}</LinkButton> });
+    let all =
+        (counts.waiting_for_me > MAX_ITEMS_PER_LIST).then(|| t!(home.view_all_waiting, count = counts.waiting_for_me));
+    let all = all.map(|label| view! { <LinkButton href="/approvals" size=Size::Small>{label}</LinkButton> });
     view! { <Card title=t!(home.needs_you) flush=true actions=view! { {all} }.into_any()>{list}</Card> }
 }
 
-fn nothing(counts: &Counts) -> AnyView {
+fn empty_task_list(counts: &InboxCounts) -> AnyView {
     let text = match counts.pending {
         0 => t!(home.none_pending).to_owned(),
         many => t!(home.pending_for_others, count = many),
@@ -198,7 +215,7 @@ fn OwnRequests(
         let all = (open > requests.len() as u64).then(
             || view! { <LinkButton href="/approvals?view=mine" size=Size::Small>{t!(home.view_all)}</LinkButton> },
         );
-        let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment own=true /> });
+        let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment all_own=true /> });
         view! {
             <Card title=t!(home.my_requests) flush=true actions=view! { {all} }.into_any()>
                 <ul class="rows">{rows.collect_view()}</ul>
@@ -209,7 +226,7 @@ fn OwnRequests(
 
 /// Lists the requests that failed or expired today. Renders nothing if there are none.
 #[component]
-fn Troubles(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
+fn FailedRequests(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     (!requests.is_empty()).then(|| {
         let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment /> });
         view! { <Card title=t!(home.failed_today) flush=true><ul class="rows">{rows.collect_view()}</ul></Card> }

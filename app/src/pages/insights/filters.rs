@@ -9,15 +9,15 @@ use crate::pages::link::link;
 
 /// The period that the Insights page shows. Invalid values in the URL are ignored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub struct InsightsQuery {
     pub period: Period,
     /// The period's last day. `None` means today.
     pub until: Option<NaiveDate>,
 }
 
-impl Wanted {
+impl InsightsQuery {
     /// Parses the current page's query string.
-    pub fn read(today: NaiveDate) -> Self {
+    pub fn from_url(today: NaiveDate) -> Self {
         let period = page::query("period").and_then(|text| text.parse().ok()).unwrap_or_default();
         let until = page::query("until").and_then(|text| text.parse().ok()).filter(|day| *day < today);
         Self { period, until }
@@ -25,25 +25,25 @@ impl Wanted {
 
     /// Returns the query for the period that covers exactly `span`, or else for the default period with the same last
     /// day.
-    pub fn of_span(span: Span, today: NaiveDate) -> Self {
+    pub fn for_span(span: Span, today: NaiveDate) -> Self {
         let period = Period::ALL.into_iter().find(|period| period.until(span.until) == span).unwrap_or_default();
         Self { period, until: (span.until < today).then_some(span.until) }
     }
 
     /// Appends this query to `path`.
-    fn at(self, path: &str) -> String {
+    fn build_url(self, path: &str) -> String {
         let until = self.until.map(|day| day.to_string());
         let period = Some(self.period.word()).filter(|_| self.period != Period::default());
         link(path, &[("period", period), ("until", until.as_deref())])
     }
 
-    pub fn page(self) -> String {
-        self.at("/insights")
+    pub fn page_url(self) -> String {
+        self.build_url("/insights")
     }
 
     /// Returns the REST URL that exports these metrics as CSV.
-    pub fn export(self) -> String {
-        let address = self.at("/api/v1/insights/export");
+    pub fn export_url(self) -> String {
+        let address = self.build_url("/api/v1/insights/export");
         format!("{address}{}bom=true", if address.contains('?') { '&' } else { '?' })
     }
 
@@ -60,7 +60,7 @@ impl Wanted {
 
 /// Returns the URL that lists the requests that ended in `span`. `part` is an optional filter, as a query parameter's
 /// name and value.
-pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
+pub fn requests_url(span: Span, part: Option<(&str, String)>) -> String {
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let mut query = vec![("from", Some(from.as_str())), ("until", Some(until.as_str()))];
     query.extend(part.as_ref().map(|(field, id)| (*field, Some(id.as_str()))));
@@ -69,17 +69,17 @@ pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
 
 /// Returns the URL that lists the requests of one day or week of a chart. It includes the `whole` period for the
 /// breadcrumb.
-pub fn step_requests(step: Span, whole: Span) -> String {
-    format!("{}&periodFrom={}&periodUntil={}", requests(step, None), whole.from, whole.until)
+pub fn step_requests_url(step: Span, whole: Span) -> String {
+    format!("{}&periodFrom={}&periodUntil={}", requests_url(step, None), whole.from, whole.until)
 }
 
 /// Returns the URL that lists the requests of `requester` that `approver` approved in `span`.
-pub fn pair_requests(span: Span, requester: Uuid, approver: Uuid) -> String {
-    format!("{}&requester={requester}&approver={approver}", requests(span, None))
+pub fn pair_requests_url(span: Span, requester: Uuid, approver: Uuid) -> String {
+    format!("{}&requester={requester}&approver={approver}", requests_url(span, None))
 }
 
 /// Formats a date range, such as "25 Nov 2026 to 22 Dec 2026".
-pub fn in_words(span: Span) -> String {
+pub fn format_span(span: Span) -> String {
     let day = |day: NaiveDate| day.format("%-d %b %Y").to_string();
     if span.from == span.until {
         day(span.from)
@@ -97,35 +97,35 @@ mod tests {
     }
 
     #[test]
-    fn an_address_names_what_is_not_usual() {
-        assert_eq!(Wanted::default().page(), "/insights");
-        let earlier = Wanted { period: Period::Week, until: None }.before(day("2026-12-16"));
-        assert_eq!(earlier.page(), "/insights?period=week&until=2026-12-15");
-        assert_eq!(earlier.export(), "/api/v1/insights/export?period=week&until=2026-12-15&bom=true");
-        assert_eq!(earlier.latest().page(), "/insights?period=week");
-        assert_eq!(Wanted::default().export(), "/api/v1/insights/export?bom=true");
+    fn url_omits_default_values() {
+        assert_eq!(InsightsQuery::default().page_url(), "/insights");
+        let earlier = InsightsQuery { period: Period::Week, until: None }.before(day("2026-12-16"));
+        assert_eq!(earlier.page_url(), "/insights?period=week&until=2026-12-15");
+        assert_eq!(earlier.export_url(), "/api/v1/insights/export?period=week&until=2026-12-15&bom=true");
+        assert_eq!(earlier.latest().page_url(), "/insights?period=week");
+        assert_eq!(InsightsQuery::default().export_url(), "/api/v1/insights/export?bom=true");
     }
 
     #[test]
-    fn the_way_back_from_a_list_keeps_the_period() {
+    fn link_back_from_a_request_list_keeps_the_period() {
         let today = day("2026-12-22");
-        let back = |span: Span| Wanted::of_span(span, today).page();
+        let back = |span: Span| InsightsQuery::for_span(span, today).page_url();
         assert_eq!(back(Period::Month.until(today)), "/insights");
         assert_eq!(back(Period::Quarter.until(today)), "/insights?period=quarter");
         assert_eq!(back(Period::Week.until(day("2026-12-15"))), "/insights?period=week&until=2026-12-15");
         assert_eq!(
-            step_requests(Period::Week.until(day("2026-12-15")), Period::Month.until(today)),
+            step_requests_url(Period::Week.until(day("2026-12-15")), Period::Month.until(today)),
             "/insights/requests?from=2026-12-09&until=2026-12-15&periodFrom=2026-11-25&periodUntil=2026-12-22"
         );
     }
 
     #[test]
-    fn the_requests_of_a_figure_have_its_days() {
+    fn requests_url_includes_the_date_range() {
         let span = Span { from: day("2026-12-01"), until: day("2026-12-07") };
         assert_eq!(
-            requests(span, Some(("team", "7".to_owned()))),
+            requests_url(span, Some(("team", "7".to_owned()))),
             "/insights/requests?from=2026-12-01&until=2026-12-07&team=7"
         );
-        assert_eq!(in_words(span), "1 Dec 2026 to 7 Dec 2026");
+        assert_eq!(format_span(span), "1 Dec 2026 to 7 Dec 2026");
     }
 }

@@ -6,5 +6,5 @@ mod overview;
 mod signals;
 
 pub use decided::DecidedPage;
-pub(super) use filters::{Wanted, requests};
+pub(super) use filters::{InsightsQuery, requests_url};
 pub use overview::InsightsPage;

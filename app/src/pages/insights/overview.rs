@@ -6,29 +6,29 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use super::filters::{Wanted, in_words, requests, step_requests};
-use super::signals::{BreakGlass, Patterns, Pending, Unused};
-use crate::components::insights::{Chart, GroupTable, Legend, Step, StepTable, short};
+use super::filters::{InsightsQuery, format_span, requests_url, step_requests_url};
+use super::signals::{ApprovalPatternsCard, BreakGlassUsageCard, PendingByAgeCard, UnusedPoliciesCard};
+use crate::components::insights::{Chart, ChartColumnData, GroupTable, Legend, PeriodTable, format_short_duration};
 use crate::kit::{Card, Disclosure, EmptyState, Glyph, LinkButton, Notice, PageHeader, Pagination, Stat, Tab, Tabs};
 use crate::moment::Moment;
 use crate::session::{caller, system};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// `/insights`. Responds with 403 without the `audit.read` permission.
 #[component]
 pub fn InsightsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let moment = Moment::load().await?;
-            let wanted = Wanted::read(moment.local(moment.now).date_naive());
-            let view = service::insights::show(&system()?, &caller().await?, wanted.period, wanted.until).await?;
-            Ok::<_, Refused>((wanted, view))
+            let query = InsightsQuery::from_url(moment.local(moment.now).date_naive());
+            let view = service::insights::show(&system()?, &caller().await?, query.period, query.until).await?;
+            Ok::<_, AppError>((query, view))
         },
-        |(wanted, view)| show(wanted, view),
+        |(query, view)| render_page(query, view),
     )
 }
 
-fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
+fn render_page(query: InsightsQuery, view: InsightsView) -> impl IntoView {
     let span = Span { from: view.from, until: view.until };
     let tabs = Period::ALL.map(|period| {
         let label = match period {
@@ -36,9 +36,9 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
             Period::Month => t!(insights.month),
             Period::Quarter => t!(insights.quarter),
         };
-        Tab::new(label, Wanted { period, ..wanted }.page(), period == wanted.period)
+        Tab::new(label, InsightsQuery { period, ..query }.page_url(), period == query.period)
     });
-    let export = view! { <LinkButton href=wanted.export() icon=Glyph::Download>{t!(insights.export)}</LinkButton> };
+    let export = view! { <LinkButton href=query.export_url() icon=Glyph::Download>{t!(insights.export)}</LinkButton> };
     let counting = view.counting.then(|| {
         view! {
             <Notice title=t!(insights.counting_title)>
@@ -46,7 +46,7 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
             </Notice>
         }
     });
-    let top = figures(&view, span);
+    let top = key_metrics_card(&view, span);
     let waits = if view.waits.decided == 0 {
         view! {
             <Card>
@@ -59,7 +59,7 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
         }
         .into_any()
     } else {
-        decisions(&view, span)
+        wait_time_cards(&view, span)
     };
     view! {
         <Title text=t!(insights.title) />
@@ -72,33 +72,35 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
             <Tabs label=t!(insights.period_label) tabs=tabs.to_vec() />
             {counting}
             <Pagination
-                newest=wanted.until.map(|_| wanted.latest().page())
-                older=Some(wanted.before(span.from).page())
+                newest=query.until.map(|_| query.latest().page_url())
+                older=Some(query.before(span.from).page_url())
                 to_newest=t!(insights.latest)
                 to_older=t!(insights.earlier)
                 calendar=true
-                summary=in_words(span)
+                summary=format_span(span)
             />
             {top}
             {waits}
-            <Pending ages=view.pending />
-            <Patterns quick=view.quick pairs=view.pairs span />
-            <BreakGlass figures=view.break_glass span />
-            <Unused policies=view.unused_policies />
+            <PendingByAgeCard ages=view.pending />
+            <ApprovalPatternsCard quick=view.quick pairs=view.pairs span />
+            <BreakGlassUsageCard figures=view.break_glass span />
+            <UnusedPoliciesCard policies=view.unused_policies />
         </div>
     }
 }
 
 /// Renders the key metrics, each with a link to its requests.
-fn figures(view: &InsightsView, span: Span) -> AnyView {
-    let decided = requests(span, None);
-    let slow =
-        |length: Option<LengthView>| length.map(|length| t!(insights.p90_note, length = short(length.p90_seconds)));
-    let median =
-        |length: Option<LengthView>| length.map_or_else(|| "–".to_owned(), |length| short(length.median_seconds));
+fn key_metrics_card(view: &InsightsView, span: Span) -> AnyView {
+    let decided = requests_url(span, None);
+    let slow = |length: Option<LengthView>| {
+        length.map(|length| t!(insights.p90_note, length = format_short_duration(length.p90_seconds)))
+    };
+    let median = |length: Option<LengthView>| {
+        length.map_or_else(|| "–".to_owned(), |length| format_short_duration(length.median_seconds))
+    };
     let pending: u64 = view.pending.iter().map(|age| age.count).sum();
     let old: u64 = view.pending.iter().filter(|age| age.from_seconds >= 24 * 3600).map(|age| age.count).sum();
-    let expired = requests(span, Some(("expired", "true".to_owned())));
+    let expired = requests_url(span, Some(("expired", "true".to_owned())));
     let all = [
         (
             t!(insights.decided),
@@ -136,18 +138,18 @@ fn figures(view: &InsightsView, span: Span) -> AnyView {
 }
 
 /// Renders the waiting time charts and their table, and the breakdowns by policy, team and project.
-fn decisions(view: &InsightsView, span: Span) -> AnyView {
+fn wait_time_cards(view: &InsightsView, span: Span) -> AnyView {
     let chart = |which: fn(&WaitsView) -> Option<LengthView>| {
-        view.steps.iter().map(|one| step(one, which(&one.waits), span)).collect::<Vec<_>>()
+        view.steps.iter().map(|one| chart_column(one, which(&one.waits), span)).collect::<Vec<_>>()
     };
     let (reviews, decisions) = (chart(|waits| waits.first_review), chart(|waits| waits.decision));
     let table = view.steps.iter().map(|one| {
         let days = Span { from: one.from, until: one.until };
-        (in_words(days), step_requests(days, span), one.waits)
+        (format_span(days), step_requests_url(days, span), one.waits)
     });
     let table: Vec<_> = table.collect();
     let groups = |field: &'static str, groups: &[GroupView]| {
-        let group = |group: &GroupView| (requests(span, Some((field, group.of.id.to_string()))), group.clone());
+        let group = |group: &GroupView| (requests_url(span, Some((field, group.of.id.to_string()))), group.clone());
         groups.iter().map(group).collect::<Vec<_>>()
     };
     let [policies, teams, projects] = [("policy", &view.policies), ("team", &view.teams), ("project", &view.projects)]
@@ -170,7 +172,7 @@ fn decisions(view: &InsightsView, span: Span) -> AnyView {
                     <Chart title=t!(insights.decision_chart) steps=decisions />
                 </div>
                 <Legend />
-                <Disclosure summary=t!(insights.show_table)><StepTable steps=table /></Disclosure>
+                <Disclosure summary=t!(insights.show_table)><PeriodTable periods=table /></Disclosure>
             </div>
         </Card>
         <Card title=t!(insights.by_policy) flush=true><GroupTable name=t!(insights.policy_column) groups=policies /></Card>
@@ -181,19 +183,24 @@ fn decisions(view: &InsightsView, span: Span) -> AnyView {
 }
 
 /// Builds the chart column for one day or week.
-fn step(one: &StepView, length: Option<LengthView>, whole: Span) -> Step {
-    let days = Span { from: one.from, until: one.until };
+fn chart_column(bucket: &StepView, length: Option<LengthView>, whole: Span) -> ChartColumnData {
+    let days = Span { from: bucket.from, until: bucket.until };
     let says = match length {
         Some(length) => t!(
             insights.chart_step,
-            days = in_words(days),
-            median = short(length.median_seconds),
-            p90 = short(length.p90_seconds),
-            count = one.waits.decided
+            days = format_span(days),
+            median = format_short_duration(length.median_seconds),
+            p90 = format_short_duration(length.p90_seconds),
+            count = bucket.waits.decided
         ),
-        None => t!(insights.chart_step_empty, days = in_words(days)),
+        None => t!(insights.chart_step_empty, days = format_span(days)),
     };
-    Step { date: one.from.format("%-d %b").to_string(), says, href: step_requests(days, whole), length }
+    ChartColumnData {
+        date: bucket.from.format("%-d %b").to_string(),
+        description: says,
+        href: step_requests_url(days, whole),
+        percentiles: length,
+    }
 }
 
 #[cfg(test)]
@@ -203,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_link_to_all_their_requests_in_the_period() {
+    fn metrics_link_to_their_requests_in_the_period() {
         let span = Period::Week.until("2026-12-07".parse().unwrap());
         let length = Some(LengthView { median_seconds: 60, p90_seconds: 90 });
         let insights = InsightsView {
@@ -223,7 +230,7 @@ mod tests {
             break_glass: BreakGlassFigures::default(),
             unused_policies: Vec::new(),
         };
-        let html = Owner::new().with(|| figures(&insights, span).to_html()).replace("&amp;", "&");
+        let html = Owner::new().with(|| key_metrics_card(&insights, span).to_html()).replace("&amp;", "&");
         let days = "/insights/requests?from=2026-12-01&until=2026-12-07";
         assert!(html.contains(&format!("{days}&expired=true\"")), "{html}");
         assert_eq!(html.matches(&format!("{days}\"")).count(), 3, "{html}");

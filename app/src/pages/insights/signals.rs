@@ -6,18 +6,18 @@ use governance::wire::insights::{AgeView, BreakGlassFigures, LengthView, PairVie
 use leptos::prelude::*;
 use words::view;
 
-use super::filters::{pair_requests, requests};
-use crate::components::insights::{Bar, age_range, short};
-use crate::components::requests::visible::visible;
+use super::filters::{pair_requests_url, requests_url};
+use crate::components::insights::{PercentileBar, format_age_range, format_short_duration};
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Card, Cell, Column, LinkButton, Row, Size, Stat, Table};
 use crate::pages::link::link;
 
 /// Counts pending requests by age, in the order of [`Age::ALL`]. The counts are current, so the links have no period.
 #[component]
-pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
+pub(super) fn PendingByAgeCard(ages: Vec<AgeView>) -> impl IntoView {
     let all: u64 = ages.iter().map(|age| age.count).sum();
     let rows = Age::ALL.into_iter().zip(ages).map(|(range, age)| {
-        let name = age_range(range);
+        let name = format_age_range(range);
         let href =
             link("/approvals", &[("view", Some("pending")), ("age", Some(range.word)), ("order", Some("oldest"))]);
         let length = LengthView { median_seconds: age.count, p90_seconds: age.count };
@@ -25,7 +25,7 @@ pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
             <Row>
                 <Cell><a class="cell-title" href=href>{name}</a></Cell>
                 <Cell label=t!(insights.requests_column) number=true>{age.count}</Cell>
-                <Cell><Bar length most=all /></Cell>
+                <Cell><PercentileBar percentiles=length max_seconds=all /></Cell>
             </Row>
         }
     });
@@ -44,40 +44,40 @@ pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
 
 /// Lists members who approve within seconds, and pairs of members who approve each other's requests.
 #[component]
-pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) -> impl IntoView {
-    let nothing =
+pub(super) fn ApprovalPatternsCard(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) -> impl IntoView {
+    let empty_text =
         (quick.is_empty() && pairs.is_empty()).then(|| view! { <p class="text-muted">{t!(insights.no_patterns)}</p> });
     let quick = quick.into_iter().map(|one| {
-        let href = requests(span, Some(("quickApprover", one.member.id.to_string())));
-        let says = t!(insights.quick_approvals, quick = one.quick, approvals = one.approvals, seconds = QUICK_SECONDS);
-        let name = visible(&one.member.name).0;
-        view! { <li><span dir="auto">{name}</span> ": " <a class="link" href=href>{says}</a></li> }.into_any()
+        let href = requests_url(span, Some(("quickApprover", one.member.id.to_string())));
+        let text = t!(insights.quick_approvals, quick = one.quick, approvals = one.approvals, seconds = QUICK_SECONDS);
+        let name = reveal_hidden(&one.member.name).0;
+        view! { <li><span dir="auto">{name}</span> ": " <a class="link" href=href>{text}</a></li> }.into_any()
     });
     let quick = section(t!(insights.quick_title), Some(t!(insights.quick_note)), quick.collect());
-    let pairs = section(t!(insights.pairs_title), None, pairs.into_iter().map(|one| pair(one, span)).collect());
+    let pairs = section(t!(insights.pairs_title), None, pairs.into_iter().map(|one| pair_lines(one, span)).collect());
     view! {
         <Card
             title=t!(insights.patterns_title)
             description=t!(insights.patterns_description)
         >
-            <div class="stack">{nothing} {quick} {pairs}</div>
+            <div class="stack">{empty_text} {quick} {pairs}</div>
         </Card>
     }
 }
 
 /// Renders a line for each member of a pair, with a link to their requests that the other one approved.
-fn pair(pair: PairView, span: Span) -> AnyView {
+fn pair_lines(pair: PairView, span: Span) -> AnyView {
     let sides = pair.sides.iter().zip(pair.sides.iter().rev()).map(|(side, approver)| {
-        let (name, other) = (visible(&side.member.name).0, visible(&approver.member.name).0);
-        let href = pair_requests(span, side.member.id, approver.member.id);
-        let says = t!(
+        let (name, other) = (reveal_hidden(&side.member.name).0, reveal_hidden(&approver.member.name).0);
+        let href = pair_requests_url(span, side.member.id, approver.member.id);
+        let text = t!(
             insights.pair_approvals,
             approver = other,
             approved = side.by_the_other,
             requests = side.requests,
             requester = name
         );
-        view! { <li><a class="link" href=href dir="auto">{says}</a></li> }
+        view! { <li><a class="link" href=href dir="auto">{text}</a></li> }
     });
     sides.collect_view().into_any()
 }
@@ -98,7 +98,7 @@ fn section(title: &'static str, note: Option<&'static str>, items: Vec<AnyView>)
 
 /// Shows break-glass use in the period, and the number of overdue reviews.
 #[component]
-pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoView {
+pub(super) fn BreakGlassUsageCard(figures: BreakGlassFigures, span: Span) -> impl IntoView {
     let BreakGlassFigures { sessions, active_seconds, longest_seconds, overdue_reviews } = figures;
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let href = link("/break-glass", &[("from", Some(from.as_str())), ("until", Some(until.as_str()))]);
@@ -107,8 +107,8 @@ pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoVie
         <Card title=t!(insights.break_glass_title) actions=all.into_any()>
             <div class="figures">
                 <Stat label=t!(insights.sessions) value=sessions.to_string() />
-                <Stat label=t!(insights.active_total) value=short(active_seconds) />
-                <Stat label=t!(insights.longest) value=short(longest_seconds) />
+                <Stat label=t!(insights.active_total) value=format_short_duration(active_seconds) />
+                <Stat label=t!(insights.longest) value=format_short_duration(longest_seconds) />
                 <Stat label=t!(insights.overdue_reviews) value=overdue_reviews.to_string() note=t!(insights.overdue_note) />
             </div>
         </Card>
@@ -117,11 +117,11 @@ pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoVie
 
 /// Lists the policies that never applied to a request.
 #[component]
-pub(super) fn Unused(policies: Vec<Ref>) -> impl IntoView {
+pub(super) fn UnusedPoliciesCard(policies: Vec<Ref>) -> impl IntoView {
     (!policies.is_empty()).then(|| {
         let policies = policies.into_iter().map(|policy| {
             let href = format!("/approval-policies/{}", policy.id);
-            view! { <li><a class="link" href=href dir="auto">{visible(&policy.name).0}</a></li> }
+            view! { <li><a class="link" href=href dir="auto">{reveal_hidden(&policy.name).0}</a></li> }
         });
         let policies: Vec<_> = policies.collect();
         view! {
@@ -143,23 +143,23 @@ mod tests {
 
     use super::*;
 
-    fn patterns(quick: Vec<QuickView>, pairs: Vec<PairView>) -> String {
+    fn render_patterns(quick: Vec<QuickView>, pairs: Vec<PairView>) -> String {
         let span = Period::Week.until("2026-12-07".parse().unwrap());
-        Owner::new().with(|| view! { <Patterns quick pairs span /> }.to_html()).replace("&amp;", "&")
+        Owner::new().with(|| view! { <ApprovalPatternsCard quick pairs span /> }.to_html()).replace("&amp;", "&")
     }
 
     #[test]
-    fn quick_approvals_say_what_is_measured() {
+    fn quick_approvals_explain_how_time_is_measured() {
         let quick = QuickView { member: Ref::new(Uuid::nil(), "Bo"), quick: 3, approvals: 4 };
-        let html = patterns(vec![quick], Vec::new());
+        let html = render_patterns(vec![quick], Vec::new());
         assert!(html.contains("Counted from when the request was created."), "{html}");
     }
 
     #[test]
-    fn each_side_of_a_pair_links_to_what_the_other_approved_in_the_period() {
+    fn pair_links_to_the_approved_requests_in_both_directions() {
         let (ana, bo) = (Uuid::from_u128(1), Uuid::from_u128(2));
         let side = |id: Uuid, name: &str| SideView { member: Ref::new(id, name), requests: 3, by_the_other: 3 };
-        let html = patterns(Vec::new(), vec![PairView { sides: vec![side(ana, "Ana"), side(bo, "Bo")] }]);
+        let html = render_patterns(Vec::new(), vec![PairView { sides: vec![side(ana, "Ana"), side(bo, "Bo")] }]);
         for (requester, approver) in [(ana, bo), (bo, ana)] {
             let href = format!(
                 "/insights/requests?from=2026-12-01&until=2026-12-07&requester={requester}&approver={approver}"
@@ -173,7 +173,7 @@ mod tests {
         let age_view =
             |age: Age| AgeView { from_seconds: age.min_seconds(), until_seconds: age.max_seconds(), count: 1 };
         let ages = Age::ALL.map(age_view).to_vec();
-        let html = Owner::new().with(|| view! { <Pending ages /> }.to_html()).replace("&amp;", "&");
+        let html = Owner::new().with(|| view! { <PendingByAgeCard ages /> }.to_html()).replace("&amp;", "&");
         for age in Age::ALL {
             assert!(html.contains(&format!("/approvals?view=pending&age={}&order=oldest", age.word)), "{html}");
         }

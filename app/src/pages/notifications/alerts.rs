@@ -5,21 +5,21 @@ use governance::wire::notifications::AlertView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
-use service::page::Seek;
+use service::page::PageRequest;
 use words::view;
 
 use super::list::tabs;
 use crate::components::notifications::AlertLine;
 use crate::kit::{Button, Card, EmptyState, Form, Glyph, PageHeader, Pagination, Tabs};
 use crate::moment::Moment;
-use crate::pages::days::by_day;
+use crate::pages::days::group_by_day;
 use crate::pages::link::link;
 use crate::server_functions::notifications::MarkAlertsRead;
 use crate::session::{system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Told {
-    found: Page<AlertView>,
+struct AlertsPageData {
+    alerts: Page<AlertView>,
     /// The cursor of this page.
     after: Option<String>,
     /// The numbers of unread notifications and unread alerts.
@@ -27,36 +27,36 @@ struct Told {
     moment: Moment,
 }
 
-fn at(after: Option<&str>) -> String {
+fn page_url(after: Option<&str>) -> String {
     link("/notifications/alerts", &[("after", after)])
 }
 
 /// `/notifications/alerts`
 #[component]
 pub fn AlertsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let after = page::query("after");
             let viewer = viewer().await?;
-            let seek = Seek { after: after.clone(), limit: None };
+            let seek = PageRequest { after: after.clone(), limit: None };
             let found = notifications::list_alerts(&system()?, &viewer.caller, false, &seek).await?;
-            let unread = (viewer.unread, viewer.alerts);
-            Ok::<_, Refused>(Told { found, after, unread, moment: viewer.moment })
+            let unread = (viewer.unread_notifications, viewer.unread_alerts);
+            Ok::<_, AppError>(AlertsPageData { alerts: found, after, unread, moment: viewer.moment })
         },
-        show,
+        render,
     )
 }
 
-fn show(told: Told) -> impl IntoView {
-    let Told { found: Page { items, next }, after, unread, moment } = told;
-    let newest = after.as_ref().map(|_| at(None));
-    let older = next.as_deref().map(|next| at(Some(next)));
-    let here = at(after.as_deref());
+fn render(data: AlertsPageData) -> impl IntoView {
+    let AlertsPageData { alerts: Page { items, next }, after, unread, moment } = data;
+    let newest = after.as_ref().map(|_| page_url(None));
+    let older = next.as_deref().map(|next| page_url(Some(next)));
+    let current_url = page_url(after.as_deref());
     let count = items.len();
     let summary = t!(notifications.alerts_page_summary, count);
     // Alerts that arrive after the page has loaded stay unread.
     let until = items.first().map(|first| first.event.sequence).filter(|_| unread.1 > 0 && newest.is_none());
-    let back = here.clone();
+    let back = current_url.clone();
     let mark_all = until.map(|until| {
         view! {
             <Form action={form::action::<MarkAlertsRead>()} bare=true>
@@ -76,7 +76,7 @@ fn show(told: Told) -> impl IntoView {
         }
         .into_any()
     } else {
-        days(&items, &here, moment).into_any()
+        render_by_day(&items, &current_url, moment).into_any()
     };
     view! {
         <Title text=t!(notifications.alerts) />
@@ -94,8 +94,8 @@ fn show(told: Told) -> impl IntoView {
 }
 
 /// Renders the alerts grouped by day, newest first.
-fn days(items: &[AlertView], here: &str, moment: Moment) -> AnyView {
-    let line = |alert| view! { <AlertLine alert moment page=here /> };
+fn render_by_day(items: &[AlertView], current_url: &str, moment: Moment) -> AnyView {
+    let line = |alert| view! { <AlertLine alert moment return_to=current_url /> };
     let lines = |items: &[AlertView]| items.iter().cloned().map(line).collect_view();
-    by_day(items, moment, |alert| alert.event.at, |items| view! { <ul class="notifications">{lines(items)}</ul> })
+    group_by_day(items, moment, |alert| alert.event.at, |items| view! { <ul class="notifications">{lines(items)}</ul> })
 }

@@ -5,20 +5,20 @@ use governance::wire::notifications::NotificationView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
-use service::page::Seek;
+use service::page::PageRequest;
 use words::view;
 
 use crate::components::notifications::NotificationLine;
 use crate::kit::{Button, Card, EmptyState, Form, Glyph, LinkButton, PageHeader, Pagination, Tab, Tabs};
 use crate::moment::Moment;
-use crate::pages::days::by_day;
+use crate::pages::days::group_by_day;
 use crate::pages::link::link;
 use crate::server_functions::notifications::MarkNotificationsRead;
 use crate::session::{system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Told {
-    found: Page<NotificationView>,
+struct NotificationsPageData {
+    notifications: Page<NotificationView>,
     only_unread: bool,
     /// The cursor of this page.
     after: Option<String>,
@@ -29,8 +29,8 @@ struct Told {
     moment: Moment,
 }
 
-impl Told {
-    fn at(&self, after: Option<&str>) -> String {
+impl NotificationsPageData {
+    fn page_url(&self, after: Option<&str>) -> String {
         link("/notifications", &[("unread", self.only_unread.then_some("true")), ("after", after)])
     }
 }
@@ -38,40 +38,47 @@ impl Told {
 /// `/notifications`
 #[component]
 pub fn NotificationsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let only_unread = page::query("unread").is_some();
             let after = page::query("after");
             let viewer = viewer().await?;
-            let seek = Seek { after: after.clone(), limit: None };
+            let seek = PageRequest { after: after.clone(), limit: None };
             let found = notifications::list(&system()?, &viewer.caller, only_unread, &seek).await?;
-            Ok::<_, Refused>(Told {
-                found,
+            Ok::<_, AppError>(NotificationsPageData {
+                notifications: found,
                 only_unread,
                 after,
-                unread: viewer.unread,
-                alerts: viewer.alerts,
+                unread: viewer.unread_notifications,
+                alerts: viewer.unread_alerts,
                 moment: viewer.moment,
             })
         },
-        show,
+        render,
     )
 }
 
-fn show(told: Told) -> impl IntoView {
-    let newest = told.after.as_ref().map(|_| told.at(None));
-    let older = told.found.next.as_deref().map(|next| told.at(Some(next)));
-    let here = told.at(told.after.as_deref());
-    let next = here.clone();
-    let Told { found: Page { items, next: further }, only_unread, unread, alerts, moment, .. } = told;
-    let tabs = tabs(if only_unread { UNREAD } else { ALL }, (unread, alerts));
+fn render(data: NotificationsPageData) -> impl IntoView {
+    let newest = data.after.as_ref().map(|_| data.page_url(None));
+    let older = data.notifications.next.as_deref().map(|next| data.page_url(Some(next)));
+    let current_url = data.page_url(data.after.as_deref());
+    let next = current_url.clone();
+    let NotificationsPageData {
+        notifications: Page { items, next: next_cursor },
+        only_unread,
+        unread,
+        alerts,
+        moment,
+        ..
+    } = data;
+    let tabs = tabs(if only_unread { UNREAD_URL } else { ALL_URL }, (unread, alerts));
     let count = items.len();
     let summary = t!(notifications.page_summary, count);
     // Notifications that arrive after the page has loaded stay unread.
     let until = items.first().map(|first| first.at);
     // The unread count can be stale, so trust the rows if they all fit on this page.
-    let some = unread > 0 && (further.is_some() || items.iter().any(|item| item.read_at.is_none()));
-    let mark_all = until.filter(|_| some && newest.is_none()).map(|until| {
+    let has_unread = unread > 0 && (next_cursor.is_some() || items.iter().any(|item| item.read_at.is_none()));
+    let mark_all = until.filter(|_| has_unread && newest.is_none()).map(|until| {
         view! {
             <Form action={form::action::<MarkNotificationsRead>()} bare=true>
                 <input type="hidden" name="until" value=until.to_rfc3339() />
@@ -84,7 +91,11 @@ fn show(told: Told) -> impl IntoView {
         <LinkButton href="/account#notifications" icon=Glyph::Settings>{t!(notifications.settings)}</LinkButton>
         {mark_all}
     };
-    let list = if items.is_empty() { nothing(only_unread).into_any() } else { days(&items, &here, moment).into_any() };
+    let list = if items.is_empty() {
+        empty_state(only_unread).into_any()
+    } else {
+        render_by_day(&items, &current_url, moment).into_any()
+    };
     view! {
         <Title text=t!(notifications.title) />
         <div class="page page-narrow">
@@ -100,20 +111,20 @@ fn show(told: Told) -> impl IntoView {
     }
 }
 
-const ALL: &str = "/notifications";
-const UNREAD: &str = "/notifications?unread=true";
-const ALERTS: &str = "/notifications/alerts";
+const ALL_URL: &str = "/notifications";
+const UNREAD_URL: &str = "/notifications?unread=true";
+const ALERTS_URL: &str = "/notifications/alerts";
 
 /// Builds the tabs. `unread` holds the numbers of unread notifications and unread alerts.
 pub(super) fn tabs(current: &str, unread: (u64, u64)) -> Vec<Tab> {
     vec![
-        Tab::new(t!(notifications.tab_all), ALL, current == ALL),
-        Tab::new(t!(notifications.unread), UNREAD, current == UNREAD).count(unread.0),
-        Tab::new(t!(notifications.alerts), ALERTS, current == ALERTS).count(unread.1),
+        Tab::new(t!(notifications.tab_all), ALL_URL, current == ALL_URL),
+        Tab::new(t!(notifications.unread), UNREAD_URL, current == UNREAD_URL).count(unread.0),
+        Tab::new(t!(notifications.alerts), ALERTS_URL, current == ALERTS_URL).count(unread.1),
     ]
 }
 
-fn nothing(only_unread: bool) -> impl IntoView {
+fn empty_state(only_unread: bool) -> impl IntoView {
     if only_unread {
         return view! {
             <EmptyState icon=Glyph::Bell title=t!(notifications.all_read_title) text=t!(notifications.all_read_text)>
@@ -133,8 +144,8 @@ fn nothing(only_unread: bool) -> impl IntoView {
 }
 
 /// Renders the notifications grouped by day, newest first.
-fn days(items: &[NotificationView], here: &str, moment: Moment) -> AnyView {
-    let line = |notification| view! { <NotificationLine notification moment page=here /> };
+fn render_by_day(items: &[NotificationView], current_url: &str, moment: Moment) -> AnyView {
+    let line = |notification| view! { <NotificationLine notification moment return_to=current_url /> };
     let lines = |items: &[NotificationView]| items.iter().cloned().map(line).collect_view();
-    by_day(items, moment, |told| told.at, |items| view! { <ul class="notifications">{lines(items)}</ul> })
+    group_by_day(items, moment, |item| item.at, |items| view! { <ul class="notifications">{lines(items)}</ul> })
 }

@@ -3,26 +3,26 @@
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::policy::production::production_names;
-use governance::preview::Draft;
+use governance::preview::DraftPreview;
 use governance::wire::replays::ReplayView;
 use governance::wire::studio::StudioFacts;
 use governance::{Permission, Roster};
 use service::{Caller, System, directory};
 
-use crate::Refused;
-use crate::components::policies::editor::{Options, Start};
-use crate::form::Filled;
+use crate::AppError;
+use crate::components::policies::editor::{NewPolicyDefaults, PolicyEditorOptions};
+use crate::form::FormState;
 use crate::kit::Choice;
 use crate::server_functions::policies::applies_to::AppliesTo;
 use crate::server_functions::policies::form::PolicyForm;
-use crate::server_functions::policies::preview::PREVIEWED;
-use crate::server_functions::policies::replay::replayed;
+use crate::server_functions::policies::preview::PREVIEW_STATUS;
+use crate::server_functions::policies::replay::replay_draft;
 use crate::session::{Viewer, viewer};
 
 /// Returns the viewer if they have permission to manage policies.
-pub(super) async fn manager() -> Result<Viewer, Refused> {
+pub(super) async fn require_policy_manager() -> Result<Viewer, AppError> {
     let viewer = viewer().await?;
-    if viewer.may(Permission::PoliciesManage) {
+    if viewer.can(Permission::PoliciesManage) {
         Ok(viewer)
     } else {
         Err(service::Error::Forbidden(Permission::PoliciesManage).into())
@@ -30,41 +30,47 @@ pub(super) async fn manager() -> Result<Viewer, Refused> {
 }
 
 /// The organization data needed to render the policy editor and its preview.
-pub(super) struct Studio {
+pub(super) struct EditorContext {
     facts: StudioFacts,
     roster: Roster,
 }
 
-impl Studio {
+impl EditorContext {
     /// Loads the context. The caller needs permission to manage policies.
-    pub(super) async fn load(system: &System, caller: &Caller) -> Result<Self, Refused> {
-        let facts = service::policies::studio(system, caller).await?;
+    pub(super) async fn load(system: &System, caller: &Caller) -> Result<Self, AppError> {
+        let facts = service::policies::editor_facts(system, caller).await?;
         Ok(Self { roster: facts.roster(), facts })
     }
 
     /// Returns the options for the editor's pickers.
-    pub(super) fn options(&self) -> Options {
+    pub(super) fn options(&self) -> PolicyEditorOptions {
         let facts = &self.facts;
         let (environments, zone) = (facts.environments.clone(), facts.zone.name().to_owned());
-        let options = Options::of(&self.roster, environments, zone, facts.actions());
-        Options { labels: facts.labels.clone(), ..options }
+        let options = PolicyEditorOptions::new(&self.roster, environments, zone, facts.actions());
+        PolicyEditorOptions { labels: facts.labels.clone(), ..options }
     }
 
     /// Builds the draft from the submitted form if there is one, or else from `stored` and the initial values.
-    pub(super) fn draft(&self, form: &Filled, stored: &PolicyBody, start: &Start) -> Draft {
+    pub(super) fn draft(&self, form: &FormState, stored: &PolicyBody, start: &NewPolicyDefaults) -> DraftPreview {
         let (body, new_teams) = if form.refused.is_some() {
-            let typed = PolicyForm::from(form);
-            let new_teams = typed.new_team_names();
-            (typed.body(), new_teams)
+            let submitted = PolicyForm::from(form);
+            let new_teams = submitted.new_team_names();
+            (submitted.into_body(), new_teams)
         } else {
-            start.applied(stored)
+            start.apply_to(stored)
         };
-        Draft::of(&body, &self.facts.roster_with(&new_teams), &self.facts.actions(), self.facts.zone, self.facts.now)
+        DraftPreview::new(
+            &body,
+            &self.facts.roster_with(&new_teams),
+            &self.facts.actions(),
+            self.facts.zone,
+            self.facts.now,
+        )
     }
 
     /// Returns the initial values of a new policy: the place it applies to, and the teams to create with it. Removes
     /// from `stored` the environments and teams that these values replace.
-    pub(super) fn start(&self, stored: &mut PolicyBody, creates_teams: bool) -> Start {
+    pub(super) fn initial_values(&self, stored: &mut PolicyBody, creates_teams: bool) -> NewPolicyDefaults {
         let named = || AppliesTo::Named(production_names(self.facts.environments.iter().map(String::as_str)));
         let environments = &mut stored.conditions.environments;
         let applies_to = match stored.scope.as_str() {
@@ -83,12 +89,16 @@ impl Studio {
             new_teams.extend(stored.quorum.required_team_ids.extract_if(.., |name| missing(name)));
         }
         let applies_to = applies_to.map(|applies_to| applies_to.value()).unwrap_or_default();
-        Start { applies_to, new_teams: new_teams.join(", "), creates_teams }
+        NewPolicyDefaults { applies_to, new_teams: new_teams.join(", "), can_create_teams: creates_teams }
     }
 }
 
 /// Returns the choices for the "applies to" picker.
-pub(super) async fn places(system: &System, caller: &Caller, production: &[String]) -> Result<Vec<Choice>, Refused> {
+pub(super) async fn applies_to_choices(
+    system: &System,
+    caller: &Caller,
+    production: &[String],
+) -> Result<Vec<Choice>, AppError> {
     let choice = |place: AppliesTo, label: String| Choice::new(place.value(), label);
     let mut places = vec![
         choice(AppliesTo::Named(production.to_vec()), t!(editor.place_production).to_owned()),
@@ -111,7 +121,7 @@ pub(super) async fn places(system: &System, caller: &Caller, production: &[Strin
 
 /// Replays the form's policy against the last 30 days of requests. Returns `None` unless the form was submitted for a
 /// preview.
-pub(super) async fn replay(id: Option<TemplateId>, form: &Filled) -> Option<Result<ReplayView, Refused>> {
-    form.refused.as_ref().filter(|refused| refused.status == PREVIEWED)?;
-    Some(replayed(id, PolicyForm::from(form).body_without_new_teams()).await)
+pub(super) async fn replay(id: Option<TemplateId>, form: &FormState) -> Option<Result<ReplayView, AppError>> {
+    form.refused.as_ref().filter(|refused| refused.status == PREVIEW_STATUS)?;
+    Some(replay_draft(id, PolicyForm::from(form).into_body_without_new_teams()).await)
 }

@@ -8,59 +8,61 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use super::{data, trail_through};
-use crate::components::policies::editor::{Edited, Editor, Options, Start};
-use crate::form::{self, Filled};
+use super::{data, policy_breadcrumbs};
+use crate::components::policies::editor::{EditedVersion, NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
+use crate::form::{self, FormState};
 use crate::kit::{Choice, Notice, PageHeader, Tone};
 use crate::server_functions::policies::applies_to::AppliesTo;
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PreviewPolicy;
 use crate::server_functions::policies::save::SavePolicy;
 use crate::session::system;
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 #[component]
 pub fn EditPolicyPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let id: TemplateId = page::param("id")?;
-            let viewer = data::manager().await?;
+            let viewer = data::require_policy_manager().await?;
             let system = system()?;
             let policy = service::policies::show(&system, &viewer.caller, id).await?;
             if policy.archived {
-                return Err(Refused::new(409, t!(editor.archived)));
+                return Err(AppError::new(409, t!(editor.archived)));
             }
-            let form = returned();
+            let form = submitted_form();
             let replay = data::replay(Some(id), &form).await;
             let draft = match form.refused {
-                Some(_) => PolicyForm::from(&form).body(),
+                Some(_) => PolicyForm::from(&form).into_body(),
                 None => policy.body.clone(),
             };
             // Ignore errors here, because the form shows validation errors next to their fields.
             let comparison = service::policies::compare_draft(&system, &viewer.caller, id, &draft).await.ok();
-            let studio = data::Studio::load(&system, &viewer.caller).await?;
+            let studio = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
-            options.places = data::places(&system, &viewer.caller, &options.production).await?;
-            options.places.retain(|choice| can_be_added(choice, &policy));
+            options.targets = data::applies_to_choices(&system, &viewer.caller, &options.production).await?;
+            options.targets.retain(|choice| can_add_binding(choice, &policy));
             Ok((policy, studio, options, form, comparison, replay))
         },
-        |(policy, studio, options, form, comparison, replay)| body(policy, &studio, options, form, comparison, replay),
+        |(policy, studio, options, form, comparison, replay)| {
+            render(policy, &studio, options, form, comparison, replay)
+        },
     )
 }
 
-fn body(
+fn render(
     policy: PolicyView,
-    studio: &data::Studio,
-    options: Options,
-    form: Filled,
+    context: &data::EditorContext,
+    options: PolicyEditorOptions,
+    form: FormState,
     comparison: Option<ComparisonView>,
-    replay: Option<Result<ReplayView, Refused>>,
+    replay: Option<Result<ReplayView, AppError>>,
 ) -> impl IntoView + use<> {
     let id = policy.id;
-    let draft = studio.draft(&form, &policy.body, &Start::default());
+    let draft = context.draft(&form, &policy.body, &NewPolicyDefaults::default());
     let bound: Vec<String> = policy.bindings.iter().map(|binding| binding.name.clone()).collect();
-    let edited = Edited { id, base: base(&form, policy.version) };
-    let overtaken = form.overtaken().then(|| {
+    let edited = EditedVersion { id, base: base_version(&form, policy.version) };
+    let conflict_notice = form.has_edit_conflict().then(|| {
         let href = format!("/approval-policies/{id}/versions");
         view! {
             <Notice tone=Tone::Warn title=t!(editor.conflict_title) live=true>
@@ -74,17 +76,17 @@ fn body(
             <PageHeader
                 title=t!(editor.edit_title, name = policy.body.name)
                 description=t!(editor.edit_description, version = policy.version + 1)
-                breadcrumb=trail_through(&policy.body.name, id)
+                breadcrumb=policy_breadcrumbs(&policy.body.name, id)
             />
-            {overtaken}
-            <Editor
+            {conflict_notice}
+            <PolicyEditor
                 form
                 stored=policy.body
                 draft
                 replay
                 options
                 edited=Some(edited)
-                bound
+                bound_to=bound
                 comparison
                 action={form::action::<SavePolicy>()}
                 submit=t!(editor.save)
@@ -96,24 +98,25 @@ fn body(
 
 /// Returns whether the policy can also be bound to `choice`. A policy that already has bindings must keep its scope,
 /// and can't be bound to the same resource twice.
-fn can_be_added(choice: &Choice, policy: &PolicyView) -> bool {
-    let Some(place) = AppliesTo::read(&choice.value) else { return false };
-    let here = |binding: &BindingView| {
+fn can_add_binding(choice: &Choice, policy: &PolicyView) -> bool {
+    let Some(place) = AppliesTo::parse(&choice.value) else { return false };
+    let is_same_resource = |binding: &BindingView| {
         binding.resource.as_ref().is_none_or(|resource| choice.value.ends_with(&resource.id.to_string()))
     };
-    policy.bindings.is_empty() || (place.scope().word() == policy.body.scope && !policy.bindings.iter().any(here))
+    policy.bindings.is_empty()
+        || (place.scope().word() == policy.body.scope && !policy.bindings.iter().any(is_same_resource))
 }
 
 /// Returns the form as it was submitted to save or preview the policy.
-fn returned() -> Filled {
-    let form = form::of::<SavePolicy>();
-    if form.refused.is_some() { form } else { form::of::<PreviewPolicy>() }
+fn submitted_form() -> FormState {
+    let form = form::state_for::<SavePolicy>();
+    if form.refused.is_some() { form } else { form::state_for::<PreviewPolicy>() }
 }
 
 /// Returns the version that the form is based on. After a version conflict was reported, editing continues from the
 /// current version.
-fn base(form: &Filled, current: u32) -> u32 {
-    if form.overtaken() {
+fn base_version(form: &FormState, current: u32) -> u32 {
+    if form.has_edit_conflict() {
         return current;
     }
     form.value("baseVersion", &current.to_string()).parse().unwrap_or(current)

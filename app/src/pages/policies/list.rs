@@ -7,24 +7,24 @@ use governance::wire::Page;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::page::Seek;
+use service::page::PageRequest;
 use service::policies::PendingChange;
 use words::view;
 
-use crate::components::policies::{FindingsSummary, PolicyList, Presets};
-use crate::components::settings::SameNames;
+use crate::components::policies::{FindingsSummary, PolicyList, PresetCards};
+use crate::components::settings::DuplicateNamesNotice;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, PrefetchWasm, Tab, Tabs, Variant};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// The list of active or archived policies.
 #[component]
 pub fn PoliciesPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let viewer = viewer().await?;
             let archived = page::query("archived").is_some();
-            let seek = Seek { after: page::query("after"), limit: None };
+            let seek = PageRequest { after: page::query("after"), limit: None };
             let system = system()?;
             let mut policies = service::policies::list(&system, &viewer.caller, archived, &seek).await?;
             // Sorts within this page only, because pagination follows the order of the REST API.
@@ -32,17 +32,18 @@ pub fn PoliciesPage() -> impl IntoView {
             // Archived policies don't apply, so they have no findings.
             let mut findings =
                 if archived { Vec::new() } else { service::policies::findings(&system, &viewer.caller).await? };
-            let pending = service::policies::pending(&system, &viewer.caller).await?;
+            let pending = service::policies::pending_changes(&system, &viewer.caller).await?;
             // Don't report a policy as unbound while a change to it awaits approval.
-            let waits = |finding: &PolicyFinding| pending.iter().any(|change| change.policy.0 == finding.policy.id);
-            findings.retain(|finding| finding.code != PolicyFlaw::Unbound || !waits(finding));
-            Ok::<_, Refused>((viewer, archived, policies, findings, pending))
+            let has_pending_change =
+                |finding: &PolicyFinding| pending.iter().any(|change| change.policy.0 == finding.policy.id);
+            findings.retain(|finding| finding.code != PolicyFlaw::Unbound || !has_pending_change(finding));
+            Ok::<_, AppError>((viewer, archived, policies, findings, pending))
         },
-        |(viewer, archived, policies, findings, pending)| body(&viewer, archived, policies, findings, pending),
+        |(viewer, archived, policies, findings, pending)| render(&viewer, archived, policies, findings, pending),
     )
 }
 
-fn body(
+fn render(
     viewer: &Viewer,
     archived: bool,
     policies: Page<PolicyView>,
@@ -50,18 +51,18 @@ fn body(
     pending: Vec<PendingChange>,
 ) -> impl IntoView + use<> {
     let summary = findings.clone();
-    let manages = viewer.may(Permission::PoliciesManage);
-    let simulate = (manages || viewer.may(Permission::RequestsOpen)).then(|| {
+    let can_manage = viewer.can(Permission::PoliciesManage);
+    let simulate = (can_manage || viewer.can(Permission::RequestsOpen)).then(|| {
         view! { <LinkButton href="/simulator" icon=Glyph::Play>{t!(policies.simulate)}</LinkButton> }
     });
-    let create = manages.then(|| {
+    let create = can_manage.then(|| {
         view! {
             <LinkButton href="/approval-policies/new" variant=Variant::Primary icon=Glyph::Plus>{t!(policies.create)}</LinkButton>
         }
     });
     let more = policies.next.clone().map(|next| {
-        let kept = if archived { "archived=true&" } else { "" };
-        view! { <LinkButton href=format!("/approval-policies?{kept}after={next}")>{t!(policies.next_page)}</LinkButton> }
+        let archived_param = if archived { "archived=true&" } else { "" };
+        view! { <LinkButton href=format!("/approval-policies?{archived_param}after={next}")>{t!(policies.next_page)}</LinkButton> }
     });
     let organization = viewer.caller.organization;
     let named = policies.items.iter().filter(|policy| !policy.archived);
@@ -81,7 +82,7 @@ fn body(
             </Card>
         }
         .into_any(),
-        (true, false) => empty(manages).into_any(),
+        (true, false) => empty_state(can_manage).into_any(),
     };
     let tabs = vec![
         Tab::new(t!(policies.active_tab), "/approval-policies", !archived),
@@ -97,16 +98,16 @@ fn body(
             />
             <Tabs label=t!(policies.title) tabs />
             <FindingsSummary findings=summary />
-            <SameNames kind=t!(policies.same_names_kind) things=named />
+            <DuplicateNamesNotice kind=t!(policies.same_names_kind) items=named />
             {list}
             {more.map(|more| view! { <div class="actions">{more}</div> })}
-            {manages.then(|| view! { <PrefetchWasm /> })}
+            {can_manage.then(|| view! { <PrefetchWasm /> })}
         </div>
     }
 }
 
-fn empty(manages: bool) -> impl IntoView {
-    let next = if manages { t!(policies.empty_use_example) } else { t!(policies.empty_ask_admin) };
+fn empty_state(can_manage: bool) -> impl IntoView {
+    let next = if can_manage { t!(policies.empty_use_example) } else { t!(policies.empty_ask_admin) };
     view! {
         <Card>
             <EmptyState
@@ -115,10 +116,10 @@ fn empty(manages: bool) -> impl IntoView {
                 text=t!(policies.empty_text, next)
             />
         </Card>
-        {manages.then(|| view! {
+        {can_manage.then(|| view! {
             <section class="section">
                 <div class="section-header"><h2>{t!(policies.examples_title)}</h2></div>
-                <Presets />
+                <PresetCards />
             </section>
         })}
     }

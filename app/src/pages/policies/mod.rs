@@ -18,11 +18,11 @@ pub use versions::VersionsPage;
 use crate::kit::Crumb;
 
 /// Returns the breadcrumbs for a page directly below the policy list.
-fn trail() -> Vec<Crumb> {
+fn breadcrumbs() -> Vec<Crumb> {
     vec![Crumb::new(t!(policies.title), "/approval-policies")]
 }
 
 /// Returns the breadcrumbs for a page below one policy.
-fn trail_through(name: &str, id: governance::ids::TemplateId) -> Vec<Crumb> {
+fn policy_breadcrumbs(name: &str, id: governance::ids::TemplateId) -> Vec<Crumb> {
     vec![Crumb::new(t!(policies.title), "/approval-policies"), Crumb::new(name, format!("/approval-policies/{id}"))]
 }

@@ -3,58 +3,58 @@
 use governance::action::Definition;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ConditionsBody, QuorumBody};
-use governance::policy::presets::ways_out;
+use governance::policy::presets::recovery_action_keys;
 use governance::{Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use super::{data, trail};
-use crate::components::policies::editor::Editor;
-use crate::components::policies::{Presets, preset};
-use crate::form::{self, Filled};
+use super::{breadcrumbs, data};
+use crate::components::policies::editor::PolicyEditor;
+use crate::components::policies::{PresetCards, find_preset};
+use crate::form::{self, FormState};
 use crate::kit::{Disclosure, PageHeader};
-use crate::server_functions::policies::compare::compared;
+use crate::server_functions::policies::compare::compare_with_current;
 use crate::server_functions::policies::create::CreatePolicy;
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PreviewPolicy;
 use crate::session::system;
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 #[component]
 pub fn NewPolicyPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let viewer = data::manager().await?;
+            let viewer = data::require_policy_manager().await?;
             let system = system()?;
-            let studio = data::Studio::load(&system, &viewer.caller).await?;
+            let studio = data::EditorContext::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
-            options.places = data::places(&system, &viewer.caller, &options.production).await?;
-            let creates_teams = viewer.may(Permission::MembersManage);
-            let preset = page::query("preset").as_deref().and_then(preset);
+            options.targets = data::applies_to_choices(&system, &viewer.caller, &options.production).await?;
+            let creates_teams = viewer.can(Permission::MembersManage);
+            let preset = page::query("preset").as_deref().and_then(find_preset);
             let action = page::query("action").and_then(|key| options.actions.find(&key).ok());
             let action = action.and_then(|action| options.actions.definition(action)).cloned();
-            let form = returned();
+            let form = submitted_form();
             let replay = data::replay(None, &form).await;
             // Ignore errors here, because the form shows validation errors next to their fields.
             let comparison = match form.refused {
-                Some(_) => compared(None, PolicyForm::from(&form).body_without_new_teams()).await.ok(),
+                Some(_) => compare_with_current(None, PolicyForm::from(&form).into_body_without_new_teams()).await.ok(),
                 None => None,
             };
-            Ok::<_, Refused>((studio, options, creates_teams, preset, action, form, replay, comparison))
+            Ok::<_, AppError>((studio, options, creates_teams, preset, action, form, replay, comparison))
         },
         |(studio, options, creates_teams, preset, action, form, replay, comparison)| {
             let chosen = preset.as_ref().map(|preset| preset.key).unwrap_or_default();
             let mut stored = match (preset, action) {
                 (Some(preset), _) => preset.body,
-                (None, Some(action)) => about(&action),
-                (None, None) => blank(),
+                (None, Some(action)) => policy_for_action(&action),
+                (None, None) => blank_policy(),
             };
-            let start = studio.start(&mut stored, creates_teams);
+            let start = studio.initial_values(&mut stored, creates_teams);
             let draft = studio.draft(&form, &stored, &start);
             // Hide the presets after a submission, so that no one discards their input by mistake.
             let presets = form.refused.is_none().then(|| {
-                view! { <Disclosure summary=t!(policies.examples_title)><Presets chosen /></Disclosure> }
+                view! { <Disclosure summary=t!(policies.examples_title)><PresetCards chosen /></Disclosure> }
             });
             view! {
                 <Title text=t!(editor.new_title) />
@@ -62,17 +62,17 @@ pub fn NewPolicyPage() -> impl IntoView {
                     <PageHeader
                         title=t!(editor.new_title)
                         description=t!(editor.new_description)
-                        breadcrumb=trail()
+                        breadcrumb=breadcrumbs()
                     />
                     {presets}
-                    <Editor
+                    <PolicyEditor
                         form
                         stored
                         draft
                         replay
                         comparison
                         options
-                        start
+                        defaults=start
                         action={form::action::<CreatePolicy>()}
                         submit=t!(editor.create)
                         back="/approval-policies"
@@ -84,30 +84,30 @@ pub fn NewPolicyPage() -> impl IntoView {
 }
 
 /// Returns the form as it was submitted to create or preview the policy.
-fn returned() -> Filled {
-    let form = form::of::<CreatePolicy>();
-    if form.refused.is_some() { form } else { form::of::<PreviewPolicy>() }
+fn submitted_form() -> FormState {
+    let form = form::state_for::<CreatePolicy>();
+    if form.refused.is_some() { form } else { form::state_for::<PreviewPolicy>() }
 }
 
 /// Returns a new policy for one action. It has organization scope if the action can target more than environments.
-fn about(action: &Definition) -> PolicyBody {
+fn policy_for_action(action: &Definition) -> PolicyBody {
     let scope = if *action.targets == [Scope::Environment] { "" } else { Scope::Organization.word() };
     PolicyBody {
         name: action.name.to_string(),
         scope: scope.to_owned(),
         actions: vec![action.action.to_string()],
         except_actions: Vec::new(),
-        ..blank()
+        ..blank_policy()
     }
 }
 
-fn blank() -> PolicyBody {
+fn blank_policy() -> PolicyBody {
     PolicyBody {
         name: String::new(),
         description: String::new(),
         scope: String::new(),
         actions: Vec::new(),
-        except_actions: ways_out(),
+        except_actions: recovery_action_keys(),
         approvers: None,
         quorum: QuorumBody::default(),
         conditions: ConditionsBody::default(),

@@ -7,26 +7,27 @@ use governance::wire::requests::RequestView;
 use governance::{Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::page::Seek;
+use service::page::PageRequest;
 use service::policies::PendingChange;
 use service::{Caller, System, directory};
 use words::view;
 
-use super::trail;
-use crate::components::policies::scope::{glyph, title};
+use super::breadcrumbs;
+use crate::components::policies::scope::{scope_icon, scope_title};
 use crate::components::policies::{
-    Archive, BindForm, BindingTable, ChangeRefused, FindingNotices, InWords, Infeasible, OlderVersions, Open,
-    PendingNotices, RECENT, RecentVersions, WaitingChange, about,
+    ArchivePolicyCard, BindForm, BindFormChoice, BindingChangeErrors, BindingTable, ChangeRequestNotice,
+    FindingNotices, InfeasibleNotice, MAX_RECENT_VERSIONS, OlderVersionsNotice, PendingNotices, PolicySummary,
+    RecentVersions, findings_for_policy,
 };
 use crate::form;
 use crate::kit::{
     Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, PrefetchWasm, Tone, Variant,
 };
 use crate::moment::Moment;
-use crate::pages::waiting::waiting;
+use crate::pages::pending_change::load_pending_change;
 use crate::server_functions::policies::archive::ArchivePolicy;
 use crate::session::{system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 struct PolicyPageData {
     policy: PolicyView,
@@ -37,44 +38,44 @@ struct PolicyPageData {
     /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
     /// The number of pending requests that use an older version.
-    older: u64,
+    older_version_requests: u64,
     findings: Vec<PolicyFinding>,
     /// Changes to any policy that await approval.
     pending: Vec<PendingChange>,
     organization: OrganizationId,
-    manages: bool,
+    can_manage: bool,
     can_invite: bool,
     moment: Moment,
 }
 
 #[component]
 pub fn PolicyPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<PolicyPageData, Refused> {
+async fn load() -> Result<PolicyPageData, AppError> {
     let id: TemplateId = page::param("id")?;
     let system = system()?;
     let viewer = viewer().await?;
     let caller = &viewer.caller;
     let policy = service::policies::show(&system, caller, id).await?;
-    let recent = Seek { after: None, limit: Some(RECENT) };
+    let recent = PageRequest { after: None, limit: Some(MAX_RECENT_VERSIONS) };
     Ok(PolicyPageData {
         versions: service::policies::versions(&system, caller, id, &recent).await?.items,
-        unbound: unbound(&system, caller, &policy).await?,
-        waiting: waiting(&system, caller).await?,
-        older: service::requests::on_older_versions(&system, caller, id).await?,
-        findings: about(&service::policies::findings(&system, caller).await?, id),
-        pending: service::policies::pending(&system, caller).await?,
+        unbound: unbound_resources(&system, caller, &policy).await?,
+        waiting: load_pending_change(&system, caller).await?,
+        older_version_requests: service::requests::count_on_older_versions(&system, caller, id).await?,
+        findings: findings_for_policy(&service::policies::findings(&system, caller).await?, id),
+        pending: service::policies::pending_changes(&system, caller).await?,
         organization: caller.organization,
-        manages: viewer.may(Permission::PoliciesManage),
-        can_invite: viewer.may(Permission::MembersManage),
+        can_manage: viewer.can(Permission::PoliciesManage),
+        can_invite: viewer.can(Permission::MembersManage),
         moment: Moment::load().await?,
         policy,
     })
 }
 
-async fn unbound(system: &System, caller: &Caller, policy: &PolicyView) -> Result<Vec<Choice>, Refused> {
+async fn unbound_resources(system: &System, caller: &Caller, policy: &PolicyView) -> Result<Vec<Choice>, AppError> {
     let all = match policy.body.scope.parse() {
         Ok(Scope::Project) => {
             let projects = directory::projects::list(system, caller).await?;
@@ -101,17 +102,17 @@ async fn unbound(system: &System, caller: &Caller, policy: &PolicyView) -> Resul
     Ok(all.into_iter().filter(|choice: &Choice| !bound(choice)).collect())
 }
 
-fn body(data: PolicyPageData) -> impl IntoView {
+fn render(data: PolicyPageData) -> impl IntoView {
     let PolicyPageData {
         policy,
         versions,
         unbound,
         waiting,
-        older,
+        older_version_requests: older,
         mut findings,
         mut pending,
         organization,
-        manages,
+        can_manage: manages,
         can_invite,
         moment,
     } = data;
@@ -120,14 +121,14 @@ fn body(data: PolicyPageData) -> impl IntoView {
     let (id, name, archived) = (policy.id, policy.body.name.clone(), policy.archived);
     let level = policy.body.scope.parse().unwrap_or(Scope::Organization);
     let badges = view! {
-        <Badge icon=glyph(level)>{title(level)}</Badge>
+        <Badge icon=scope_icon(level)>{scope_title(level)}</Badge>
         {archived.then(|| view! { <Badge icon=Glyph::Archive>{t!(policies.archived)}</Badge> })}
     };
     // The empty bindings card already says that the policy is unbound.
     findings.retain(|finding| finding.code != PolicyFlaw::Unbound);
     let (bound, all) = (policy.bindings.len(), policy.version);
     let (reasons, in_vain) = (policy.infeasible.clone(), policy.in_vain.clone());
-    let listed = (!archived).then(|| bindings(&policy, organization, manages));
+    let listed = (!archived).then(|| bindings_card(&policy, organization, manages));
     let actions = (manages && !archived).then(|| {
         view! {
             <LinkButton href=format!("/simulator?policy={id}") icon=Glyph::Play>{t!(policies.simulate)}</LinkButton>
@@ -137,46 +138,46 @@ fn body(data: PolicyPageData) -> impl IntoView {
     });
     let prefetch = actions.is_some().then(|| view! { <PrefetchWasm /> });
     let (description, named) = (policy.body.description.clone(), name.clone());
-    let problems = form::of::<ArchivePolicy>().problems(&[]);
+    let problems = form::state_for::<ArchivePolicy>().problems(&[]);
     view! {
         <Title text=name.clone() />
         <div class="page">
             <PageHeader
                 title=name.clone()
                 description
-                breadcrumb=trail()
+                breadcrumb=breadcrumbs()
                 badges=badges.into_any()
                 actions=actions.into_any()
             />
             <ErrorSummary errors=problems title=t!(policies.archive_failed) />
-            {waiting.map(|request| view! { <WaitingChange request /> })}
+            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             {prefetch}
             <PendingNotices changes=pending policy=id />
-            <OlderVersions id count=older />
+            <OlderVersionsNotice id count=older />
             {archived.then(|| view! {
                 <Notice tone=Tone::Neutral icon=Glyph::Archive title=t!(policies.archived_title)>
                     {t!(policies.archived_text)}
                 </Notice>
             })}
-            {(!archived).then(|| view! { <Infeasible reasons in_vain can_invite /> })}
+            {(!archived).then(|| view! { <InfeasibleNotice reasons blocked_requesters=in_vain can_invite /> })}
             <FindingNotices findings />
             <div class="split">
                 <div class="stack">
-                    <Card title=t!(policies.summary_title)><InWords policy /></Card>
+                    <Card title=t!(policies.summary_title)><PolicySummary policy /></Card>
                     {listed}
                 </div>
                 <aside class="stack">
-                    {(manages && !archived && !unbound.is_empty()).then(|| bind(id, level, unbound))}
-                    <RecentVersions id versions all moment />
+                    {(manages && !archived && !unbound.is_empty()).then(|| bind_form_card(id, level, unbound))}
+                    <RecentVersions id versions total=all moment />
                 </aside>
             </div>
-            {(manages && !archived).then(|| view! { <Archive id name=named bindings=bound /> })}
+            {(manages && !archived).then(|| view! { <ArchivePolicyCard id name=named bindings=bound /> })}
         </div>
     }
 }
 
-fn bindings(policy: &PolicyView, organization: OrganizationId, manages: bool) -> impl IntoView + use<> {
-    let next = manages.then(|| format!("/approval-policies/{}", policy.id));
+fn bindings_card(policy: &PolicyView, organization: OrganizationId, can_manage: bool) -> impl IntoView + use<> {
+    let next = can_manage.then(|| format!("/approval-policies/{}", policy.id));
     let list = if policy.bindings.is_empty() {
         let scope = &policy.body.scope;
         view! {
@@ -192,19 +193,19 @@ fn bindings(policy: &PolicyView, organization: OrganizationId, manages: bool) ->
         view! { <BindingTable caption bindings=policy.bindings.clone() organization next /> }.into_any()
     };
     view! {
-        <ChangeRefused />
+        <BindingChangeErrors />
         <Card title=t!(bindings.title) flush=true id="bindings">{list}</Card>
     }
 }
 
-fn bind(id: TemplateId, level: Scope, unbound: Vec<Choice>) -> impl IntoView {
+fn bind_form_card(id: TemplateId, level: Scope, unbound: Vec<Choice>) -> impl IntoView {
     let next = format!("/approval-policies/{id}");
-    let open = Open::Resource { policy: id.to_string(), choices: unbound };
+    let open = BindFormChoice::Resource { policy: id.to_string(), choices: unbound };
     let title = match level {
         Scope::Organization => t!(bindings.bind_to_organization),
         Scope::Project => t!(bindings.bind_to_project),
         Scope::Cluster => t!(bindings.bind_to_cluster),
         Scope::Environment => t!(bindings.bind_to_environment),
     };
-    view! { <Card title><BindForm level open next /></Card> }
+    view! { <Card title><BindForm level to_choose=open next /></Card> }
 }

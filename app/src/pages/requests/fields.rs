@@ -3,16 +3,16 @@
 use governance::Payload;
 use governance::wire::directory::{ClusterView, ProjectView};
 use governance::wire::requests::TargetBody;
-use service::requests::Detail;
+use service::requests::RequestDetail;
 
 use crate::actions;
-use crate::components::requests::can_ask;
-use crate::form::Filled;
+use crate::components::requests::is_in_request_form;
+use crate::form::FormState;
 use crate::kit::Choice;
 
 /// The values of the new request form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Fields {
+pub struct RequestFormValues {
     pub action: String,
     pub project: String,
     pub environment: String,
@@ -26,20 +26,20 @@ pub struct Fields {
     pub resubmission_of: String,
 }
 
-impl Fields {
+impl RequestFormValues {
     /// Copies the values of an earlier request, to resubmit it.
-    pub fn of(earlier: &Detail, projects: &[ProjectView]) -> Self {
+    pub fn from_request(earlier: &RequestDetail, projects: &[ProjectView]) -> Self {
         let request = &earlier.request;
         let target = request.target.body();
         let project = projects.iter().find(|project| Some(&project.slug) == target.project.as_ref());
-        let named = |name: &str| project?.environments.iter().find(|environment| environment.name == name);
-        let environment = target.environment.as_deref().and_then(named);
+        let find_environment = |name: &str| project?.environments.iter().find(|environment| environment.name == name);
+        let environment = target.environment.as_deref().and_then(find_environment);
         let (text, before) = match &earlier.payload {
             Some(payload) => (payload.text(), payload.before().unwrap_or_default()),
             None => Default::default(),
         };
         Self {
-            action: if can_ask(request.action) { request.action.key().to_owned() } else { String::new() },
+            action: if is_in_request_form(request.action) { request.action.key().to_owned() } else { String::new() },
             // The environment's id implies its project.
             project: target.project.filter(|_| environment.is_none()).unwrap_or_default(),
             environment: environment.map(|environment| environment.id.to_string()).unwrap_or_default(),
@@ -53,7 +53,7 @@ impl Fields {
     }
 
     /// Overrides these values with the submitted ones, if the form was submitted.
-    pub fn typed(self, form: &Filled) -> Self {
+    pub fn with_submitted(self, form: &FormState) -> Self {
         let value = |name: &str, stored: &str| form.value(name, stored);
         Self {
             action: value("action", &self.action),
@@ -74,23 +74,23 @@ impl Fields {
 }
 
 /// Returns the actions that this form can request, grouped by category and labeled with their risk.
-pub fn actions() -> Vec<Choice> {
-    actions::choices(|definition| can_ask(definition.action))
+pub fn requestable_action_choices() -> Vec<Choice> {
+    actions::choices(|definition| is_in_request_form(definition.action))
 }
 
 /// Returns all actions, grouped by category and labeled with their risk.
-pub fn every_action() -> Vec<Choice> {
+pub fn all_action_choices() -> Vec<Choice> {
     actions::choices(|_| true)
 }
 
 /// Returns the projects as choices whose values are slugs.
-pub fn projects(projects: &[ProjectView]) -> Vec<Choice> {
-    projects.iter().map(|project| Choice::new(project.slug.clone(), named(&project.slug, &project.name))).collect()
+pub fn project_choices(projects: &[ProjectView]) -> Vec<Choice> {
+    projects.iter().map(|project| Choice::new(project.slug.clone(), slug_label(&project.slug, &project.name))).collect()
 }
 
 /// Returns the environments as choices whose values are ids, grouped by project.
-pub fn environments(projects: &[ProjectView]) -> Vec<Choice> {
-    let of = |project: &ProjectView| {
+pub fn environment_choices(projects: &[ProjectView]) -> Vec<Choice> {
+    let choices_for = |project: &ProjectView| {
         let slug = project.slug.clone();
         let choice = move |environment: &governance::wire::directory::EnvironmentView| {
             let name = format!("{slug} / {}", environment.name);
@@ -103,14 +103,14 @@ pub fn environments(projects: &[ProjectView]) -> Vec<Choice> {
         };
         project.environments.iter().map(choice).collect::<Vec<_>>()
     };
-    projects.iter().flat_map(of).collect()
+    projects.iter().flat_map(choices_for).collect()
 }
 
 /// Returns the clusters as choices whose values are slugs.
-pub fn clusters(clusters: &[ClusterView]) -> Vec<Choice> {
-    clusters.iter().map(|cluster| Choice::new(cluster.slug.clone(), named(&cluster.slug, &cluster.name))).collect()
+pub fn cluster_choices(clusters: &[ClusterView]) -> Vec<Choice> {
+    clusters.iter().map(|cluster| Choice::new(cluster.slug.clone(), slug_label(&cluster.slug, &cluster.name))).collect()
 }
 
-fn named(slug: &str, name: &str) -> String {
+fn slug_label(slug: &str, name: &str) -> String {
     if slug == name { slug.to_owned() } else { format!("{slug} ({name})") }
 }

@@ -8,19 +8,19 @@ use leptos_meta::Title;
 use service::{directory, requests};
 use words::view;
 
-use super::fields::{self, Fields};
-use crate::components::requests::foresee::Foresee;
-use crate::form::{self, Filled, Once};
+use super::fields::{self, RequestFormValues};
+use crate::components::requests::preview::LiveRequestPreview;
+use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{
     Button, Card, Crumb, Disclosure, ErrorSummary, Field, Form, FormFooter, FormRow, Glyph, LinkButton, Notice,
     PageHeader, Select, TextArea, TextInput, Tone, Variant,
 };
-use crate::server_functions::requests::{Foreseen, OpenRequest, foreseen};
+use crate::server_functions::requests::{GatePreview, OpenRequest, load_gate_preview};
 use crate::session::{system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// The form's element id, which the live preview uses to watch its fields.
-const FORM: &str = "new-request";
+const FORM_ID: &str = "new-request";
 
 /// The field names and their labels, in form order.
 const LABELS: [(&str, &str); 9] = [
@@ -35,24 +35,24 @@ const LABELS: [(&str, &str); 9] = [
     ("payload.before", t!(new_request.before_label)),
 ];
 
-struct New {
-    fields: Fields,
-    form: Filled,
+struct NewRequestPageData {
+    fields: RequestFormValues,
+    form: FormState,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
     /// The initial preview of the gate's decision. `None` until an action is chosen.
-    first: Option<Result<Foreseen, Refused>>,
+    initial_preview: Option<Result<GatePreview, AppError>>,
     /// The number of the request that is being resubmitted.
-    earlier: Option<u64>,
-    defines: bool,
+    resubmitted_number: Option<u64>,
+    can_define_actions: bool,
 }
 
 #[component]
 pub fn NewRequestPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let (system, viewer) = (system()?, viewer().await?);
-            if !viewer.may(Permission::RequestsOpen) {
+            if !viewer.can(Permission::RequestsOpen) {
                 return Err(service::Error::Forbidden(Permission::RequestsOpen).into());
             }
             let caller = &viewer.caller;
@@ -60,39 +60,58 @@ pub fn NewRequestPage() -> impl IntoView {
             let clusters = directory::clusters::list(&system, caller).await?;
             let earlier = match page::query("from") {
                 Some(id) => {
-                    let id: RequestId = id.parse().map_err(|_| Refused::not_found())?;
+                    let id: RequestId = id.parse().map_err(|_| AppError::not_found())?;
                     Some(requests::detail(&system, caller, id).await?)
                 }
                 None => None,
             };
-            let form = form::of::<OpenRequest>();
-            let fields =
-                earlier.as_ref().map(|earlier| Fields::of(earlier, &projects)).unwrap_or_default().typed(&form);
+            let form = form::state_for::<OpenRequest>();
+            let fields = earlier
+                .as_ref()
+                .map(|earlier| RequestFormValues::from_request(earlier, &projects))
+                .unwrap_or_default()
+                .with_submitted(&form);
             let first = match fields.action.as_str() {
                 "" => None,
-                action => Some(foreseen(action, &fields.target(), &fields.reason).await),
+                action => Some(load_gate_preview(action, &fields.target(), &fields.reason).await),
             };
             let earlier = earlier.map(|earlier| earlier.request.number);
-            let defines = viewer.may(Permission::PoliciesManage);
-            Ok::<_, Refused>(New { fields, form, projects, clusters, first, earlier, defines })
+            let can_define_actions = viewer.can(Permission::PoliciesManage);
+            Ok::<_, AppError>(NewRequestPageData {
+                fields,
+                form,
+                projects,
+                clusters,
+                initial_preview: first,
+                resubmitted_number: earlier,
+                can_define_actions,
+            })
         },
-        show,
+        render,
     )
 }
 
-fn show(data: New) -> impl IntoView {
-    let New { fields, form, projects, clusters, first, earlier, defines } = data;
+fn render(data: NewRequestPageData) -> impl IntoView {
+    let NewRequestPageData {
+        fields,
+        form,
+        projects,
+        clusters,
+        initial_preview: first,
+        resubmitted_number: earlier,
+        can_define_actions: defines,
+    } = data;
     let title =
         earlier.map_or_else(|| t!(new_request.title).to_owned(), |number| t!(new_request.resubmit_title, number));
     let mut breadcrumb = vec![Crumb::new(t!(inbox.title), "/approvals")];
     breadcrumb.extend(
         earlier.map(|number| Crumb::new(format!("#{number}"), format!("/approvals/{}", fields.resubmission_of))),
     );
-    let problems = problems(&form);
+    let problems = error_summary(&form);
     let resubmission_of = fields.resubmission_of.clone();
     let action = fields.action.clone();
-    let what = what_and_where(fields.clone(), form.clone(), &projects, &clusters, defines);
-    let change = change(fields, form);
+    let what = action_and_target_card(fields.clone(), form.clone(), &projects, &clusters, defines);
+    let change = payload_card(fields, form);
     view! {
         <Title text=title.clone() />
         <div class="page">
@@ -102,10 +121,10 @@ fn show(data: New) -> impl IntoView {
                 description=t!(new_request.description)
             />
             <div class="split split-wide">
-                <Form action={form::action::<OpenRequest>()} id=FORM>
+                <Form action={form::action::<OpenRequest>()} id=FORM_ID>
                     {problems}
                     <input type="hidden" name="resubmissionOf" value=resubmission_of />
-                    <Once />
+                    <IdempotencyKeyInput />
                     {what}
                     {change}
                     <FormFooter>
@@ -113,14 +132,14 @@ fn show(data: New) -> impl IntoView {
                         <LinkButton href="/approvals" variant=Variant::Ghost>{t!(new_request.discard)}</LinkButton>
                     </FormFooter>
                 </Form>
-                <aside aria-label=t!(new_request.preview_title)><Foresee form=FORM action first /></aside>
+                <aside aria-label=t!(new_request.preview_title)><LiveRequestPreview form=FORM_ID action initial=first /></aside>
             </div>
         </div>
     }
 }
 
 /// Renders the form's general error, or a summary of its field errors.
-fn problems(form: &Filled) -> Option<impl IntoView + use<>> {
+fn error_summary(form: &FormState) -> Option<impl IntoView + use<>> {
     let refused = form.refused.clone().filter(|refused| !refused.message.is_empty())?;
     if refused.errors.is_empty() {
         return Some(
@@ -136,40 +155,41 @@ fn problems(form: &Filled) -> Option<impl IntoView + use<>> {
     Some(view! { <ErrorSummary title errors=form.problems(&LABELS) /> }.into_any())
 }
 
-fn what_and_where(
-    fields: Fields,
-    form: Filled,
+fn action_and_target_card(
+    fields: RequestFormValues,
+    form: FormState,
     projects: &[ProjectView],
     clusters: &[ClusterView],
-    defines: bool,
+    can_define_actions: bool,
 ) -> impl IntoView + use<> {
-    let more = if defines { t!(new_request.define_action_link) } else { t!(new_request.actions_link) };
-    let (projects, environments) = (fields::projects(projects), fields::environments(projects));
-    let clusters = fields::clusters(clusters);
-    let [of_action, of_environment, of_project, of_cluster] =
+    let actions_link =
+        if can_define_actions { t!(new_request.define_action_link) } else { t!(new_request.actions_link) };
+    let (projects, environments) = (fields::project_choices(projects), fields::environment_choices(projects));
+    let clusters = fields::cluster_choices(clusters);
+    let [action_error, environment_error, project_error, cluster_error] =
         ["action", "target.environment", "target.project", "target.cluster"].map(|field| form.error(field));
-    let elsewhere = [&fields.project, &fields.cluster].iter().any(|slug| !slug.is_empty())
-        || of_project.is_some()
-        || of_cluster.is_some();
+    let has_other_target = [&fields.project, &fields.cluster].iter().any(|slug| !slug.is_empty())
+        || project_error.is_some()
+        || cluster_error.is_some();
     view! {
         <Card title=t!(new_request.target_title)>
             <div class="form">
                 <FormRow>
-                    <Field name="action" label=t!(new_request.action_label) required=true error=of_action>
-                        <Select choices=fields::actions() selected=fields.action blank=t!(new_request.choose_action) />
-                        <p class="field-hint"><a class="link" href="/settings/actions">{more}</a></p>
+                    <Field name="action" label=t!(new_request.action_label) required=true error=action_error>
+                        <Select choices=fields::requestable_action_choices() selected=fields.action blank=t!(new_request.choose_action) />
+                        <p class="field-hint"><a class="link" href="/settings/actions">{actions_link}</a></p>
                     </Field>
-                    <Field name="target.environment" label=t!(new_request.environment_label) error=of_environment
+                    <Field name="target.environment" label=t!(new_request.environment_label) error=environment_error
                         hint=t!(new_request.environment_hint)>
                         <Select choices=environments selected=fields.environment blank=t!(new_request.no_environment) />
                     </Field>
                 </FormRow>
-                <Disclosure summary=t!(new_request.other_target_summary) open=elsewhere>
+                <Disclosure summary=t!(new_request.other_target_summary) open=has_other_target>
                     <FormRow>
-                        <Field name="target.project" label=t!(new_request.project_label) error=of_project>
+                        <Field name="target.project" label=t!(new_request.project_label) error=project_error>
                             <Select choices=projects selected=fields.project blank=t!(new_request.no_project) />
                         </Field>
-                        <Field name="target.cluster" label=t!(new_request.cluster_label) error=of_cluster>
+                        <Field name="target.cluster" label=t!(new_request.cluster_label) error=cluster_error>
                             <Select choices=clusters selected=fields.cluster blank=t!(new_request.no_cluster) />
                         </Field>
                     </FormRow>
@@ -183,7 +203,7 @@ fn what_and_where(
     }
 }
 
-fn change(fields: Fields, form: Filled) -> impl IntoView {
+fn payload_card(fields: RequestFormValues, form: FormState) -> impl IntoView {
     let types = ["application/yaml", "application/json", "text/plain", "text/x-diff"];
     let offered = types.map(|kind| view! { <option value=kind></option> }).into_iter().collect_view();
     let media_type = if fields.media_type.is_empty() { types[0].to_owned() } else { fields.media_type.clone() };
@@ -215,8 +235,9 @@ mod tests {
     use crate::pages::requests::fields;
 
     #[test]
-    fn binding_changes_and_break_glass_are_asked_for_elsewhere() {
-        let offered: Vec<String> = fields::actions().into_iter().map(|Choice { value, .. }| value).collect();
+    fn form_does_not_offer_binding_changes_or_break_glass() {
+        let offered: Vec<String> =
+            fields::requestable_action_choices().into_iter().map(|Choice { value, .. }| value).collect();
         assert_eq!(offered.len(), 14);
         assert!(!offered.contains(&"break_glass.initiate".to_owned()));
         assert!(!offered.contains(&"environment.policy_update".to_owned()));

@@ -6,77 +6,79 @@ use governance::names::sort_key;
 use governance::policy::Scope;
 use governance::wire::policies::{BindingView, PolicyView};
 use governance::wire::requests::RequestView;
-use service::page::Seek;
-use service::requests::Filter;
+use service::page::PageRequest;
+use service::requests::RequestListFilter;
 use service::{Caller, System, bindings, directory, policies, requests};
 use uuid::Uuid;
 
-use super::found::{Found, find};
+use super::lookup::{ResourceDetails, find_resource};
 use crate::components::policies::scope::resource_path;
-use crate::components::resources::Level;
+use crate::components::resources::ScopeBindings;
 use crate::kit::Choice;
 use crate::moment::Moment;
-use crate::pages::waiting::waiting;
+use crate::pages::pending_change::load_pending_change;
 use crate::session::{system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
-pub(super) struct Shown {
-    pub(super) found: Found,
+pub(super) struct ResourcePageData {
+    pub(super) resource: ResourceDetails,
     /// The bound policies at each scope that contains the resource.
-    pub(super) levels: Vec<Level>,
+    pub(super) levels: Vec<ScopeBindings>,
     /// The policies that can still be bound to this resource.
     pub(super) unbound: Vec<Choice>,
     /// The name of the member who froze the environment.
     pub(super) frozen_by: Option<String>,
-    pub(super) recent: Vec<RequestView>,
+    pub(super) recent_requests: Vec<RequestView>,
     /// The approval request for the change that the viewer just submitted.
     pub(super) waiting: Option<RequestView>,
     pub(super) me: MemberId,
-    pub(super) manages: bool,
+    pub(super) can_manage: bool,
     pub(super) moment: Moment,
 }
 
-const RECENT: u64 = 8;
+const MAX_RECENT_REQUESTS: u64 = 8;
 
 /// Loads the resource named in the URL, with its policies and recent requests.
-pub(super) async fn load() -> Result<Shown, Refused> {
+pub(super) async fn load() -> Result<ResourcePageData, AppError> {
     let kind: Scope = page::param("kind")?;
     let id: Uuid = page::param("id")?;
     let system = system()?;
     let viewer = viewer().await?;
     let caller = &viewer.caller;
-    let found = find(&system, caller, kind, id).await?;
+    let found = find_resource(&system, caller, kind, id).await?;
     let frozen_by = match &found.freeze {
         Some(freeze) => Some(directory::members::show(&system, caller, freeze.by).await?.name),
         None => None,
     };
-    let all = bindings::list(&system, caller, &bindings::Filter::default()).await?;
+    let all = bindings::list(&system, caller, &bindings::BindingFilter::default()).await?;
     let policies = all_policies(&system, caller).await?;
-    let levels: Vec<Level> = found.places.iter().map(|place| level(place, &found, caller, &all, &policies)).collect();
-    let here: Vec<Uuid> = levels
+    let levels: Vec<ScopeBindings> =
+        found.scopes.iter().map(|place| build_level(place, &found, caller, &all, &policies)).collect();
+    let bound_here: Vec<Uuid> = levels
         .iter()
         .filter(|level| level.scope == kind)
-        .flat_map(|level| &level.bound)
+        .flat_map(|level| &level.bindings)
         .map(|(binding, _)| binding.policy.id)
         .collect();
-    let unbound = policies.iter().filter(|policy| policy.body.scope == kind.word() && !here.contains(&policy.id.0));
-    let seek = Seek { after: None, limit: Some(RECENT) };
-    Ok(Shown {
+    let unbound =
+        policies.iter().filter(|policy| policy.body.scope == kind.word() && !bound_here.contains(&policy.id.0));
+    let seek = PageRequest { after: None, limit: Some(MAX_RECENT_REQUESTS) };
+    Ok(ResourcePageData {
         unbound: unbound.map(|policy| Choice::new(policy.id.to_string(), policy.body.name.clone())).collect(),
-        recent: requests::list(&system, caller, &filter(kind, id), &seek).await?.items,
+        recent_requests: requests::list(&system, caller, &request_filter(kind, id), &seek).await?.items,
         levels,
         frozen_by,
-        waiting: waiting(&system, caller).await?,
+        waiting: load_pending_change(&system, caller).await?,
         me: caller.member,
-        manages: viewer.may(Permission::PoliciesManage),
+        can_manage: viewer.can(Permission::PoliciesManage),
         moment: Moment::load().await?,
-        found,
+        resource: found,
     })
 }
 
-async fn all_policies(system: &System, caller: &Caller) -> Result<Vec<PolicyView>, Refused> {
+async fn all_policies(system: &System, caller: &Caller) -> Result<Vec<PolicyView>, AppError> {
     let mut all = Vec::new();
-    let mut seek = Seek::first();
+    let mut seek = PageRequest::first();
     loop {
         let page = policies::list(system, caller, false, &seek).await?;
         all.extend(page.items);
@@ -87,32 +89,32 @@ async fn all_policies(system: &System, caller: &Caller) -> Result<Vec<PolicyView
     }
 }
 
-fn level(
+fn build_level(
     (scope, id, name): &(Scope, Option<Uuid>, String),
-    found: &Found,
+    details: &ResourceDetails,
     caller: &Caller,
     bindings: &[BindingView],
     policies: &[PolicyView],
-) -> Level {
-    let there = bindings
+) -> ScopeBindings {
+    let matching = bindings
         .iter()
         .filter(|binding| binding.level == *scope && binding.resource.as_ref().map(|resource| resource.id) == *id);
     let with_policy = |binding: &BindingView| {
         let policy = policies.iter().find(|policy| policy.id.0 == binding.policy.id)?;
         Some((binding.clone(), policy.clone()))
     };
-    let mut bound: Vec<_> = there.filter_map(with_policy).collect();
+    let mut bound: Vec<_> = matching.filter_map(with_policy).collect();
     bound.sort_by_key(|(_, policy)| sort_key(&policy.body.name));
-    let href = (*scope != found.kind).then(|| resource_path(*scope, id.unwrap_or(caller.organization.0)));
-    Level { scope: *scope, name: name.clone(), href, bound }
+    let href = (*scope != details.kind).then(|| resource_path(*scope, id.unwrap_or(caller.organization.0)));
+    ScopeBindings { scope: *scope, name: name.clone(), href, bindings: bound }
 }
 
-fn filter(kind: Scope, id: Uuid) -> Filter {
+fn request_filter(kind: Scope, id: Uuid) -> RequestListFilter {
     let id = Some(id.to_string());
     match kind {
-        Scope::Organization => Filter::default(),
-        Scope::Project => Filter { project: id, ..Filter::default() },
-        Scope::Environment => Filter { environment: id, ..Filter::default() },
-        Scope::Cluster => Filter { cluster: id, ..Filter::default() },
+        Scope::Organization => RequestListFilter::default(),
+        Scope::Project => RequestListFilter { project: id, ..RequestListFilter::default() },
+        Scope::Environment => RequestListFilter { environment: id, ..RequestListFilter::default() },
+        Scope::Cluster => RequestListFilter { cluster: id, ..RequestListFilter::default() },
     }
 }

@@ -1,7 +1,7 @@
 //! The page that shows which policies apply to a resource.
 
 mod data;
-mod found;
+mod lookup;
 mod show;
 
 pub use show::ResourcePage;

@@ -8,12 +8,12 @@ use leptos_meta::Title;
 use uuid::Uuid;
 use words::view;
 
-use super::data::{Shown, load};
-use crate::components::policies::scope::{glyph, resource_path, title};
-use crate::components::policies::{BindForm, ChangeRefused, Open, WaitingChange};
+use super::data::{ResourcePageData, load};
+use crate::components::policies::scope::{resource_path, scope_icon, scope_title};
+use crate::components::policies::{BindForm, BindFormChoice, BindingChangeErrors, ChangeRequestNotice};
 use crate::components::requests::row::RequestRow;
-use crate::components::resources::{LevelCard, ResourceFacts};
-use crate::form::{self, Typed};
+use crate::components::resources::{ResourceFacts, ScopeBindingsCard};
+use crate::form::{self, FormHandle};
 use crate::kit::{Badge, Card, Choice, Crumb, Disclosure, EmptyState, Glyph, Notice, PageHeader, Tone};
 use crate::moment::Moment;
 use crate::page;
@@ -21,11 +21,21 @@ use crate::server_functions::bindings::bind::Bind;
 
 #[component]
 pub fn ResourcePage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { found, levels, unbound, frozen_by, recent, waiting, me, manages, moment } = shown;
+fn render(data: ResourcePageData) -> impl IntoView {
+    let ResourcePageData {
+        resource: found,
+        levels,
+        unbound,
+        frozen_by,
+        recent_requests: recent,
+        waiting,
+        me,
+        can_manage: manages,
+        moment,
+    } = data;
     let kind = found.kind;
     let next = resource_path(kind, found.id);
     let frozen = found.freeze.map(|freeze| {
@@ -40,11 +50,11 @@ fn body(shown: Shown) -> impl IntoView {
         .into_iter()
         .map(|level| {
             let next = (manages && level.scope == kind).then(|| next.clone());
-            view! { <LevelCard level next /> }
+            view! { <ScopeBindingsCard level next /> }
         })
         .collect();
-    let bind = manages.then(|| bind(kind, found.id, unbound, next.clone()));
-    let badges = view! { <Badge icon=glyph(kind)>{title(kind)}</Badge> };
+    let bind = manages.then(|| bind_form_card(kind, found.id, unbound, next.clone()));
+    let badges = view! { <Badge icon=scope_icon(kind)>{scope_title(kind)}</Badge> };
     view! {
         <Title text=t!(resources.title, name = found.name) />
         <div class="page">
@@ -54,25 +64,25 @@ fn body(shown: Shown) -> impl IntoView {
                 breadcrumb=vec![Crumb::new(t!(policies.title), "/approval-policies")]
                 badges=badges.into_any()
             />
-            {waiting.map(|request| view! { <WaitingChange request /> })}
+            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             {frozen}
-            <ChangeRefused />
+            <BindingChangeErrors />
             <div class="split">
                 <div class="stack">
                     {levels}
                 </div>
                 <aside class="stack">
-                    <ResourceFacts related=found.related plain=found.plain settings=found.settings />
+                    <ResourceFacts related=found.related properties=found.attributes settings=found.settings_path />
                     {bind}
                 </aside>
             </div>
-            <Card title=t!(resources.requests_title) flush=true>{requests_here(recent, me, moment)}</Card>
+            <Card title=t!(resources.requests_title) flush=true>{recent_request_list(recent, me, moment)}</Card>
         </div>
     }
 }
 
 /// Renders the form that binds a policy to this resource. The form is collapsed unless it has errors.
-fn bind(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
+fn bind_form_card(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
     if unbound.is_empty() {
         return view! {
             <Card title=t!(resources.bind_title)>
@@ -84,17 +94,17 @@ fn bind(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
         }
         .into_any();
     }
-    let open = Typed::new(form::of::<Bind>()).is_refused();
-    let choices = Open::Policy { resource: id.to_string(), choices: unbound };
+    let open = FormHandle::new(form::state_for::<Bind>()).is_refused();
+    let choices = BindFormChoice::Policy { resource: id.to_string(), choices: unbound };
     view! {
         <Card>
-            <Disclosure summary=t!(resources.bind_title) open><BindForm level=kind open=choices next /></Disclosure>
+            <Disclosure summary=t!(resources.bind_title) open><BindForm level=kind to_choose=choices next /></Disclosure>
         </Card>
     }
     .into_any()
 }
 
-fn requests_here(recent: Vec<RequestView>, me: MemberId, moment: Moment) -> AnyView {
+fn recent_request_list(recent: Vec<RequestView>, me: MemberId, moment: Moment) -> AnyView {
     if recent.is_empty() {
         return view! {
             <EmptyState icon=Glyph::Inbox title=t!(resources.no_requests_title) text=t!(resources.no_requests_text) />

@@ -2,40 +2,40 @@
 
 use governance::Permission;
 use leptos::prelude::*;
-use service::mail::{self, Overview};
+use service::mail::{self, MailOverview};
 use words::view;
 
-use super::reader_with;
-use crate::components::settings::{FailedMails, MailStatus, Section, SettingsFrame};
+use super::require_permission;
+use crate::components::settings::{FailedMails, MailStatus, SettingsFrame, SettingsSection};
 use crate::kit::{Card, EmptyState, ErrorSummary, Glyph, LinkButton};
 use crate::server_functions::email::{RetryMails, TestMail};
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 #[component]
 pub fn EmailPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let viewer = reader_with(Permission::OrganizationManage).await?;
+            let viewer = require_permission(Permission::OrganizationManage).await?;
             let overview = mail::overview(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, overview))
+            Ok::<_, AppError>((viewer, overview))
         },
-        |(viewer, overview)| body(viewer, overview),
+        |(viewer, overview)| render(viewer, overview),
     )
 }
 
-fn body(viewer: Viewer, overview: Overview) -> impl IntoView {
+fn render(viewer: Viewer, overview: MailOverview) -> impl IntoView {
     let moment = viewer.moment;
     let content = match overview.from.clone() {
-        None => view! { <Card flush=true><Off /></Card> }.into_any(),
+        None => view! { <Card flush=true><EmailNotConfigured /></Card> }.into_any(),
         Some(from) => {
             let failures = overview.failures.clone();
             // Refresh while emails are queued, so that someone who just sent a test sees the result.
-            let again = (overview.waiting > 0).then_some("5000");
+            let refresh_ms = (overview.waiting > 0).then_some("5000");
             view! {
-                <ErrorSummary title=t!(email.test_failed) errors={form::of::<TestMail>().problems(&[])} />
-                <ErrorSummary title=t!(email.retry_failed) errors={form::of::<RetryMails>().problems(&[])} />
-                <div id="mail" class="stack" data-live="" data-live-again=again>
+                <ErrorSummary title=t!(email.test_failed) errors={form::state_for::<TestMail>().problems(&[])} />
+                <ErrorSummary title=t!(email.retry_failed) errors={form::state_for::<RetryMails>().problems(&[])} />
+                <div id="mail" class="stack" data-live="" data-live-again=refresh_ms>
                     <MailStatus overview from />
                     <FailedMails failures moment />
                 </div>
@@ -44,13 +44,13 @@ fn body(viewer: Viewer, overview: Overview) -> impl IntoView {
         }
     };
     view! {
-        <SettingsFrame viewer section=Section::Email description=Section::Email.says()>{content}</SettingsFrame>
+        <SettingsFrame viewer section=SettingsSection::Email description=SettingsSection::Email.description()>{content}</SettingsFrame>
     }
 }
 
 /// The empty state that links to the setup guide when email isn't configured.
 #[component]
-fn Off() -> impl IntoView {
+fn EmailNotConfigured() -> impl IntoView {
     view! {
         <EmptyState
             icon=Glyph::Mail

@@ -8,22 +8,23 @@ use leptos::prelude::*;
 use service::directory::{clusters, environments, members};
 use words::view;
 
-use crate::components::policies::WaitingChange;
-use crate::components::settings::ConfirmUncovering;
+use crate::components::policies::ChangeRequestNotice;
+use crate::components::settings::ConfirmCoverageLoss;
 use crate::components::settings::{
-    Destructive, ENVIRONMENT_LABELS, EnvironmentFields, FreezeCard, Section, SettingsFrame, labels_in_words,
+    DestructiveActionCard, ENVIRONMENT_LABELS, EnvironmentFields, FreezeCard, SettingsFrame, SettingsSection,
+    format_labels,
 };
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Badge, Button, Card, Crumb, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Tone};
 use crate::moment::Moment;
-use crate::pages::waiting::waiting;
+use crate::pages::pending_change::load_pending_change;
 use crate::server_functions::environments::{
     DeleteEnvironment, FreezeEnvironment, UnfreezeEnvironment, UpdateEnvironment,
 };
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Shown {
+struct EnvironmentPageData {
     viewer: Viewer,
     environment: EnvironmentView,
     frozen_by: String,
@@ -36,10 +37,10 @@ struct Shown {
 /// Shows an environment, with forms to freeze, edit and delete it.
 #[component]
 pub fn EnvironmentPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
+async fn load() -> Result<EnvironmentPageData, AppError> {
     let id: EnvironmentId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let environment = environments::show(&system, &viewer.caller, id).await?;
@@ -47,35 +48,37 @@ async fn load() -> Result<Shown, Refused> {
         Some(freeze) => members::show(&system, &viewer.caller, freeze.by).await?.name,
         None => String::new(),
     };
-    Ok(Shown {
+    Ok(EnvironmentPageData {
         frozen_by,
         clusters: clusters::list(&system, &viewer.caller).await?,
-        waiting: waiting(&system, &viewer.caller).await?,
+        waiting: load_pending_change(&system, &viewer.caller).await?,
         moment: Moment::load().await?,
         environment,
         viewer,
     })
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, environment, frozen_by, clusters, waiting, moment } = shown;
-    let may = viewer.may(Permission::ResourcesManage);
+fn render(data: EnvironmentPageData) -> impl IntoView {
+    let EnvironmentPageData { viewer, environment, frozen_by, clusters, waiting, moment } = data;
+    let can_manage = viewer.can(Permission::ResourcesManage);
     let project = &environment.project;
     let between = vec![Crumb::new(project.name.clone(), format!("/settings/projects/{}", project.id))];
     let title = format!("{} / {}", project.name, environment.name);
     let frozen = environment.freeze.is_some();
     let badges =
         frozen.then(|| view! { <Badge tone=Tone::Info icon=Glyph::Snowflake>{t!(environments.frozen)}</Badge> });
-    let gates = format!("/resources/environment/{}", environment.id);
-    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
-    let freeze = if frozen { form::of::<UnfreezeEnvironment>() } else { form::of::<FreezeEnvironment>() };
-    let freeze = Typed::new(freeze);
-    let about = if may {
-        let may_regardless = viewer.may(Permission::PoliciesManage);
-        view! { <EditEnvironment environment=environment.clone() clusters may_regardless /> }.into_any()
+    let policies_url = format!("/resources/environment/{}", environment.id);
+    let actions =
+        view! { <LinkButton href=policies_url icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
+    let freeze = if frozen { form::state_for::<UnfreezeEnvironment>() } else { form::state_for::<FreezeEnvironment>() };
+    let freeze = FormHandle::new(freeze);
+    let details = if can_manage {
+        let may_regardless = viewer.can(Permission::PoliciesManage);
+        view! { <EditEnvironment environment=environment.clone() clusters can_manage_policies=may_regardless /> }
+            .into_any()
     } else {
         let cluster = environment.cluster.as_ref().map_or(t!(settings.none), |cluster| &cluster.name).to_owned();
-        let labels = labels_in_words(&environment.labels, &environment.inherited_labels);
+        let labels = format_labels(&environment.labels, &environment.inherited_labels);
         view! {
             <Card>
                 <Facts>
@@ -86,10 +89,10 @@ fn body(shown: Shown) -> impl IntoView {
         }
         .into_any()
     };
-    let end = may.then(|| {
+    let delete_card = can_manage.then(|| {
         let text = if frozen { t!(environments.delete_text_frozen) } else { t!(environments.delete_text) };
         view! {
-            <Destructive
+            <DestructiveActionCard
                 id="delete"
                 title=t!(environments.delete_title)
                 text
@@ -102,17 +105,17 @@ fn body(shown: Shown) -> impl IntoView {
     view! {
         <SettingsFrame
             viewer
-            section=Section::Projects
+            section=SettingsSection::Projects
             title
-            between
+            parent_crumbs=between
             badges=badges.map(IntoAny::into_any)
             actions=Some(actions.into_any())
         >
-            {waiting.map(|request| view! { <WaitingChange request /> })}
-            <ErrorSummary title=t!(environments.not_deleted) errors={form::of::<DeleteEnvironment>().problems(&[])} />
-            <FreezeCard environment frozen_by form=freeze may moment />
-            {about}
-            {end}
+            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            <ErrorSummary title=t!(environments.not_deleted) errors={form::state_for::<DeleteEnvironment>().problems(&[])} />
+            <FreezeCard environment frozen_by form=freeze can_change=can_manage moment />
+            {details}
+            {delete_card}
         </SettingsFrame>
     }
 }
@@ -122,11 +125,11 @@ fn EditEnvironment(
     environment: EnvironmentView,
     clusters: Vec<ClusterView>,
     /// Whether the viewer can change the environment even if policies apply to it.
-    may_regardless: bool,
+    can_manage_policies: bool,
 ) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateEnvironment>());
+    let form = FormHandle::new(form::state_for::<UpdateEnvironment>());
     let cluster = environment.cluster.map(|cluster| cluster.id.to_string()).unwrap_or_default();
-    let description = if may_regardless { "" } else { t!(environments.needs_permission) };
+    let description = if can_manage_policies { "" } else { t!(environments.needs_permission) };
     view! {
         <Card title=t!(environments.edit_title) description>
             <Form action={form::action::<UpdateEnvironment>()}>
@@ -141,7 +144,7 @@ fn EditEnvironment(
                     cluster
                     clusters
                 />
-                <ConfirmUncovering impact=form.impact() />
+                <ConfirmCoverageLoss impact=form.impact() />
                 <div class="actions"><Button>{t!(environments.save)}</Button></div>
             </Form>
         </Card>

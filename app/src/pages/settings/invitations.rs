@@ -7,23 +7,23 @@ use leptos::prelude::*;
 use service::System;
 use service::accounts::invitations;
 use service::directory::{members, org_roles, teams};
-use service::page::Seek;
+use service::page::PageRequest;
 use words::view;
 
-use super::reader_with;
-use crate::components::ShownOnce;
-use crate::components::settings::{InvitationTable, MembershipFields, Section, SettingsFrame};
-use crate::form::{Once, Typed};
+use super::require_permission;
+use crate::components::OneTimeSecretCard;
+use crate::components::settings::{InvitationTable, MembershipFields, SettingsFrame, SettingsSection};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, Notice, TextInput, Tone, Variant};
 use crate::moment::Moment;
 use crate::server_functions::invitations::{InviteMember, RevokeInvitation};
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 const LABELS: [(&str, &str); 3] =
     [("email", t!(invitations.email)), ("orgRoles", t!(invitations.org_roles)), ("teams", t!(invitations.teams))];
 
-struct Shown {
+struct InvitationsPageData {
     viewer: Viewer,
     invitations: Vec<InvitationView>,
     teams: Vec<Ref>,
@@ -31,42 +31,42 @@ struct Shown {
     /// The deactivated member whose email address the viewer just tried to invite.
     deactivated: Option<MemberView>,
     /// Whether invitation links are also sent by email.
-    mail: bool,
+    sends_email: bool,
     moment: Moment,
 }
 
 /// Shows the invitation form, the link of the invitation that was just created, and the pending invitations.
 #[component]
 pub fn InvitationsPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
-    let (system, viewer) = (system()?, reader_with(Permission::MembersManage).await?);
-    Ok(Shown {
+async fn load() -> Result<InvitationsPageData, AppError> {
+    let (system, viewer) = (system()?, require_permission(Permission::MembersManage).await?);
+    Ok(InvitationsPageData {
         invitations: invitations::list(&system, &viewer.caller).await?,
         teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
-        deactivated: deactivated(&system, &viewer).await?,
-        mail: system.mail_from().is_some(),
+        deactivated: find_deactivated_invitee(&system, &viewer).await?,
+        sends_email: system.mail_from().is_some(),
         moment: Moment::load().await?,
         viewer,
     })
 }
 
 /// Returns the deactivated member who has the email address that the form rejected, if any.
-async fn deactivated(system: &System, viewer: &Viewer) -> Result<Option<MemberView>, Refused> {
-    let form = form::of::<InviteMember>();
+async fn find_deactivated_invitee(system: &System, viewer: &Viewer) -> Result<Option<MemberView>, AppError> {
+    let form = form::state_for::<InviteMember>();
     if form.error("email").is_none() {
         return Ok(None);
     }
     let email = form.value("email", "").trim().to_lowercase();
-    let found = members::list(system, &viewer.caller, Some(&email), &Seek::default()).await?;
+    let found = members::list(system, &viewer.caller, Some(&email), &PageRequest::default()).await?;
     Ok(found.items.into_iter().find(|member| !member.active && member.email == email))
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, invitations, teams, roles, deactivated, mail, moment } = shown;
+fn render(data: InvitationsPageData) -> impl IntoView {
+    let InvitationsPageData { viewer, invitations, teams, roles, deactivated, sends_email: mail, moment } = data;
     let deactivated = deactivated.map(|member| {
         let title = t!(invitations.deactivated_title, name = member.name);
         view! {
@@ -76,9 +76,9 @@ fn body(shown: Shown) -> impl IntoView {
         }
     });
     let text = if mail { t!(invitations.link_text_by_email) } else { t!(invitations.link_text) };
-    let address = form::secret().map(|secret| {
+    let new_link = form::secret().map(|secret| {
         view! {
-            <ShownOnce
+            <OneTimeSecretCard
                 title=t!(invitations.link_title)
                 text
                 secret
@@ -87,11 +87,11 @@ fn body(shown: Shown) -> impl IntoView {
         }
     });
     view! {
-        <SettingsFrame viewer section=Section::Invitations description=Section::Invitations.says()>
-            {address}
+        <SettingsFrame viewer section=SettingsSection::Invitations description=SettingsSection::Invitations.description()>
+            {new_link}
             <ErrorSummary
                 title=t!(invitations.not_revoked)
-                errors={form::of::<RevokeInvitation>().problems(&[])}
+                errors={form::state_for::<RevokeInvitation>().problems(&[])}
             />
             {deactivated}
             <InviteCard teams roles mail />
@@ -103,9 +103,9 @@ fn body(shown: Shown) -> impl IntoView {
 /// The invitation form. It preselects the built-in role `member`, which is also the default if no role is selected.
 #[component]
 fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
-    let form = Typed::new(form::of::<InviteMember>());
-    let usual = roles.iter().filter(|role| role.built_in && role.name == "member");
-    let with_roles = usual.map(|role| role.id.to_string()).collect();
+    let form = FormHandle::new(form::state_for::<InviteMember>());
+    let default_roles = roles.iter().filter(|role| role.built_in && role.name == "member");
+    let with_roles = default_roles.map(|role| role.id.to_string()).collect();
     let email = form.value("email", "");
     let description =
         if mail { t!(invitations.invite_description_by_email) } else { t!(invitations.invite_description) };
@@ -113,7 +113,7 @@ fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl Into
         <Card title=t!(invitations.invite_title) description>
             <Form action={form::action::<InviteMember>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
-                <Once />
+                <IdempotencyKeyInput />
                 <Field
                     name="email"
                     label=t!(invitations.email)
@@ -123,7 +123,7 @@ fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl Into
                 >
                     <TextInput kind="email" value=email autocomplete="off" />
                 </Field>
-                <MembershipFields form with_roles teams roles />
+                <MembershipFields form role_ids=with_roles teams roles />
                 <div class="actions">
                     <Button variant=Variant::Primary icon=Glyph::UserPlus>{t!(invitations.invite)}</Button>
                 </div>

@@ -5,9 +5,8 @@ mod actions;
 mod clusters;
 mod email;
 mod environment;
-mod executing;
+mod executor;
 mod invitations;
-mod made_token;
 mod members;
 mod org_roles;
 mod organization;
@@ -17,6 +16,7 @@ mod scim;
 mod service_accounts;
 mod single_sign_on;
 mod teams;
+mod token_secret;
 mod tokens;
 mod webhooks;
 
@@ -38,11 +38,11 @@ pub use webhooks::{DeliveryPage, NewWebhookPage, WebhookPage, WebhooksPage};
 
 use governance::Permission;
 
-use crate::Refused;
+use crate::AppError;
 use crate::session::{Viewer, viewer};
 
 /// Returns the viewer if they have the permission `needed`, and fails with 403 otherwise.
-async fn reader_with(needed: Permission) -> Result<Viewer, Refused> {
+async fn require_permission(needed: Permission) -> Result<Viewer, AppError> {
     let viewer = viewer().await?;
-    if viewer.may(needed) { Ok(viewer) } else { Err(service::Error::Forbidden(needed).into()) }
+    if viewer.can(needed) { Ok(viewer) } else { Err(service::Error::Forbidden(needed).into()) }
 }

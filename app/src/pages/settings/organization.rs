@@ -9,36 +9,35 @@ use words::view;
 
 use crate::components::break_glass::{LimitsCard, LimitsForm};
 use crate::components::settings::{MessagesCard, MessagesForm};
-use crate::components::settings::{RetentionCard, RetentionForm, Section, SettingsFrame};
+use crate::components::settings::{RetentionCard, RetentionForm, SettingsFrame, SettingsSection};
 use crate::components::zones::ZoneList;
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{
     Button, Card, Checkbox, Choice, ChoiceLayout, Code, ErrorSummary, Fact, Facts, Field, Form, FormRow, Glyph,
     LinkButton, NumberInput, RadioGroup, TextInput, Variant,
 };
 use crate::server_functions::organization::UpdateOrganization;
 use crate::session::{system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-const ZONES: &str = "zones";
+const TIME_ZONE_LIST_ID: &str = "zones";
 
 /// Shows the organization's name, time zone, time limits, retention and message settings.
 #[component]
 pub fn OrganizationPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let viewer = viewer().await?;
             let organization = organization::show(&system()?, &viewer.caller).await?;
             let limits = break_glass::limits(&system()?, &viewer.caller).await?;
             let retention = retention::show(&system()?, &viewer.caller).await?;
             let messages = service::directory::message_settings::show(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, organization, limits, retention, messages))
+            Ok::<_, AppError>((viewer, organization, limits, retention, messages))
         },
         |(viewer, organization, limits, retention, messages)| {
-            let gates = format!("/resources/organization/{}", organization.id);
-            let actions =
-                view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
-            let content = if viewer.may(Permission::OrganizationManage) {
+            let policies_url = format!("/resources/organization/{}", organization.id);
+            let actions = view! { <LinkButton href=policies_url icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
+            let content = if viewer.can(Permission::OrganizationManage) {
                 view! { <EditOrganization organization /> <LimitsForm limits /> <RetentionForm retention /> <MessagesForm messages /> }.into_any()
             } else {
                 view! { <OrganizationFacts organization /> <LimitsCard limits /> <RetentionCard retention /> <MessagesCard messages /> }
@@ -47,8 +46,8 @@ pub fn OrganizationPage() -> impl IntoView {
             view! {
                 <SettingsFrame
                     viewer
-                    section=Section::Organization
-                    description=Section::Organization.says()
+                    section=SettingsSection::Organization
+                    description=SettingsSection::Organization.description()
                     actions=Some(actions.into_any())
                 >
                     {content}
@@ -75,7 +74,7 @@ fn OrganizationFacts(organization: OrganizationView) -> impl IntoView {
                 <Fact term=t!(organization.time_zone_data)>{governance::zone::edition()}</Fact>
                 <Fact term=t!(organization.request_expiry)>{hours(organization.request_ttl_hours)}</Fact>
                 <Fact term=t!(organization.approval_expiry)>{hours(organization.approval_ttl_hours)}</Fact>
-                <Fact term=t!(organization.superseding_term)>{meaning(organization.superseding).0}</Fact>
+                <Fact term=t!(organization.superseding_term)>{describe_superseding(organization.superseding).0}</Fact>
                 <Fact term=t!(organization.second_factor)>{second_factor}</Fact>
             </Facts>
         </Card>
@@ -83,7 +82,7 @@ fn OrganizationFacts(organization: OrganizationView) -> impl IntoView {
 }
 
 /// Returns the label and hint for a way of superseding older requests.
-fn meaning(superseding: Superseding) -> (&'static str, &'static str) {
+fn describe_superseding(superseding: Superseding) -> (&'static str, &'static str) {
     match superseding {
         Superseding::Mark => (t!(organization.mark_older), t!(organization.mark_older_hint)),
         Superseding::Cancel => (t!(organization.cancel_older), t!(organization.cancel_older_hint)),
@@ -92,7 +91,7 @@ fn meaning(superseding: Superseding) -> (&'static str, &'static str) {
 
 #[component]
 fn EditOrganization(organization: OrganizationView) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateOrganization>());
+    let form = FormHandle::new(form::state_for::<UpdateOrganization>());
     let labels = [
         ("name", t!(organization.name)),
         ("timezone", t!(organization.time_zone)),
@@ -100,12 +99,14 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
         ("approvalTtlHours", t!(organization.approval_expiry)),
         ("superseding", t!(organization.superseding_in_errors)),
     ];
-    let (waits, lasts) = (organization.request_ttl_hours.to_string(), organization.approval_ttl_hours.to_string());
-    let (waits, lasts) = (form.value("requestTtlHours", &waits), form.value("approvalTtlHours", &lasts));
+    let (request_ttl, approval_ttl) =
+        (organization.request_ttl_hours.to_string(), organization.approval_ttl_hours.to_string());
+    let (request_ttl, approval_ttl) =
+        (form.value("requestTtlHours", &request_ttl), form.value("approvalTtlHours", &approval_ttl));
     let (name, zone) = (form.value("name", &organization.name), form.value("timezone", &organization.timezone));
     let superseding = form.value("superseding", organization.superseding.word());
     let choices = Superseding::ALL.map(|superseding| {
-        let (label, hint) = meaning(superseding);
+        let (label, hint) = describe_superseding(superseding);
         Choice::new(superseding.word(), label).hint(hint)
     });
     view! {
@@ -128,10 +129,10 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                         hint=t!(organization.time_zone_hint, edition = governance::zone::edition())
                         error=form.error("timezone")
                     >
-                        <TextInput value=zone autocomplete="off" attr:list=ZONES />
+                        <TextInput value=zone autocomplete="off" attr:list=TIME_ZONE_LIST_ID />
                     </Field>
                 </FormRow>
-                <ZoneList id=ZONES />
+                <ZoneList id=TIME_ZONE_LIST_ID />
                 <FormRow>
                     <Field
                         name="requestTtlHours"
@@ -140,7 +141,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                         required=true
                         error=form.error("requestTtlHours")
                     >
-                        <NumberInput value=waits />
+                        <NumberInput value=request_ttl />
                     </Field>
                     <Field
                         name="approvalTtlHours"
@@ -149,7 +150,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                         required=true
                         error=form.error("approvalTtlHours")
                     >
-                        <NumberInput value=lasts />
+                        <NumberInput value=approval_ttl />
                     </Field>
                 </FormRow>
                 <RadioGroup
@@ -164,7 +165,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                     name="requireSecondFactor"
                     label=t!(organization.second_factor_label)
                     hint=t!(organization.second_factor_hint)
-                    checked=form.chosen("requireSecondFactor", "true", organization.require_second_factor)
+                    checked=form.is_selected("requireSecondFactor", "true", organization.require_second_factor)
                 />
                 <div class="actions"><Button variant=Variant::Primary>{t!(organization.save)}</Button></div>
             </Form>

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use crate::components::settings::Section;
+use crate::components::settings::SettingsSection;
 use crate::kit::{Icon, PageHeader};
 use crate::page;
 use crate::session::viewer;
@@ -12,9 +12,10 @@ use crate::session::viewer;
 /// Shows a card for each section.
 #[component]
 pub fn SettingsPage() -> impl IntoView {
-    page::inside(viewer(), |viewer| {
-        let cards: Vec<_> =
-            Section::open_to(&viewer.permissions).map(|section| view! { <SectionCard section /> }).collect();
+    page::load_in_frame(viewer(), |viewer| {
+        let cards: Vec<_> = SettingsSection::accessible_with(&viewer.permissions)
+            .map(|section| view! { <SectionCard section /> })
+            .collect();
         view! {
             <Title text=t!(settings.title) />
             <div class="page">
@@ -26,14 +27,14 @@ pub fn SettingsPage() -> impl IntoView {
 }
 
 #[component]
-fn SectionCard(section: Section) -> impl IntoView {
+fn SectionCard(section: SettingsSection) -> impl IntoView {
     view! {
         <li>
             <a class="card flex h-full items-start gap-3 p-4 hover:bg-hover" href=section.path()>
                 <Icon glyph=section.glyph() class="icon-lg mt-0.5 shrink-0 text-muted" />
                 <span class="grid gap-0.5">
                     <span class="font-medium">{section.label()}</span>
-                    <span class="text-sm text-muted">{section.says()}</span>
+                    <span class="text-sm text-muted">{section.description()}</span>
                 </span>
             </a>
         </li>

@@ -6,9 +6,9 @@ use leptos::prelude::*;
 use words::view;
 
 use super::single_sign_on::RoleSelect;
-use crate::components::ShownOnce;
-use crate::components::settings::Chips;
-use crate::form::{self, Once};
+use crate::components::OneTimeSecretCard;
+use crate::components::settings::LinkChips;
+use crate::form::{self, IdempotencyKeyInput};
 use crate::kit::{Button, Card, Chip, CopyButton, Dialog, ErrorSummary, Fact, Facts, Field, Form, Variant};
 use crate::moment::Moment;
 use crate::server_functions::single_sign_on::{ConnectScim, DisconnectScim};
@@ -18,7 +18,7 @@ use crate::server_functions::single_sign_on::{ConnectScim, DisconnectScim};
 pub(super) fn ScimOutcome(url: Option<String>) -> impl IntoView {
     let token = form::secret().zip(url).map(|(secret, url)| {
         view! {
-            <ShownOnce
+            <OneTimeSecretCard
                 title=t!(single_sign_on.token_title)
                 text=t!(single_sign_on.token_text)
                 secret
@@ -29,13 +29,13 @@ pub(super) fn ScimOutcome(url: Option<String>) -> impl IntoView {
                     <code class="secret">{url.clone()}</code>
                     <div class="actions"><CopyButton text=url label=t!(single_sign_on.copy_url).to_owned() /></div>
                 </div>
-            </ShownOnce>
+            </OneTimeSecretCard>
         }
     });
     let labels = [("provider", t!(single_sign_on.provider)), ("orgRole", t!(single_sign_on.org_role))];
     view! {
-        <ErrorSummary title=t!(single_sign_on.token_not_created) errors={form::of::<ConnectScim>().problems(&labels)} />
-        <ErrorSummary title=t!(single_sign_on.not_turned_off) errors={form::of::<DisconnectScim>().problems(&labels)} />
+        <ErrorSummary title=t!(single_sign_on.token_not_created) errors={form::state_for::<ConnectScim>().problems(&labels)} />
+        <ErrorSummary title=t!(single_sign_on.not_turned_off) errors={form::state_for::<DisconnectScim>().problems(&labels)} />
         {token}
     }
 }
@@ -57,7 +57,7 @@ pub(super) fn ScimCards(
         let description = t!(single_sign_on.scim_description, provider);
         let forms = match &scim {
             _ if !is_owner => view! { <p class="text-muted">{t!(single_sign_on.owners_only)}</p> }.into_any(),
-            Some(scim) => view! { <Manage id scim=scim.clone() roles=roles.clone() /> }.into_any(),
+            Some(scim) => view! { <ScimControls id scim=scim.clone() roles=roles.clone() /> }.into_any(),
             None => view! {
                 <TokenForm id provider roles=roles.clone() role=None>
                     <div class="actions"><Button>{t!(single_sign_on.create_token)}</Button></div>
@@ -65,15 +65,15 @@ pub(super) fn ScimCards(
             }
             .into_any(),
         };
-        let status = scim.map(|scim| status(scim, &moment));
+        let status = scim.map(|scim| connection_status(scim, &moment));
         let footer = view! { <a class="link" href="/docs/scim">{t!(single_sign_on.scim_docs)}</a> }.into_any();
         view! { <Card title description footer><div class="form">{status} {forms}</div></Card> }
     };
     on.chain(others.map(|provider| (provider.name, None))).enumerate().map(card).collect::<Vec<_>>()
 }
 
-fn status(scim: ScimView, moment: &Moment) -> impl IntoView + use<> {
-    let called = scim.last_used_at.map_or_else(|| t!(single_sign_on.no_calls).into_any(), |at| moment.ago(at));
+fn connection_status(scim: ScimView, moment: &Moment) -> impl IntoView + use<> {
+    let last_call = scim.last_used_at.map_or_else(|| t!(single_sign_on.no_calls).into_any(), |at| moment.ago(at));
     let chips: Vec<_> = scim.groups.into_iter().map(|name| view! { <Chip>{name}</Chip> }).collect();
     let groups = if chips.is_empty() {
         t!(single_sign_on.no_synced_groups).into_any()
@@ -83,17 +83,17 @@ fn status(scim: ScimView, moment: &Moment) -> impl IntoView + use<> {
     view! {
         <Facts>
             <Fact term=t!(single_sign_on.base_url)><code class="break-all">{scim.url}</code></Fact>
-            <Fact term=t!(single_sign_on.last_call)>{called}</Fact>
+            <Fact term=t!(single_sign_on.last_call)>{last_call}</Fact>
             <Fact term=t!(single_sign_on.active_people)>{scim.users}</Fact>
             <Fact term=t!(single_sign_on.synced_groups)>{groups}</Fact>
-            <Fact term=t!(single_sign_on.new_members_get)><Chips things=Vec::from_iter(scim.org_role) under="/settings/org-roles" /></Fact>
+            <Fact term=t!(single_sign_on.new_members_get)><LinkChips items=Vec::from_iter(scim.org_role) base_path="/settings/org-roles" /></Fact>
         </Facts>
     }
 }
 
 /// The buttons and dialogs that replace the SCIM token or turn SCIM off.
 #[component]
-fn Manage(id: String, scim: ScimView, roles: Vec<OrgRoleView>) -> impl IntoView {
+fn ScimControls(id: String, scim: ScimView, roles: Vec<OrgRoleView>) -> impl IntoView {
     let (replace, off) = (format!("{id}-replace"), format!("{id}-off"));
     let buttons = view! {
         <div class="actions">
@@ -139,7 +139,7 @@ fn TokenForm(
 ) -> impl IntoView {
     view! {
         <Form action={form::action::<ConnectScim>()}>
-            <Once />
+            <IdempotencyKeyInput />
             <input type="hidden" name="provider" value=provider />
             <Field name="orgRole" id=format!("{id}-role") label=t!(single_sign_on.scim_org_role) required=true>
                 <RoleSelect roles chosen=role.unwrap_or_default() />

@@ -10,20 +10,22 @@ use service::accounts::providers::rules;
 use service::directory::{members, org_roles, teams};
 use words::view;
 
-use super::reader_with;
+use super::require_permission;
 use super::scim::{ScimCards, ScimOutcome};
-use crate::components::settings::{Chips, ConfirmImpact, MembershipFields, RefusedStep, Section, SettingsFrame};
-use crate::form::Typed;
+use crate::components::settings::{
+    ConfirmImpact, ErrorOrImpactConfirmation, LinkChips, MembershipFields, SettingsFrame, SettingsSection,
+};
+use crate::form::FormHandle;
 use crate::kit::{
     Button, Card, Cell, Choice, Column, EmptyState, ErrorSummary, Field, Form, FormRow, Glyph, LinkButton, Row, Select,
     Size, Table, TextInput, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::single_sign_on::{
-    AllowJoining, DisallowJoining, MapGroup, UnmapGroup, group_id, joining_id,
+    AllowJoining, DisallowJoining, MapGroup, UnmapGroup, group_mapping_id, join_rule_id,
 };
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 const LABELS: [(&str, &str); 6] = [
     ("provider", t!(single_sign_on.provider)),
@@ -34,7 +36,7 @@ const LABELS: [(&str, &str); 6] = [
     ("teams", t!(single_sign_on.teams)),
 ];
 
-struct Shown {
+struct SingleSignOnPageData {
     viewer: Viewer,
     rules: SignOnView,
     teams: Vec<Ref>,
@@ -48,16 +50,16 @@ struct Shown {
 /// Shows the rules that let people join without an invitation, and the teams and org roles that provider groups grant.
 #[component]
 pub fn SingleSignOnPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
-    let (system, viewer) = (system()?, reader_with(Permission::OrganizationManage).await?);
+async fn load() -> Result<SingleSignOnPageData, AppError> {
+    let (system, viewer) = (system()?, require_permission(Permission::OrganizationManage).await?);
     // Rules can't grant the owner role, so don't offer it.
     let roles = org_roles::list(&system, &viewer.caller).await?.into_iter();
-    let own = members::show(&system, &viewer.caller, viewer.caller.member).await?.org_roles;
-    Ok(Shown {
-        is_owner: own.iter().any(|role| role.name == OWNER),
+    let viewer_roles = members::show(&system, &viewer.caller, viewer.caller.member).await?.org_roles;
+    Ok(SingleSignOnPageData {
+        is_owner: viewer_roles.iter().any(|role| role.name == OWNER),
         joins_by_group: system.providers().iter().any(|provider| provider.sends_groups),
         moment: Moment::load().await?,
         rules: rules::show(&system, &viewer.caller).await?,
@@ -67,8 +69,8 @@ async fn load() -> Result<Shown, Refused> {
     })
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown {
+fn render(data: SingleSignOnPageData) -> impl IntoView {
+    let SingleSignOnPageData {
         viewer,
         rules: SignOnView { providers, joining, groups, scim },
         teams,
@@ -76,37 +78,39 @@ fn body(shown: Shown) -> impl IntoView {
         joins_by_group,
         is_owner,
         moment,
-    } = shown;
-    let may = viewer.may(Permission::MembersManage) && !providers.is_empty();
-    let off = providers.is_empty().then(|| view! { <Card flush=true><Off /></Card> });
+    } = data;
+    let can_manage = viewer.can(Permission::MembersManage) && !providers.is_empty();
+    let off = providers.is_empty().then(|| view! { <Card flush=true><NoProviderConfigured /></Card> });
     let names = providers.iter().map(|provider| provider.name.as_str()).collect::<Vec<_>>().join(", ");
     let description = match names.as_str() {
-        "" => Section::SingleSignOn.says().to_owned(),
+        "" => SettingsSection::SingleSignOn.description().to_owned(),
         names => t!(single_sign_on.description, providers = names),
     };
     let sends_groups = providers.iter().any(|provider| provider.sends_groups);
-    let joining: Vec<_> = joining.into_iter().map(|rule| joining_row(rule, &providers, may)).collect();
-    let groups: Vec<_> = groups.into_iter().map(|rule| group_row(rule, &providers, may)).collect();
-    let (disallowed, unmapped) = (form::of::<DisallowJoining>(), form::of::<UnmapGroup>());
+    let joining: Vec<_> = joining.into_iter().map(|rule| joining_row(rule, &providers, can_manage)).collect();
+    let groups: Vec<_> = groups.into_iter().map(|rule| group_row(rule, &providers, can_manage)).collect();
+    let (disallowed, unmapped) = (form::state_for::<DisallowJoining>(), form::state_for::<UnmapGroup>());
     let (disallowed_id, unmapped_id) = (disallowed.value("id", ""), unmapped.value("id", ""));
-    let allow = may
-        .then(|| view! { <AllowCard providers=providers.clone() roles=roles.clone() sends_groups=joins_by_group /> });
+    let allow = can_manage.then(
+        || view! { <JoinRuleCard providers=providers.clone() roles=roles.clone() sends_groups=joins_by_group /> },
+    );
     let url = scim.first().map(|scim| scim.url.clone());
     let scim = view! { <ScimCards providers=providers.clone() connected=scim roles=roles.clone() is_owner moment /> };
-    let map = (may && sends_groups).then(|| view! { <MapCard providers=providers.clone() teams roles /> });
+    let map =
+        (can_manage && sends_groups).then(|| view! { <GroupMappingCard providers=providers.clone() teams roles /> });
     view! {
-        <SettingsFrame viewer section=Section::SingleSignOn description>
-            <RefusedStep
+        <SettingsFrame viewer section=SettingsSection::SingleSignOn description>
+            <ErrorOrImpactConfirmation
                 form=disallowed
                 title=t!(single_sign_on.rule_not_removed)
-                anyway=t!(single_sign_on.remove_anyway)
+                confirm_label=t!(single_sign_on.remove_anyway)
                 action={form::action::<DisallowJoining>()}
                 target=disallowed_id
             />
-            <RefusedStep
+            <ErrorOrImpactConfirmation
                 form=unmapped
                 title=t!(single_sign_on.group_not_removed)
-                anyway=t!(single_sign_on.remove_anyway)
+                confirm_label=t!(single_sign_on.remove_anyway)
                 action={form::action::<UnmapGroup>()}
                 target=unmapped_id
             />
@@ -139,7 +143,7 @@ fn body(shown: Shown) -> impl IntoView {
 
 /// The empty state that links to the setup guide when the server has no identity provider.
 #[component]
-fn Off() -> impl IntoView {
+fn NoProviderConfigured() -> impl IntoView {
     view! {
         <EmptyState
             icon=Glyph::Lock
@@ -157,13 +161,13 @@ fn issuer(name: &str, providers: &[ProviderView]) -> String {
     providers.iter().find(|provider| provider.name == name).map_or(name, |provider| &provider.issuer).to_owned()
 }
 
-fn joining_row(rule: JoiningView, providers: &[ProviderView], may: bool) -> impl IntoView + use<> {
+fn joining_row(rule: JoiningView, providers: &[ProviderView], can_remove: bool) -> impl IntoView + use<> {
     let people = match (&rule.domain, &rule.group) {
         (Some(domain), _) => t!(single_sign_on.people_of_domain, domain),
         (_, group) => t!(single_sign_on.people_of_group, group = group.as_deref().unwrap_or_default()),
     };
     let label = t!(single_sign_on.remove_rule_label, people);
-    let id = joining_id(&JoiningBody {
+    let id = join_rule_id(&JoiningBody {
         provider: Some(issuer(&rule.provider, providers)),
         domain: rule.domain,
         group: rule.group,
@@ -173,30 +177,30 @@ fn joining_row(rule: JoiningView, providers: &[ProviderView], may: bool) -> impl
         <Row>
             <Cell><span class="cell-title">{people}</span></Cell>
             <Cell label=t!(single_sign_on.provider)>{rule.provider}</Cell>
-            <Cell label=t!(single_sign_on.org_role)><Chips things=vec![rule.org_role] under="/settings/org-roles" /></Cell>
-            <Cell actions=true>{may.then(|| view! { <Remove action={form::action::<DisallowJoining>()} id label /> })}</Cell>
+            <Cell label=t!(single_sign_on.org_role)><LinkChips items=vec![rule.org_role] base_path="/settings/org-roles" /></Cell>
+            <Cell actions=true>{can_remove.then(|| view! { <RemoveRuleButton action={form::action::<DisallowJoining>()} id label /> })}</Cell>
         </Row>
     }
 }
 
-fn group_row(rule: GroupView, providers: &[ProviderView], may: bool) -> impl IntoView + use<> {
+fn group_row(rule: GroupView, providers: &[ProviderView], can_remove: bool) -> impl IntoView + use<> {
     let label = t!(single_sign_on.remove_group_label, group = rule.group);
     let provider = Some(issuer(&rule.provider, providers));
-    let id = group_id(&GroupBody { provider, group: rule.group.clone(), ..GroupBody::default() });
-    let chips = |things: Vec<Ref>, under: &'static str| view! { <Chips things under /> };
+    let id = group_mapping_id(&GroupBody { provider, group: rule.group.clone(), ..GroupBody::default() });
+    let chips = |things: Vec<Ref>, under: &'static str| view! { <LinkChips items=things base_path=under /> };
     view! {
         <Row>
             <Cell><span class="cell-title">{rule.group}</span></Cell>
             <Cell label=t!(single_sign_on.provider)>{rule.provider}</Cell>
             <Cell label=t!(single_sign_on.teams)>{chips(rule.teams, "/settings/teams")}</Cell>
             <Cell label=t!(single_sign_on.org_roles)>{chips(rule.org_roles, "/settings/org-roles")}</Cell>
-            <Cell actions=true>{may.then(|| view! { <Remove action={form::action::<UnmapGroup>()} id label /> })}</Cell>
+            <Cell actions=true>{can_remove.then(|| view! { <RemoveRuleButton action={form::action::<UnmapGroup>()} id label /> })}</Cell>
         </Row>
     }
 }
 
 #[component]
-fn Remove(action: &'static str, id: String, label: String) -> impl IntoView {
+fn RemoveRuleButton(action: &'static str, id: String, label: String) -> impl IntoView {
     view! {
         <Form action bare=true>
             <input type="hidden" name="id" value=id />
@@ -207,7 +211,7 @@ fn Remove(action: &'static str, id: String, label: String) -> impl IntoView {
 
 /// The field for a rule's provider. It's hidden if there is only one provider.
 #[component]
-fn ProviderField(form: Typed, id: &'static str, providers: Vec<ProviderView>) -> impl IntoView {
+fn ProviderField(form: FormHandle, id: &'static str, providers: Vec<ProviderView>) -> impl IntoView {
     let choices: Vec<_> = providers.into_iter().map(|provider| Choice::new(provider.issuer, provider.name)).collect();
     match choices.as_slice() {
         [only] => view! { <input type="hidden" name="provider" value=only.value.clone() /> }.into_any(),
@@ -222,10 +226,10 @@ fn ProviderField(form: Typed, id: &'static str, providers: Vec<ProviderView>) ->
 
 /// Returns the form's errors, linked to their fields. Two forms have a provider and a group field, so those ids start
 /// with `prefix`.
-fn problems(form: Typed, start: &str) -> Vec<(String, String)> {
-    let linked = |(field, says): (String, String)| match field.as_str() {
-        "provider" | "group" => (format!("{start}-{field}"), says),
-        _ => (field, says),
+fn prefixed_errors(form: FormHandle, prefix: &str) -> Vec<(String, String)> {
+    let linked = |(field, message): (String, String)| match field.as_str() {
+        "provider" | "group" => (format!("{prefix}-{field}"), message),
+        _ => (field, message),
     };
     form.problems(&LABELS).into_iter().map(linked).collect()
 }
@@ -233,15 +237,15 @@ fn problems(form: Typed, start: &str) -> Vec<(String, String)> {
 /// The picker for the org role that new members get. Defaults to `member` if `chosen` is empty.
 #[component]
 pub(super) fn RoleSelect(roles: Vec<OrgRoleView>, chosen: String) -> impl IntoView {
-    let usual = roles.iter().find(|role| chosen.is_empty() && role.built_in && role.name == "member");
-    let selected = usual.map_or(chosen, |role| role.id.to_string());
+    let default_role = roles.iter().find(|role| chosen.is_empty() && role.built_in && role.name == "member");
+    let selected = default_role.map_or(chosen, |role| role.id.to_string());
     let choices = roles.into_iter().map(|role| Choice::new(role.id.to_string(), role.name)).collect();
     view! { <Select choices selected /> }
 }
 
 #[component]
-fn AllowCard(providers: Vec<ProviderView>, roles: Vec<OrgRoleView>, sends_groups: bool) -> impl IntoView {
-    let form = Typed::new(form::of::<AllowJoining>());
+fn JoinRuleCard(providers: Vec<ProviderView>, roles: Vec<OrgRoleView>, sends_groups: bool) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<AllowJoining>());
     let group = sends_groups.then(|| {
         view! {
             <Field name="group" id="joining-group" label=t!(single_sign_on.allow_group) hint=t!(single_sign_on.allow_group_hint) error=form.error("group")>
@@ -252,7 +256,7 @@ fn AllowCard(providers: Vec<ProviderView>, roles: Vec<OrgRoleView>, sends_groups
     view! {
         <Card title=t!(single_sign_on.allow_title) description=t!(single_sign_on.allow_description)>
             <Form action={form::action::<AllowJoining>()}>
-                <ErrorSummary errors=problems(form, "joining") />
+                <ErrorSummary errors=prefixed_errors(form, "joining") />
                 <ProviderField form id="joining-provider" providers />
                 <FormRow>
                     <Field name="domain" label=t!(single_sign_on.domain) hint=t!(single_sign_on.domain_hint) error=form.error("domain")>
@@ -271,8 +275,8 @@ fn AllowCard(providers: Vec<ProviderView>, roles: Vec<OrgRoleView>, sends_groups
 }
 
 #[component]
-fn MapCard(providers: Vec<ProviderView>, teams: Vec<Ref>, roles: Vec<OrgRoleView>) -> impl IntoView {
-    let form = Typed::new(form::of::<MapGroup>());
+fn GroupMappingCard(providers: Vec<ProviderView>, teams: Vec<Ref>, roles: Vec<OrgRoleView>) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<MapGroup>());
     let providers = providers.into_iter().filter(|provider| provider.sends_groups).collect();
     view! {
         <Card
@@ -280,7 +284,7 @@ fn MapCard(providers: Vec<ProviderView>, teams: Vec<Ref>, roles: Vec<OrgRoleView
             description=t!(single_sign_on.map_description)
         >
             <Form action={form::action::<MapGroup>()}>
-                <ErrorSummary errors=problems(form, "mapped") />
+                <ErrorSummary errors=prefixed_errors(form, "mapped") />
                 <ProviderField form id="mapped-provider" providers />
                 <Field
                     name="group"

@@ -7,13 +7,13 @@ use governance::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 
-use super::wanted::Wanted;
+use super::input::SimulatorInput;
 use crate::components::people::PeopleList;
 use crate::kit::{Button, Card, Choice, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea, TextInput, Variant};
 use crate::pages::requests::fields;
 
 /// The data for the form's pickers.
-pub struct Choices {
+pub struct SimulatorChoices {
     pub members: Vec<MemberView>,
     pub projects: Vec<ProjectView>,
     pub clusters: Vec<ClusterView>,
@@ -23,22 +23,22 @@ pub struct Choices {
 /// The form for the request to simulate and its reviews.
 #[component]
 pub fn SimulatorForm(
-    wanted: Wanted,
-    choices: Choices,
+    input: SimulatorInput,
+    choices: SimulatorChoices,
     /// Error messages by field name.
     errors: BTreeMap<String, String>,
 ) -> impl IntoView {
-    let Choices { members, projects, clusters, zone } = choices;
+    let SimulatorChoices { members, projects, clusters, zone } = choices;
     let error = |field: &str| errors.get(field).cloned();
-    let (environments, projects) = (fields::environments(&projects), fields::projects(&projects));
-    let clusters = fields::clusters(&clusters);
-    let [of_actor, of_action, of_project, of_cluster, of_at, of_reason] =
+    let (environments, projects) = (fields::environment_choices(&projects), fields::project_choices(&projects));
+    let clusters = fields::cluster_choices(&clusters);
+    let [actor_error, action_error, project_error, cluster_error, time_error, reason_error] =
         ["actor", "action", "target.project", "target.cluster", "at", "reason"].map(error);
-    let of_environment = error("target.environment").or_else(|| error("target"));
+    let environment_error = error("target.environment").or_else(|| error("target"));
     let active = members.into_iter().filter(|member| member.active);
     let people: Vec<_> = active.map(|member| (member.name, member.email)).collect();
-    let rows = reviews(&wanted, &errors).collect_view();
-    let when = wanted.local(zone);
+    let rows = review_rows(&input, &errors).collect_view();
+    let when = input.local_time(zone);
     view! {
         <form method="get" action="/simulator" class="form" id="simulation">
             // Pressing Enter in a field activates the first button, which would otherwise add or remove a review.
@@ -46,28 +46,28 @@ pub fn SimulatorForm(
             <PeopleList id="everyone" people />
             <Card title=t!(simulator.request_title)>
                 <div class="form">
-                    <Field name="actor" label=t!(simulator.requester_label) error=of_actor hint=t!(simulator.requester_hint)>
-                        <TextInput value=wanted.actor autocomplete="off" attr:list="everyone" />
+                    <Field name="actor" label=t!(simulator.requester_label) error=actor_error hint=t!(simulator.requester_hint)>
+                        <TextInput value=input.actor autocomplete="off" attr:list="everyone" />
                     </Field>
-                    <Field name="action" label=t!(simulator.action_label) required=true error=of_action>
-                        <Select choices=fields::every_action() selected=wanted.action blank=t!(simulator.choose_action) />
+                    <Field name="action" label=t!(simulator.action_label) required=true error=action_error>
+                        <Select choices=fields::all_action_choices() selected=input.action blank=t!(simulator.choose_action) />
                     </Field>
-                    <Field name="environment" label=t!(simulator.environment_label) error=of_environment>
-                        <Select choices=environments selected=wanted.environment blank=t!(simulator.no_environment) />
+                    <Field name="environment" label=t!(simulator.environment_label) error=environment_error>
+                        <Select choices=environments selected=input.environment blank=t!(simulator.no_environment) />
                     </Field>
                     <FormRow>
-                        <Field name="project" label=t!(simulator.project_label) error=of_project hint=t!(simulator.project_hint)>
-                            <Select choices=projects selected=wanted.project blank=t!(simulator.no_project) />
+                        <Field name="project" label=t!(simulator.project_label) error=project_error hint=t!(simulator.project_hint)>
+                            <Select choices=projects selected=input.project blank=t!(simulator.no_project) />
                         </Field>
-                        <Field name="cluster" label=t!(simulator.cluster_label) error=of_cluster hint=t!(simulator.cluster_hint)>
-                            <Select choices=clusters selected=wanted.cluster blank=t!(simulator.no_cluster) />
+                        <Field name="cluster" label=t!(simulator.cluster_label) error=cluster_error hint=t!(simulator.cluster_hint)>
+                            <Select choices=clusters selected=input.cluster blank=t!(simulator.no_cluster) />
                         </Field>
                     </FormRow>
-                    <Field name="at" label=t!(simulator.when_label_with_zone, zone) error=of_at hint=t!(simulator.when_hint)>
+                    <Field name="at" label=t!(simulator.when_label_with_zone, zone) error=time_error hint=t!(simulator.when_hint)>
                         <TextInput kind="datetime-local" value=when />
                     </Field>
-                    <Field name="reason" label=t!(simulator.reason_label) error=of_reason hint=t!(simulator.reason_hint)>
-                        <TextArea rows=2 value=wanted.reason />
+                    <Field name="reason" label=t!(simulator.reason_label) error=reason_error hint=t!(simulator.reason_hint)>
+                        <TextArea rows=2 value=input.reason />
                     </Field>
                 </div>
             </Card>
@@ -86,9 +86,9 @@ pub fn SimulatorForm(
 }
 
 /// Renders a row for each review, followed by empty rows for new ones.
-fn reviews(wanted: &Wanted, errors: &BTreeMap<String, String>) -> impl Iterator<Item = AnyView> {
-    let given = wanted.reviews.iter().cloned().map(Some);
-    let rows = given.chain(std::iter::repeat_n(None, wanted.blank)).collect::<Vec<_>>();
+fn review_rows(input: &SimulatorInput, errors: &BTreeMap<String, String>) -> impl Iterator<Item = AnyView> {
+    let filled = input.reviews.iter().cloned().map(Some);
+    let rows = filled.chain(std::iter::repeat_n(None, input.blank_rows)).collect::<Vec<_>>();
     let errors: Vec<_> = (0..rows.len()).map(|at| errors.get(&format!("reviews[{at}].by")).cloned()).collect();
     rows.into_iter().zip(errors).enumerate().map(|(at, (row, error))| {
         let number = at + 1;

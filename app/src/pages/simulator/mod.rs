@@ -1,7 +1,7 @@
 //! The simulator, which shows what would happen if someone requested an action.
 
 mod form;
+mod input;
 mod show;
-mod wanted;
 
 pub use show::SimulatorPage;

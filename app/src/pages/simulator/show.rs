@@ -11,14 +11,14 @@ use leptos_meta::Title;
 use service::{Caller, System, directory, policies, simulations};
 use words::view;
 
-use super::form::{Choices, SimulatorForm};
-use super::wanted::Wanted;
+use super::form::{SimulatorChoices, SimulatorForm};
+use super::input::SimulatorInput;
 use crate::components::simulations::SimulationResult;
 use crate::kit::{Card, Crumb, EmptyState, ErrorSummary, Glyph, PageHeader};
 use crate::moment::Moment;
-use crate::pages::people::everyone;
+use crate::pages::people::load_all_members;
 use crate::session::{system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// The form's fields in order, as (field name in errors, element id, label).
 const LABELS: [(&str, &str, &str); 8] = [
@@ -32,9 +32,9 @@ const LABELS: [(&str, &str, &str); 8] = [
     ("reason", "reason", t!(simulator.reason_label)),
 ];
 
-struct Simulated {
-    wanted: Wanted,
-    choices: Choices,
+struct SimulatorPageData {
+    input: SimulatorInput,
+    choices: SimulatorChoices,
     /// The simulation's result or its field errors. `None` until an action is chosen.
     outcome: Option<Result<SimulationView, BTreeMap<String, String>>>,
     moment: Moment,
@@ -42,94 +42,99 @@ struct Simulated {
 
 #[component]
 pub fn SimulatorPage() -> impl IntoView {
-    page::inside(load(), show)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Simulated, Refused> {
+async fn load() -> Result<SimulatorPageData, AppError> {
     let (system, viewer, moment) = (system()?, viewer().await?, Moment::load().await?);
-    if !viewer.may(Permission::RequestsOpen) && !viewer.may(Permission::PoliciesManage) {
+    if !viewer.can(Permission::RequestsOpen) && !viewer.can(Permission::PoliciesManage) {
         return Err(service::Error::Forbidden(Permission::RequestsOpen).into());
     }
     let caller = viewer.caller;
     let projects = directory::projects::list(&system, &caller).await?;
-    let wanted = wanted(&system, &caller, moment.zone).await?.with_ids(&projects);
+    let wanted = load_input(&system, &caller, moment.zone).await?.resolve_names(&projects);
     let outcome = match wanted.action.as_str() {
         "" => None,
-        _ => Some(outcome(&system, &caller, &wanted, moment.zone).await?),
+        _ => Some(run_simulation(&system, &caller, &wanted, moment.zone).await?),
     };
-    let choices = Choices {
-        members: everyone(&system, &caller).await?,
+    let choices = SimulatorChoices {
+        members: load_all_members(&system, &caller).await?,
         clusters: directory::clusters::list(&system, &caller).await?,
         projects,
         zone: moment.zone,
     };
-    Ok(Simulated { wanted, choices, outcome, moment })
+    Ok(SimulatorPageData { input: wanted, choices, outcome, moment })
 }
 
 /// Reads the input from the query string. Without an action, prefills it from `?request=` or `?policy=`.
-async fn wanted(system: &System, caller: &Caller, zone: Tz) -> Result<Wanted, Refused> {
-    let typed = Wanted::read();
-    if !typed.action.is_empty() {
-        return Ok(typed);
+async fn load_input(system: &System, caller: &Caller, zone: Tz) -> Result<SimulatorInput, AppError> {
+    let from_url = SimulatorInput::from_url();
+    if !from_url.action.is_empty() {
+        return Ok(from_url);
     }
     let id = |name: &str| page::query(name);
     if let Some(request) = id("request") {
-        let id: RequestId = request.parse().map_err(|_| Refused::not_found())?;
-        return Ok(Wanted::of(simulations::of_request(system, caller, id).await?, zone));
+        let id: RequestId = request.parse().map_err(|_| AppError::not_found())?;
+        return Ok(SimulatorInput::from_body(simulations::body_from_request(system, caller, id).await?, zone));
     }
     if let Some(policy) = id("policy") {
-        let id: TemplateId = policy.parse().map_err(|_| Refused::not_found())?;
-        return suggested(system, caller, id, typed).await;
+        let id: TemplateId = policy.parse().map_err(|_| AppError::not_found())?;
+        return input_for_policy(system, caller, id, from_url).await;
     }
-    Ok(typed)
+    Ok(from_url)
 }
 
 /// Prefills the input with the policy's first action and first binding.
-async fn suggested(system: &System, caller: &Caller, id: TemplateId, typed: Wanted) -> Result<Wanted, Refused> {
+async fn input_for_policy(
+    system: &System,
+    caller: &Caller,
+    id: TemplateId,
+    from_url: SimulatorInput,
+) -> Result<SimulatorInput, AppError> {
     use governance::Scope;
     let policy = policies::show(system, caller, id).await?;
     let first = policy.bindings.first();
     let resource = first.and_then(|binding| binding.resource.as_ref()).map(|resource| resource.id.to_string());
     let level = first.map(|binding| binding.level);
-    let at = |wanted: Scope| resource.clone().filter(|_| level == Some(wanted)).unwrap_or_default();
-    let slug = |wanted: Scope| first.filter(|_| level == Some(wanted)).map(|one| one.name.clone()).unwrap_or_default();
-    Ok(Wanted {
+    let resource_id = |scope: Scope| resource.clone().filter(|_| level == Some(scope)).unwrap_or_default();
+    let slug = |scope: Scope| first.filter(|_| level == Some(scope)).map(|one| one.name.clone()).unwrap_or_default();
+    Ok(SimulatorInput {
         action: policy.body.actions.first().cloned().unwrap_or_default(),
-        environment: at(Scope::Environment),
+        environment: resource_id(Scope::Environment),
         project: slug(Scope::Project),
         cluster: slug(Scope::Cluster),
-        ..typed
+        ..from_url
     })
 }
 
 /// Runs the simulation. The inner `Err` holds error messages by field name.
-async fn outcome(
+async fn run_simulation(
     system: &System,
     caller: &Caller,
-    wanted: &Wanted,
+    input: &SimulatorInput,
     zone: Tz,
-) -> Result<Result<SimulationView, BTreeMap<String, String>>, Refused> {
-    let body = match wanted.body(zone) {
+) -> Result<Result<SimulationView, BTreeMap<String, String>>, AppError> {
+    let body = match input.to_body(zone) {
         Ok(body) => body,
-        Err(wrong) => return Ok(Err(BTreeMap::from([("at".to_owned(), wrong.to_owned())]))),
+        Err(message) => return Ok(Err(BTreeMap::from([("at".to_owned(), message.to_owned())]))),
     };
-    match simulations::simulate(system, caller, body).await.map_err(Refused::from) {
+    match simulations::simulate(system, caller, body).await.map_err(AppError::from) {
         Ok(simulation) => Ok(Ok(simulation)),
         Err(refused) if !refused.errors.is_empty() => Ok(Err(refused.errors)),
         Err(refused) => Err(refused),
     }
 }
 
-fn show(data: Simulated) -> impl IntoView {
-    let Simulated { wanted, choices, outcome, moment } = data;
+fn render(data: SimulatorPageData) -> impl IntoView {
+    let SimulatorPageData { input, choices, outcome, moment } = data;
     let (result, errors) = match outcome {
         Some(Ok(simulation)) => (Some(simulation), BTreeMap::new()),
         Some(Err(errors)) => (None, errors),
         None => (None, BTreeMap::new()),
     };
-    let problems = problems(&errors);
+    let problems = labeled_errors(&errors);
     // On phones, the result comes before the form.
-    let (place, jump) = if result.is_some() {
+    let (order_class, jump) = if result.is_some() {
         let jump = view! { <a class="link justify-self-start lg:hidden" href="#simulation">{t!(simulator.change_request)}</a> };
         ("max-lg:order-first", Some(jump))
     } else {
@@ -159,27 +164,27 @@ fn show(data: Simulated) -> impl IntoView {
             <ErrorSummary errors=problems />
             {jump}
             <div class="split split-even">
-                <SimulatorForm wanted choices errors />
-                <div class=place>{result}</div>
+                <SimulatorForm input choices errors />
+                <div class=order_class>{result}</div>
             </div>
         </div>
     }
 }
 
 /// Returns each error as (element id, labeled message), in form order.
-fn problems(errors: &BTreeMap<String, String>) -> Vec<(String, String)> {
-    let place = |field: &str| LABELS.iter().position(|(name, ..)| *name == field).unwrap_or(LABELS.len());
+fn labeled_errors(errors: &BTreeMap<String, String>) -> Vec<(String, String)> {
+    let index_of = |field: &str| LABELS.iter().position(|(name, ..)| *name == field).unwrap_or(LABELS.len());
     let mut errors: Vec<_> = errors.iter().collect();
-    errors.sort_by_key(|(field, _)| place(field));
-    let labelled = |(field, message): (&String, &String)| match LABELS.get(place(field)) {
+    errors.sort_by_key(|(field, _)| index_of(field));
+    let labelled = |(field, message): (&String, &String)| match LABELS.get(index_of(field)) {
         Some((_, id, label)) => ((*id).to_owned(), format!("{label}: {message}")),
-        None => reviewer(field, message),
+        None => reviewer_error(field, message),
     };
     errors.into_iter().map(labelled).collect()
 }
 
 /// Returns the element id and labeled message for an error in a field such as `reviews[0].by`.
-fn reviewer(field: &str, message: &str) -> (String, String) {
+fn reviewer_error(field: &str, message: &str) -> (String, String) {
     let index = field.strip_prefix("reviews[").and_then(|rest| rest.split(']').next()?.parse::<usize>().ok());
     match index {
         Some(index) => (format!("by-{}", index + 1), t!(simulator.reviewer_error, number = index + 1, message)),

@@ -5,16 +5,16 @@ use leptos::prelude::*;
 use service::accounts::code_hosts;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Sets the viewer's GitHub and GitLab usernames. An empty value removes the name.
 #[server(endpoint = "accounts/set-code-host-names")]
 pub async fn set_code_host_names(
     #[server(default)] github: String,
     #[server(default)] gitlab: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let names = CodeHostNames { github: Some(github), gitlab: Some(gitlab) };
     code_hosts::set(&system()?, &caller().await?, &names).await?;
-    form::done("/account", t!(account.names_saved));
+    form::redirect_with_notice("/account", t!(account.names_saved));
     Ok(())
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use service::accounts::setup;
 
 use crate::session::{sign_in, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates the first organization and its owner, and logs the owner in. Fails with 404 if the setup link is invalid or
 /// used up.
@@ -17,9 +17,9 @@ pub async fn set_up(
     #[server(default)] email: String,
     #[server(default)] password: String,
     #[server(default)] timezone: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = SetupBody { organization, name, email, password, timezone: Some(timezone) };
     sign_in(setup::complete(&system()?, &secret, body).await?).await?;
-    form::done("/", t!(login.setup_done));
+    form::redirect_with_notice("/", t!(login.setup_done));
     Ok(())
 }

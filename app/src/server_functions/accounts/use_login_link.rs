@@ -4,12 +4,12 @@ use leptos::prelude::*;
 use service::accounts::providers::login_link;
 
 use crate::session::{sign_in, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Logs an owner in and invalidates the link.
 #[server(endpoint = "accounts/use-login-link")]
-pub async fn use_login_link(secret: String) -> Result<(), Refused> {
+pub async fn use_login_link(secret: String) -> Result<(), AppError> {
     sign_in(login_link::log_in(&system()?, &secret).await?).await?;
-    form::done("/", "");
+    form::redirect_with_notice("/", "");
     Ok(())
 }

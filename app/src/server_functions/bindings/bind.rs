@@ -6,8 +6,8 @@ use governance::wire::policies::BindBody;
 use leptos::prelude::*;
 use service::Idempotency;
 
-use super::outcome::answer;
-use crate::Refused;
+use super::outcome::redirect_with_outcome;
+use crate::AppError;
 use crate::components::policies::locked_out;
 use crate::session::{caller, system};
 
@@ -30,27 +30,28 @@ pub async fn bind(
     #[server(default)] understood: String,
     next: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
-    chosen(level, &policy, [&project, &environment, &cluster])?;
+) -> Result<(), AppError> {
+    validate_selection(level, &policy, [&project, &environment, &cluster])?;
     let body = BindBody { policy, organization, project, environment, cluster, mode };
-    let why = service::policies::ChangeReason::new(reason, locked_out::understood(confirmed, &understood));
-    let key = Idempotency::of_form(&once, "policy-bindings", &body)?;
-    let (_, gated) = service::bindings::bind(&system()?, &caller().await?, &body, why, key.as_ref()).await?;
-    let did = match mode {
+    let change_reason =
+        service::policies::ChangeReason::new(reason, locked_out::confirmed_digest(confirmed, &understood));
+    let key = Idempotency::for_form(&once, "policy-bindings", &body)?;
+    let (_, gated) = service::bindings::bind(&system()?, &caller().await?, &body, change_reason, key.as_ref()).await?;
+    let notice = match mode {
         Mode::Enforce => t!(bindings.bound),
         Mode::Observe => t!(bindings.bound_in_test_mode),
     };
-    answer(&gated, &next, did);
+    redirect_with_outcome(&gated, &next, notice);
     Ok(())
 }
 
 /// Fails with a field error unless both a policy and a resource were selected.
-fn chosen(level: Scope, policy: &str, resources: [&Option<String>; 3]) -> Result<(), Refused> {
+fn validate_selection(level: Scope, policy: &str, resources: [&Option<String>; 3]) -> Result<(), AppError> {
     if policy.is_empty() {
-        return Err(Refused::invalid().field("policy", t!(bindings.policy_missing)));
+        return Err(AppError::invalid().field("policy", t!(bindings.policy_missing)));
     }
     if level != Scope::Organization && resources.iter().all(|resource| resource.is_none()) {
-        return Err(Refused::invalid().field(level.word(), t!(bindings.place_missing)));
+        return Err(AppError::invalid().field(level.word(), t!(bindings.place_missing)));
     }
     Ok(())
 }

@@ -5,12 +5,12 @@ use governance::wire::policies::Gated;
 use crate::form;
 
 /// Redirects to `next`, which shows `notice` if the change was applied, or else links to its approval request.
-pub(super) fn answer(gated: &Gated, next: &str, did: &str) {
-    form::gated(gated, page(next), did);
+pub(super) fn redirect_with_outcome(gated: &Gated, next: &str, notice: &str) {
+    form::redirect_after_gate(gated, safe_return_path(next), notice);
 }
 
 /// Returns `next` if it's the path of a policy or resource page, or else the policy list. Prevents open redirects.
-fn page(next: &str) -> &str {
+fn safe_return_path(next: &str) -> &str {
     let known = next.starts_with("/approval-policies/") || next.starts_with("/resources/");
     let plain = next.chars().all(|letter| letter.is_ascii_alphanumeric() || matches!(letter, '/' | '-'));
     if known && plain { next } else { "/approval-policies" }
@@ -18,12 +18,12 @@ fn page(next: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use super::page;
+    use super::safe_return_path;
 
     #[test]
-    fn a_form_comes_back_to_a_page_with_bindings_and_never_leads_elsewhere() {
-        assert_eq!(page("/resources/environment/0-1"), "/resources/environment/0-1");
-        assert_eq!(page("//evil.example/resources/"), "/approval-policies");
-        assert_eq!(page("/resources/\r\nset-cookie:"), "/approval-policies");
+    fn return_path_is_limited_to_policy_and_resource_pages() {
+        assert_eq!(safe_return_path("/resources/environment/0-1"), "/resources/environment/0-1");
+        assert_eq!(safe_return_path("//evil.example/resources/"), "/approval-policies");
+        assert_eq!(safe_return_path("/resources/\r\nset-cookie:"), "/approval-policies");
     }
 }

@@ -5,8 +5,8 @@ use governance::payload::Digest;
 use governance::policy::Mode;
 use leptos::prelude::*;
 
-use super::outcome::answer;
-use crate::Refused;
+use super::outcome::redirect_with_outcome;
+use crate::AppError;
 use crate::components::policies::locked_out;
 use crate::session::{caller, system};
 
@@ -22,13 +22,14 @@ pub async fn set_mode(
     #[server(default)] confirmed: Option<Digest>,
     #[server(default)] understood: String,
     next: String,
-) -> Result<(), Refused> {
-    let why = service::policies::ChangeReason::new(reason, locked_out::understood(confirmed, &understood));
-    let gated = service::bindings::set_mode(&system()?, &caller().await?, binding, mode, why).await?;
-    let did = match mode {
+) -> Result<(), AppError> {
+    let change_reason =
+        service::policies::ChangeReason::new(reason, locked_out::confirmed_digest(confirmed, &understood));
+    let gated = service::bindings::set_mode(&system()?, &caller().await?, binding, mode, change_reason).await?;
+    let notice = match mode {
         Mode::Enforce => t!(bindings.enforce_done),
         Mode::Observe => t!(bindings.to_test_mode_done),
     };
-    answer(&gated, &next, did);
+    redirect_with_outcome(&gated, &next, notice);
     Ok(())
 }

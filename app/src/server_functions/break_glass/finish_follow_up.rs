@@ -4,12 +4,12 @@ use governance::ids::FollowUpId;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Marks a follow-up as done. Only its owner and reviewers can do this.
 #[server(endpoint = "break-glass/finish-follow-up")]
-pub async fn finish_follow_up(follow_up: FollowUpId) -> Result<(), Refused> {
+pub async fn finish_follow_up(follow_up: FollowUpId) -> Result<(), AppError> {
     let session = service::break_glass::finish_follow_up(&system()?, &caller().await?, follow_up).await?;
-    form::done(&super::page_of(session.id), t!(break_glass_session.follow_up_finished));
+    form::redirect_with_notice(&super::session_url(session.id), t!(break_glass_session.follow_up_finished));
     Ok(())
 }

@@ -12,6 +12,6 @@ pub use revoke::RevokeSession;
 pub use set_limits::SetLimits;
 pub use start::StartSession;
 
-pub(crate) fn page_of(id: governance::ids::BreakGlassSessionId) -> String {
+pub(crate) fn session_url(id: governance::ids::BreakGlassSessionId) -> String {
     format!("/break-glass/{id}")
 }

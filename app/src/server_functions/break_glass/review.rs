@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use service::Error;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Reviews a session that has ended. `account` describes what happened. `what`, `owner` and `due` are parallel lists
 /// with one entry per follow-up row. Empty rows are skipped.
@@ -20,7 +20,7 @@ pub async fn review_session(
     #[server(default)] what: Vec<String>,
     #[server(default)] owner: Vec<String>,
     #[server(default)] due: Vec<String>,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let mut errors = FieldErrors::default();
     let justified = match justified.as_str() {
         "yes" => true,
@@ -30,11 +30,11 @@ pub async fn review_session(
             false
         }
     };
-    let at = |column: &[String], row: usize| column.get(row).map(|text| text.trim().to_owned()).unwrap_or_default();
+    let cell = |column: &[String], row: usize| column.get(row).map(|text| text.trim().to_owned()).unwrap_or_default();
     let mut rows = Vec::new();
     let mut follow_ups = Vec::new();
     for row in 0..what.len() {
-        let (what, owner, due) = (at(&what, row), at(&owner, row), at(&due, row));
+        let (what, owner, due) = (cell(&what, row), cell(&owner, row), cell(&due, row));
         if what.is_empty() && owner.is_empty() && due.is_empty() {
             continue;
         }
@@ -51,7 +51,7 @@ pub async fn review_session(
         // Validate the rest too, so that the form shows all errors at once.
         match service::break_glass::check_review(&system, &caller, session, &body).await {
             Ok(()) => {}
-            Err(error) => match beside_rows(error, &rows) {
+            Err(error) => match map_errors_to_rows(error, &rows) {
                 Error::Invalid(more) => errors.0.extend(more.0),
                 other => return Err(other.into()),
             },
@@ -59,14 +59,14 @@ pub async fn review_session(
         return Err(Error::Invalid(errors).into());
     }
     let reviewed = service::break_glass::review(&system, &caller, session, &body).await;
-    reviewed.map_err(|error| beside_rows(error, &rows))?;
-    form::done(&super::page_of(session), t!(break_glass_session.review_submitted));
+    reviewed.map_err(|error| map_errors_to_rows(error, &rows))?;
+    form::redirect_with_notice(&super::session_url(session), t!(break_glass_session.review_submitted));
     Ok(())
 }
 
 /// Renames follow-up error fields (`followUps[0].what`) to their form fields (`what-2`). `rows` holds the form row of
 /// each follow-up.
-fn beside_rows(error: Error, rows: &[usize]) -> Error {
+fn map_errors_to_rows(error: Error, rows: &[usize]) -> Error {
     let Error::Invalid(mut errors) = error else { return error };
     for error in &mut errors.0 {
         let place = error.field.strip_prefix("followUps[").and_then(|rest| rest.split_once("]."));

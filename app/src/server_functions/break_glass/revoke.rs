@@ -5,7 +5,7 @@ use governance::wire::break_glass::RevokeBody;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Ends the viewer's own session, or any session with `break_glass.revoke`. If approvals would expire with it and
 /// `confirmed` isn't set, redirects to a confirmation instead.
@@ -14,14 +14,16 @@ pub async fn revoke_session(
     session: BreakGlassSessionId,
     #[server(default)] reason: String,
     #[server(default)] confirmed: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    if confirmed != "true" && !service::break_glass::lapsing(&system, &caller, session).await?.is_empty() {
-        form::done(&format!("{}?end=ask", super::page_of(session)), "");
+    if confirmed != "true"
+        && !service::break_glass::requests_expiring_on_end(&system, &caller, session).await?.is_empty()
+    {
+        form::redirect_with_notice(&format!("{}?end=ask", super::session_url(session)), "");
         return Ok(());
     }
     let body = RevokeBody { reason };
     service::break_glass::revoke(&system, &caller, session, &body).await?;
-    form::done(&super::page_of(session), t!(break_glass_session.ended));
+    form::redirect_with_notice(&super::session_url(session), t!(break_glass_session.ended));
     Ok(())
 }

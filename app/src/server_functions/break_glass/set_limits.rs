@@ -4,7 +4,7 @@ use governance::wire::break_glass::LimitsBody;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Saves the limits, and redirects to the organization's settings.
 #[server(endpoint = "break-glass/set-limits")]
@@ -30,7 +30,7 @@ pub async fn set_limits(
     #[server(default)]
     #[server(rename = "requireStepUp")]
     require_step_up: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     // Map an unparsable number to an invalid value, so that validation reports the field.
     let number = |text: &str| text.trim().parse().unwrap_or(-1);
     let body = LimitsBody {
@@ -43,6 +43,6 @@ pub async fn set_limits(
         require_step_up: Some(require_step_up == "true"),
     };
     service::break_glass::set_limits(&system()?, &caller().await?, &body).await?;
-    form::done("/settings/organization", t!(break_glass_limits.saved));
+    form::redirect_with_notice("/settings/organization", t!(break_glass_limits.saved));
     Ok(())
 }

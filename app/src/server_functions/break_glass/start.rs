@@ -4,8 +4,8 @@ use governance::wire::break_glass::{ScopeBody, StartBody, Started};
 use leptos::prelude::*;
 use service::{Error, Idempotency};
 
-use crate::session::{Given, confirmed, system};
-use crate::{Refused, form};
+use crate::session::{SecondFactorInput, confirmed_caller, system};
+use crate::{AppError, form};
 
 /// Starts a session for the viewer, or opens a request for it if it needs approval. `once` is the form's idempotency
 /// key. `code` or `passkey` confirms the viewer's identity if the organization requires that.
@@ -23,7 +23,7 @@ pub async fn start_session(
     #[server(default)] once: String,
     #[server(default)] code: String,
     #[server(default)] passkey: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let scope = match scope.as_str() {
         "organization" => ScopeBody { organization: true, ..ScopeBody::default() },
         "resources" => ScopeBody { organization: false, projects, environments, clusters },
@@ -39,27 +39,27 @@ pub async fn start_session(
         tokens: tokens.iter().map(|id| id.parse().unwrap_or_default()).collect(),
         understood: understood == "true",
     };
-    let key = Idempotency::of_form(&once, "break-glass-sessions", &body)?;
-    let caller = confirmed(Given { code: &code, passkey: &passkey }).await?;
+    let key = Idempotency::for_form(&once, "break-glass-sessions", &body)?;
+    let caller = confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?;
     let started = service::break_glass::start(&system()?, &caller, &body, key.as_ref()).await;
-    match started.map_err(beside_fields)? {
+    match started.map_err(flatten_error_fields)? {
         Started::Active { session } => {
-            form::done(&super::page_of(session.id), t!(break_glass_start.started));
+            form::redirect_with_notice(&super::session_url(session.id), t!(break_glass_start.started));
         }
         Started::Pending { request, number } => {
             let notice = t!(break_glass_start.requested, number);
-            form::done(&format!("/approvals/{request}"), &notice);
+            form::redirect_with_notice(&format!("/approvals/{request}"), &notice);
         }
     }
     Ok(())
 }
 
 /// Moves errors of nested fields (`scope.environments[0]`) to their top-level form field (`scope`).
-fn beside_fields(error: Error) -> Error {
+fn flatten_error_fields(error: Error) -> Error {
     let Error::Invalid(mut errors) = error else { return error };
     for error in &mut errors.0 {
-        let whole = error.field.split(['.', '[']).next().unwrap_or_default().to_owned();
-        error.field = whole;
+        let top_level = error.field.split(['.', '[']).next().unwrap_or_default().to_owned();
+        error.field = top_level;
     }
     Error::Invalid(errors)
 }

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use secrecy::SecretString;
 
-use crate::session::{Given, visit};
-use crate::{Refused, form, page};
+use crate::session::{SecondFactorInput, visit};
+use crate::{AppError, form, page};
 
 /// Verifies a second factor or recovery code, or the password of a viewer who has no second factor. Redirects to
 /// `next`.
@@ -14,13 +14,13 @@ pub async fn confirm(
     #[server(default)] code: String,
     #[server(default)] passkey: String,
     #[server(default)] next: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let visit = visit()?;
     if password.is_empty() {
-        visit.prove(Given { code: &code, passkey: &passkey }).await?;
+        visit.reauthenticate(SecondFactorInput { code: &code, passkey: &passkey }).await?;
     } else {
         visit.confirm_password(&SecretString::from(password)).await?;
     }
-    form::done(page::local(&next), "");
+    form::redirect_with_notice(page::safe_redirect_path(&next), "");
     Ok(())
 }

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::session::{Given, visit};
-use crate::{Refused, form, page};
+use crate::session::{SecondFactorInput, visit};
+use crate::{AppError, form, page};
 
 /// Completes a login with a second factor or recovery code, and redirects to `next`. Fails with 401 if the first step
 /// has expired.
@@ -12,8 +12,8 @@ pub async fn finish_login(
     #[server(default)] code: String,
     #[server(default)] passkey: String,
     #[server(default)] next: String,
-) -> Result<(), Refused> {
-    visit()?.finish_second_step(Given { code: &code, passkey: &passkey }).await?;
-    form::done(page::local(&next), "");
+) -> Result<(), AppError> {
+    visit()?.finish_second_step(SecondFactorInput { code: &code, passkey: &passkey }).await?;
+    form::redirect_with_notice(page::safe_redirect_path(&next), "");
     Ok(())
 }

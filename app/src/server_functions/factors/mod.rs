@@ -20,25 +20,25 @@ pub use remove::RemoveFactor;
 pub use rename::RenameFactor;
 pub use renew_codes::RenewRecoveryCodes;
 
-use service::accounts::factors::Added;
+use service::accounts::factors::AddedFactor;
 
 use crate::session::visit;
-use crate::{Refused, form};
+use crate::{AppError, form};
 
-const HERE: &str = "/account#second-factor";
+const SECOND_FACTORS_URL: &str = "/account#second-factor";
 
 /// Records a newly added factor in the session, and redirects. After the first factor, the next page shows the recovery
 /// codes.
-async fn added(added: Added, notice: &str) -> Result<(), Refused> {
+async fn finish_adding_factor(added: AddedFactor, notice: &str) -> Result<(), AppError> {
     if added.can_confirm {
-        visit()?.note_proof(added.confirmation.into()).await?;
+        visit()?.record_proof(added.confirmation.into()).await?;
     } else {
-        visit()?.note_second_factor().await?;
+        visit()?.record_second_factor_use().await?;
     }
     if added.recovery_codes.is_empty() {
-        form::done(HERE, notice);
+        form::redirect_with_notice(SECOND_FACTORS_URL, notice);
     } else {
-        form::done_with_secret("/account/recovery-codes", notice, added.recovery_codes.join("\n"));
+        form::redirect_with_secret("/account/recovery-codes", notice, added.recovery_codes.join("\n"));
     }
     Ok(())
 }

@@ -5,7 +5,7 @@ use governance::wire::notifications::AlertsReadBody;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Marks the alerts of `events` as read. If `events` is empty, marks all alerts up to the sequence number `until`.
 /// Redirects to `next`.
@@ -14,10 +14,10 @@ pub async fn mark_alerts_read(
     #[server(default)] events: Vec<EventId>,
     #[server(default)] until: Option<i64>,
     #[server(default)] next: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = AlertsReadBody { until: until.filter(|_| events.is_empty()), events };
     let notice = if body.until.is_some() { t!(notifications.alerts_marked_read) } else { "" };
-    service::notifications::read_alerts(&system()?, &caller().await?, &body).await?;
-    form::done(page::local(&next), notice);
+    service::notifications::mark_alerts_read(&system()?, &caller().await?, &body).await?;
+    form::redirect_with_notice(page::safe_redirect_path(&next), notice);
     Ok(())
 }

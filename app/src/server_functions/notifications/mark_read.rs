@@ -6,7 +6,7 @@ use governance::wire::notifications::ReadBody;
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Marks the notifications `ids` as read. If `ids` is empty, marks all notifications up to the time `until`. Redirects
 /// to `next`.
@@ -15,10 +15,10 @@ pub async fn mark_notifications_read(
     #[server(default)] ids: Vec<NotificationId>,
     #[server(default)] until: Option<Timestamp>,
     #[server(default)] next: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let body = ReadBody { all: ids.is_empty(), ids, until };
     let notice = if body.all { t!(notifications.marked_read) } else { "" };
     service::notifications::mark_read(&system()?, &caller().await?, &body).await?;
-    form::done(page::local(&next), notice);
+    form::redirect_with_notice(page::safe_redirect_path(&next), notice);
     Ok(())
 }

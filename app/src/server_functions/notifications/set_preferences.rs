@@ -5,7 +5,7 @@ use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use leptos::prelude::*;
 
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Saves the kinds of notification that the viewer gets in the current organization.
 ///
@@ -25,53 +25,53 @@ pub async fn set_notification_preferences(
     #[server(default)]
     #[server(rename = "quietZone")]
     quiet_zone: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    let wanted = if mail {
-        let quiet_hours = match (hour("quietFrom", &quiet_from)?, hour("quietTo", &quiet_to)?) {
+    let updated = if mail {
+        let quiet_hours = match (parse_hour("quietFrom", &quiet_from)?, parse_hour("quietTo", &quiet_to)?) {
             (None, None) => {
-                is_zone_or_nothing(&quiet_zone)?;
+                validate_optional_zone(&quiet_zone)?;
                 None
             }
             (Some(_), None) => {
-                return Err(Refused::invalid().field("quietTo", t!(notifications.quiet_to_missing)));
+                return Err(AppError::invalid().field("quietTo", t!(notifications.quiet_to_missing)));
             }
-            (None, Some(_)) => return Err(Refused::invalid().field("quietFrom", t!(notifications.quiet_from_missing))),
+            (None, Some(_)) => return Err(AppError::invalid().field("quietFrom", t!(notifications.quiet_from_missing))),
             (Some(from), Some(to)) => Some(QuietHoursBody { from, to, timezone: quiet_zone }),
         };
         NotificationPreferences { kinds, email, quiet_hours }
     } else {
-        let kept = service::notifications::preferences(&system, &caller).await?;
-        NotificationPreferences { kinds, ..kept }
+        let current = service::notifications::preferences(&system, &caller).await?;
+        NotificationPreferences { kinds, ..current }
     };
-    service::notifications::set_preferences(&system, &caller, &wanted).await.map_err(named_as_in_the_form)?;
-    form::done("/account#notifications", t!(notifications.saved));
+    service::notifications::set_preferences(&system, &caller, &updated).await.map_err(rename_error_fields)?;
+    form::redirect_with_notice("/account#notifications", t!(notifications.saved));
     Ok(())
 }
 
-fn hour(field: &str, text: &str) -> Result<Option<u8>, Refused> {
+fn parse_hour(field: &str, text: &str) -> Result<Option<u8>, AppError> {
     match text.trim() {
         "" => Ok(None),
         text => {
-            text.parse().map(Some).map_err(|_| Refused::invalid().field(field, t!(notifications.quiet_hour_invalid)))
+            text.parse().map(Some).map_err(|_| AppError::invalid().field(field, t!(notifications.quiet_hour_invalid)))
         }
     }
 }
 
 /// Validates the time zone unless it's empty. A zone has no effect without quiet hours, but a typo is still reported.
-fn is_zone_or_nothing(zone: &str) -> Result<(), Refused> {
+fn validate_optional_zone(zone: &str) -> Result<(), AppError> {
     if zone.trim().is_empty() {
         return Ok(());
     }
-    let any = QuietHoursBody { from: 0, to: 1, timezone: zone.to_owned() };
-    any.check().map(drop).map_err(|errors| named_as_in_the_form(errors.into()))
+    let probe = QuietHoursBody { from: 0, to: 1, timezone: zone.to_owned() };
+    probe.check().map(drop).map_err(|errors| rename_error_fields(errors.into()))
 }
 
-fn named_as_in_the_form(error: service::Error) -> Refused {
-    let refused = Refused::from(error);
+fn rename_error_fields(error: service::Error) -> AppError {
+    let refused = AppError::from(error);
     let names = [("quietHours.from", "quietFrom"), ("quietHours.to", "quietTo"), ("quietHours.timezone", "quietZone")];
-    let renamed = |name: String| names.iter().find(|(of, _)| *of == name).map_or(name, |(_, to)| (*to).to_owned());
-    let labelled = |says: String| says.replace("quietHours.from", t!(notifications.quiet_from_quoted));
-    let errors = refused.errors.into_iter().map(|(name, says)| (renamed(name), labelled(says))).collect();
-    Refused { errors, ..refused }
+    let renamed = |name: String| names.iter().find(|(from, _)| *from == name).map_or(name, |(_, to)| (*to).to_owned());
+    let labelled = |message: String| message.replace("quietHours.from", t!(notifications.quiet_from_quoted));
+    let errors = refused.errors.into_iter().map(|(name, message)| (renamed(name), labelled(message))).collect();
+    AppError { errors, ..refused }
 }

@@ -17,15 +17,15 @@ pub enum AppliesTo {
 
 impl AppliesTo {
     /// Parses the form value. Returns `None` if nothing is selected.
-    pub fn read(value: &str) -> Option<Self> {
-        let (kind, of) = value.split_once(':').unwrap_or((value, ""));
-        let of = || of.to_owned();
+    pub fn parse(value: &str) -> Option<Self> {
+        let (kind, argument) = value.split_once(':').unwrap_or((value, ""));
+        let argument = || argument.to_owned();
         Some(match kind {
-            "named" => Self::Named(of().split(',').map(str::to_owned).collect()),
+            "named" => Self::Named(argument().split(',').map(str::to_owned).collect()),
             "organization" => Self::Organization,
-            "project" => Self::Project(of()),
-            "environment" => Self::Environment(of()),
-            "cluster" => Self::Cluster(of()),
+            "project" => Self::Project(argument()),
+            "environment" => Self::Environment(argument()),
+            "cluster" => Self::Cluster(argument()),
             _ => return None,
         })
     }
@@ -68,13 +68,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_choice_is_read_as_it_was_written() {
+    fn every_choice_round_trips_through_its_form_value() {
         let id = || "0-1".to_owned();
         let named = AppliesTo::Named(vec!["production".into(), "live".into()]);
         let some = [AppliesTo::Project(id()), AppliesTo::Environment(id()), AppliesTo::Cluster(id())];
         for choice in some.into_iter().chain([named, AppliesTo::Organization]) {
-            assert_eq!(AppliesTo::read(&choice.value()), Some(choice));
+            assert_eq!(AppliesTo::parse(&choice.value()), Some(choice));
         }
-        assert_eq!(AppliesTo::read(""), None);
+        assert_eq!(AppliesTo::parse(""), None);
     }
 }

@@ -4,7 +4,7 @@ use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
 
 use super::form::PolicyForm;
-use crate::Refused;
+use crate::AppError;
 
 /// Renders whether the draft is weaker or stronger than the current version of policy `id`, with the findings of policy
 /// analysis. A new policy has no `id` and gets only the findings.
@@ -14,22 +14,22 @@ use crate::Refused;
 pub async fn compare_policy(
     #[server(default)] id: String,
     #[server(flatten)] policy: PolicyForm,
-) -> Result<String, Refused> {
-    use crate::components::comparison::Strength;
-    use crate::kit::form_answer::html;
+) -> Result<String, AppError> {
+    use crate::components::comparison::StrengthComparison;
+    use crate::kit::form_answer::render_fragment;
 
-    match compared(id.parse().ok(), policy.body_without_new_teams()).await {
-        Ok(comparison) => Ok(html(|| view! { <Strength comparison /> })),
+    match compare_with_current(id.parse().ok(), policy.into_body_without_new_teams()).await {
+        Ok(comparison) => Ok(render_fragment(|| view! { <StrengthComparison comparison /> })),
         Err(refused) if refused.status == 422 => Ok(String::new()),
         Err(refused) => Err(refused),
     }
 }
 
 /// Compares a draft with the current version of policy `id`. Fails with 422 if the draft is invalid.
-pub async fn compared(
+pub async fn compare_with_current(
     id: Option<governance::ids::TemplateId>,
     policy: governance::policy::PolicyBody,
-) -> Result<ComparisonView, Refused> {
+) -> Result<ComparisonView, AppError> {
     use crate::session::{caller, system};
     use governance::analysis::Change;
 
@@ -44,7 +44,7 @@ pub async fn compared(
             weaker: None,
             stronger: None,
             fields: Vec::new(),
-            findings: service::policies::findings_of_new(&system, &caller, &policy).await?,
+            findings: service::policies::findings_for_new_policy(&system, &caller, &policy).await?,
         },
     })
 }

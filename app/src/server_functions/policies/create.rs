@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use super::applies_to::AppliesTo;
 use super::form::PolicyForm;
 use crate::session::{caller, system};
-use crate::{Refused, form};
+use crate::{AppError, form};
 
 /// Creates a policy and its new teams, binds it, and redirects to it. The binding can require approval. `once` is the
 /// form's idempotency key.
@@ -23,31 +23,31 @@ pub async fn create_policy(
     #[server(default)] understood: String,
     #[server(default)] once: String,
     #[server(flatten)] policy: PolicyForm,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     use crate::components::policies::locked_out;
     use service::Idempotency;
     use service::policies::{ChangeReason, NewPolicy, create_bound};
 
     let mode = if observe == "true" { Mode::Observe } else { Mode::Enforce };
     let place = policy.applies_to().map(AppliesTo::place);
-    let new = NewPolicy { new_teams: policy.new_team_names(), place, mode, body: policy.body() };
-    let why = ChangeReason::new(reason, locked_out::understood(confirmed, &understood));
+    let new = NewPolicy { new_teams: policy.new_team_names(), place, mode, body: policy.into_body() };
+    let change_reason = ChangeReason::new(reason, locked_out::confirmed_digest(confirmed, &understood));
     let (system, caller) = (system()?, caller().await?);
-    let key = Idempotency::of_form(&once, "approval-policies", &(&new.body, &new.new_teams, &new.place, new.mode))?;
+    let key = Idempotency::for_form(&once, "approval-policies", &(&new.body, &new.new_teams, &new.place, new.mode))?;
     let page = |id: TemplateId| format!("/approval-policies/{id}");
-    let (created, gated) = match create_bound(&system, &caller, &new, why, key.as_ref()).await {
+    let (created, gated) = match create_bound(&system, &caller, &new, change_reason, key.as_ref()).await {
         Ok(created) => created,
         Err(error) => {
-            let id = form::made_before(&system, &caller, key.as_ref(), error).await?;
-            form::done(&page(TemplateId(id)), "");
+            let id = form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
+            form::redirect_with_notice(&page(TemplateId(id)), "");
             return Ok(());
         }
     };
     let page = page(created.id);
     match (gated, mode) {
-        (None, _) => form::done(&page, t!(editor.created_unbound)),
-        (Some(gated), Mode::Enforce) => form::gated(&gated, &page, t!(editor.created)),
-        (Some(gated), Mode::Observe) => form::gated(&gated, &page, t!(editor.created_in_test_mode)),
+        (None, _) => form::redirect_with_notice(&page, t!(editor.created_unbound)),
+        (Some(gated), Mode::Enforce) => form::redirect_after_gate(&gated, &page, t!(editor.created)),
+        (Some(gated), Mode::Observe) => form::redirect_after_gate(&gated, &page, t!(editor.created_in_test_mode)),
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! The policy editor's form fields, and their conversion to a policy.
 
-use governance::labels::typed;
+use governance::labels::parse_multi_valued;
 use governance::people;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 use super::applies_to::AppliesTo;
-use super::protected::Protected;
-use crate::form::Filled;
+use super::protected::ProtectedActions;
+use crate::form::FormState;
 
 /// The fields that the editor posts, as text. Missing fields count as empty.
 ///
@@ -100,7 +100,7 @@ pub struct PolicyForm {
 
 impl PolicyForm {
     /// Builds the form from lookups by field name: `one` returns a single value, and `many` the values of a list.
-    pub fn read(one: impl Fn(&str) -> String, many: impl Fn(&str) -> Vec<String>) -> Self {
+    pub fn from_fields(one: impl Fn(&str) -> String, many: impl Fn(&str) -> Vec<String>) -> Self {
         Self {
             name: one("name"),
             description: one("description"),
@@ -145,13 +145,13 @@ impl PolicyForm {
 
     /// Converts the form to a policy without validating it. Unparsable numbers become invalid values, so that
     /// validation reports all field errors at once.
-    pub fn body(self) -> PolicyBody {
+    pub fn into_body(self) -> PolicyBody {
         let applies_to = self.applies_to();
         let named = match &applies_to {
             Some(AppliesTo::Named(names)) => names.clone(),
             _ => Vec::new(),
         };
-        let Protected { actions, except_actions } = Protected::read(&self.protects, self.actions);
+        let ProtectedActions { actions, except_actions } = ProtectedActions::parse(&self.protects, self.actions);
         PolicyBody {
             name: self.name,
             description: self.description,
@@ -159,23 +159,26 @@ impl PolicyForm {
             actions,
             except_actions,
             approvers: (self.approvers == "named").then_some(ApproversBody {
-                users: with_people(self.approver_users, &self.more_approver_users),
-                teams: with(self.approver_teams, &self.more_approver_teams),
-                org_roles: with(self.approver_roles, &self.more_approver_roles),
+                users: append_people(self.approver_users, &self.more_approver_users),
+                teams: append_names(self.approver_teams, &self.more_approver_teams),
+                org_roles: append_names(self.approver_roles, &self.more_approver_roles),
             }),
             quorum: QuorumBody {
-                min_approvals: number(&self.min_approvals).unwrap_or(0),
-                min_distinct_teams: number(&self.min_distinct_teams).unwrap_or(0),
-                required_user_ids: with_people(self.required_users, &self.more_required_users),
-                required_team_ids: with(with(self.required_teams, &self.more_required_teams), &self.new_teams),
-                required_org_roles: with(self.required_roles, &self.more_required_roles),
+                min_approvals: parse_number(&self.min_approvals).unwrap_or(0),
+                min_distinct_teams: parse_number(&self.min_distinct_teams).unwrap_or(0),
+                required_user_ids: append_people(self.required_users, &self.more_required_users),
+                required_team_ids: append_names(
+                    append_names(self.required_teams, &self.more_required_teams),
+                    &self.new_teams,
+                ),
+                required_org_roles: append_names(self.required_roles, &self.more_required_roles),
             },
             conditions: ConditionsBody {
-                environments: with(with(self.environments, &self.more_environments), &named.join(",")),
-                labels: typed(&self.labels).into_iter().map(label).collect(),
+                environments: append_names(append_names(self.environments, &self.more_environments), &named.join(",")),
+                labels: parse_multi_valued(&self.labels).into_iter().map(label_condition).collect(),
                 weekdays: self.weekdays,
-                start_hour: number(&self.start_hour),
-                end_hour: number(&self.end_hour),
+                start_hour: parse_number(&self.start_hour),
+                end_hour: parse_number(&self.end_hour),
                 timezone: Some(self.timezone.trim().to_owned()).filter(|zone| !zone.is_empty()),
                 time_match: Some(self.time_match).filter(|word| !word.is_empty()),
                 require_reason: self.require_reason == "true",
@@ -184,62 +187,62 @@ impl PolicyForm {
             requester_can_approve: self.requester_can_approve == "true",
             require_step_up: self.require_step_up == "true",
             allow_delegates: self.allow_delegates == "true",
-            reminders: reminders(&self.remind_after, &self.escalate_after, &self.escalate_to),
+            reminders: parse_reminders(&self.remind_after, &self.escalate_after, &self.escalate_to),
         }
     }
 
     /// Like [`Self::into_body`], but omits the new teams. Use it for checks that only know existing teams.
-    pub fn body_without_new_teams(self) -> PolicyBody {
-        Self { new_teams: String::new(), ..self }.body()
+    pub fn into_body_without_new_teams(self) -> PolicyBody {
+        Self { new_teams: String::new(), ..self }.into_body()
     }
 
     /// Returns where to bind a new policy, or `None` to leave it unbound.
     pub fn applies_to(&self) -> Option<AppliesTo> {
-        AppliesTo::read(&self.applies_to)
+        AppliesTo::parse(&self.applies_to)
     }
 
     /// Returns the names of the teams to create with the policy, if they don't exist yet.
     pub fn new_team_names(&self) -> Vec<String> {
-        with(Vec::new(), &self.new_teams)
+        append_names(Vec::new(), &self.new_teams)
     }
 }
 
-impl From<&Filled> for PolicyForm {
-    fn from(form: &Filled) -> Self {
-        Self::read(|name| form.value(name, ""), |name| form.values(name, &[]))
+impl From<&FormState> for PolicyForm {
+    fn from(form: &FormState) -> Self {
+        Self::from_fields(|name| form.value(name, ""), |name| form.values(name, &[]))
     }
 }
 
-fn label((key, values): (String, BTreeSet<String>)) -> (String, LabelValues) {
+fn label_condition((key, values): (String, BTreeSet<String>)) -> (String, LabelValues) {
     (key, LabelValues(values.into_iter().collect()))
 }
 
 /// Returns `None` if all reminder fields are empty.
-fn reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) -> Option<RemindersBody> {
+fn parse_reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) -> Option<RemindersBody> {
     let body = RemindersBody {
-        remind_after_hours: number(remind_after),
-        escalate_after_hours: number(escalate_after),
+        remind_after_hours: parse_number(remind_after),
+        escalate_after_hours: parse_number(escalate_after),
         escalate_to: Some(escalate_to.trim().to_owned()).filter(|team| !team.is_empty()),
     };
     (body != RemindersBody::default()).then_some(body)
 }
 
 /// Replaces an unparsable number. Every field rejects this value.
-const UNREADABLE: i64 = -1;
+const INVALID_NUMBER: i64 = -1;
 
-fn number(text: &str) -> Option<i64> {
+fn parse_number(text: &str) -> Option<i64> {
     let text = text.trim();
-    (!text.is_empty()).then(|| text.parse().unwrap_or(UNREADABLE))
+    (!text.is_empty()).then(|| text.parse().unwrap_or(INVALID_NUMBER))
 }
 
 /// Appends the people in `typed`, which can be pasted from an email client.
-fn with_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
-    list.extend(people::typed_list(typed));
+fn append_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
+    list.extend(people::parse_people_list(typed));
     list
 }
 
 /// Appends the comma-separated names in `typed`.
-fn with(mut list: Vec<String>, typed: &str) -> Vec<String> {
+fn append_names(mut list: Vec<String>, typed: &str) -> Vec<String> {
     list.extend(typed.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned));
     list
 }
@@ -252,94 +255,94 @@ mod tests {
 
     use super::*;
 
-    fn filled_in() -> PolicyForm {
+    fn valid_form() -> PolicyForm {
         PolicyForm { name: "Gate".into(), scope: "project".into(), min_approvals: "2".into(), ..PolicyForm::default() }
     }
 
     #[test]
-    fn every_field_that_cannot_be_read_is_refused_beside_itself_and_all_at_once() {
+    fn all_unparsable_fields_are_reported_at_once() {
         let form =
-            PolicyForm { min_approvals: "two".into(), start_hour: "9am".into(), end_hour: "18".into(), ..filled_in() };
-        let errors = form.body().check_for_save(&samples::roster(), &Actions::default()).unwrap_err();
+            PolicyForm { min_approvals: "two".into(), start_hour: "9am".into(), end_hour: "18".into(), ..valid_form() };
+        let errors = form.into_body().check_for_save(&samples::roster(), &Actions::default()).unwrap_err();
         let fields: Vec<_> = errors.0.iter().map(|error| error.field.as_str()).collect();
         assert_eq!(fields, ["quorum.minApprovals", "conditions.startHour"]);
     }
 
     #[test]
-    fn what_is_typed_beside_a_list_is_separated_by_commas_and_empty_names_fall_away() {
+    fn typed_names_are_split_on_commas_and_empty_ones_dropped() {
         let environments = vec!["qa".to_owned()];
-        let form = PolicyForm { environments, more_environments: " production,, staging ,".into(), ..filled_in() };
-        assert_eq!(form.body().conditions.environments, ["qa", "production", "staging"]);
+        let form = PolicyForm { environments, more_environments: " production,, staging ,".into(), ..valid_form() };
+        assert_eq!(form.into_body().conditions.environments, ["qa", "production", "staging"]);
     }
 
     #[test]
-    fn labels_are_typed_one_a_line_with_their_values() {
-        let form = PolicyForm { labels: "tier: critical, high\nteam=payments\nregion".into(), ..filled_in() };
-        let errors = form.clone().body().check_for_save(&samples::roster(), &Actions::default()).unwrap_err();
+    fn labels_are_parsed_one_per_line_and_need_values() {
+        let form = PolicyForm { labels: "tier: critical, high\nteam=payments\nregion".into(), ..valid_form() };
+        let errors = form.clone().into_body().check_for_save(&samples::roster(), &Actions::default()).unwrap_err();
         assert_eq!(errors.0.len(), 1);
-        assert_eq!(errors.of("conditions.labels"), Some("`region` needs a value, such as `region: yes`"));
+        assert_eq!(errors.message_for("conditions.labels"), Some("`region` needs a value, such as `region: yes`"));
         let form = PolicyForm { labels: "tier: critical, high\nteam=payments".into(), ..form };
-        let template = form.body().check_for_save(&samples::roster(), &Actions::default()).unwrap();
+        let template = form.into_body().check_for_save(&samples::roster(), &Actions::default()).unwrap();
         assert_eq!(template.conditions.labels.texts(), ["team: payments", "tier: critical or high"]);
     }
 
     #[test]
-    fn people_are_pasted_as_a_mail_program_lists_them() {
+    fn people_can_be_pasted_from_an_email_client() {
         let pasted = "Ana Okafor <ana@example.com>; Lindqvist, Bo <bo@example.com>";
-        let form = PolicyForm { more_required_users: pasted.into(), ..filled_in() };
-        assert_eq!(form.body().quorum.required_user_ids, ["ana@example.com", "bo@example.com"]);
+        let form = PolicyForm { more_required_users: pasted.into(), ..valid_form() };
+        assert_eq!(form.into_body().quorum.required_user_ids, ["ana@example.com", "bo@example.com"]);
     }
 
     #[test]
-    fn approvers_that_were_ticked_do_not_count_while_everyone_may_approve() {
-        let ticked = PolicyForm { approver_teams: vec!["SRE".into()], ..filled_in() };
-        assert_eq!(ticked.clone().body().approvers, None);
+    fn selected_approvers_are_ignored_if_everyone_can_approve() {
+        let ticked = PolicyForm { approver_teams: vec!["SRE".into()], ..valid_form() };
+        assert_eq!(ticked.clone().into_body().approvers, None);
         let named = PolicyForm { approvers: "named".into(), ..ticked };
-        assert_eq!(named.body().approvers.unwrap_or_default().teams, ["SRE"]);
+        assert_eq!(named.into_body().approvers.unwrap_or_default().teams, ["SRE"]);
     }
 
     #[test]
-    fn where_a_new_policy_applies_says_its_scope_and_adds_the_names_of_environments() {
+    fn applies_to_sets_the_scope_and_adds_environment_names() {
         let named =
-            PolicyForm { applies_to: "named:production,live".into(), environments: vec!["qa".into()], ..filled_in() };
-        let body = named.body();
+            PolicyForm { applies_to: "named:production,live".into(), environments: vec!["qa".into()], ..valid_form() };
+        let body = named.into_body();
         assert_eq!((body.scope.as_str(), body.conditions.environments.len()), ("organization", 3));
-        assert_eq!(filled_in().body().scope, "project", "nowhere yet: the scope that was chosen");
+        assert_eq!(valid_form().into_body().scope, "project", "nowhere yet: the scope that was chosen");
     }
 
     #[test]
-    fn a_team_that_is_created_with_the_policy_is_required_by_it() {
-        let form = PolicyForm { required_teams: vec!["7".into()], new_teams: "SRE, ".into(), ..filled_in() };
+    fn new_teams_become_required_teams() {
+        let form = PolicyForm { required_teams: vec!["7".into()], new_teams: "SRE, ".into(), ..valid_form() };
         assert_eq!(form.new_team_names(), ["SRE"]);
-        assert_eq!(form.clone().body().quorum.required_team_ids, ["7", "SRE"]);
-        assert_eq!(form.body_without_new_teams().quorum.required_team_ids, ["7"]);
+        assert_eq!(form.clone().into_body().quorum.required_team_ids, ["7", "SRE"]);
+        assert_eq!(form.into_body_without_new_teams().quorum.required_team_ids, ["7"]);
     }
 
     #[test]
-    fn reminders_are_meant_where_one_of_their_fields_is_filled_in() {
-        assert_eq!(filled_in().body().reminders, None);
-        let late = PolicyForm { remind_after: "soon".into(), escalate_to: "SRE".into(), ..filled_in() };
-        let errors = late.body().check_for_save(&samples::roster(), &Actions::default()).unwrap_err();
+    fn reminders_are_set_if_any_reminder_field_is_filled() {
+        assert_eq!(valid_form().into_body().reminders, None);
+        let late = PolicyForm { remind_after: "soon".into(), escalate_to: "SRE".into(), ..valid_form() };
+        let errors = late.into_body().check_for_save(&samples::roster(), &Actions::default()).unwrap_err();
         let fields: Vec<_> = errors.0.iter().map(|error| error.field.as_str()).collect();
         assert_eq!(fields, ["reminders.remindAfterHours", "reminders.escalateAfterHours"]);
-        let fine = PolicyForm { escalate_after: " 24 ".into(), escalate_to: "SRE".into(), ..filled_in() };
+        let fine = PolicyForm { escalate_after: " 24 ".into(), escalate_to: "SRE".into(), ..valid_form() };
         let expected =
             RemindersBody { escalate_after_hours: Some(24), escalate_to: Some("SRE".into()), ..Default::default() };
-        assert_eq!(fine.body().reminders, Some(expected));
+        assert_eq!(fine.into_body().reminders, Some(expected));
     }
 
     #[test]
-    fn the_browser_reads_every_field_by_the_name_under_which_it_is_posted() {
+    fn from_fields_uses_the_same_names_as_serde() {
         let mut posted = serde_json::to_value(PolicyForm::default()).unwrap();
         for (name, value) in posted.as_object_mut().unwrap() {
             *value = if value.is_array() { json!([name]) } else { json!(name) };
         }
-        let read = PolicyForm::read(str::to_owned, |name| vec![name.to_owned()]);
+        let read = PolicyForm::from_fields(str::to_owned, |name| vec![name.to_owned()]);
         assert_eq!(read, serde_json::from_value(posted).unwrap());
     }
 
     #[test]
-    fn a_form_that_came_back_is_read_as_it_was_when_it_was_posted() {
+    fn refilled_form_yields_the_submitted_values() {
         let typed = [
             ("name", "Gate"),
             ("scope", "project"),
@@ -349,16 +352,16 @@ mod tests {
             ("conditions.timeMatch", "any"),
             ("reminders.remindAfterHours", "4"),
         ];
-        let form = Filled {
+        let form = FormState {
             values: typed.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec(),
-            refused: Some(crate::Refused::invalid()),
+            refused: Some(crate::AppError::invalid()),
         };
         let expected = PolicyForm {
             required_teams: vec!["SRE".into()],
             more_required_teams: "platform".into(),
             time_match: "any".into(),
             remind_after: "4".into(),
-            ..filled_in()
+            ..valid_form()
         };
         assert_eq!(PolicyForm::from(&form), expected);
     }

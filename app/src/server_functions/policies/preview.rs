@@ -3,16 +3,16 @@
 use leptos::prelude::*;
 
 use super::form::PolicyForm;
-use crate::Refused;
+use crate::AppError;
 
 /// The status of a form that returns for its preview: it's valid, and nothing was saved.
-pub const PREVIEWED: u16 = 200;
+pub const PREVIEW_STATUS: u16 = 200;
 
 /// Validates the policy without saving it. Always returns `Err`, so that the page refills the form and renders the
 /// preview. Validation errors are the same as for saving.
 #[server(endpoint = "policies/preview")]
-pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(), Refused> {
+pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(), AppError> {
     use crate::session::{caller, system};
-    service::policies::check(&system()?, &caller().await?, &policy.body_without_new_teams()).await?;
-    Err(Refused::new(PREVIEWED, t!(editor.not_saved_yet)))
+    service::policies::check(&system()?, &caller().await?, &policy.into_body_without_new_teams()).await?;
+    Err(AppError::new(PREVIEW_STATUS, t!(editor.not_saved_yet)))
 }

@@ -1,28 +1,28 @@
 //! The policy editor's choice of actions to protect.
 
-use governance::policy::presets::ways_out;
+use governance::policy::presets::recovery_action_keys;
 
 /// The form value that means "use the checked actions".
-pub const CHOSEN: &str = "chosen";
+pub const CUSTOM_SELECTION: &str = "chosen";
 
 /// The actions that a policy includes and excludes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Protected {
+pub struct ProtectedActions {
     pub actions: Vec<String>,
     pub except_actions: Vec<String>,
 }
 
-impl Protected {
+impl ProtectedActions {
     /// Parses `only:` or `except:` followed by comma-separated action keys. Any other value selects the `checked`
     /// actions. If none is checked, the policy excludes policy changes and starting break-glass, so that an empty list
     /// locks no one out.
-    pub fn read(value: &str, ticked: Vec<String>) -> Self {
+    pub fn parse(value: &str, checked: Vec<String>) -> Self {
         let keys = |text: &str| text.split(',').filter(|key| !key.is_empty()).map(str::to_owned).collect();
         match value.split_once(':') {
             Some(("only", actions)) => Self { actions: keys(actions), ..Self::default() },
             Some(("except", actions)) => Self { except_actions: keys(actions), ..Self::default() },
-            _ if ticked.is_empty() => Self { except_actions: ways_out(), ..Self::default() },
-            _ => Self { actions: ticked, ..Self::default() },
+            _ if checked.is_empty() => Self { except_actions: recovery_action_keys(), ..Self::default() },
+            _ => Self { actions: checked, ..Self::default() },
         }
     }
 }
@@ -32,11 +32,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn check_boxes_count_only_where_the_choice_is_left_to_them() {
+    fn checkboxes_apply_only_to_a_custom_selection() {
         let ticked = || vec!["release.deploy".to_owned()];
-        assert_eq!(Protected::read(CHOSEN, ticked()).actions, ["release.deploy"]);
-        assert_eq!(Protected::read("only:project.delete", ticked()).actions, ["project.delete"]);
-        assert_eq!(Protected::read("except:", ticked()), Protected::default());
-        assert_eq!(Protected::read(CHOSEN, Vec::new()).except_actions, ways_out());
+        assert_eq!(ProtectedActions::parse(CUSTOM_SELECTION, ticked()).actions, ["release.deploy"]);
+        assert_eq!(ProtectedActions::parse("only:project.delete", ticked()).actions, ["project.delete"]);
+        assert_eq!(ProtectedActions::parse("except:", ticked()), ProtectedActions::default());
+        assert_eq!(ProtectedActions::parse(CUSTOM_SELECTION, Vec::new()).except_actions, recovery_action_keys());
     }
 }

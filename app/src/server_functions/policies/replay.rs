@@ -4,7 +4,7 @@ use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
 
 use super::form::PolicyForm;
-use crate::Refused;
+use crate::AppError;
 
 /// Renders how the draft would have affected the last 30 days of requests. It applies wherever policy `id` is bound, or
 /// to every resource of its scope if it's new. Saves nothing.
@@ -12,21 +12,21 @@ use crate::Refused;
 pub async fn replay_policy(
     #[server(default)] id: String,
     #[server(flatten)] policy: PolicyForm,
-) -> Result<String, Refused> {
-    use crate::components::policies::editor::ReplayAnswer;
-    use crate::kit::form_answer::html;
+) -> Result<String, AppError> {
+    use crate::components::policies::editor::ReplayFragment;
+    use crate::kit::form_answer::render_fragment;
 
-    match replayed(id.parse().ok(), policy.body_without_new_teams()).await {
+    match replay_draft(id.parse().ok(), policy.into_body_without_new_teams()).await {
         Err(refused) if refused.status == 401 => Err(refused),
-        answer => Ok(html(|| view! { <ReplayAnswer answer=Some(answer) /> })),
+        answer => Ok(render_fragment(|| view! { <ReplayFragment answer=Some(answer) /> })),
     }
 }
 
 /// Replays a draft. Fails with 422 if the draft is invalid.
-pub async fn replayed(
+pub async fn replay_draft(
     id: Option<governance::ids::TemplateId>,
     policy: governance::policy::PolicyBody,
-) -> Result<ReplayView, Refused> {
+) -> Result<ReplayView, AppError> {
     use crate::session::{caller, system};
     use governance::wire::replays::{DraftReplayBody, ReplayBody};
 
@@ -34,11 +34,11 @@ pub async fn replayed(
     Ok(match id {
         Some(id) => {
             let body = ReplayBody { policy: Some(policy), ..ReplayBody::default() };
-            service::replay::of_policy(&system, &caller, id, &body).await?
+            service::replay::replay_policy(&system, &caller, id, &body).await?
         }
         None => {
             let body = DraftReplayBody { days: None, policy, places: None };
-            service::replay::of_draft(&system, &caller, &body).await?
+            service::replay::replay_draft(&system, &caller, &body).await?
         }
     })
 }

@@ -5,7 +5,7 @@ use governance::payload::Digest;
 use leptos::prelude::*;
 
 use super::save::finish_save;
-use crate::Refused;
+use crate::AppError;
 use crate::session::{caller, system};
 
 /// Saves a new version with the content of an earlier one. If the policy is bound, the change can require approval.
@@ -16,10 +16,11 @@ pub async fn restore_policy(
     #[server(default)] reason: String,
     #[server(default)] confirmed: Option<Digest>,
     #[server(default)] understood: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     use crate::components::policies::locked_out;
 
-    let why = service::policies::ChangeReason::new(reason, locked_out::understood(confirmed, &understood));
-    let saved = service::policies::restore(&system()?, &caller().await?, id, version, why).await?;
+    let change_reason =
+        service::policies::ChangeReason::new(reason, locked_out::confirmed_digest(confirmed, &understood));
+    let saved = service::policies::restore(&system()?, &caller().await?, id, version, change_reason).await?;
     finish_save(&saved, &format!("/approval-policies/{id}")).await
 }

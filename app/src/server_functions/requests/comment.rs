@@ -3,7 +3,7 @@
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
-use crate::Refused;
+use crate::AppError;
 
 /// Adds a comment to a request's timeline. `once` is the form's idempotency key.
 #[server(endpoint = "requests/comment")]
@@ -11,13 +11,13 @@ pub async fn comment_on_request(
     request: RequestId,
     comment: String,
     #[server(default)] once: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
     use service::Idempotency;
 
-    let key = Idempotency::of_form(&once, &format!("comments on {request}"), &comment)?;
+    let key = Idempotency::for_form(&once, &format!("comments on {request}"), &comment)?;
     service::requests::comment(&system()?, &caller().await?, request, &comment, key.as_ref()).await?;
-    form::done(&super::page_of(request), t!(request.comment_added));
+    form::redirect_with_notice(&super::request_url(request), t!(request.comment_added));
     Ok(())
 }

@@ -4,7 +4,7 @@ use governance::ids::{ClaimId, RequestId};
 use governance::wire::requests::ResultStatus;
 use leptos::prelude::*;
 
-use crate::Refused;
+use crate::AppError;
 
 /// Records whether a request that someone ran themselves succeeded or failed. A second report fails with 409.
 #[server(endpoint = "requests/finish")]
@@ -13,18 +13,18 @@ pub async fn finish_run(
     claim: ClaimId,
     status: ResultStatus,
     #[server(default)] detail: String,
-) -> Result<(), Refused> {
+) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
     use governance::wire::requests::ResultBody;
 
     let body = ResultBody { claim_id: claim, status, detail };
-    let seen = service::requests::report(&system()?, &caller().await?, request, body).await?;
+    let updated = service::requests::report(&system()?, &caller().await?, request, body).await?;
     let notice = if status == ResultStatus::Succeeded {
-        t!(request_run.success_reported, number = seen.number)
+        t!(request_run.success_reported, number = updated.number)
     } else {
-        t!(request_run.failure_reported, number = seen.number)
+        t!(request_run.failure_reported, number = updated.number)
     };
-    form::done(&super::page_of(request), &notice);
+    form::redirect_with_notice(&super::request_url(request), &notice);
     Ok(())
 }

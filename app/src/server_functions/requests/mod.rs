@@ -2,44 +2,44 @@
 
 mod allow_older;
 mod cancel;
-mod carry_out;
 mod comment;
 mod finish;
-mod foresee;
 mod next;
 mod nudge;
 mod open;
-mod overtaken;
+mod preview;
 mod reason;
 mod reevaluate;
 mod resume;
 mod retract;
 mod review;
+mod review_conflict;
 mod review_many;
+mod run_now;
 mod start;
 
 pub use allow_older::AllowOlderRequest;
 pub use cancel::CancelRequest;
-pub use carry_out::CarryOut;
 pub use comment::CommentOnRequest;
 pub use finish::FinishRun;
-pub use foresee::{ForeseeRequest, Foreseen, ForeseenPolicy, foreseen};
 pub use nudge::NudgeRequest;
 pub use open::OpenRequest;
-pub use reason::all_typed;
+pub use preview::{GatePreview, PreviewRequest, PreviewedPolicy, load_gate_preview};
+pub use reason::join_reason_and_comment;
 pub use reevaluate::ReevaluateRequest;
 pub use resume::ResumeExecution;
 pub use retract::RetractApproval;
 pub use review::{ReviewChoice, ReviewRequest};
 pub use review_many::ReviewRequests;
+pub use run_now::RunRequestNow;
 pub use start::StartRun;
 
-pub(crate) fn page_of(id: governance::ids::RequestId) -> String {
+pub(crate) fn request_url(id: governance::ids::RequestId) -> String {
     format!("/approvals/{id}")
 }
 
 /// Returns the URL of the page that reviews these requests together.
-pub(crate) fn page_of_many(ids: &[governance::ids::RequestId]) -> String {
+pub(crate) fn bulk_review_url(ids: &[governance::ids::RequestId]) -> String {
     let query: Vec<_> = ids.iter().map(|id| format!("request={id}")).collect();
     format!("/approvals/bulk?{}", query.join("&"))
 }

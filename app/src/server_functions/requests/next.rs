@@ -1,34 +1,35 @@
 //! Picks the request to show after a review.
 
 use governance::ids::RequestId;
-use service::page::Seek;
-use service::requests::{self, Filter};
+use service::page::PageRequest;
+use service::requests::{self, RequestListFilter};
 use service::{Caller, System};
 
-use super::page_of;
+use super::request_url;
 use crate::page;
 
 /// Returns request `number` if it needs the viewer's review, or else the first request that does. Errors give `None`,
 /// because the review is already recorded.
-pub(super) async fn needing(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
-    let next = if number.is_some() { first(system, caller, number).await } else { None };
+pub(super) async fn next_to_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
+    let next = if number.is_some() { first_needing_review(system, caller, number).await } else { None };
     match next {
         Some(next) => Some(next),
-        None => first(system, caller, None).await,
+        None => first_needing_review(system, caller, None).await,
     }
 }
 
-async fn first(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
-    let filter = Filter { needs_me: Some(true), number, emergencies_first: true, ..Filter::default() };
-    let found = requests::lines(system, caller, &filter, &Seek { after: None, limit: Some(1) }).await;
+async fn first_needing_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
+    let filter =
+        RequestListFilter { needs_me: Some(true), number, emergencies_first: true, ..RequestListFilter::default() };
+    let found = requests::lines(system, caller, &filter, &PageRequest { after: None, limit: Some(1) }).await;
     found.ok()?.items.first().map(|line| line.id)
 }
 
 /// Returns a request's URL with `list`, the query string of the list shown next to it. Drops a query that isn't safe in
 /// a redirect.
-pub(super) fn beside(id: RequestId, list: &str) -> String {
-    let (alone, address) = (page_of(id), format!("{}?{list}", page_of(id)));
-    if list.is_empty() || page::local(&address) != address { alone } else { address }
+pub(super) fn request_url_with_list(id: RequestId, list: &str) -> String {
+    let (plain_url, full_url) = (request_url(id), format!("{}?{list}", request_url(id)));
+    if list.is_empty() || page::safe_redirect_path(&full_url) != full_url { plain_url } else { full_url }
 }
 
 #[cfg(test)]
@@ -36,10 +37,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_list_stays_beside_the_next_request_unless_it_can_stand_in_no_address() {
+    fn list_query_is_kept_unless_it_is_unsafe_in_a_url() {
         let id = RequestId(uuid::Uuid::nil());
-        assert_eq!(beside(id, ""), page_of(id));
-        assert_eq!(beside(id, "type=release&q=a+b"), format!("{}?type=release&q=a+b", page_of(id)));
-        assert_eq!(beside(id, "q=\r\nLocation: x"), page_of(id));
+        assert_eq!(request_url_with_list(id, ""), request_url(id));
+        assert_eq!(request_url_with_list(id, "type=release&q=a+b"), format!("{}?type=release&q=a+b", request_url(id)));
+        assert_eq!(request_url_with_list(id, "q=\r\nLocation: x"), request_url(id));
     }
 }

@@ -3,16 +3,19 @@
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
-use crate::Refused;
+use crate::AppError;
 
 /// Nudges the members who can still complete a stale request's approval. Fails with 429 soon after another nudge.
 #[server(endpoint = "requests/nudge")]
-pub async fn nudge_request(request: RequestId) -> Result<(), Refused> {
+pub async fn nudge_request(request: RequestId) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
 
-    let seen = service::requests::nudge(&system()?, &caller().await?, request).await?;
-    let whom = seen.nudge.and_then(|nudge| nudge.whom).unwrap_or_default();
-    form::done(&super::page_of(request), &t!(request.nudged, people = whom, number = seen.number));
+    let updated = service::requests::nudge(&system()?, &caller().await?, request).await?;
+    let recipients = updated.nudge.and_then(|nudge| nudge.whom).unwrap_or_default();
+    form::redirect_with_notice(
+        &super::request_url(request),
+        &t!(request.nudged, people = recipients, number = updated.number),
+    );
     Ok(())
 }

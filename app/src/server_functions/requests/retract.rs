@@ -3,15 +3,15 @@
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
-use crate::Refused;
+use crate::AppError;
 
 /// Retracts the viewer's approval while the request is pending.
 #[server(endpoint = "requests/retract")]
-pub async fn retract_approval(request: RequestId) -> Result<(), Refused> {
+pub async fn retract_approval(request: RequestId) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
 
-    let seen = service::requests::retract(&system()?, &caller().await?, request).await?;
-    form::done(&super::page_of(request), &t!(decision.retracted, number = seen.number));
+    let updated = service::requests::retract(&system()?, &caller().await?, request).await?;
+    form::redirect_with_notice(&super::request_url(request), &t!(decision.retracted, number = updated.number));
     Ok(())
 }

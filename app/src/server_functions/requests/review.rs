@@ -4,7 +4,7 @@ use governance::ids::RequestId;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-use crate::Refused;
+use crate::AppError;
 
 /// The button that a reviewer pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,13 +45,13 @@ pub async fn review_request(
     #[server(default)] list: String,
     #[server(default)] code: String,
     #[server(default)] passkey: String,
-) -> Result<(), Refused> {
-    use super::next::{beside, needing};
-    use super::overtaken::{Overtaken, overtaken};
-    use super::reason::{decision, reason_of};
-    use crate::components::requests::standing::Standing;
+) -> Result<(), AppError> {
+    use super::next::{next_to_review, request_url_with_list};
+    use super::reason::{parse_decision, require_reason};
+    use super::review_conflict::{ReviewConflict, resolve_review_conflict};
+    use crate::components::requests::progress::ApprovalProgress;
     use crate::form;
-    use crate::session::{Given, caller, confirmed, system};
+    use crate::session::{SecondFactorInput, caller, confirmed_caller, system};
     use governance::StateName;
     use governance::request::Verdict;
     use governance::wire::requests::ReviewBody;
@@ -59,33 +59,35 @@ pub async fn review_request(
 
     let (system, caller) = (system()?, caller().await?);
     if verdict == ReviewChoice::Changes {
-        let reason = reason_of(&reason, &comment)?;
-        let key = Idempotency::of_form(&once, &format!("changes to {request}"), &reason)?;
-        let seen = service::requests::request_changes(&system, &caller, request, &reason, key.as_ref()).await?;
-        let notice = t!(decision.changes_requested, number = seen.number);
-        form::done(&beside(request, &list), &notice);
+        let reason = require_reason(&reason, &comment)?;
+        let key = Idempotency::for_form(&once, &format!("changes to {request}"), &reason)?;
+        let updated = service::requests::request_changes(&system, &caller, request, &reason, key.as_ref()).await?;
+        let notice = t!(decision.changes_requested, number = updated.number);
+        form::redirect_with_notice(&request_url_with_list(request, &list), &notice);
         return Ok(());
     }
-    let (verdict, comment) = decision(verdict, &reason, comment)?;
+    let (verdict, comment) = parse_decision(verdict, &reason, comment)?;
     let caller = match verdict {
-        Verdict::Approve => confirmed(Given { code: &code, passkey: &passkey }).await?,
+        Verdict::Approve => confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?,
         Verdict::Reject => caller,
     };
     let body = ReviewBody { superseded_by, on_behalf_of, ..ReviewBody::new(verdict, comment.clone()) };
-    let seen = match service::requests::review(&system, &caller, request, body).await {
-        Ok(seen) => seen,
-        Err(error) => match overtaken(&system, &caller, (request, verdict, &comment), error).await {
-            Overtaken::Recorded(seen) => *seen,
-            Overtaken::Refused(refused) => return Err(refused),
+    let updated = match service::requests::review(&system, &caller, request, body).await {
+        Ok(updated) => updated,
+        Err(error) => match resolve_review_conflict(&system, &caller, (request, verdict, &comment), error).await {
+            ReviewConflict::AlreadyRecorded(updated) => *updated,
+            ReviewConflict::Failed(refused) => return Err(refused),
         },
     };
-    let mine = seen.reviews.iter().find(|review| review.by.id == caller.member.0);
-    let whom = mine.and_then(|mine| mine.on_behalf_of.as_ref()).map(|of| t!(decision.on_behalf_of, name = of.name));
-    let number = format!("{}{}", seen.number, whom.unwrap_or_default());
-    let notice = match (verdict, seen.state) {
+    let own_review = updated.reviews.iter().find(|review| review.by.id == caller.member.0);
+    let delegator = own_review
+        .and_then(|own_review| own_review.on_behalf_of.as_ref())
+        .map(|of| t!(decision.on_behalf_of, name = of.name));
+    let number = format!("{}{}", updated.number, delegator.unwrap_or_default());
+    let notice = match (verdict, updated.state) {
         (Verdict::Reject, _) => t!(decision.rejected, number),
         (Verdict::Approve, StateName::Pending) => {
-            let left = Standing::of(&seen).map_or(1, |standing| standing.total - standing.done);
+            let left = ApprovalProgress::from_request(&updated).map_or(1, |standing| standing.total - standing.done);
             t!(decision.approved_more_needed, number, count = left)
         }
         (Verdict::Approve, StateName::Succeeded) => {
@@ -93,9 +95,11 @@ pub async fn review_request(
         }
         (Verdict::Approve, _) => t!(decision.approved_last, number),
     };
-    match needing(&system, &caller, next).await {
-        Some(next) => form::done_and_on(&beside(next, &list), &notice, super::page_of(request)),
-        None => form::done(&beside(request, &list), &notice),
+    match next_to_review(&system, &caller, next).await {
+        Some(next) => {
+            form::redirect_with_linked_notice(&request_url_with_list(next, &list), &notice, super::request_url(request))
+        }
+        None => form::redirect_with_notice(&request_url_with_list(request, &list), &notice),
     }
     Ok(())
 }

@@ -4,7 +4,7 @@ use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use super::ReviewChoice;
-use crate::Refused;
+use crate::AppError;
 
 /// Records the viewer's review on several requests that have the same action and payload. A refused review doesn't
 /// affect the others, and the next page shows each result.
@@ -18,35 +18,37 @@ pub async fn review_requests(
     #[server(default)] reason: String,
     #[server(default)] code: String,
     #[server(default)] passkey: String,
-) -> Result<(), Refused> {
-    use super::overtaken::{Overtaken, overtaken};
-    use super::reason::decision;
-    use crate::form::{self, Reviewed};
-    use crate::session::{Given, caller, confirmed, system};
+) -> Result<(), AppError> {
+    use super::reason::parse_decision;
+    use super::review_conflict::{ReviewConflict, resolve_review_conflict};
+    use crate::form::{self, BulkReviewResults};
+    use crate::session::{SecondFactorInput, caller, confirmed_caller, system};
     use governance::request::Verdict;
     use governance::wire::requests::ReviewBody;
 
     let system = system()?;
-    let (verdict, comment) = decision(verdict, &reason, comment)?;
+    let (verdict, comment) = parse_decision(verdict, &reason, comment)?;
     let caller = match verdict {
-        Verdict::Approve => confirmed(Given { code: &code, passkey: &passkey }).await?,
+        Verdict::Approve => confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?,
         Verdict::Reject => caller().await?,
     };
     let body = ReviewBody::new(verdict, comment);
     let results = service::requests::review_many(&system, &caller, &requests, &body).await?;
-    let mut reviewed = Reviewed { verdict, comment: body.comment, recorded: Vec::new(), refused: Vec::new() };
-    for (which, result) in results {
+    let mut reviewed = BulkReviewResults { verdict, comment: body.comment, recorded: Vec::new(), refused: Vec::new() };
+    for (request, result) in results {
         match result {
-            Ok(_) => reviewed.recorded.push(which.id),
-            Err(error) => match overtaken(&system, &caller, (which.id, verdict, &reviewed.comment), error).await {
-                Overtaken::Recorded(_) => reviewed.recorded.push(which.id),
-                Overtaken::Refused(refused) => {
-                    let says = [vec![refused.message], refused.details].concat().join("; ");
-                    reviewed.refused.push((which.id, says));
+            Ok(_) => reviewed.recorded.push(request.id),
+            Err(error) => {
+                match resolve_review_conflict(&system, &caller, (request.id, verdict, &reviewed.comment), error).await {
+                    ReviewConflict::AlreadyRecorded(_) => reviewed.recorded.push(request.id),
+                    ReviewConflict::Failed(refused) => {
+                        let reason_text = [vec![refused.message], refused.details].concat().join("; ");
+                        reviewed.refused.push((request.id, reason_text));
+                    }
                 }
-            },
+            }
         }
     }
-    form::done_with_results(&super::page_of_many(&requests), reviewed);
+    form::redirect_with_review_results(&super::bulk_review_url(&requests), reviewed);
     Ok(())
 }

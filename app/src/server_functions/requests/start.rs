@@ -3,12 +3,12 @@
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
-use crate::Refused;
+use crate::AppError;
 
 /// Claims an approved request for someone who runs it themselves. A repeated claim counts as success, so a double click
 /// is harmless.
 #[server(endpoint = "requests/start")]
-pub async fn start_run(request: RequestId) -> Result<(), Refused> {
+pub async fn start_run(request: RequestId) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
     use governance::Refusal;
@@ -16,11 +16,11 @@ pub async fn start_run(request: RequestId) -> Result<(), Refused> {
     use service::Error;
 
     let (system, caller) = (system()?, caller().await?);
-    let seen = service::requests::show(&system, &caller, request).await?;
-    match service::requests::claim(&system, &caller, request, ClaimBody::of(seen.payload.digest), None).await {
+    let current = service::requests::show(&system, &caller, request).await?;
+    match service::requests::claim(&system, &caller, request, ClaimBody::new(current.payload.digest), None).await {
         Ok(_) | Err(Error::Refused(Refusal::AlreadyClaimed)) => {}
         Err(error) => return Err(error.into()),
     }
-    form::done(&super::page_of(request), &t!(request_run.started_notice, number = seen.number));
+    form::redirect_with_notice(&super::request_url(request), &t!(request_run.started_notice, number = current.number));
     Ok(())
 }

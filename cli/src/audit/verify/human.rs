@@ -1,55 +1,55 @@
 //! Prints a verification result as text.
 
-use super::result::{Told, Verification};
-use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, thousands};
-use governance::audit::Intact;
+use super::result::{FaultWithAdvice, VerificationResult};
+use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_thousands};
+use governance::audit::VerificationSummary;
 use std::io::{self, Write};
 
 /// Printed after the organization's name, because only its id is hashed and signed.
-const UNSIGNED: &str = t!(audit.name_not_signed);
+const NAME_NOT_SIGNED_NOTE: &str = t!(audit.name_not_signed);
 
 /// Prints a summary or the first fault, and then the keys that were used.
-pub fn print(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
+pub fn print(verification: &VerificationResult, out: &mut dyn Write) -> io::Result<()> {
     if let Some(intact) = &verification.verified {
-        summary(intact, &verification.organization_name, out)?;
+        print_summary(intact, &verification.organization_name, out)?;
     }
-    if let Some(Told { fault, advice }) = &verification.fault {
+    if let Some(FaultWithAdvice { fault, advice }) = &verification.fault {
         let (kind, sequence, says) = (fault.kind, fault.sequence, &fault.says);
         let name = &verification.organization_name;
         writeln!(out, "{}", t!(audit.not_intact, RED, kind, BOLD, sequence, fault = says))?;
-        writeln!(out, "  {}", t!(audit.export_of, organization = name, unsigned = UNSIGNED))?;
+        writeln!(out, "  {}", t!(audit.export_of, organization = name, unsigned = NAME_NOT_SIGNED_NOTE))?;
         writeln!(out, "  {advice}")?;
     }
-    key(verification, out)
+    print_keys(verification, out)
 }
 
-fn summary(intact: &Intact, name: &str, out: &mut dyn Write) -> io::Result<()> {
-    let (events, checkpoints) = (event_count(intact.events()), checkpoint_count(intact.checkpoints));
+fn print_summary(intact: &VerificationSummary, name: &str, out: &mut dyn Write) -> io::Result<()> {
+    let (events, checkpoints) = (format_event_count(intact.events()), format_checkpoint_count(intact.checkpoints));
     let (first, last) = (intact.first, intact.last);
-    let places = if intact.events() == 0 { t!(audit.empty_range, last) } else { t!(audit.range, first, last) };
+    let range = if intact.events() == 0 { t!(audit.empty_range, last) } else { t!(audit.range, first, last) };
     writeln!(
         out,
         "{}",
-        t!(audit.intact, GREEN, events, organization = name, unsigned = UNSIGNED, range = places, checkpoints)
+        t!(audit.intact, GREEN, events, organization = name, unsigned = NAME_NOT_SIGNED_NOTE, range, checkpoints)
     )?;
     if intact.omitted > 0 {
-        let (shown, omitted) = (thousands(intact.shown), thousands(intact.omitted));
+        let (shown, omitted) = (format_thousands(intact.shown), format_thousands(intact.omitted));
         writeln!(out, "  {}", t!(audit.filtered, shown, omitted))?;
     }
     if intact.erased > 0 {
-        writeln!(out, "  {}", t!(audit.erased, events = event_count(intact.erased)))?;
+        writeln!(out, "  {}", t!(audit.erased, events = format_event_count(intact.erased)))?;
     }
     if intact.witnesses > 0 {
-        writeln!(out, "  {}", t!(audit.witnessed, checkpoints = checkpoint_count(intact.witnesses)))?;
+        writeln!(out, "  {}", t!(audit.witnessed, checkpoints = format_checkpoint_count(intact.witnesses)))?;
     }
     if intact.out_of_sight > 0 {
-        let noted = checkpoint_count(intact.out_of_sight);
-        writeln!(out, "  {}", t!(audit.not_compared, YELLOW, checkpoints = noted))?;
+        let not_compared = format_checkpoint_count(intact.out_of_sight);
+        writeln!(out, "  {}", t!(audit.not_compared, YELLOW, checkpoints = not_compared))?;
     }
     Ok(())
 }
 
-fn key(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
+fn print_keys(verification: &VerificationResult, out: &mut dyn Write) -> io::Result<()> {
     let key = verification.key;
     let given: Vec<String> = verification.given_keys.iter().map(ToString::to_string).collect();
     match given.as_slice() {
@@ -65,10 +65,10 @@ fn key(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Formats a number of events: "1 event", "1,000,000 events".
-fn event_count(count: u64) -> String {
-    t!(audit.events, count, number = thousands(count))
+fn format_event_count(count: u64) -> String {
+    t!(audit.events, count, number = format_thousands(count))
 }
 
-fn checkpoint_count(count: u64) -> String {
-    t!(audit.checkpoints, count, number = thousands(count))
+fn format_checkpoint_count(count: u64) -> String {
+    t!(audit.checkpoints, count, number = format_thousands(count))
 }

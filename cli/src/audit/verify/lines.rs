@@ -4,35 +4,35 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 
 /// Far above the size of any event, including its free text.
-const LONGEST: u64 = 64 << 20;
+const MAX_LINE_BYTES: u64 = 64 << 20;
 
-const BUFFER: usize = 1 << 20;
+const BUFFER_BYTES: usize = 1 << 20;
 
-pub struct Lines {
-    from: Box<dyn BufRead>,
+pub struct LineReader {
+    reader: Box<dyn BufRead>,
     line: Vec<u8>,
 }
 
-impl Lines {
+impl LineReader {
     /// Opens a file, or stdin for `-`.
     pub fn open(file: &str) -> io::Result<Self> {
-        let mut from: Box<dyn BufRead> = match file {
+        let mut reader: Box<dyn BufRead> = match file {
             "-" => Box::new(io::stdin().lock()),
-            path => Box::new(BufReader::with_capacity(BUFFER, File::open(path)?)),
+            path => Box::new(BufReader::with_capacity(BUFFER_BYTES, File::open(path)?)),
         };
         // Editors and shells on Windows start a file with a byte order mark.
-        let mark = "\u{feff}".as_bytes();
-        if from.fill_buf()?.starts_with(mark) {
-            from.consume(mark.len());
+        let bom = "\u{feff}".as_bytes();
+        if reader.fill_buf()?.starts_with(bom) {
+            reader.consume(bom.len());
         }
-        Ok(Self { from, line: Vec::new() })
+        Ok(Self { reader, line: Vec::new() })
     }
 
     /// Returns the next line without its newline, or `None` at the end. Fails if the line reaches [`MAX_LINE_BYTES`].
     pub fn next(&mut self) -> io::Result<Option<&[u8]>> {
         self.line.clear();
-        let read = (&mut *self.from).take(LONGEST).read_until(b'\n', &mut self.line)?;
-        if read as u64 == LONGEST {
+        let read = (&mut *self.reader).take(MAX_LINE_BYTES).read_until(b'\n', &mut self.line)?;
+        if read as u64 == MAX_LINE_BYTES {
             return Err(io::Error::new(io::ErrorKind::InvalidData, t!(audit.line_too_long)));
         }
         let line = self.line.strip_suffix(b"\n").unwrap_or(&self.line);
@@ -40,10 +40,10 @@ impl Lines {
     }
 
     /// Appends a newline and the rest of the file to `text`. Fails if the rest reaches [`MAX_LINE_BYTES`].
-    pub fn rest(&mut self, mut text: String) -> io::Result<String> {
+    pub fn append_rest(&mut self, mut text: String) -> io::Result<String> {
         text.push('\n');
-        let read = (&mut *self.from).take(LONGEST).read_to_string(&mut text)?;
-        if read as u64 == LONGEST {
+        let read = (&mut *self.reader).take(MAX_LINE_BYTES).read_to_string(&mut text)?;
+        if read as u64 == MAX_LINE_BYTES {
             return Err(io::Error::new(io::ErrorKind::InvalidData, t!(audit.file_too_long)));
         }
         Ok(text)

@@ -5,15 +5,15 @@ mod lines;
 mod result;
 mod witness;
 
-use crate::output::{BOLD, Output, RED, json};
+use crate::output::{BOLD, OutputFormat, RED, write_json};
 use crate::{Streams, exit};
-use governance::audit::{Checkpoint, Fault, Header, Intact, Keys, PublicKey, Verifier};
-use lines::Lines;
-use result::Verification;
+use governance::audit::{Checkpoint, Fault, Header, PublicKey, TrustedKeys, VerificationSummary, Verifier};
+use lines::LineReader;
+use result::VerificationResult;
 use std::io;
 
 /// The first bytes of a CSV export.
-const CSV: &[u8] = b"sequence,at,";
+const CSV_PREFIX: &[u8] = b"sequence,at,";
 
 /// The arguments of `audit verify`.
 #[derive(clap::Args)]
@@ -30,61 +30,66 @@ pub struct Args {
     witness: Vec<String>,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
 }
 
 /// An input file that can't be read or parsed.
-struct Unreadable {
+struct UnreadableFile {
     file: String,
-    why: String,
+    reason: String,
 }
 
 /// Verifies the export, prints the result and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let verification = match verification(args) {
+    let verification = match verify_export(args) {
         Ok(verification) => verification,
-        Err(Unreadable { file, why }) => {
-            writeln!(streams.err, "{RED}{}{RED:#}: {BOLD}{file}{BOLD:#}: {why}", t!(common.error))?;
-            return Ok(exit::UNREADABLE);
+        Err(UnreadableFile { file, reason }) => {
+            writeln!(streams.err, "{RED}{}{RED:#}: {BOLD}{file}{BOLD:#}: {reason}", t!(common.error))?;
+            return Ok(exit::USAGE_OR_IO);
         }
     };
     match args.output {
-        Output::Human => human::print(&verification, streams.out)?,
-        Output::Json => json(streams.out, &verification)?,
+        OutputFormat::Human => human::print(&verification, streams.out)?,
+        OutputFormat::Json => write_json(streams.out, &verification)?,
     }
-    Ok(if verification.intact { exit::DONE } else { exit::FAILED })
+    Ok(if verification.intact { exit::SUCCESS } else { exit::CHECK_FAILED })
 }
 
-fn verification(args: &Args) -> Result<Verification, Unreadable> {
-    let mut noted = Vec::new();
+fn verify_export(args: &Args) -> Result<VerificationResult, UnreadableFile> {
+    let mut witnesses = Vec::new();
     for file in &args.witness {
-        noted.extend(witness::checkpoints(file).map_err(unreadable(file))?);
+        witnesses.extend(witness::read_checkpoints(file).map_err(to_file_error(file))?);
     }
-    let keys = args.public_key.iter().map(|file| public_key(file).map_err(unreadable(file)));
-    let given = keys.collect::<Result<Keys, _>>()?;
-    let mut lines = Lines::open(&args.export).map_err(unreadable(&args.export))?;
-    let first = lines.next().map_err(unreadable(&args.export))?.unwrap_or_default();
-    let header = header(first).map_err(unreadable(&args.export))?;
-    let keys = if args.public_key.is_empty() { header.public_key.into() } else { given.clone() };
-    let result = follow(&header, keys, noted, &mut lines).map_err(unreadable(&args.export))?;
-    Ok(Verification::of(&header, &given, result))
+    let keys = args.public_key.iter().map(|file| read_public_key(file).map_err(to_file_error(file)));
+    let given_keys = keys.collect::<Result<TrustedKeys, _>>()?;
+    let mut lines = LineReader::open(&args.export).map_err(to_file_error(&args.export))?;
+    let first = lines.next().map_err(to_file_error(&args.export))?.unwrap_or_default();
+    let header = parse_header(first).map_err(to_file_error(&args.export))?;
+    let keys = if args.public_key.is_empty() { header.public_key.into() } else { given_keys.clone() };
+    let result = verify_lines(&header, keys, witnesses, &mut lines).map_err(to_file_error(&args.export))?;
+    Ok(VerificationResult::new(&header, &given_keys, result))
 }
 
 /// Parses the export's first line. The error message says what the file is instead, such as empty or CSV.
-fn header(first: &[u8]) -> Result<Header, String> {
-    Header::read(first).map_err(|bad| {
-        if first.is_empty() {
+fn parse_header(first_line: &[u8]) -> Result<Header, String> {
+    Header::read(first_line).map_err(|error| {
+        if first_line.is_empty() {
             t!(audit.empty_file).to_owned()
-        } else if first.strip_prefix(b"\xef\xbb\xbf").unwrap_or(first).starts_with(CSV) {
+        } else if first_line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(first_line).starts_with(CSV_PREFIX) {
             t!(audit.csv_file).to_owned()
         } else {
-            bad.to_string()
+            error.to_string()
         }
     })
 }
 
-fn follow(header: &Header, keys: Keys, noted: Vec<Checkpoint>, lines: &mut Lines) -> io::Result<Result<Intact, Fault>> {
-    let mut verifier = match Verifier::new(header, keys, noted) {
+fn verify_lines(
+    header: &Header,
+    keys: TrustedKeys,
+    witnesses: Vec<Checkpoint>,
+    lines: &mut LineReader,
+) -> io::Result<Result<VerificationSummary, Fault>> {
+    let mut verifier = match Verifier::new(header, keys, witnesses) {
         Ok(verifier) => verifier,
         Err(fault) => return Ok(Err(fault)),
     };
@@ -96,12 +101,12 @@ fn follow(header: &Header, keys: Keys, noted: Vec<Checkpoint>, lines: &mut Lines
     Ok(verifier.finish())
 }
 
-fn public_key(file: &str) -> Result<PublicKey, String> {
+fn read_public_key(file: &str) -> Result<PublicKey, String> {
     let pem = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
     pem.parse().map_err(|error: governance::audit::BadKey| error.to_string())
 }
 
-fn unreadable<E: ToString>(file: &str) -> impl FnOnce(E) -> Unreadable {
+fn to_file_error<E: ToString>(file: &str) -> impl FnOnce(E) -> UnreadableFile {
     let file = if file == "-" { t!(common.standard_input).to_owned() } else { file.to_owned() };
-    move |error| Unreadable { file, why: error.to_string() }
+    move |error| UnreadableFile { file, reason: error.to_string() }
 }

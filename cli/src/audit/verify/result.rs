@@ -1,11 +1,11 @@
 //! The result of `audit verify`, which is also its JSON output.
 
-use governance::audit::{Fault, Header, Intact, KeyId, Keys};
+use governance::audit::{Fault, Header, KeyId, TrustedKeys, VerificationSummary};
 use serde::Serialize;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Verification {
+pub struct VerificationResult {
     pub intact: bool,
     /// The name from the export's header. Names aren't signed.
     pub organization_name: String,
@@ -15,25 +15,25 @@ pub struct Verification {
     pub given_keys: Vec<KeyId>,
     /// A summary of the verified events, if the export is intact.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub verified: Option<Intact>,
+    pub verified: Option<VerificationSummary>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub fault: Option<Told>,
+    pub fault: Option<FaultWithAdvice>,
 }
 
 #[derive(Serialize)]
-pub struct Told {
+pub struct FaultWithAdvice {
     #[serde(flatten)]
     pub fault: Fault,
     pub advice: &'static str,
 }
 
-impl Verification {
-    pub fn of(header: &Header, given: &Keys, result: Result<Intact, Fault>) -> Self {
+impl VerificationResult {
+    pub fn new(header: &Header, given: &TrustedKeys, result: Result<VerificationSummary, Fault>) -> Self {
         // Strip control characters, so a name from the file can't inject terminal escape sequences.
         let organization_name = header.organization_name.chars().filter(|letter| !letter.is_control()).collect();
         let (verified, fault) = match result {
             Ok(intact) => (Some(intact), None),
-            Err(fault) => (None, Some(Told { advice: fault.kind.advice(), fault })),
+            Err(fault) => (None, Some(FaultWithAdvice { advice: fault.kind.advice(), fault })),
         };
         let (intact, key, given_keys) = (verified.is_some(), header.head.key, given.ids().collect());
         Self { intact, organization_name, key, given_keys, verified, fault }

@@ -5,30 +5,30 @@ use anstyle::Style;
 use governance::analysis::Change;
 use governance::changes::PolicyWarning;
 use governance::policy::Mode;
-use governance::policy::words::FieldChange;
+use governance::policy::describe::FieldChange;
 use governance::policy_file::{CurrentVersion, Plan, Planned, Verb};
 use std::io::{self, Write};
 
 /// Prints every change, followed by the totals.
-pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
+pub fn print_plan(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
     if plan.changes.is_empty() {
         return writeln!(out, "{}", t!(policies.no_changes, GREEN));
     }
     for planned in &plan.changes {
-        change(planned, out)?;
+        print_change(planned, out)?;
     }
     writeln!(out)?;
-    writeln!(out, "{BOLD}{}{BOLD:#}", summary(plan))
+    writeln!(out, "{BOLD}{}{BOLD:#}", format_totals(plan))
 }
 
-pub fn warn(plan: &Plan, err: &mut dyn Write) -> io::Result<()> {
+pub fn print_warnings(plan: &Plan, err: &mut dyn Write) -> io::Result<()> {
     for PolicyWarning { policy, says, .. } in &plan.warnings {
         writeln!(err, "{YELLOW}{}{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {says}", t!(common.warning))?;
     }
     Ok(())
 }
 
-fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
+fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
     let Planned { change, policy, action, level, version, current, places, mode, says, fields, effect, examples } =
         planned;
     let (mark, style) = match change {
@@ -36,7 +36,7 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         Verb::Save | Verb::SetMode | Verb::ChangeAction => ("~", YELLOW),
         Verb::Archive | Verb::Unbind | Verb::ArchiveAction => ("-", RED),
     };
-    let place = places.join(", ");
+    let target_names = places.join(", ");
     let mode = mode.map_or("", Mode::word);
     write!(out, "{style}{mark}{style:#} ")?;
     match change {
@@ -50,12 +50,14 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         Verb::Archive => {
             write!(out, "{}", t!(policies.archive, BOLD, policy))?;
             if !places.is_empty() {
-                write!(out, " {DIM}{}{DIM:#}", t!(policies.unbound_from, targets = place))?;
+                write!(out, " {DIM}{}{DIM:#}", t!(policies.unbound_from, targets = target_names))?;
             }
         }
-        Verb::Bind => write!(out, "{}", t!(policies.bind, BOLD, policy, target = place, DIM, level, mode))?,
-        Verb::SetMode => write!(out, "{}", t!(policies.set_mode, BOLD, policy, target = place, mode, DIM, level))?,
-        Verb::Unbind => write!(out, "{}", t!(policies.unbind, BOLD, policy, target = place, DIM, level, mode))?,
+        Verb::Bind => write!(out, "{}", t!(policies.bind, BOLD, policy, target = target_names, DIM, level, mode))?,
+        Verb::SetMode => {
+            write!(out, "{}", t!(policies.set_mode, BOLD, policy, target = target_names, mode, DIM, level))?
+        }
+        Verb::Unbind => write!(out, "{}", t!(policies.unbind, BOLD, policy, target = target_names, DIM, level, mode))?,
         Verb::CreateAction => write!(out, "{}", t!(policies.create_action, BOLD, action = policy))?,
         Verb::ChangeAction => write!(out, "{}", t!(policies.change_action, BOLD, action = policy))?,
         Verb::ArchiveAction => write!(out, "{}", t!(policies.archive_action, BOLD, action = policy))?,
@@ -100,7 +102,7 @@ const fn effect_label(effect: Change) -> (Style, &'static str) {
 }
 
 /// Formats the totals: "1 action to create, 1 policy to save, 2 bindings to add."
-fn summary(plan: &Plan) -> String {
+fn format_totals(plan: &Plan) -> String {
     let part = |verb: Verb, text: fn(usize) -> String| {
         let count = plan.changes.iter().filter(|planned| planned.change == verb).count();
         (count > 0).then(|| text(count))

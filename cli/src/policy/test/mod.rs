@@ -5,8 +5,8 @@ mod human;
 mod results;
 
 use crate::Streams;
-use crate::output::{Output, json};
-use results::{FileResult, Results};
+use crate::output::{OutputFormat, write_json};
+use results::{FileResult, PolicyTestResults};
 use std::io;
 
 /// The arguments of `policy test`.
@@ -18,19 +18,19 @@ pub struct Args {
     files: Vec<String>,
     #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    output: Output,
+    output: OutputFormat,
 }
 
 /// Runs every case in every file, prints the results and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let files = args.files.iter().map(|file| match super::read(file) {
-        Ok(text) => FileResult::of(file, governance::cases::run(&text)),
+    let files = args.files.iter().map(|file| match super::read_text(file) {
+        Ok(text) => FileResult::new(file, governance::cases::run(&text)),
         Err(error) => FileResult::unreadable(file, error.to_string()),
     });
-    let results = Results::of(files.collect());
+    let results = PolicyTestResults::from_files(files.collect());
     match args.output {
-        Output::Human => human::print(&results, streams)?,
-        Output::Json => json(streams.out, &results)?,
+        OutputFormat::Human => human::print(&results, streams)?,
+        OutputFormat::Json => write_json(streams.out, &results)?,
     }
     Ok(results.exit_status())
 }

@@ -4,7 +4,7 @@ use governance::cases::{CaseReport, Problem, Report};
 use serde::Serialize;
 
 #[derive(Serialize)]
-pub struct Results {
+pub struct PolicyTestResults {
     pub passed: usize,
     pub failed: usize,
     /// The number of files that couldn't be read or parsed.
@@ -32,33 +32,33 @@ pub struct CaseResult {
 }
 
 impl FileResult {
-    pub fn of(file: &str, ran: Result<Report, Vec<Problem>>) -> Self {
-        let (report, problems) = match ran {
+    pub fn new(file: &str, outcome: Result<Report, Vec<Problem>>) -> Self {
+        let (report, problems) = match outcome {
             Ok(report) => (report, Vec::new()),
             Err(problems) => (Report::default(), problems),
         };
         let result = |report: CaseReport| CaseResult { passed: report.passed(), report };
         let cases = report.cases.into_iter().map(result).collect();
-        Self { file: super::super::name(file), error: None, problems, warnings: report.warnings, cases }
+        Self { file: super::super::display_name(file), error: None, problems, warnings: report.warnings, cases }
     }
 
     /// Creates the result for a file that couldn't be opened.
     pub fn unreadable(file: &str, error: String) -> Self {
-        Self { error: Some(error), ..Self::of(file, Ok(Report::default())) }
+        Self { error: Some(error), ..Self::new(file, Ok(Report::default())) }
     }
 
-    fn readable(&self) -> bool {
+    fn is_readable(&self) -> bool {
         self.error.is_none() && self.problems.is_empty()
     }
 }
 
-impl Results {
-    pub fn of(files: Vec<FileResult>) -> Self {
+impl PolicyTestResults {
+    pub fn from_files(files: Vec<FileResult>) -> Self {
         let cases = || files.iter().flat_map(|file| &file.cases);
         Self {
             passed: cases().filter(|case| case.passed).count(),
             failed: cases().filter(|case| !case.passed).count(),
-            unreadable: files.iter().filter(|file| !file.readable()).count(),
+            unreadable: files.iter().filter(|file| !file.is_readable()).count(),
             files,
         }
     }

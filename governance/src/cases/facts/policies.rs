@@ -1,8 +1,8 @@
 //! Builds the policies and bindings of a policy test document.
 
-use super::{HOLDER, nth, unknown};
-use crate::cases::Found;
-use crate::cases::file::Document;
+use super::{SOURCE_NAME, not_found_message, sequential_id};
+use crate::cases::DocumentIssue;
+use crate::cases::file::TestDocument;
 use crate::ids::{BindingId, TemplateId};
 use crate::names;
 use crate::people::Roster;
@@ -11,69 +11,74 @@ use crate::resources::Directory;
 use crate::yaml::Path;
 
 /// Policies by name. An invalid policy is listed as `None`, so that its bindings don't cause more errors.
-pub(super) type Policies<'a> = Vec<(&'a str, Option<Policy>)>;
+pub(super) type NamedPolicies<'a> = Vec<(&'a str, Option<Policy>)>;
 
 /// Builds the document's policies, each as version 1.
-pub(super) fn policies<'a>(
-    document: &'a Document,
+pub(super) fn build_policies<'a>(
+    document: &'a TestDocument,
     roster: &Roster,
     directory: &Directory,
-    errors: &mut Vec<Found>,
-    warnings: &mut Vec<Found>,
-) -> Policies<'a> {
-    let mut policies: Policies = Vec::new();
+    errors: &mut Vec<DocumentIssue>,
+    warnings: &mut Vec<DocumentIssue>,
+) -> NamedPolicies<'a> {
+    let mut policies: NamedPolicies = Vec::new();
     for (number, body) in document.policies.iter().enumerate() {
-        let path = Path::of("policies").index(number);
+        let path = Path::from_key("policies").index(number);
         let name = body.name.trim();
         let key = names::key(name);
-        let twin = policies.iter().map(|(other, _)| *other).find(|other| names::has_key(other, &key));
+        let similar = policies.iter().map(|(other, _)| *other).find(|other| names::has_key(other, &key));
         if policies.iter().any(|(other, _)| *other == name) {
-            errors.push(Found::new(path.key("name"), t!(policy_tests.policy_name_twice, name)));
-        } else if let Some(twin) = twin {
+            errors.push(DocumentIssue::new(path.key("name"), t!(policy_tests.policy_name_twice, name)));
+        } else if let Some(similar) = similar {
             // Only warn, because older organizations can have policy names that differ only in case or accents.
-            let message = t!(policy_tests.policy_names_alike, name, twin);
-            warnings.push(Found::new(path.key("name"), message));
+            let message = t!(policy_tests.policy_names_alike, name, twin = similar);
+            warnings.push(DocumentIssue::new(path.key("name"), message));
         }
         let template = body.check(roster, directory.actions()).map_err(|fields| {
-            errors.extend(fields.0.into_iter().map(|error| Found::new(path.field(&error.field), error.message)));
+            errors
+                .extend(fields.0.into_iter().map(|error| DocumentIssue::new(path.field(&error.field), error.message)));
         });
         if template.as_ref().is_ok_and(|template| template.quorum.asks_for_nothing()) {
             let message = t!(policy_tests.quorum_empty, policy = name);
-            warnings.push(Found::new(path.key("quorum"), message));
+            warnings.push(DocumentIssue::new(path.key("quorum"), message));
         }
-        let policy = template.ok().map(|template| Policy { id: TemplateId(nth(number)), version: 1, template });
+        let policy =
+            template.ok().map(|template| Policy { id: TemplateId(sequential_id(number)), version: 1, template });
         policies.push((name, policy));
     }
     policies
 }
 
 /// Builds the document's bindings, and checks that each place matches its policy's scope.
-pub(super) fn bindings(
-    document: &Document,
-    policies: &Policies,
+pub(super) fn build_bindings(
+    document: &TestDocument,
+    policies: &NamedPolicies,
     directory: &Directory,
-    errors: &mut Vec<Found>,
+    errors: &mut Vec<DocumentIssue>,
 ) -> Vec<Binding> {
     let mut bindings = Vec::new();
     for (number, entry) in document.bindings.iter().enumerate() {
-        let path = Path::of("bindings").index(number);
-        let place = entry.place(directory, HOLDER).map_err(|(key, message)| {
-            errors.push(Found::new(if key.is_empty() { path.clone() } else { path.key(key) }, message));
+        let path = Path::from_key("bindings").index(number);
+        let place = entry.place(directory, SOURCE_NAME).map_err(|(key, message)| {
+            errors.push(DocumentIssue::new(if key.is_empty() { path.clone() } else { path.key(key) }, message));
         });
         let found = names::find(policies.iter(), &entry.policy, |(name, _)| [*name]);
-        let Some((name, policy)) = names::declared(&found, &entry.policy, |policy| policy.0) else {
+        let Some((name, policy)) = names::exact_or_only(&found, &entry.policy, |policy| policy.0) else {
             let known = policies.iter().map(|(name, _)| (*name).to_owned());
-            errors.push(Found::new(path.key("policy"), unknown(t!(policy_files.noun_policy), &entry.policy, known)));
+            errors.push(DocumentIssue::new(
+                path.key("policy"),
+                not_found_message(t!(policy_files.noun_policy), &entry.policy, known),
+            ));
             continue;
         };
         let (Ok(place), Some(policy)) = (place, policy) else { continue };
         let scope = policy.template.scope;
         if place.scope() == scope {
-            let id = BindingId(nth(number));
+            let id = BindingId(sequential_id(number));
             bindings.push(Binding { id, policy: policy.id, place, mode: entry.mode });
         } else {
             let message = t!(policy_files.binding_wrong_scope, policy = name, scope);
-            errors.push(Found::new(path.key(place.scope().word()), message));
+            errors.push(DocumentIssue::new(path.key(place.scope().word()), message));
         }
     }
     bindings

@@ -1,10 +1,10 @@
 //! Builds the projects, environments, clusters and custom actions of a policy test document.
 
-use super::{nth, unknown};
+use super::{not_found_message, sequential_id};
 use crate::Timestamp;
 use crate::action::{Actions, CustomAction};
-use crate::cases::Found;
-use crate::cases::file::Document;
+use crate::cases::DocumentIssue;
+use crate::cases::file::TestDocument;
 use crate::fields::FieldErrors;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use crate::labels::{self, Labels};
@@ -13,10 +13,10 @@ use crate::resources::{Cluster, Directory, Environment, Freeze, Place, Project};
 use crate::yaml::Path;
 use uuid::Uuid;
 
-pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directory {
+pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> Directory {
     let clusters: Vec<Cluster> = (document.clusters.iter().enumerate())
         .map(|(number, (name, entry))| Cluster {
-            id: ClusterId(nth(number)),
+            id: ClusterId(sequential_id(number)),
             slug: name.to_owned(),
             name: name.to_owned(),
             environment: entry.environment.clone(),
@@ -24,30 +24,33 @@ pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directo
         .collect();
     let mut labelled = Vec::new();
     for (cluster, (name, entry)) in clusters.iter().zip(document.clusters.iter()) {
-        let path = Path::of("clusters").key(name).key("labels");
-        labelled.push((Place::Cluster(cluster.id), checked(&entry.labels, &path, errors)));
+        let path = Path::from_key("clusters").key(name).key("labels");
+        labelled.push((Place::Cluster(cluster.id), validate_labels(&entry.labels, &path, errors)));
     }
     let mut projects = Vec::new();
     let mut environments: Vec<Environment> = Vec::new();
     for (number, (slug, entry)) in document.projects.iter().enumerate() {
-        let project = ProjectId(nth(number));
+        let project = ProjectId(sequential_id(number));
         projects.push(Project { id: project, slug: slug.to_owned(), name: slug.to_owned() });
         for (name, entry) in entry.environments.iter() {
-            let path = Path::of("projects").key(slug).key("environments").key(name);
+            let path = Path::from_key("projects").key(slug).key("environments").key(name);
             if environments.iter().any(|other| other.project == project && names::same(&other.name, name)) {
                 let message = t!(policy_tests.environment_name_twice);
-                errors.push(Found::new(path.clone(), message));
+                errors.push(DocumentIssue::new(path.clone(), message));
             }
-            let id = EnvironmentId(nth(environments.len()));
-            labelled.push((Place::Environment(id), checked(&entry.labels, &path.key("labels"), errors)));
+            let id = EnvironmentId(sequential_id(environments.len()));
+            labelled.push((Place::Environment(id), validate_labels(&entry.labels, &path.key("labels"), errors)));
             let hosting = entry.cluster.as_ref().map(|text| {
                 let found = names::find(clusters.iter(), text, |cluster| [cluster.slug.as_str()]);
                 (text, names::only(&found))
             });
             if let Some((text, None)) = hosting {
-                let message =
-                    unknown(t!(policy_files.noun_cluster), text, clusters.iter().map(|cluster| cluster.slug.clone()));
-                errors.push(Found::new(path.key("cluster"), message));
+                let message = not_found_message(
+                    t!(policy_files.noun_cluster),
+                    text,
+                    clusters.iter().map(|cluster| cluster.slug.clone()),
+                );
+                errors.push(DocumentIssue::new(path.key("cluster"), message));
             }
             environments.push(Environment {
                 id,
@@ -63,31 +66,34 @@ pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directo
             });
         }
     }
-    let directory = Directory::new(projects, environments, clusters).with_actions(actions(document, errors));
+    let directory =
+        Directory::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors));
     labelled.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels))
 }
 
 /// Validates labels, and reports errors at `path`.
-fn checked(labels: &Labels, path: &Path, errors: &mut Vec<Found>) -> Labels {
-    let mut wrong = FieldErrors::default();
-    let labels = labels::checked(&mut wrong, "labels", labels);
-    errors.extend(wrong.0.into_iter().map(|error| Found::new(path.clone(), error.message)));
+fn validate_labels(labels: &Labels, path: &Path, errors: &mut Vec<DocumentIssue>) -> Labels {
+    let mut field_errors = FieldErrors::default();
+    let labels = labels::validate(&mut field_errors, "labels", labels);
+    errors.extend(field_errors.0.into_iter().map(|error| DocumentIssue::new(path.clone(), error.message)));
     labels
 }
 
-fn actions(document: &Document, errors: &mut Vec<Found>) -> Actions {
+fn build_custom_actions(document: &TestDocument, errors: &mut Vec<DocumentIssue>) -> Actions {
     let mut actions: Vec<CustomAction> = Vec::new();
     for (number, body) in document.actions.iter().enumerate() {
-        let path = Path::of("actions").index(number);
+        let path = Path::from_key("actions").index(number);
         match body.check() {
             Ok(action) if actions.iter().any(|other| other.definition.action == action.definition.action) => {
                 let key = action.definition.action;
                 let message = t!(policy_tests.action_key_twice, key);
-                errors.push(Found::new(path.key("key"), message));
+                errors.push(DocumentIssue::new(path.key("key"), message));
             }
             Ok(action) => actions.push(action),
-            Err(found) => {
-                errors.extend(found.0.into_iter().map(|error| Found::new(path.field(&error.field), error.message)));
+            Err(field_errors) => {
+                errors.extend(
+                    field_errors.0.into_iter().map(|error| DocumentIssue::new(path.field(&error.field), error.message)),
+                );
             }
         }
     }

@@ -1,9 +1,9 @@
 //! Builds the break-glass sessions of a policy test document.
 
-use super::{HOLDER, unknown};
+use super::{SOURCE_NAME, not_found_message};
 use crate::break_glass::{Grant, Session, Sessions};
-use crate::cases::Found;
-use crate::cases::file::{Document, SessionEntry};
+use crate::cases::DocumentIssue;
+use crate::cases::file::{SessionEntry, TestDocument};
 use crate::ids::{BreakGlassSessionId, RequestId};
 use crate::people::Roster;
 use crate::resources::Directory;
@@ -12,35 +12,39 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Builds the document's sessions, and warns about any that can't cover a request.
-pub(super) fn sessions(
-    document: &Document,
+pub(super) fn build_sessions(
+    document: &TestDocument,
     roster: &Roster,
     directory: &Directory,
-    errors: &mut Vec<Found>,
-    warnings: &mut Vec<Found>,
+    errors: &mut Vec<DocumentIssue>,
+    warnings: &mut Vec<DocumentIssue>,
 ) -> Sessions {
     let mut sessions = Vec::new();
     for (number, entry) in document.break_glass.iter().enumerate() {
-        let path = Path::of("breakGlass").index(number);
-        if let Some(useless) = useless(entry) {
-            warnings.push(Found::new(path.clone(), t!(policy_tests.session_useless, reason = useless)));
+        let path = Path::from_key("breakGlass").index(number);
+        if let Some(useless) = ineffective_reason(entry) {
+            warnings.push(DocumentIssue::new(path.clone(), t!(policy_tests.session_useless, reason = useless)));
         }
         let holder = roster.find_member(&entry.holder);
         if holder.is_none() {
             let known = roster.members().map(|member| member.name.clone());
-            errors.push(Found::new(path.key("holder"), unknown(t!(policy_files.noun_member), &entry.holder, known)));
+            errors.push(DocumentIssue::new(
+                path.key("holder"),
+                not_found_message(t!(policy_files.noun_member), &entry.holder, known),
+            ));
         }
-        let scope = entry.scope.places(directory, HOLDER).map_err(|fields| {
-            errors.extend(fields.0.into_iter().map(|error| Found::new(path.field(&error.field), error.message)));
+        let scope = entry.scope.places(directory, SOURCE_NAME).map_err(|fields| {
+            errors
+                .extend(fields.0.into_iter().map(|error| DocumentIssue::new(path.field(&error.field), error.message)));
         });
         for action in &entry.actions {
             if let Err(unknown) = directory.actions().find(action.key()) {
-                errors.push(Found::new(path.key("actions"), unknown.to_string()));
+                errors.push(DocumentIssue::new(path.key("actions"), unknown.to_string()));
             }
         }
         let (Some(holder), Ok(scope)) = (holder, scope) else { continue };
         sessions.push(Session {
-            id: BreakGlassSessionId(super::nth(number)),
+            id: BreakGlassSessionId(super::sequential_id(number)),
             holder: holder.id,
             request: RequestId(Uuid::nil()),
             grant: Grant { actions: entry.actions.clone(), scope, tokens: BTreeSet::new() },
@@ -58,7 +62,7 @@ pub(super) fn sessions(
 }
 
 /// Returns the reason why a session can't cover any request, if there is one.
-fn useless(entry: &SessionEntry) -> Option<&'static str> {
+fn ineffective_reason(entry: &SessionEntry) -> Option<&'static str> {
     if entry.actions.is_empty() {
         Some(t!(policy_tests.session_no_action))
     } else if entry.scope == Default::default() {

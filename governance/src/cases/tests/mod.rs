@@ -6,7 +6,7 @@ mod expectations;
 use super::{Problem, Report, run};
 
 /// A valid file that passes. Tests change one part of it at a time.
-const FILE: &str = "\
+const VALID_FILE: &str = "\
 organization: { timezone: UTC }
 members:
   ana: { teams: [sre], orgRoles: [tech-lead] }
@@ -37,9 +37,9 @@ cases:
 ";
 
 /// Returns [`VALID_FILE`] with `part` replaced. `part` must occur exactly once.
-fn with(part: &str, other: &str) -> String {
-    assert_eq!(FILE.matches(part).count(), 1, "`{part}` must stand once in the file");
-    FILE.replace(part, other)
+fn file_with(part: &str, replacement: &str) -> String {
+    assert_eq!(VALID_FILE.matches(part).count(), 1, "`{part}` must stand once in the file");
+    VALID_FILE.replace(part, replacement)
 }
 
 fn report(text: &str) -> Report {
@@ -51,35 +51,36 @@ fn problems(text: &str) -> Vec<Problem> {
 }
 
 #[test]
-fn reminders_are_read_and_change_nothing_about_a_decision() {
+fn reminders_are_parsed_and_do_not_affect_the_decision() {
     let reminders = "conditions: { startHour: 18";
-    let text = with(
+    let text = file_with(
         reminders,
         "reminders: { remindAfterHours: 4, escalateAfterHours: 24, escalateTo: managers }\n    conditions: { startHour: 18",
     );
     let report = report(&text);
     assert_eq!(report.failures().count(), 0, "{report:?}");
-    let typed = text.replace("remindAfterHours", "remindAfter");
-    assert!(format!("{:?}", problems(&typed)).contains("remindAfter"), "an unknown key stays an error");
+    let misspelled = text.replace("remindAfterHours", "remindAfter");
+    assert!(format!("{:?}", problems(&misspelled)).contains("remindAfter"), "an unknown key stays an error");
 }
 
 #[test]
-fn a_file_saved_on_windows_is_read_like_any_other() {
-    let report = report(&format!("\u{feff}{}", FILE.replace('\n', "\r\n")));
+fn file_with_bom_and_crlf_is_accepted() {
+    let report = report(&format!("\u{feff}{}", VALID_FILE.replace('\n', "\r\n")));
     assert_eq!(report.failures().count(), 0, "{report:?}");
 }
 
 #[test]
-fn approvers_without_a_value_are_warned_of() {
-    let report = report(&with("    actions: [release.deploy]\n", "    actions: [release.deploy]\n    approvers:\n"));
+fn empty_approvers_key_causes_a_warning() {
+    let report =
+        report(&file_with("    actions: [release.deploy]\n", "    actions: [release.deploy]\n    approvers:\n"));
     let [warning] = &report.warnings[..] else { panic!("{report:?}") };
     assert_eq!((warning.line, warning.field.as_str()), (13, "policies[0].approvers"));
     assert!(warning.message.contains("everyone who can review"), "{warning}");
 }
 
 #[test]
-fn the_file_itself_passes() {
-    let report = report(FILE);
+fn valid_file_passes() {
+    let report = report(VALID_FILE);
     assert_eq!(report.cases.len(), 1);
     assert_eq!(report.failures().count(), 0, "{report:?}");
     assert!(report.warnings.is_empty());

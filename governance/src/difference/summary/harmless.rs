@@ -11,30 +11,30 @@ const MAX_UNEXPLAINED_DIGITS: usize = 3;
 const MAX_QUANTITY_DIGITS: usize = 12;
 
 /// Values that are shown under any key, because they can't be secrets.
-const SWITCHES: &str = "true false yes no on off null none read write enabled disabled * [] {}";
+const ALWAYS_SAFE_VALUES: &str = "true false yes no on off null none read write enabled disabled * [] {}";
 /// Values that are shown unless they're part of a secret.
 const KEYWORDS: &str = "allow deny always never ifnotpresent clusterip nodeport loadbalancer get list watch create update patch \
     delete debug info warn error 0.0.0.0/0 ::/0";
-const KINDS: &str = "deployment statefulset daemonset job cronjob pod service ingress networkpolicy configmap secret namespace \
+const KUBERNETES_KINDS: &str = "deployment statefulset daemonset job cronjob pod service ingress networkpolicy configmap secret namespace \
     persistentvolume persistentvolumeclaim serviceaccount role rolebinding clusterrole clusterrolebinding";
 const UNITS: &str = "% m k ki mi gi ti g kb mb gb ms s h d";
-const QUANTITIES: &str = "port replica size limit timeout max min count second milli millisecond byte memory cpu ttl rate interval capacity \
+const QUANTITY_WORDS: &str = "port replica size limit timeout max min count second milli millisecond byte memory cpu ttl rate interval capacity \
     storage version weight percent threshold retention duration delay period worker connection";
 /// Substrings that mark a key as sensitive. No number, version or image is shown under such a key.
-const SECRET_PARTS: &str =
+const SECRET_NAME_PARTS: &str =
     "pass pwd pw secret token key pin auth cred cert salt otp cvv cvc code seed private sensitive";
 
 fn is_listed(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|listed| listed.eq_ignore_ascii_case(word))
 }
 
-fn has_part(list: &str, name: &str) -> bool {
+fn contains_listed_part(list: &str, name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     list.split_whitespace().any(|part| name.contains(part))
 }
 
 /// Whether a text looks like the name of a setting rather than a token or Base64.
-pub(super) fn is_name(text: &str) -> bool {
+pub(super) fn is_setting_name(text: &str) -> bool {
     let is_word = |word: &str| {
         let changes = |from: fn(&u8) -> bool, to: fn(&u8) -> bool| {
             word.as_bytes().windows(2).filter(|pair| from(&pair[0]) && to(&pair[1])).count()
@@ -48,21 +48,21 @@ pub(super) fn is_name(text: &str) -> bool {
     text.len() <= MAX_NAME_BYTES
         && text.contains(|character: char| character.is_ascii_alphabetic())
         && text.split(['.', '_', '-', '/']).all(is_word)
-        && words(text).all(|word| word.len() <= MAX_WORD_BYTES)
+        && split_words(text).all(|word| word.len() <= MAX_WORD_BYTES)
 }
 
 /// Whether this key's child keys can themselves be secrets.
-pub(super) fn lists_secrets(name: &str) -> bool {
-    words(name).last().is_some_and(|word| is_listed("keys tokens passwords secrets credentials", word))
+pub(super) fn is_secret_list(name: &str) -> bool {
+    split_words(name).last().is_some_and(|word| is_listed("keys tokens passwords secrets credentials", word))
 }
 
 /// Whether values under this key, or in a list item with this name, can be secrets.
 pub(super) fn may_hold_secrets(name: &str) -> bool {
-    matches!(name, "data" | "stringData" | "binaryData") || has_part(SECRET_PARTS, name)
+    matches!(name, "data" | "stringData" | "binaryData") || contains_listed_part(SECRET_NAME_PARTS, name)
 }
 
-pub(super) fn is_switch(value: &str) -> bool {
-    value.is_empty() || is_listed(SWITCHES, value)
+pub(super) fn is_always_safe(value: &str) -> bool {
+    value.is_empty() || is_listed(ALWAYS_SAFE_VALUES, value)
 }
 
 /// Whether a value that isn't part of a secret can be shown under this name.
@@ -72,7 +72,7 @@ pub(super) fn is_harmless(name: &str, value: &str) -> bool {
     is_listed(KEYWORDS, value)
         || is_quantity(name, value)
         || is_version(value)
-        || name == "kind" && is_listed(KINDS, value)
+        || name == "kind" && is_listed(KUBERNETES_KINDS, value)
         || is_image_key(name) && is_image(value)
         || names_release && is_tag(value)
 }
@@ -85,19 +85,20 @@ pub(super) fn is_image_key(key: &str) -> bool {
 fn is_quantity(name: &str, value: &str) -> bool {
     let number = value.trim_end_matches(|character: char| character.is_ascii_alphabetic() || character == '%');
     let unit = &value[number.len()..];
-    let is_explained = !unit.is_empty() || names_quantity(name);
+    let is_explained = !unit.is_empty() || is_quantity_name(name);
     let max_digits = if is_explained { MAX_QUANTITY_DIGITS } else { MAX_UNEXPLAINED_DIGITS };
     let digits = number.strip_prefix('-').unwrap_or(number).replacen('.', "", 1);
     is_digits(&digits, max_digits) && (unit.is_empty() || is_listed(UNITS, unit))
 }
 
 /// Matches whole words only, so that `admin` doesn't match `min`.
-fn names_quantity(name: &str) -> bool {
-    words(name).any(|word| is_listed(QUANTITIES, word) || is_listed(QUANTITIES, word.trim_end_matches(['s', 'S'])))
+fn is_quantity_name(name: &str) -> bool {
+    split_words(name)
+        .any(|word| is_listed(QUANTITY_WORDS, word) || is_listed(QUANTITY_WORDS, word.trim_end_matches(['s', 'S'])))
 }
 
 /// Splits `maxOpen_FILES` into `max`, `Open` and `FILES`.
-fn words(name: &str) -> impl Iterator<Item = &str> {
+fn split_words(name: &str) -> impl Iterator<Item = &str> {
     let is_one_word = |last: &u8, next: &u8| {
         last.is_ascii_alphabetic()
             && (next.is_ascii_lowercase() || last.is_ascii_uppercase() && next.is_ascii_uppercase())

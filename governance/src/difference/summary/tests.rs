@@ -5,15 +5,15 @@ use serde_json::{Value, json};
 
 fn summary(media_type: &str, before: Option<&str>, text: &str) -> Vec<String> {
     let payload = Payload::Text { media_type: media_type.into(), text: text.into(), before: before.map(str::to_owned) };
-    telling_changes(&payload, 5)
+    summarize_changes(&payload, 5)
 }
 
-fn yaml(before: &str, after: &str) -> Vec<String> {
+fn yaml_summary(before: &str, after: &str) -> Vec<String> {
     summary("application/yaml", Some(before), after)
 }
 
-fn of_json(before: Value, after: Value) -> Vec<String> {
-    telling_changes(&Payload::Json { json: after.into(), before: Some(before.into()) }, 5)
+fn json_summary(before: Value, after: Value) -> Vec<String> {
+    summarize_changes(&Payload::Json { json: after.into(), before: Some(before.into()) }, 5)
 }
 
 #[test]
@@ -26,7 +26,7 @@ fn new_values_come_first_and_labels_last() {
     };
     let region = "      env:\n        - REGION: eu\n";
     assert_eq!(
-        yaml(&deployment("1.5.0", 3, ""), &deployment("1.5.1", 5, region)),
+        yaml_summary(&deployment("1.5.0", 3, ""), &deployment("1.5.1", 5, region)),
         [
             "replicas 3 → 5",
             "image 1.5.0 → 1.5.1",
@@ -38,28 +38,31 @@ fn new_values_come_first_and_labels_last() {
 }
 
 #[test]
-fn keys_that_repeat_are_told_apart() {
+fn repeated_keys_are_disambiguated() {
     assert_eq!(
-        yaml("- image: api:1\n- image: log:1\n", "- image: api:2\n- image: log:3\n"),
+        yaml_summary("- image: api:1\n- image: log:1\n", "- image: api:2\n- image: log:3\n"),
         ["image api:1 → api:2", "image log:1 → log:3"]
     );
-    assert_eq!(yaml("port: '80'\nhost:  a\n", "port: 80\nhost: a\n"), ["port '80' → 80"]);
-    assert_eq!(yaml("- cpu: 1\n- cpu: 1\n", "- cpu: 2\n- cpu: 2\n"), ["cpu 1 → 2 (2 times)"]);
+    assert_eq!(yaml_summary("port: '80'\nhost:  a\n", "port: 80\nhost: a\n"), ["port '80' → 80"]);
+    assert_eq!(yaml_summary("- cpu: 1\n- cpu: 1\n", "- cpu: 2\n- cpu: 2\n"), ["cpu 1 → 2 (2 times)"]);
     let flags = |a: bool| format!("checkout:\n  enabled: {a}\nsearch:\n  enabled: {}\n", !a);
-    assert_eq!(yaml(&flags(true), &flags(false)), ["checkout.enabled true → false", "search.enabled false → true"]);
+    assert_eq!(
+        yaml_summary(&flags(true), &flags(false)),
+        ["checkout.enabled true → false", "search.enabled false → true"]
+    );
     let env = |port: u32| format!("env:\n- value: '{port}'\n  name: PORT\n");
-    assert_eq!(yaml(&env(8080), &env(9090)), ["PORT 8080 → 9090"]);
+    assert_eq!(yaml_summary(&env(8080), &env(9090)), ["PORT 8080 → 9090"]);
 }
 
 #[test]
 fn json_is_compared_by_its_values_in_any_order() {
     let before = json!({ "image": "shop:5.11.3", "env": { "CURRENCY": "EUR" }, "jobs": [] });
     let after = json!({ "env": { "CURRENCY": "EUR", "REGION": "eu" }, "image": "shop:5.12.1", "jobs": ["a1"] });
-    assert_eq!(of_json(before, after), ["image 5.11.3 → 5.12.1", "added REGION", "added an item to jobs"]);
+    assert_eq!(json_summary(before, after), ["image 5.11.3 → 5.12.1", "added REGION", "added an item to jobs"]);
 }
 
 /// Payload templates with a secret at `@`, in forms that a denylist of key names would miss.
-const SECRETS: [&str; 28] = [
+const SECRET_TEMPLATES: [&str; 28] = [
     "kind: Secret\nstringData:\n  config.json: '{\"db\":\"@\"}'\n",
     "kind: Secret # note\nstringData:\n  login: \"$@\"\n",
     "metadata:\n  annotations:\n    last-applied-configuration: |\n      {\"stringData\":{\"dsn\":\"@\"}}\n",
@@ -93,7 +96,7 @@ const SECRETS: [&str; 28] = [
 #[test]
 fn no_value_is_shown_unless_it_is_known_to_be_harmless() {
     for (old, new) in [("hunter", "swordfish"), ("Zq7xK2pW9", "Yt4mB8vN3"), ("481516", "234269")] {
-        for template in SECRETS {
+        for template in SECRET_TEMPLATES {
             let (before, after) = (template.replacen('@', old, 1), template.replacen('@', new, 1));
             let signed =
                 |sign: char, text: &str| text.lines().map(|line| format!("{sign}{line}\n")).collect::<String>();
@@ -101,8 +104,8 @@ fn no_value_is_shown_unless_it_is_known_to_be_harmless() {
             let diff =
                 format!("--- a\n+++ b\n@@ -1,{lines} +1,{lines} @@\n{}{}", signed('-', &before), signed('+', &after));
             let summaries = [
-                yaml(&before, &after),
-                yaml("", &after),
+                yaml_summary(&before, &after),
+                yaml_summary("", &after),
                 summary("text/plain", Some(&before), &after),
                 summary("text/x-diff", None, &diff),
             ];
@@ -117,44 +120,53 @@ fn no_value_is_shown_unless_it_is_known_to_be_harmless() {
 }
 
 #[test]
-fn what_changed_is_named_without_its_value() {
+fn changed_secret_is_named_without_its_value() {
     assert_eq!(
-        yaml("password: hunter2\npin: 123\n", "password: hunter3\npin: 124\n"),
+        yaml_summary("password: hunter2\npin: 123\n", "password: hunter3\npin: 124\n"),
         ["password changed", "pin changed"]
     );
-    assert_eq!(yaml("user: a\n", "user: a\napiToken: abc\n"), ["added apiToken"]);
-    assert_eq!(yaml("requireToken: True\n", "requireToken: False\n"), ["requireToken True → False"]);
-    assert_eq!(yaml("id-token: none\n", "id-token: write\n"), ["id-token none → write"]);
+    assert_eq!(yaml_summary("user: a\n", "user: a\napiToken: abc\n"), ["added apiToken"]);
+    assert_eq!(yaml_summary("requireToken: True\n", "requireToken: False\n"), ["requireToken True → False"]);
+    assert_eq!(yaml_summary("id-token: none\n", "id-token: write\n"), ["id-token none → write"]);
     assert_eq!(summary("application/sql", Some("SELECT 1;\n"), "SELECT 2;\n"), ["1 changed line"]);
-    assert_eq!(yaml("ghp_A1b2C3d4E5f6: a\n", "ghp_A1b2C3d4E5f6: b\n"), ["1 changed line"]);
+    assert_eq!(yaml_summary("ghp_A1b2C3d4E5f6: a\n", "ghp_A1b2C3d4E5f6: b\n"), ["1 changed line"]);
 }
 
 #[test]
-fn nothing_is_left_out_without_being_counted() {
+fn every_change_is_described_or_counted() {
     let role = |version: u32, more: &str| {
         format!("image: api:{version}\nrules:\n- resources:\n  - pods\n{more}  verbs:\n  - get\n{more}")
     };
-    assert_eq!(yaml(&role(1, ""), &role(2, "  - '*'\n")), ["image 1 → 2", "added * to resources", "added * to verbs"]);
-    assert_eq!(of_json(json!({ "Action": ["s3:Get"] }), json!({ "Action": ["s3:Get", "*"] })), ["added * to Action"]);
-    assert_eq!(yaml("ingress: []\n", "ingress:\n- {}\n"), ["added {} to ingress"]);
-    assert_eq!(yaml("allow: null\n", "allow: []\n"), ["allow null → []"]);
-    assert_eq!(yaml("a:\n  b: 1\n  debug: true\n", "a:\n  b: 1\ndebug: true\n"), ["debug moved"]);
-    assert_eq!(yaml("a: 1\n", "a: 2\n# note\n---\n"), ["a 1 → 2", "and 2 more"]);
+    assert_eq!(
+        yaml_summary(&role(1, ""), &role(2, "  - '*'\n")),
+        ["image 1 → 2", "added * to resources", "added * to verbs"]
+    );
+    assert_eq!(
+        json_summary(json!({ "Action": ["s3:Get"] }), json!({ "Action": ["s3:Get", "*"] })),
+        ["added * to Action"]
+    );
+    assert_eq!(yaml_summary("ingress: []\n", "ingress:\n- {}\n"), ["added {} to ingress"]);
+    assert_eq!(yaml_summary("allow: null\n", "allow: []\n"), ["allow null → []"]);
+    assert_eq!(yaml_summary("a:\n  b: 1\n  debug: true\n", "a:\n  b: 1\ndebug: true\n"), ["debug moved"]);
+    assert_eq!(yaml_summary("a: 1\n", "a: 2\n# note\n---\n"), ["a 1 → 2", "and 2 more"]);
     let diff = "--- a/v\n+++ b/v\n@@ -1 +1 @@\n-a: 1\n+a: 2\ndiff --git a/app.jar b/app.jar\nBinary files a/app.jar and b/app.jar differ\n";
     assert_eq!(summary("text/x-diff", None, diff), ["a 1 → 2", "and 1 more"]);
     assert_eq!(
-        yaml("apiVersion: v1\nkind: Service\na: 1\n", "a: 1\n"),
+        yaml_summary("apiVersion: v1\nkind: Service\na: 1\n", "a: 1\n"),
         ["removed kind: Service", "removed apiVersion: v1"]
     );
     let many = |value: u32| (0..9).map(|index| format!("n{index}: {value}\n")).collect::<String>();
-    let lines = yaml(&many(1), &many(2));
+    let lines = yaml_summary(&many(1), &many(2));
     assert_eq!((lines.len(), lines[4].as_str(), lines[5].as_str()), (6, "n4 1 → 2", "and 4 more"));
 }
 
 #[test]
-fn long_images_are_cut_where_they_differ() {
+fn long_image_names_are_truncated_around_the_difference() {
     let same = "x".repeat(100);
-    assert_eq!(yaml(&format!("image: {same}1\n"), &format!("image: {same}2\n")), ["image …xxxxxxxx1 → …xxxxxxxx2"]);
+    assert_eq!(
+        yaml_summary(&format!("image: {same}1\n"), &format!("image: {same}2\n")),
+        ["image …xxxxxxxx1 → …xxxxxxxx2"]
+    );
 }
 
 #[test]
@@ -165,7 +177,7 @@ fn a_coloured_diff_has_a_summary() {
 }
 
 #[test]
-fn a_terraform_plan_gives_its_totals() {
+fn terraform_plan_is_summarized_by_its_totals() {
     let plan = "-/+ resource \"db\" \"main\" {\n      ~ value = \"a\" -> \"b\"\n    }\n\n\
                 \u{1b}[1mPlan:\u{1b}[0m 1 to add, 0 to change, 1 to destroy.\r\n";
     for media_type in ["text/plain", "text/x-diff"] {
@@ -179,9 +191,9 @@ fn a_terraform_plan_gives_its_totals() {
 }
 
 #[test]
-fn there_is_no_summary_without_the_current_version_or_of_long_texts() {
+fn summary_is_empty_without_a_current_version_or_for_long_texts() {
     assert_eq!(summary("text/x-shellscript", None, "kubectl drain node-7\n"), [""; 0]);
-    assert_eq!(yaml("a: 1\n", "a: 1\n"), [""; 0]);
+    assert_eq!(yaml_summary("a: 1\n", "a: 1\n"), [""; 0]);
     let long = "a: 1\n".repeat(MAX_LINES + 1);
-    assert_eq!(yaml(&long, &format!("{long}b: 2\n")), [""; 0]);
+    assert_eq!(yaml_summary(&long, &format!("{long}b: 2\n")), [""; 0]);
 }

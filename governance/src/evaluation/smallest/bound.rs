@@ -1,10 +1,10 @@
 //! Computes a lower bound on the number of approvers that the search still has to pick.
 
-use super::problem::{Kind, Problem};
-use super::state::State;
+use super::problem::{CoverProblem, NeedKind};
+use super::state::SearchState;
 
 /// An analysis of a search state: which members can serve which needs, and the resulting lower bound.
-pub(super) struct Look {
+pub(super) struct StateEstimate {
     /// For each peer group, the number of open needs that one of its members would serve. 0 if the group is
     /// unavailable.
     pub weight: Vec<usize>,
@@ -16,63 +16,66 @@ pub(super) struct Look {
     pub bound: usize,
 }
 
-impl Look {
+impl StateEstimate {
     /// Analyzes `state`. Returns `None` if the available members can't serve the open needs.
-    pub fn at(problem: &Problem, state: &State) -> Option<Self> {
-        let mut look = Self {
+    pub fn for_state(problem: &CoverProblem, state: &SearchState) -> Option<Self> {
+        let mut estimate = Self {
             weight: vec![0; problem.peers.len()],
             supply: vec![0; problem.needs.len()],
             teams: state.open_teams(problem),
             bound: 0,
         };
         // Tally members by the number of needs they serve: over all needs, and over single-approval needs only.
-        let (mut all, mut ones) = (Tally::default(), Tally::default());
+        let (mut all, mut single_needs) = (WeightHistogram::default(), WeightHistogram::default());
         for (number, peers) in problem.peers.iter().enumerate() {
             let available = state.available(problem, number);
             if available == 0 {
                 continue;
             }
-            let (mut weight, mut one) = (0, 0);
+            let (mut weight, mut single_weight) = (0, 0);
             for need in &peers.serves {
-                if look.serves(problem, state, number, *need) {
-                    look.supply[*need] += available;
+                if estimate.serves(problem, state, number, *need) {
+                    estimate.supply[*need] += available;
                     weight += 1;
-                    one += usize::from(problem.needs[*need].kind.is_one());
+                    single_weight += usize::from(problem.needs[*need].kind.is_single_approval());
                 }
             }
-            look.weight[number] = weight;
+            estimate.weight[number] = weight;
             all.add(weight, available);
-            ones.add(one, available);
+            single_needs.add(single_weight, available);
         }
-        if state.open().any(|need| look.supply[need] < state.left[need]) {
+        if state.open_needs().any(|need| estimate.supply[need] < state.remaining[need]) {
             return None;
         }
-        let largest = state.open().map(|need| state.left[need]).max().unwrap_or(0);
-        let single = state.open().filter(|need| problem.needs[*need].kind.is_one()).count();
-        let total = state.open().map(|need| state.left[need]).sum();
-        look.bound = largest.max(all.fewest(total)).max(ones.fewest(single)).max(look.apart(problem, state));
-        Some(look)
+        let largest = state.open_needs().map(|need| state.remaining[need]).max().unwrap_or(0);
+        let single = state.open_needs().filter(|need| problem.needs[*need].kind.is_single_approval()).count();
+        let total = state.open_needs().map(|need| state.remaining[need]).sum();
+        estimate.bound = largest
+            .max(all.min_members_for(total))
+            .max(single_needs.min_members_for(single))
+            .max(estimate.disjoint_needs_bound(problem, state));
+        Some(estimate)
     }
 
     /// Whether a member of the peer group would serve the need, regardless of availability.
-    pub fn serves(&self, problem: &Problem, state: &State, peers: usize, need: usize) -> bool {
-        state.left[need] > 0
-            && (problem.needs[need].kind != Kind::Teams
+    pub fn serves(&self, problem: &CoverProblem, state: &SearchState, peers: usize, need: usize) -> bool {
+        state.remaining[need] > 0
+            && (problem.needs[need].kind != NeedKind::Teams
                 || problem.peers[peers].teams.iter().any(|team| self.teams[need][*team]))
     }
 
     /// Returns a lower bound: the total demand of needs that share no candidate, chosen greedily with the scarcest
     /// first.
-    fn apart(&self, problem: &Problem, state: &State) -> usize {
-        let mut open: Vec<usize> = state.open().collect();
-        open.sort_by_key(|need| (self.supply[*need], usize::MAX - state.left[*need]));
-        let mut met = vec![false; problem.peers.len()];
+    fn disjoint_needs_bound(&self, problem: &CoverProblem, state: &SearchState) -> usize {
+        let mut open: Vec<usize> = state.open_needs().collect();
+        open.sort_by_key(|need| (self.supply[*need], usize::MAX - state.remaining[*need]));
+        let mut used = vec![false; problem.peers.len()];
         let mut sum = 0;
         for need in open {
-            let servers = || problem.needs[need].servers.iter().filter(|peers| self.weight[**peers] > 0);
-            if servers().all(|peers| !met[*peers]) {
-                servers().for_each(|peers| met[*peers] = true);
-                sum += state.left[need];
+            let servers = || problem.needs[need].serving_groups.iter().filter(|peers| self.weight[**peers] > 0);
+            if servers().all(|peers| !used[*peers]) {
+                servers().for_each(|peers| used[*peers] = true);
+                sum += state.remaining[need];
             }
         }
         sum
@@ -81,9 +84,9 @@ impl Look {
 
 /// Member counts, indexed by the number of needs that a member serves.
 #[derive(Default)]
-struct Tally(Vec<usize>);
+struct WeightHistogram(Vec<usize>);
 
-impl Tally {
+impl WeightHistogram {
     fn add(&mut self, weight: usize, members: usize) {
         if self.0.len() <= weight {
             self.0.resize(weight + 1, 0);
@@ -92,7 +95,7 @@ impl Tally {
     }
 
     /// Returns the minimum number of members whose weights add up to `demand`.
-    fn fewest(&self, mut demand: usize) -> usize {
+    fn min_members_for(&self, mut demand: usize) -> usize {
         let mut members = 0;
         for (weight, count) in self.0.iter().enumerate().skip(1).rev() {
             let needed = demand.div_ceil(weight);

@@ -16,15 +16,15 @@
 //! `proven` set to false. That set satisfies the policies, but might not be the smallest.
 
 mod bound;
-mod looks;
+mod budget;
 mod problem;
 mod search;
 mod state;
 
-pub(super) use problem::{Kind, Problem};
-pub(super) use state::State;
+pub(super) use problem::{CoverProblem, NeedKind};
+pub(super) use state::SearchState;
 
-pub use looks::Looks;
+pub use budget::SearchBudget;
 
 use crate::ids::MemberId;
 use crate::people::Roster;
@@ -33,7 +33,7 @@ use std::collections::BTreeSet;
 
 /// A set of members whose approvals would satisfy the remaining policies.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Smallest {
+pub struct SmallestApproverSet {
     pub members: BTreeSet<MemberId>,
     /// Whether the set is proven to be minimal. False only if the search ran out of budget.
     pub proven: bool,
@@ -49,8 +49,8 @@ pub fn smallest(
     candidates: &BTreeSet<MemberId>,
     requester: Option<MemberId>,
     roster: &Roster,
-) -> Option<Smallest> {
-    smallest_within(policies, approved, candidates, requester, roster, &Looks::default())
+) -> Option<SmallestApproverSet> {
+    smallest_within(policies, approved, candidates, requester, roster, &SearchBudget::default())
 }
 
 /// Like [`smallest`], with a budget that other searches share. An exhausted budget still yields a set, but without
@@ -61,17 +61,17 @@ pub fn smallest_within(
     candidates: &BTreeSet<MemberId>,
     requester: Option<MemberId>,
     roster: &Roster,
-    looks: &Looks,
-) -> Option<Smallest> {
-    looks.take(candidates.len());
-    let problem = Problem::new(policies, approved, candidates.iter().copied(), requester, roster);
-    let (state, proven) = search::solve(&problem, looks)?;
-    Some(Smallest { members: state.members(&problem).into_iter().collect(), proven })
+    budget: &SearchBudget,
+) -> Option<SmallestApproverSet> {
+    budget.consume(candidates.len());
+    let problem = CoverProblem::new(policies, approved, candidates.iter().copied(), requester, roster);
+    let (state, proven) = search::solve(&problem, budget)?;
+    Some(SmallestApproverSet { members: state.members(&problem).into_iter().collect(), proven })
 }
 
 /// The result of a search for an approver set of limited size.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Few {
+pub enum BoundedSearchResult {
     /// These members satisfy the policies.
     Enough(BTreeSet<MemberId>),
     /// No set within the size limit satisfies the policies.
@@ -82,28 +82,33 @@ pub enum Few {
 
 /// Searches for at most `max_size` candidates who satisfy the policies. The other arguments are as for
 /// [`smallest_within`].
-pub fn few_enough(
+pub fn find_at_most(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
     candidates: &BTreeSet<MemberId>,
-    most: usize,
+    max_size: usize,
     requester: Option<MemberId>,
     roster: &Roster,
-    looks: &Looks,
-) -> Few {
-    if looks.spent() {
-        return Few::Unknown;
+    budget: &SearchBudget,
+) -> BoundedSearchResult {
+    if budget.is_exhausted() {
+        return BoundedSearchResult::Unknown;
     }
-    looks.take(candidates.len());
-    let problem = Problem::new(policies, approved, candidates.iter().copied(), requester, roster);
-    match search::at_most(&problem, most, looks) {
-        search::Found::Some(state) => Few::Enough(state.members(&problem).into_iter().collect()),
-        search::Found::None => Few::TooFew,
-        search::Found::CutShort => Few::Unknown,
+    budget.consume(candidates.len());
+    let problem = CoverProblem::new(policies, approved, candidates.iter().copied(), requester, roster);
+    match search::solve_at_most(&problem, max_size, budget) {
+        search::CoverSearchResult::Solved(state) => {
+            BoundedSearchResult::Enough(state.members(&problem).into_iter().collect())
+        }
+        search::CoverSearchResult::NoSolution => BoundedSearchResult::TooFew,
+        search::CoverSearchResult::OutOfBudget => BoundedSearchResult::Unknown,
     }
 }
 
 /// Solves a prepared problem with the default budget. Returns the final state, and whether it's proven to be minimal.
-pub(super) fn solve(problem: &Problem) -> Option<(State, bool)> {
-    search::solve(problem, &Looks::default())
+pub(super) fn solve(problem: &CoverProblem) -> Option<(SearchState, bool)> {
+    search::solve(problem, &SearchBudget::default())
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::evaluation_smallest::*;

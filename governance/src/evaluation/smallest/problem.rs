@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 /// The type of a quorum requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::evaluation) enum Kind {
+pub(in crate::evaluation) enum NeedKind {
     /// A number of approvals.
     Count,
     /// A number of distinct teams, each represented by a different approver.
@@ -22,9 +22,9 @@ pub(in crate::evaluation) enum Kind {
     Role(OrgRoleId),
 }
 
-impl Kind {
+impl NeedKind {
     /// Whether a single approval from a specific set of members meets the need.
-    pub const fn is_one(self) -> bool {
+    pub const fn is_single_approval(self) -> bool {
         matches!(self, Self::User(_) | Self::Team(_) | Self::Role(_))
     }
 }
@@ -32,20 +32,20 @@ impl Kind {
 /// A requirement of a policy that isn't met yet.
 #[derive(Debug)]
 pub(in crate::evaluation) struct Need {
-    pub kind: Kind,
+    pub kind: NeedKind,
     /// The policy's index in the list of policies.
     pub policy: usize,
     /// The number of approvals or teams that are missing before the search starts.
     pub missing: usize,
     /// The indexes of the peer groups that can serve this need.
-    pub servers: Vec<usize>,
+    pub serving_groups: Vec<usize>,
     /// For [`NeedKind::Teams`], the assignment of existing approvers to teams.
     pub matching: Matching,
 }
 
 /// Interchangeable candidates, who serve the same needs through the same teams.
 #[derive(Debug)]
-pub(in crate::evaluation) struct Peers {
+pub(in crate::evaluation) struct PeerGroup {
     pub members: Vec<MemberId>,
     /// The indexes of the needs that the group can serve, in ascending order.
     pub serves: Vec<usize>,
@@ -55,14 +55,14 @@ pub(in crate::evaluation) struct Peers {
 
 /// The unmet needs of all policies, and the candidates for them.
 #[derive(Debug)]
-pub(in crate::evaluation) struct Problem {
+pub(in crate::evaluation) struct CoverProblem {
     pub needs: Vec<Need>,
     /// Sorted by the number of needs served, so the least versatile members are picked first when anyone would do.
-    pub peers: Vec<Peers>,
-    pub teams: usize,
+    pub peers: Vec<PeerGroup>,
+    pub team_count: usize,
 }
 
-impl Problem {
+impl CoverProblem {
     /// Collects the needs of `policies` that `approved` leaves unmet, and groups the `candidates` who can serve them. A
     /// member who already gave an approval can't give another.
     pub fn new(
@@ -73,93 +73,99 @@ impl Problem {
         roster: &Roster,
     ) -> Self {
         let requester = requester.into();
-        let mut teams = Numbers::default();
+        let mut teams = TeamIndexes::default();
         let mut needs = Vec::new();
         // For each policy, the members whose approvals already count.
-        let mut given = Vec::new();
+        let mut counted_by_policy = Vec::new();
         for (number, policy) in policies.iter().enumerate() {
-            let counts = |approval: &&Approval| approval.eligibility(policy, requester, roster).holds();
+            let counts = |approval: &&Approval| approval.eligibility(policy, requester, roster).is_eligible();
             let members: BTreeSet<MemberId> = approved.iter().filter(counts).map(|approval| approval.of).collect();
             let counted: Vec<&Member> = members.iter().filter_map(|id| roster.active(*id)).collect();
-            open_needs(policy, number, &counted, &mut teams, &mut needs);
-            given.push(members);
+            add_open_needs(policy, number, &counted, &mut teams, &mut needs);
+            counted_by_policy.push(members);
         }
 
-        let teams_matter = needs.iter().any(|need| need.kind == Kind::Teams);
-        let mut alike = BTreeMap::<_, Vec<MemberId>>::new();
+        let teams_matter = needs.iter().any(|need| need.kind == NeedKind::Teams);
+        let mut groups = BTreeMap::<_, Vec<MemberId>>::new();
         let acted: BTreeSet<MemberId> = approved.iter().map(|approval| approval.by).collect();
         for approval in candidates.into_iter().map(Into::<Approval>::into) {
             let Some(member) = roster.active(approval.of).filter(|_| !acted.contains(&approval.by)) else { continue };
             let counts = |policy: usize| {
-                !given[policy].contains(&approval.of)
-                    && approval.eligibility(policies[policy], requester, roster).holds()
+                !counted_by_policy[policy].contains(&approval.of)
+                    && approval.eligibility(policies[policy], requester, roster).is_eligible()
             };
-            let serves = served(member, &needs, counts);
+            let serves = needs_served_by(member, &needs, counts);
             if serves.is_empty() {
                 continue;
             }
-            let teams_of = if teams_matter { teams.of(member) } else { Rc::from([]) };
-            alike.entry((serves, teams_of)).or_default().push(member.id);
+            let member_teams = if teams_matter { teams.for_member(member) } else { Rc::from([]) };
+            groups.entry((serves, member_teams)).or_default().push(member.id);
         }
-        let mut peers: Vec<Peers> =
-            alike.into_iter().map(|((serves, teams), members)| Peers { members, serves, teams }).collect();
+        let mut peers: Vec<PeerGroup> =
+            groups.into_iter().map(|((serves, teams), members)| PeerGroup { members, serves, teams }).collect();
         peers.sort_by_key(|peers| (peers.serves.len(), peers.members.first().copied()));
         for (number, peers) in peers.iter().enumerate() {
             for need in &peers.serves {
-                needs[*need].servers.push(number);
+                needs[*need].serving_groups.push(number);
             }
         }
-        Self { needs, peers, teams: teams.0.len() }
+        Self { needs, peers, team_count: teams.0.len() }
     }
 }
 
 /// Appends the needs of `policy` that the approvals of `counted` leave unmet.
-fn open_needs(policy: &Policy, number: usize, counted: &[&Member], teams: &mut Numbers, needs: &mut Vec<Need>) {
+fn add_open_needs(
+    policy: &Policy,
+    policy_index: usize,
+    counted: &[&Member],
+    teams: &mut TeamIndexes,
+    needs: &mut Vec<Need>,
+) {
     let quorum = &policy.template.quorum;
     let mut add = |kind, missing, matching| {
         if missing > 0 {
-            needs.push(Need { kind, policy: number, missing, servers: Vec::new(), matching });
+            needs.push(Need { kind, policy: policy_index, missing, serving_groups: Vec::new(), matching });
         }
     };
     for id in &quorum.required_user_ids {
         let open = !counted.iter().any(|member| member.id == *id);
-        add(Kind::User(*id), usize::from(open), Matching::default());
+        add(NeedKind::User(*id), usize::from(open), Matching::default());
     }
     for id in &quorum.required_team_ids {
         let open = !counted.iter().any(|member| member.teams.contains(id));
-        add(Kind::Team(*id), usize::from(open), Matching::default());
+        add(NeedKind::Team(*id), usize::from(open), Matching::default());
     }
     for id in &quorum.required_org_roles {
         let open = !counted.iter().any(|member| member.roles.contains(id));
-        add(Kind::Role(*id), usize::from(open), Matching::default());
+        add(NeedKind::Role(*id), usize::from(open), Matching::default());
     }
     if quorum.min_distinct_teams > 0 {
         let mut matching = Matching::default();
         for member in counted {
-            matching.add(&teams.of(member));
+            matching.add(&teams.for_member(member));
         }
-        add(Kind::Teams, (quorum.min_distinct_teams as usize).saturating_sub(matching.size()), matching);
+        add(NeedKind::Teams, (quorum.min_distinct_teams as usize).saturating_sub(matching.size()), matching);
     }
-    add(Kind::Count, (quorum.min_approvals as usize).saturating_sub(counted.len()), Matching::default());
+    add(NeedKind::Count, (quorum.min_approvals as usize).saturating_sub(counted.len()), Matching::default());
 }
 
 /// Returns the needs that the member's approval could serve. `counts` checks eligibility for a policy index.
-fn served(member: &Member, needs: &[Need], counts: impl Fn(usize) -> bool) -> Vec<usize> {
+fn needs_served_by(member: &Member, needs: &[Need], counts: impl Fn(usize) -> bool) -> Vec<usize> {
     // Needs are ordered by policy, so eligibility is checked once per policy.
-    let mut asked: Option<(usize, bool)> = None;
+    let mut last_checked: Option<(usize, bool)> = None;
     let mut serves = Vec::new();
     for (number, need) in needs.iter().enumerate() {
-        let eligible = match asked {
+        let eligible = match last_checked {
             Some((policy, eligible)) if policy == need.policy => eligible,
             _ => counts(need.policy),
         };
-        asked = Some((need.policy, eligible));
+        last_checked = Some((need.policy, eligible));
         let helps = match need.kind {
-            Kind::Count => true,
-            Kind::Teams => !member.teams.is_empty(),
-            Kind::User(id) => member.id == id,
-            Kind::Team(id) => member.teams.contains(&id),
-            Kind::Role(id) => member.roles.contains(&id),
+            NeedKind::Count => true,
+            NeedKind::Teams => !member.teams.is_empty(),
+            NeedKind::User(id) => member.id == id,
+            NeedKind::Team(id) => member.teams.contains(&id),
+            NeedKind::Role(id) => member.roles.contains(&id),
         };
         if eligible && helps {
             serves.push(number);
@@ -170,10 +176,10 @@ fn served(member: &Member, needs: &[Need], counts: impl Fn(usize) -> bool) -> Ve
 
 /// Assigns consecutive indexes to teams, in the order in which they're first seen.
 #[derive(Default)]
-struct Numbers(BTreeMap<TeamId, usize>);
+struct TeamIndexes(BTreeMap<TeamId, usize>);
 
-impl Numbers {
-    fn of(&mut self, member: &Member) -> Rc<[usize]> {
+impl TeamIndexes {
+    fn for_member(&mut self, member: &Member) -> Rc<[usize]> {
         let numbers = member.teams.iter().map(|team| {
             let next = self.0.len();
             *self.0.entry(*team).or_insert(next)

@@ -1,38 +1,38 @@
 //! A partial solution of the approver search.
 
-use super::problem::{Kind, Problem};
+use super::problem::{CoverProblem, NeedKind};
 use crate::evaluation::matching::Matching;
 use crate::ids::MemberId;
 use std::rc::Rc;
 
 /// The members picked so far, the needs that remain, and the groups that the search has ruled out.
 #[derive(Clone, Debug)]
-pub(in crate::evaluation) struct State {
+pub(in crate::evaluation) struct SearchState {
     /// For each need, the number of approvals or teams that are still missing.
-    pub left: Vec<usize>,
+    pub remaining: Vec<usize>,
     matchings: Vec<Matching>,
     /// For each peer group, the number of picked members.
-    taken: Vec<u32>,
+    picked_counts: Vec<u32>,
     /// For each peer group, whether further picks from it are ruled out.
-    pub barred: Vec<bool>,
+    pub excluded: Vec<bool>,
     /// The peer group of each pick, in order.
     pub picks: Vec<usize>,
 }
 
-impl State {
+impl SearchState {
     /// Creates a state with no picks.
-    pub fn start(problem: &Problem) -> Self {
+    pub fn new(problem: &CoverProblem) -> Self {
         Self {
-            left: problem.needs.iter().map(|need| need.missing).collect(),
+            remaining: problem.needs.iter().map(|need| need.missing).collect(),
             matchings: problem.needs.iter().map(|need| need.matching.clone()).collect(),
-            taken: vec![0; problem.peers.len()],
-            barred: vec![false; problem.peers.len()],
+            picked_counts: vec![0; problem.peers.len()],
+            excluded: vec![false; problem.peers.len()],
             picks: Vec::new(),
         }
     }
 
-    pub fn of(problem: &Problem, picks: impl IntoIterator<Item = usize>) -> Self {
-        let mut state = Self::start(problem);
+    pub fn from_picks(problem: &CoverProblem, picks: impl IntoIterator<Item = usize>) -> Self {
+        let mut state = Self::new(problem);
         for peers in picks {
             state.pick(problem, peers);
         }
@@ -40,56 +40,58 @@ impl State {
     }
 
     /// Picks one more member of a peer group.
-    pub fn pick(&mut self, problem: &Problem, peers: usize) {
-        let Self { left, matchings, .. } = self;
+    pub fn pick(&mut self, problem: &CoverProblem, peers: usize) {
+        let Self { remaining: left, matchings, .. } = self;
         for need in &problem.peers[peers].serves {
             if left[*need] == 0 {
                 continue;
             }
             let serves = match problem.needs[*need].kind {
-                Kind::Teams => matchings[*need].add(&Rc::clone(&problem.peers[peers].teams)),
+                NeedKind::Teams => matchings[*need].add(&Rc::clone(&problem.peers[peers].teams)),
                 _ => true,
             };
             left[*need] -= usize::from(serves);
         }
-        self.taken[peers] += 1;
+        self.picked_counts[peers] += 1;
         self.picks.push(peers);
     }
 
-    pub fn done(&self) -> bool {
-        self.left.iter().all(|left| *left == 0)
+    pub fn is_solved(&self) -> bool {
+        self.remaining.iter().all(|left| *left == 0)
     }
 
     /// Returns the indexes of the unmet needs.
-    pub fn open(&self) -> impl Iterator<Item = usize> {
-        self.left.iter().enumerate().filter(|(_, left)| **left > 0).map(|(need, _)| need)
+    pub fn open_needs(&self) -> impl Iterator<Item = usize> {
+        self.remaining.iter().enumerate().filter(|(_, left)| **left > 0).map(|(need, _)| need)
     }
 
     /// Returns how many members of a peer group can still be picked.
-    pub fn available(&self, problem: &Problem, peers: usize) -> usize {
-        if self.barred[peers] { 0 } else { problem.peers[peers].members.len() - self.taken[peers] as usize }
+    pub fn available(&self, problem: &CoverProblem, peers: usize) -> usize {
+        if self.excluded[peers] { 0 } else { problem.peers[peers].members.len() - self.picked_counts[peers] as usize }
     }
 
     /// Returns, for each open need for distinct teams, the teams that can still contribute. Other needs get an empty
     /// list.
-    pub fn open_teams(&self, problem: &Problem) -> Vec<Vec<bool>> {
-        let teams = |need: usize| problem.needs[need].kind == Kind::Teams && self.left[need] > 0;
+    pub fn open_teams(&self, problem: &CoverProblem) -> Vec<Vec<bool>> {
+        let teams = |need: usize| problem.needs[need].kind == NeedKind::Teams && self.remaining[need] > 0;
         let matchings = self.matchings.iter().enumerate();
-        matchings.map(|(need, m)| if teams(need) { m.open(problem.teams) } else { Vec::new() }).collect()
+        matchings
+            .map(|(need, m)| if teams(need) { m.augmentable_teams(problem.team_count) } else { Vec::new() })
+            .collect()
     }
 
     /// Whether another member of the peer group would add a distinct team to the need.
-    pub fn would_stand(&self, problem: &Problem, peers: usize, need: usize) -> bool {
+    pub fn would_add_team(&self, problem: &CoverProblem, peers: usize, need: usize) -> bool {
         self.matchings[need].would_add(&problem.peers[peers].teams)
     }
 
     /// Returns the picked members, taking them from the front of each group.
-    pub fn members(&self, problem: &Problem) -> Vec<MemberId> {
-        let groups = problem.peers.iter().zip(&self.taken);
+    pub fn members(&self, problem: &CoverProblem) -> Vec<MemberId> {
+        let groups = problem.peers.iter().zip(&self.picked_counts);
         groups.flat_map(|(peers, taken)| peers.members.iter().take(*taken as usize).copied()).collect()
     }
 
-    pub fn taken(&self, peers: usize) -> usize {
-        self.taken[peers] as usize
+    pub fn picked_count(&self, peers: usize) -> usize {
+        self.picked_counts[peers] as usize
     }
 }

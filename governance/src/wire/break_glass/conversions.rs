@@ -6,13 +6,15 @@ use super::{
 };
 use crate::Timestamp;
 use crate::action::Action;
-use crate::break_glass::{Account, FollowUp, Grant, Limits, NewSession, Owed, Session, Standing};
+use crate::break_glass::{
+    FollowUp, Grant, Limits, NewSession, OwedReview, ReviewUrgency, Session, SessionReviewReport,
+};
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, TokenId};
 use crate::payload::Payload;
 use crate::policy::{Place, Scope};
-use crate::request::{Bypassed, Request};
+use crate::request::{BypassRecord, Request};
 use crate::resources::Directory;
 use crate::wire::Ref;
 use crate::wire::requests::RequestRef;
@@ -23,7 +25,7 @@ use chrono::TimeDelta;
 pub struct SessionParts<'a> {
     pub session: &'a Session,
     /// The review's time, author and content.
-    pub review: Option<(Timestamp, MemberId, &'a Account)>,
+    pub review: Option<(Timestamp, MemberId, &'a SessionReviewReport)>,
     /// The API tokens that the session covers, with their names.
     pub tokens: Vec<Ref>,
     /// The number of requests that skipped approvals or freezes.
@@ -33,42 +35,42 @@ pub struct SessionParts<'a> {
 
 impl SessionView {
     /// Builds the view that `viewer` sees at `now`. `base_url` has no trailing slash.
-    pub fn of(parts: SessionParts<'_>, facts: &Facts, viewer: MemberId, base_url: &str, now: Timestamp) -> Self {
+    pub fn new(parts: SessionParts<'_>, facts: &Facts, viewer: MemberId, base_url: &str, now: Timestamp) -> Self {
         let SessionParts { session, review, tokens, bypassed, skipped } = parts;
         let Facts { settings, roster, directory, .. } = facts;
-        let at = facts.sessions.instant(now);
-        let owed = Owed::by(session, &settings.break_glass, at);
-        let over = owed.is_some();
+        let at = facts.sessions.effective_now(now);
+        let owed = OwedReview::for_session(session, &settings.break_glass, at);
+        let has_ended = owed.is_some();
         let revoked = session.end.as_ref().and_then(|end| end.revoked.as_ref());
         let name = |id: MemberId| Ref::new(id.0, roster.member_name(id));
         Self {
             id: session.id,
             holder: name(session.holder),
-            state: match (over, revoked) {
+            state: match (has_ended, revoked) {
                 (_, Some(_)) => SessionState::Revoked,
                 (true, None) => SessionState::Ended,
                 (false, None) => SessionState::Active,
             },
             reason: session.reason.clone(),
             actions: session.grant.actions.iter().copied().collect(),
-            scope: session.grant.scope.iter().map(|place| PlaceView::of(place, directory)).collect(),
-            scope_says: session.grant.scope_says(directory),
+            scope: session.grant.scope.iter().map(|place| PlaceView::from_place(place, directory)).collect(),
+            scope_says: session.grant.describe_scope(directory),
             tokens,
             request: session.request,
             started_at: session.started_at,
             ends_at: session.ends_at,
-            ended_at: over.then(|| session.until()),
+            ended_at: has_ended.then(|| session.end_time()),
             revoked_by: revoked.map(|(by, _)| name(*by)),
             revoked_because: revoked.map(|(_, because)| because.clone()).unwrap_or_default(),
             seconds: session.length().num_seconds(),
             bypassed,
             bypasses: None,
             skipped,
-            debt: debt(owed.as_ref(), review.is_some(), at),
+            debt: review_status(owed.as_ref(), review.is_some(), at),
             review_due: owed.as_ref().map(|owed| owed.due),
-            review: review.map(|review| ReviewView::of(review, facts, viewer, at)),
-            can_revoke: session.revocable(viewer, roster, at).is_ok(),
-            can_review: session.reviewable(viewer, review.is_some(), roster, at).is_ok(),
+            review: review.map(|review| ReviewView::new(review, facts, viewer, at)),
+            can_revoke: session.check_can_revoke(viewer, roster, at).is_ok(),
+            can_review: session.check_can_review(viewer, review.is_some(), roster, at).is_ok(),
             url: format!("{base_url}/break-glass/{}", session.id),
         }
     }
@@ -78,34 +80,34 @@ impl SessionView {
     /// Adds the bypassed requests. Use only for a single session, not in lists, because there can be many.
     #[must_use]
     pub fn with_bypasses(self, requests: &[Request]) -> Self {
-        Self { bypasses: Some(requests.iter().map(BypassedRequest::of).collect()), ..self }
+        Self { bypasses: Some(requests.iter().map(BypassedRequest::from_request).collect()), ..self }
     }
 }
 
-fn debt(owed: Option<&Owed>, reviewed: bool, at: Timestamp) -> Debt {
-    match owed.map(|owed| owed.standing(at)) {
+fn review_status(owed: Option<&OwedReview>, reviewed: bool, at: Timestamp) -> Debt {
+    match owed.map(|owed| owed.urgency(at)) {
         _ if reviewed => Debt::Reviewed,
         None => Debt::None,
-        Some(Standing::Owed) => Debt::Owed,
-        Some(Standing::DueSoon) => Debt::DueSoon,
-        Some(Standing::Overdue) => Debt::Overdue,
+        Some(ReviewUrgency::Owed) => Debt::Owed,
+        Some(ReviewUrgency::DueSoon) => Debt::DueSoon,
+        Some(ReviewUrgency::Overdue) => Debt::Overdue,
     }
 }
 
 impl BypassView {
     /// Returns `None` if no session bypassed the request.
-    pub fn of(request: &Request, facts: &Facts, now: Timestamp) -> Option<Self> {
+    pub fn for_request(request: &Request, facts: &Facts, now: Timestamp) -> Option<Self> {
         let session = request.session?;
-        let until = facts.sessions.in_force(session, &facts.roster, now).map(|session| session.ends_at);
-        Some(Self { session, until, bypassed: BypassedView::all_of(request) })
+        let until = facts.sessions.find_usable(session, &facts.roster, now).map(|session| session.ends_at);
+        Some(Self { session, until, bypassed: BypassedView::list_for_request(request) })
     }
 }
 
 impl BypassedView {
     /// Lists the request's bypasses. The first happened at opening, and any later ones at the claim.
-    fn all_of(request: &Request) -> Vec<Self> {
+    fn list_for_request(request: &Request) -> Vec<Self> {
         let steps = std::iter::once(BypassStep::Opening).chain(std::iter::repeat(BypassStep::Claim));
-        let view = |(bypassed, step): (&Bypassed, BypassStep)| Self {
+        let view = |(bypassed, step): (&BypassRecord, BypassStep)| Self {
             step,
             at: bypassed.at,
             policies: bypassed.policies.clone(),
@@ -116,18 +118,23 @@ impl BypassedView {
 }
 
 impl BypassedRequest {
-    fn of(request: &Request) -> Self {
+    fn from_request(request: &Request) -> Self {
         Self {
             request: RequestRef { id: request.id, number: request.number },
             action: request.action,
             target: request.target_name.clone(),
-            bypassed: BypassedView::all_of(request),
+            bypassed: BypassedView::list_for_request(request),
         }
     }
 }
 
 impl ReviewView {
-    fn of(review: (Timestamp, MemberId, &Account), facts: &Facts, viewer: MemberId, at: Timestamp) -> Self {
+    fn new(
+        review: (Timestamp, MemberId, &SessionReviewReport),
+        facts: &Facts,
+        viewer: MemberId,
+        at: Timestamp,
+    ) -> Self {
         let (reviewed_at, by, account) = review;
         let Facts { settings, roster, .. } = facts;
         let today = at.with_timezone(&settings.timezone).date_naive();
@@ -139,8 +146,8 @@ impl ReviewView {
             due: follow_up.due,
             done_at: follow_up.done.map(|(at, _)| at),
             done_by: follow_up.done.map(|(_, by)| name(by)),
-            overdue: follow_up.overdue(today),
-            can_finish: follow_up.finishable(viewer, roster).is_ok(),
+            overdue: follow_up.is_overdue(today),
+            can_finish: follow_up.check_can_complete(viewer, roster).is_ok(),
         };
         Self {
             by: name(by),
@@ -154,7 +161,7 @@ impl ReviewView {
 
 impl PlaceView {
     /// Builds the view with the place's current name.
-    pub fn of(place: &Place, directory: &Directory) -> Self {
+    pub fn from_place(place: &Place, directory: &Directory) -> Self {
         let id = match *place {
             Place::Organization => None,
             Place::Project(ProjectId(id)) | Place::Cluster(ClusterId(id)) | Place::Environment(EnvironmentId(id)) => {
@@ -165,12 +172,12 @@ impl PlaceView {
     }
 
     /// Returns the name with its kind, such as "environment api / production" or "the organization".
-    pub fn in_words(&self) -> String {
-        self.level.named(&self.name)
+    pub fn describe(&self) -> String {
+        self.level.qualify_name(&self.name)
     }
 
     /// Returns `None` if a resource's id is missing.
-    fn place(&self) -> Option<Place> {
+    fn to_place(&self) -> Option<Place> {
         match self.level {
             Scope::Organization => Some(Place::Organization),
             Scope::Project => self.id.map(ProjectId).map(Place::Project),
@@ -182,10 +189,10 @@ impl PlaceView {
 
 impl SessionPayload {
     /// Builds the payload for a new session, with the current names of its places.
-    pub fn of(new_session: &NewSession, tokens: Vec<Ref>, directory: &Directory) -> Self {
+    pub fn from_new_session(new_session: &NewSession, tokens: Vec<Ref>, directory: &Directory) -> Self {
         Self {
             actions: new_session.grant.actions.iter().copied().collect(),
-            scope: new_session.grant.scope.iter().map(|place| PlaceView::of(place, directory)).collect(),
+            scope: new_session.grant.scope.iter().map(|place| PlaceView::from_place(place, directory)).collect(),
             minutes: new_session.length.num_minutes(),
             tokens,
         }
@@ -204,7 +211,7 @@ impl SessionPayload {
         Some(NewSession {
             grant: Grant {
                 actions: self.actions.iter().copied().collect(),
-                scope: self.scope.iter().map(PlaceView::place).collect::<Option<_>>()?,
+                scope: self.scope.iter().map(PlaceView::to_place).collect::<Option<_>>()?,
                 tokens: self.tokens.iter().map(|token| TokenId(token.id)).collect(),
             },
             length: TimeDelta::minutes(self.minutes),
@@ -213,7 +220,7 @@ impl SessionPayload {
 }
 
 impl LimitsBody {
-    pub fn of(limits: &Limits) -> Self {
+    pub fn from_limits(limits: &Limits) -> Self {
         Self {
             shortest_minutes: limits.shortest.num_minutes(),
             longest_minutes: limits.longest.num_minutes(),
@@ -228,16 +235,16 @@ impl LimitsBody {
     /// Validates the limits, and reports all invalid fields at once. An absent `require_step_up` counts as `false`.
     pub fn check(&self) -> Result<Limits, FieldErrors> {
         let mut errors = FieldErrors::default();
-        let mut within = |field: &str, value: i64, least: i64, most: i64, unit: &str| {
+        let mut check_range = |field: &str, value: i64, least: i64, most: i64, unit: &str| {
             if !(least..=most).contains(&value) {
                 errors.add(field, t!(break_glass.limit_out_of_range, min = least, max = most, unit));
             }
         };
-        within("shortestMinutes", self.shortest_minutes, 1, 24 * 60, t!(break_glass.unit_minutes));
-        within("longestMinutes", self.longest_minutes, 1, 24 * 60, t!(break_glass.unit_minutes));
-        within("pauseMinutes", self.pause_minutes, 0, 7 * 24 * 60, t!(break_glass.unit_minutes));
-        within("sessionsAMonth", self.sessions_a_month, 1, 100, "");
-        within("reviewDays", self.review_days, 1, 90, t!(break_glass.unit_days));
+        check_range("shortestMinutes", self.shortest_minutes, 1, 24 * 60, t!(break_glass.unit_minutes));
+        check_range("longestMinutes", self.longest_minutes, 1, 24 * 60, t!(break_glass.unit_minutes));
+        check_range("pauseMinutes", self.pause_minutes, 0, 7 * 24 * 60, t!(break_glass.unit_minutes));
+        check_range("sessionsAMonth", self.sessions_a_month, 1, 100, "");
+        check_range("reviewDays", self.review_days, 1, 90, t!(break_glass.unit_days));
         if errors.is_empty() && self.longest_minutes < self.shortest_minutes {
             errors.add("longestMinutes", t!(break_glass.longest_too_short));
         }

@@ -31,7 +31,7 @@ impl ScopeBody {
     /// Resolves the names to places. Reports all unknown names at once, each with its list and index
     /// (`scope.environments[0]`). `container` names the source of the resources in error messages, such as "this
     /// document" or "this organization".
-    pub fn places(&self, directory: &Directory, holder: &str) -> Result<BTreeSet<Place>, FieldErrors> {
+    pub fn places(&self, directory: &Directory, container: &str) -> Result<BTreeSet<Place>, FieldErrors> {
         let mut errors = FieldErrors::default();
         let mut places: BTreeSet<Place> = self.organization.then_some(Place::Organization).into_iter().collect();
         let project = |text: &String| BindingEntry { project: Some(text.clone()), ..BindingEntry::default() };
@@ -41,7 +41,7 @@ impl ScopeBody {
             .chain(self.environments.iter().map(environment).enumerate().map(|named| ("environments", named)))
             .chain(self.clusters.iter().map(cluster).enumerate().map(|named| ("clusters", named)));
         for (list, (number, entry)) in named {
-            match entry.place(directory, holder) {
+            match entry.place(directory, container) {
                 Ok(place) => {
                     places.insert(place);
                 }
@@ -52,10 +52,10 @@ impl ScopeBody {
     }
 
     /// Builds the body from the places' current names.
-    pub fn of(places: &BTreeSet<Place>, directory: &Directory) -> Self {
+    pub fn from_places(places: &BTreeSet<Place>, directory: &Directory) -> Self {
         let mut body = Self::default();
         for place in places {
-            let entry = BindingEntry::of("", place, crate::policy::Mode::Enforce, directory);
+            let entry = BindingEntry::new("", place, crate::policy::Mode::Enforce, directory);
             body.organization |= entry.organization == Some(true);
             body.projects.extend(entry.project);
             body.environments.extend(entry.environment);

@@ -161,7 +161,7 @@ impl BypassView {
     pub fn sentence(&self) -> String {
         let policies = self.bypassed.iter().flat_map(|bypassed| &bypassed.policies);
         let freezes = self.bypassed.iter().flat_map(|bypassed| &bypassed.freezes);
-        crate::event::bypassed(policies, freezes)
+        crate::event::describe_bypass(policies, freezes)
     }
 }
 

@@ -4,7 +4,7 @@ use crate::action::Action;
 use crate::facts::Facts;
 use crate::fields::{FieldErrors, optional_text};
 use crate::ids::{ClaimId, RequestId};
-use crate::machine_text::{self, TEXT_MOST};
+use crate::machine_text::{self, MAX_TEXT_CHARS};
 use crate::payload::{BoundInputs, Digest, ExactJson, Payload};
 use crate::request::{EmptyNames, Verdict};
 use crate::resources::{Directory, Target};
@@ -107,7 +107,7 @@ impl TargetBody {
         if let Some(text) = given(&self.project) {
             target.project = directory.find_project(&text).map(|project| project.id);
             if target.project.is_none() {
-                errors.add("target.project", directory.no_project(&text));
+                errors.add("target.project", directory.project_lookup_error(&text));
             }
         }
         if let Some(text) = given(&self.environment) {
@@ -121,13 +121,13 @@ impl TargetBody {
                 }
                 // The project is unknown, so its environments can't be looked up.
                 None if target.project.is_none() => {}
-                None => errors.add("target.environment", directory.no_environment(target.project, &text)),
+                None => errors.add("target.environment", directory.environment_lookup_error(target.project, &text)),
             }
         }
         if let Some(text) = given(&self.cluster) {
             target.cluster = directory.find_cluster(&text).map(|cluster| cluster.id);
             if target.cluster.is_none() {
-                errors.add("target.cluster", directory.no_cluster(&text));
+                errors.add("target.cluster", directory.cluster_lookup_error(&text));
             }
         }
         errors.or(target)
@@ -154,7 +154,7 @@ pub struct PayloadBody {
 }
 
 /// The maximum size of a payload as it's sent.
-pub const PAYLOAD_MOST: usize = 5 * 1024 * 1024;
+pub const MAX_PAYLOAD_BYTES: usize = 5 * 1024 * 1024;
 
 impl PayloadBody {
     /// Validates the format, nesting depth and size, and returns the payload.
@@ -168,8 +168,9 @@ impl PayloadBody {
                 if self.media_type.as_deref().is_some_and(|kind| kind != "application/json") {
                     errors.add("payload.mediaType", t!(requests.media_type_not_json));
                 }
-                if [Some(&json), self.before.as_ref()].into_iter().flatten().any(|value| value.depth() > DEPTH_MOST) {
-                    errors.add("payload.json", t!(payloads.too_deep, max = DEPTH_MOST));
+                if [Some(&json), self.before.as_ref()].into_iter().flatten().any(|value| value.depth() > MAX_JSON_DEPTH)
+                {
+                    errors.add("payload.json", t!(payloads.too_deep, max = MAX_JSON_DEPTH));
                 }
                 Payload::Json { json, before: self.before }
             }
@@ -189,8 +190,8 @@ impl PayloadBody {
         };
         let (size, size_before) = payload.sizes();
         for (field, size) in [("payload", size), ("payload.before", size_before)] {
-            if size > PAYLOAD_MOST {
-                errors.add(field, t!(requests.payload_too_large, max = PAYLOAD_MOST / 1024 / 1024));
+            if size > MAX_PAYLOAD_BYTES {
+                errors.add(field, t!(requests.payload_too_large, max = MAX_PAYLOAD_BYTES / 1024 / 1024));
             }
         }
         errors.or(payload)
@@ -199,7 +200,7 @@ impl PayloadBody {
 
 /// The maximum nesting of a JSON payload. Leaves room for the one or two levels that wrap a stored payload when it's
 /// read back.
-const DEPTH_MOST: usize = 64;
+const MAX_JSON_DEPTH: usize = 64;
 
 fn is_media_type(text: &str) -> bool {
     let part = |part: &str| {
@@ -212,7 +213,7 @@ fn is_media_type(text: &str) -> bool {
 /// Trims a reason or comment, and checks its length.
 pub fn check_text(field: &str, text: &str) -> Result<String, FieldErrors> {
     let mut errors = FieldErrors::default();
-    let text = optional_text(&mut errors, field, text, TEXT_MOST);
+    let text = optional_text(&mut errors, field, text, MAX_TEXT_CHARS);
     errors.or(text)
 }
 
@@ -276,7 +277,7 @@ pub struct ClaimBody {
 
 impl ClaimBody {
     /// Builds a claim without `allow_older`.
-    pub const fn of(payload_digest: Digest) -> Self {
+    pub const fn new(payload_digest: Digest) -> Self {
         Self { payload_digest, allow_older: false }
     }
 }

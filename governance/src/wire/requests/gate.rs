@@ -28,7 +28,7 @@ pub struct GateData {
 
 impl GateAnswer {
     /// Builds the response from the request's state and the violations that would block a claim.
-    pub fn of(state: StateName, violations: Vec<Violation>) -> Self {
+    pub fn new(state: StateName, violations: Vec<Violation>) -> Self {
         let ok = state == StateName::Approved && violations.is_empty();
         let is_final = match state {
             StateName::Pending => false,
@@ -44,9 +44,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_request_that_is_approved_and_not_claimed_can_run() {
+    fn only_an_approved_unclaimed_request_can_run() {
         for state in StateName::ALL {
-            let data = GateAnswer::of(state, Vec::new()).data;
+            let data = GateAnswer::new(state, Vec::new()).data;
             assert_eq!(data.ok, state == StateName::Approved, "{state:?}");
             let can_change = matches!(state, StateName::Pending | StateName::Approved);
             assert_eq!(data.is_final, !can_change, "{state:?}");
@@ -54,15 +54,15 @@ mod tests {
     }
 
     #[test]
-    fn an_approved_request_that_a_claim_would_be_refused_cannot_run() {
-        let blocked = |violation| GateAnswer::of(StateName::Approved, vec![violation]).data;
+    fn approved_request_with_violations_cannot_run() {
+        let blocked = |violation| GateAnswer::new(StateName::Approved, vec![violation]).data;
         assert_eq!(blocked(Violation::newer_released(45)), GateData { ok: false, is_final: false });
         assert_eq!(blocked(Violation::session_over()), GateData { ok: false, is_final: true });
     }
 
     #[test]
-    fn the_answer_has_the_documented_form() {
-        let text = |violations| serde_json::to_string(&GateAnswer::of(StateName::Approved, violations)).unwrap();
+    fn response_has_the_documented_json_format() {
+        let text = |violations| serde_json::to_string(&GateAnswer::new(StateName::Approved, violations)).unwrap();
         assert_eq!(text(Vec::new()), r#"{"state":"approved","data":{"ok":true,"final":false}}"#);
         let gone = text(vec![Violation::target_gone()]);
         let violations = r#""violations":[{"code":"target-gone","message":"the target no longer exists"}]"#;

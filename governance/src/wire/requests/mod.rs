@@ -1,11 +1,14 @@
 //! API types for requests.
 
 mod bodies;
+mod conversions;
 mod gate;
-mod seen;
 mod views;
 
 pub use bodies::*;
+pub use conversions::target_body;
 pub use gate::{GateAnswer, GateData};
-pub use seen::target_body;
 pub use views::*;
+
+#[allow(deprecated)]
+pub use crate::deprecated::wire_requests::*;

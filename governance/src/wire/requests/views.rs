@@ -318,7 +318,7 @@ pub struct ReviewView {
 
 impl ReviewView {
     /// Returns the reviewer's name, such as "Ana" or "Bo for Ana".
-    pub fn who(&self) -> String {
+    pub fn reviewer_label(&self) -> String {
         match &self.on_behalf_of {
             Some(of) => t!(requests.reviewer_for, delegate = self.by.name, delegator = of.name),
             None => self.by.name.clone(),

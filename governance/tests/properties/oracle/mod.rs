@@ -4,6 +4,6 @@ mod people;
 mod places;
 mod time;
 
-pub use people::{can_be_satisfied, counted, eligible, most_teams, satisfied};
+pub use people::{can_be_satisfied, counted, eligible, max_distinct_teams, satisfied};
 pub use places::{gate, matched, places};
-pub use time::holds;
+pub use time::conditions_hold;

@@ -62,27 +62,27 @@ pub fn satisfied(policy: &Policy, approved: &[MemberId], requester: Option<Membe
     let members: Vec<&Member> = counted.iter().map(|id| roster.member(*id).unwrap()).collect();
     let quorum = &policy.template.quorum;
     members.len() >= quorum.min_approvals as usize
-        && most_teams(&members) >= quorum.min_distinct_teams as usize
+        && max_distinct_teams(&members) >= quorum.min_distinct_teams as usize
         && quorum.required_user_ids.iter().all(|id| counted.contains(id))
         && quorum.required_team_ids.iter().all(|id| members.iter().any(|member| member.teams.contains(id)))
         && quorum.required_org_roles.iter().all(|id| members.iter().any(|member| member.roles.contains(id)))
 }
 
 /// Returns the most distinct teams that the members can represent, one team each, by trying every assignment.
-pub fn most_teams(members: &[&Member]) -> usize {
-    fn best(members: &[&Member], taken: &BTreeSet<governance::ids::TeamId>) -> usize {
+pub fn max_distinct_teams(members: &[&Member]) -> usize {
+    fn max_assignment(members: &[&Member], taken: &BTreeSet<governance::ids::TeamId>) -> usize {
         let Some((first, rest)) = members.split_first() else { return taken.len() };
-        let mut most = best(rest, taken);
+        let mut max_count = max_assignment(rest, taken);
         for team in &first.teams {
             if !taken.contains(team) {
                 let mut taken = taken.clone();
                 taken.insert(*team);
-                most = most.max(best(rest, &taken));
+                max_count = max_count.max(max_assignment(rest, &taken));
             }
         }
-        most
+        max_count
     }
-    best(members, &BTreeSet::new())
+    max_assignment(members, &BTreeSet::new())
 }
 
 /// Returns whether some set of eligible members satisfies the policy, by trying every subset.

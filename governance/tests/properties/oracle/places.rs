@@ -29,10 +29,10 @@ fn environment_name(target: &Target, facts: &Facts) -> Option<String> {
 }
 
 /// Returns whether the target has every required label. An environment's label overrides its cluster's.
-fn labelled(conditions: &Conditions, target: &Target, facts: &Facts) -> bool {
-    let value_at = |place: Place, wanted: &str| {
+fn has_required_labels(conditions: &Conditions, target: &Target, facts: &Facts) -> bool {
+    let value_at = |place: Place, label_key: &str| {
         let mut labels = facts.directory.labels(place).iter();
-        labels.find(|(key, _)| key.eq_ignore_ascii_case(wanted)).map(|(_, value)| value.as_str())
+        labels.find(|(key, _)| key.eq_ignore_ascii_case(label_key)).map(|(_, value)| value.as_str())
     };
     let cluster = places(target, facts).into_iter().find(|place| matches!(place, Place::Cluster(_)));
     conditions.labels.iter().all(|(key, values)| {
@@ -57,8 +57,8 @@ pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) ->
                 _ => template.actions.iter().any(|named| *named == action),
             };
             let zone = template.conditions.timezone.unwrap_or(facts.settings.timezone);
-            let labelled = labelled(&template.conditions, target, facts);
-            if protects && labelled && super::holds(&template.conditions, at, environment.as_deref(), zone) {
+            let labelled = has_required_labels(&template.conditions, target, facts);
+            if protects && labelled && super::conditions_hold(&template.conditions, at, environment.as_deref(), zone) {
                 let enforced = binding.mode == Mode::Enforce || found.get(&policy.id) == Some(&Mode::Enforce);
                 found.insert(policy.id, if enforced { Mode::Enforce } else { Mode::Observe });
             }
@@ -67,7 +67,7 @@ pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) ->
     found
 }
 
-const CLUSTER: [&str; 8] = [
+const CLUSTER_ACTIONS: [&str; 8] = [
     "cluster.sync",
     "cluster.rollback",
     "cluster.restart",
@@ -88,7 +88,7 @@ pub fn gate(facts: &Facts, action: Action, target: &Target, reason: &str, at: Ti
         violations += enforced().filter(|id| wants_reason(*id)).count();
     }
     let freezable = matches!(action.key(), "release.deploy" | "promotion.execute" | "rollback.execute")
-        || CLUSTER.contains(&action.key());
+        || CLUSTER_ACTIONS.contains(&action.key());
     let frozen = facts.directory.environments().any(|e| Some(e.id) == target.environment && e.freeze.is_some());
     violations += usize::from(freezable && frozen);
     let gate = match (violations, enforced().count()) {

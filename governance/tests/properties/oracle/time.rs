@@ -6,13 +6,13 @@ use governance::policy::{Conditions, Hours, TimeMatch, Weekday};
 use governance::zone::Tz;
 
 /// Returns whether the conditions hold, ignoring labels.
-pub fn holds(conditions: &Conditions, at: Timestamp, environment: Option<&str>, zone: Tz) -> bool {
+pub fn conditions_hold(conditions: &Conditions, at: Timestamp, environment: Option<&str>, zone: Tz) -> bool {
     let environment_holds = conditions.environments.is_empty()
         || environment
             .is_some_and(|name| conditions.environments.iter().any(|wanted| wanted.eq_ignore_ascii_case(name)));
-    let local = local(at, zone);
+    let local = local_time(at, zone);
     let day = conditions.weekdays.iter().any(|wanted| *wanted == weekday(local));
-    let hour = conditions.hours.is_some_and(|hours| inside(hours, local.hour()));
+    let hour = conditions.hours.is_some_and(|hours| contains_hour(hours, local.hour()));
     let time_holds = match (conditions.weekdays.is_empty(), conditions.hours, conditions.time_match) {
         (true, None, _) => true,
         (false, None, _) => day,
@@ -25,7 +25,7 @@ pub fn holds(conditions: &Conditions, at: Timestamp, environment: Option<&str>, 
 
 /// Finds the local time by testing which nearby local time maps back to `at`. Uses `chrono_tz` as an independent
 /// source, whose data agrees with ours for the zones in these tests.
-fn local(at: Timestamp, zone: Tz) -> NaiveDateTime {
+fn local_time(at: Timestamp, zone: Tz) -> NaiveDateTime {
     let zone: chrono_tz::Tz = zone.name().parse().unwrap();
     let candidates = (-15 * 4..=15 * 4).map(|quarters| at.naive_utc() + TimeDelta::minutes(15 * quarters));
     let found: Vec<NaiveDateTime> = candidates
@@ -47,7 +47,7 @@ fn weekday(local: NaiveDateTime) -> Weekday {
 }
 
 /// Returns whether `hour` is in the range, by stepping around the clock from its start to its end.
-fn inside(hours: Hours, hour: u32) -> bool {
+fn contains_hour(hours: Hours, hour: u32) -> bool {
     let mut clock = u32::from(hours.start());
     loop {
         if clock == hour {

@@ -93,7 +93,7 @@ pub fn pick<T: Copy + Ord>(mask: u8, all: &[T]) -> BTreeSet<T> {
 }
 
 /// Generates a mask with `bits` bits that is usually zero.
-fn few(bits: u32) -> impl Strategy<Value = u8> {
+fn any_sparse_mask(bits: u32) -> impl Strategy<Value = u8> {
     prop_oneof![3 => Just(0u8), 1 => (0..bits).prop_map(|bit| 1 << bit), 1 => 0u8..(1 << bits)]
 }
 
@@ -126,8 +126,8 @@ pub fn any_roster() -> BoxedStrategy<Roster> {
         .boxed()
 }
 
-fn directory(frozen: u8) -> Directory {
-    let freeze = |bit: u8, at| (frozen & bit != 0).then(|| Freeze { at, by: MEMBERS[0], reason: String::new() });
+fn directory(frozen_mask: u8) -> Directory {
+    let freeze = |bit: u8, at| (frozen_mask & bit != 0).then(|| Freeze { at, by: MEMBERS[0], reason: String::new() });
     let at = Timestamp::UNIX_EPOCH;
     let environment = |i: usize, project, name: &str, cluster| Environment {
         id: ENVIRONMENTS[i],
@@ -164,7 +164,7 @@ fn labels(all: &[(&str, &str)]) -> Labels {
 }
 
 /// Generates an action with a valid target.
-fn any_errand() -> impl Strategy<Value = (Action, Target)> {
+fn any_action_and_target() -> impl Strategy<Value = (Action, Target)> {
     let at = |project: usize, environment: usize| Target {
         project: Some(PROJECTS[project]),
         environment: Some(ENVIRONMENTS[environment]),
@@ -199,7 +199,7 @@ pub fn any_world() -> BoxedStrategy<World> {
     let policies = (any_policy(0), any_policy(1), any_policy(2));
     let bindings = (vec(any_binding(0, 3), 0..=5), prop::sample::select(&ZONES[..]));
     let frozen = prop_oneof![4 => Just(0u8), 1 => 0u8..8];
-    (any_roster(), policies, bindings, any_errand(), frozen, 0usize..6, any_instant())
+    (any_roster(), policies, bindings, any_action_and_target(), frozen, 0usize..6, any_instant())
         .prop_map(|(roster, policies, (mut bindings, timezone), (action, target), frozen, requester, at)| {
             for (number, binding) in bindings.iter_mut().enumerate() {
                 binding.id = BindingId(id(70 + number as u128));
@@ -231,7 +231,7 @@ pub fn any_gated_world() -> BoxedStrategy<World> {
         .prop_map(|(mut world, approvals, teams, bindings)| {
             let roster = world.facts.roster.clone();
             world.facts.roster = roster.members().fold(roster.clone(), |roster, member| {
-                changed(&roster, member.id, |member| {
+                with_changed_member(&roster, member.id, |member| {
                     member.active = true;
                     member.roles.insert(ROLES[0]);
                 })
@@ -253,7 +253,7 @@ pub fn any_gated_world() -> BoxedStrategy<World> {
 }
 
 /// Returns a copy of the roster with `change` applied to one member.
-pub fn changed(roster: &Roster, id: MemberId, change: impl FnOnce(&mut Member)) -> Roster {
+pub fn with_changed_member(roster: &Roster, id: MemberId, change: impl FnOnce(&mut Member)) -> Roster {
     let mut members: Vec<Member> = roster.members().cloned().collect();
     if let Some(member) = members.iter_mut().find(|member| member.id == id) {
         change(member);
@@ -262,7 +262,7 @@ pub fn changed(roster: &Roster, id: MemberId, change: impl FnOnce(&mut Member)) 
 }
 
 /// Returns a copy of the directory with one environment's freeze toggled.
-pub fn freeze_toggled(directory: &Directory, id: EnvironmentId, at: Timestamp) -> Directory {
+pub fn with_freeze_toggled(directory: &Directory, id: EnvironmentId, at: Timestamp) -> Directory {
     let mut environment = directory.environment(id).unwrap().clone();
     environment.freeze = match environment.freeze {
         Some(_) => None,

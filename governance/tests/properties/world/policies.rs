@@ -1,6 +1,6 @@
 //! Generators of random policies, conditions, quorums, bindings and instants.
 
-use super::{MEMBERS, PLACES, ROLES, TEAMS, ZONES, few, id, pick};
+use super::{MEMBERS, PLACES, ROLES, TEAMS, ZONES, any_sparse_mask, id, pick};
 use chrono::TimeDelta;
 use governance::ids::{BindingId, TemplateId};
 use governance::policy::{Approvers, Conditions, Hours, Quorum, RequiredLabels, TimeMatch, Weekday};
@@ -13,13 +13,13 @@ pub fn any_conditions() -> BoxedStrategy<Conditions> {
         prop_oneof![2 => Just(None), 1 => (0i64..24, 0i64..=24).prop_map(|(start, end)| Hours::new(start, end).ok())];
     let zone = prop::option::of(prop::sample::select(&ZONES[..]));
     let weekdays = prop_oneof![2 => Just(0u8), 1 => 0u8..128];
-    (few(3), (few(2), few(1)), weekdays, hours, zone, any::<bool>(), any::<bool>())
+    (any_sparse_mask(3), (any_sparse_mask(2), any_sparse_mask(1)), weekdays, hours, zone, any::<bool>(), any::<bool>())
         .prop_map(|(environments, labels, weekdays, hours, timezone, any, require_reason)| Conditions {
             environments: pick(environments, &["Production", "staging", "dev"])
                 .into_iter()
                 .map(str::to_owned)
                 .collect(),
-            labels: required(labels.0, labels.1),
+            labels: required_labels(labels.0, labels.1),
             weekdays: pick(weekdays, &Weekday::ALL),
             hours,
             timezone,
@@ -31,29 +31,28 @@ pub fn any_conditions() -> BoxedStrategy<Conditions> {
 }
 
 /// Builds label conditions from bit masks. Some differ in case from the labels in the directory.
-fn required(tiers: u8, teams: u8) -> RequiredLabels {
+fn required_labels(tiers: u8, teams: u8) -> RequiredLabels {
     let labels = [("tier", pick(tiers, &["Critical", "standard"])), ("Team", pick(teams, &["payments"]))];
     let labels: BTreeMap<_, _> = labels.into_iter().filter(|(_, values)| !values.is_empty()).collect();
     serde_json::from_value(serde_json::to_value(labels).unwrap()).unwrap()
 }
 
 pub fn any_quorum() -> impl Strategy<Value = Quorum> {
-    (0u32..4, prop_oneof![1 => Just(0u32), 1 => 0u32..4], few(6), few(4), few(3)).prop_map(
-        |(min_approvals, min_distinct_teams, users, teams, roles)| Quorum {
+    (0u32..4, prop_oneof![1 => Just(0u32), 1 => 0u32..4], any_sparse_mask(6), any_sparse_mask(4), any_sparse_mask(3))
+        .prop_map(|(min_approvals, min_distinct_teams, users, teams, roles)| Quorum {
             min_approvals,
             min_distinct_teams,
             required_user_ids: pick(users, &MEMBERS),
             required_team_ids: pick(teams, &TEAMS),
             required_org_roles: pick(roles, &ROLES),
-        },
-    )
+        })
 }
 
 /// Generates a policy whose ID and name derive from `number`.
 pub fn any_policy(number: u128) -> BoxedStrategy<Policy> {
-    let approvers = prop::option::of((few(6), few(4), few(3)));
+    let approvers = prop::option::of((any_sparse_mask(6), any_sparse_mask(4), any_sparse_mask(3)));
     let actions = prop_oneof![2 => Just(0u8), 1 => 0u8..8];
-    (approvers, any_quorum(), any_conditions(), (actions, few(3)), any::<(bool, bool)>())
+    (approvers, any_quorum(), any_conditions(), (actions, any_sparse_mask(3)), any::<(bool, bool)>())
         .prop_map(move |(approvers, quorum, conditions, (actions, except), flags)| Policy {
             id: TemplateId(id(60 + number)),
             version: 1,

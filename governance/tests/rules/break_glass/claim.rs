@@ -1,9 +1,9 @@
 //! Tests of claiming a request that was approved through break-glass.
 
-use super::{SESSION, broken, deployments, end, hold, second, session};
-use crate::cast::{
-    approvals, bind, change_environments, change_member, codes, deactivate, everywhere, freeze, kinds, needs, state,
-    violations,
+use super::{SESSION, deploy_session, facts_with_session, install_session, one_second, session, session_end};
+use crate::fixtures::{
+    approvals, bind, change_environments, change_member, deactivate, event_kinds, freeze, org_facts, policy_needing,
+    state, violation_codes, violations,
 };
 use chrono::TimeDelta;
 use governance::break_glass::Sessions;
@@ -18,49 +18,49 @@ use uuid::Uuid;
 
 const CLAIM: ClaimId = ClaimId(Uuid::from_u128(81));
 
-fn bypassed(facts: &Facts) -> Request {
+fn bypassed_request(facts: &Facts) -> Request {
     Request::open(request_input(), facts, noon()).unwrap().request
 }
 
 /// Claims the request as El. If it's approved, also asserts that `claim_violations` predicted the result.
 fn claim_at(request: Request, facts: &Facts, when: Timestamp) -> ClaimDecision {
-    let (approved, foreseen) = (request.state_at(when) == StateName::Approved, request.claim_violations(facts, when));
+    let (approved, predicted) = (request.state_at(when) == StateName::Approved, request.claim_violations(facts, when));
     let decision = request.claim(facts, Actor::member(EL), CLAIM, payload::digest(None), when).unwrap();
     if approved {
-        let answer = if foreseen.is_empty() { Ok(CLAIM) } else { Err(Refusal::Violations(foreseen)) };
+        let answer = if predicted.is_empty() { Ok(CLAIM) } else { Err(Refusal::Violations(predicted)) };
         assert_eq!(decision.answer, answer);
     }
     decision
 }
 
-fn refused(decision: &ClaimDecision) -> Vec<String> {
+fn refusal_codes(decision: &ClaimDecision) -> Vec<String> {
     let found = violations(decision.answer.clone().unwrap_err());
-    codes(&found).into_iter().map(str::to_owned).collect()
+    violation_codes(&found).into_iter().map(str::to_owned).collect()
 }
 
-fn added() -> Policy {
+fn added_policy() -> Policy {
     policy(2, "Added", Scope::Organization, approvals(2))
 }
 
 #[test]
-fn while_its_session_is_active_it_is_claimed_once() {
-    let facts = broken();
-    let decision = claim_at(bypassed(&facts), &facts, end() - second());
+fn request_can_be_claimed_once_while_its_session_is_active() {
+    let facts = facts_with_session();
+    let decision = claim_at(bypassed_request(&facts), &facts, session_end() - one_second());
     assert_eq!(decision.answer, Ok(CLAIM));
-    assert_eq!(kinds(&decision.outcome), [EventKind::RequestClaimed], "nothing more is bypassed");
+    assert_eq!(event_kinds(&decision.outcome), [EventKind::RequestClaimed], "nothing more is bypassed");
     let again = decision.outcome.request.claim(&facts, Actor::member(EL), CLAIM, payload::digest(None), noon());
     assert_eq!(again, Err(Refusal::AlreadyClaimed));
 }
 
 #[test]
-fn neither_quorum_nor_freeze_nor_added_policy_stops_the_claim_and_what_came_since_is_told() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
-    bind(&mut facts, 9, &added(), Place::Environment(PRODUCTION), Mode::Enforce);
+fn claim_bypasses_and_records_policies_and_freezes_added_since_opening() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
+    bind(&mut facts, 9, &added_policy(), Place::Environment(PRODUCTION), Mode::Enforce);
     freeze(&mut facts, PRODUCTION, "Incident");
     let decision = claim_at(request, &facts, noon() + TimeDelta::minutes(59));
     assert_eq!(decision.answer, Ok(CLAIM));
-    assert_eq!(kinds(&decision.outcome), [EventKind::RequestClaimed, EventKind::BreakGlassBypassed]);
+    assert_eq!(event_kinds(&decision.outcome), [EventKind::RequestClaimed, EventKind::BreakGlassBypassed]);
     let event = &decision.outcome.events()[1];
     let Happening::BreakGlassBypassed { session, policies, freezes, seconds_left, justification, .. } =
         &event.happening
@@ -74,73 +74,74 @@ fn neither_quorum_nor_freeze_nor_added_policy_stops_the_claim_and_what_came_sinc
     let request = &decision.outcome.request;
     let [_, at_claim] = request.bypassed.as_slice() else { panic!() };
     assert_eq!((&at_claim.policies, &at_claim.freezes, at_claim.at), (policies, freezes, event.at));
-    let shown = BypassView::of(request, &facts, noon()).unwrap();
-    let steps: Vec<_> = shown.bypassed.iter().map(|bypassed| (bypassed.step, bypassed.policies.len())).collect();
+    let view = BypassView::for_request(request, &facts, noon()).unwrap();
+    let steps: Vec<_> = view.bypassed.iter().map(|bypassed| (bypassed.step, bypassed.policies.len())).collect();
     assert_eq!(steps, [(BypassStep::Opening, 1), (BypassStep::Claim, 1)]);
-    assert_eq!(shown.bypassed[1].freezes, ["production is frozen: Incident"]);
+    assert_eq!(view.bypassed[1].freezes, ["production is frozen: Incident"]);
 }
 
 #[test]
-fn a_freeze_of_the_very_instant_of_the_opening_is_told_rather_than_not() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
+fn freeze_at_the_instant_of_opening_is_recorded_at_the_claim() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
     freeze(&mut facts, PRODUCTION, "Incident");
     assert_eq!(facts.directory.environment(PRODUCTION).unwrap().freeze.as_ref().unwrap().at, request.opened_at);
-    let decision = claim_at(request, &facts, noon() + second());
-    assert_eq!(kinds(&decision.outcome), [EventKind::RequestClaimed, EventKind::BreakGlassBypassed]);
+    let decision = claim_at(request, &facts, noon() + one_second());
+    assert_eq!(event_kinds(&decision.outcome), [EventKind::RequestClaimed, EventKind::BreakGlassBypassed]);
 }
 
 #[test]
-fn a_freeze_that_was_told_of_at_the_opening_is_not_told_of_again() {
-    let mut facts = broken();
+fn freeze_recorded_at_opening_is_not_recorded_again() {
+    let mut facts = facts_with_session();
     freeze(&mut facts, PRODUCTION, "Incident");
-    let request = Request::open(request_input(), &facts, noon() + second()).unwrap().request;
-    let decision = claim_at(request, &facts, noon() + second());
-    assert_eq!(kinds(&decision.outcome), [EventKind::RequestClaimed]);
+    let request = Request::open(request_input(), &facts, noon() + one_second()).unwrap().request;
+    let decision = claim_at(request, &facts, noon() + one_second());
+    assert_eq!(event_kinds(&decision.outcome), [EventKind::RequestClaimed]);
 }
 
 #[test]
-fn an_observed_policy_and_a_new_version_are_nothing_more_to_bypass() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
-    bind(&mut facts, 9, &added(), Place::Organization, Mode::Observe);
+fn observed_policy_or_new_version_records_no_further_bypass() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
+    bind(&mut facts, 9, &added_policy(), Place::Organization, Mode::Observe);
     facts.policies.policies[0].version = 2;
     let claimed = claim_at(request, &facts, noon()).outcome;
-    assert_eq!((kinds(&claimed), claimed.request.bypassed.len()), (vec![EventKind::RequestClaimed], 1));
+    assert_eq!((event_kinds(&claimed), claimed.request.bypassed.len()), (vec![EventKind::RequestClaimed], 1));
 }
 
 #[test]
-fn a_member_with_requests_manage_may_claim_it_and_another_may_not() {
-    let facts = broken();
-    let by = |member| bypassed(&facts).claim(&facts, Actor::member(member), CLAIM, payload::digest(None), noon());
+fn another_member_needs_requests_manage_to_claim() {
+    let facts = facts_with_session();
+    let by =
+        |member| bypassed_request(&facts).claim(&facts, Actor::member(member), CLAIM, payload::digest(None), noon());
     assert!(by(DI).unwrap().answer.is_ok());
     let missing = governance::Permission::RequestsManage;
     assert_eq!(by(governance::samples::BO), Err(Refusal::MayNot(missing)));
 }
 
 #[test]
-fn another_payload_is_a_violation_and_leaves_the_approval() {
-    let facts = broken();
-    let request = bypassed(&facts);
-    let decision = request.clone().claim(&facts, Actor::member(EL), CLAIM, Digest::of("other"), noon()).unwrap();
-    assert_eq!(refused(&decision), ["payload-mismatch"]);
-    assert_eq!(kinds(&decision.outcome), [EventKind::ClaimRefused]);
+fn payload_mismatch_refuses_the_claim_and_keeps_the_approval() {
+    let facts = facts_with_session();
+    let request = bypassed_request(&facts);
+    let decision = request.clone().claim(&facts, Actor::member(EL), CLAIM, Digest::compute("other"), noon()).unwrap();
+    assert_eq!(refusal_codes(&decision), ["payload-mismatch"]);
+    assert_eq!(event_kinds(&decision.outcome), [EventKind::ClaimRefused]);
     assert_eq!(decision.outcome.request, request);
 }
 
 #[test]
-fn a_target_that_is_gone_stops_the_claim_of_what_the_organization_wide_session_still_covers() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
+fn deleted_target_refuses_the_claim_under_an_organization_wide_session() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
     change_environments(&mut facts, |all| all.retain(|environment| environment.id != PRODUCTION));
-    assert_eq!(refused(&claim_at(request, &facts, noon())), ["target-gone"]);
+    assert_eq!(refusal_codes(&claim_at(request, &facts, noon())), ["target-gone"]);
 }
 
 /// Asserts that the claim was refused because the session ended, and that the request expired.
 #[track_caller]
-fn is_over(decision: &ClaimDecision) {
-    assert_eq!(refused(decision), ["break-glass-over"]);
-    assert_eq!(kinds(&decision.outcome), [EventKind::ClaimRefused, EventKind::RequestExpired]);
+fn assert_session_over(decision: &ClaimDecision) {
+    assert_eq!(refusal_codes(decision), ["break-glass-over"]);
+    assert_eq!(event_kinds(&decision.outcome), [EventKind::ClaimRefused, EventKind::RequestExpired]);
     let [refused, expired] = decision.outcome.events() else { panic!() };
     assert_eq!((refused.actor, expired.actor), (Actor::member(EL), Actor::System));
     assert_eq!(expired.happening, Happening::RequestExpired { approved: true, session_over: true });
@@ -152,82 +153,93 @@ fn is_over(decision: &ClaimDecision) {
 }
 
 #[test]
-fn at_the_second_of_the_sessions_end_the_claim_is_refused_and_the_request_expires() {
-    let facts = broken();
-    assert!(claim_at(bypassed(&facts), &facts, end() - TimeDelta::microseconds(1)).answer.is_ok());
-    is_over(&claim_at(bypassed(&facts), &facts, end()));
-    let late = claim_at(bypassed(&facts), &facts, end() + TimeDelta::days(1));
-    is_over(&late);
-    let since = State::Expired { at: end(), approved: true, refused: true };
+fn claim_at_the_session_end_is_refused_and_the_request_expires() {
+    let facts = facts_with_session();
+    assert!(claim_at(bypassed_request(&facts), &facts, session_end() - TimeDelta::microseconds(1)).answer.is_ok());
+    assert_session_over(&claim_at(bypassed_request(&facts), &facts, session_end()));
+    let late = claim_at(bypassed_request(&facts), &facts, session_end() + TimeDelta::days(1));
+    assert_session_over(&late);
+    let since = State::Expired { at: session_end(), approved: true, refused: true };
     assert_eq!(late.outcome.request.state, since, "it is expired since the end, whenever that is written down");
 }
 
 #[test]
-fn after_the_sessions_revocation_the_claim_is_refused_and_the_request_expires() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
-    let revoked = deployments().revoke(EL, "", &facts, noon() + second()).unwrap().session;
+fn claim_after_revocation_is_refused_and_the_request_expires() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
+    let revoked = deploy_session().revoke(EL, "", &facts, noon() + one_second()).unwrap().session;
     facts.sessions = Sessions::new([revoked], None);
-    is_over(&claim_at(request.clone(), &facts, noon() + second()));
+    assert_session_over(&claim_at(request.clone(), &facts, noon() + one_second()));
     facts.sessions = Sessions::new([], None);
-    is_over(&claim_at(request, &facts, noon() + second()));
+    assert_session_over(&claim_at(request, &facts, noon() + one_second()));
 }
 
 #[test]
-fn a_clock_that_jumps_back_lets_nothing_be_claimed_after_the_end() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
-    facts.sessions = Sessions::new([deployments()], Some(end()));
-    is_over(&claim_at(request, &facts, noon()));
+fn clock_rollback_does_not_allow_a_claim_after_the_session_end() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
+    facts.sessions = Sessions::new([deploy_session()], Some(session_end()));
+    assert_session_over(&claim_at(request, &facts, noon()));
 }
 
 #[test]
-fn a_holder_who_may_no_longer_break_the_glass_has_no_session_to_claim_by() {
-    let mut facts = broken();
-    let request = bypassed(&facts);
+fn claim_is_refused_if_the_holder_lost_the_break_glass_permission() {
+    let mut facts = facts_with_session();
+    let request = bypassed_request(&facts);
     change_member(&mut facts, EL, |member| member.roles.retain(|role| role.0.as_u128() != 39));
-    is_over(&claim_at(request.clone(), &facts, noon()));
-    let mut facts = broken();
+    assert_session_over(&claim_at(request.clone(), &facts, noon()));
+    let mut facts = facts_with_session();
     deactivate(&mut facts, EL);
     let by_owner = request.claim(&facts, Actor::member(DI), CLAIM, payload::digest(None), noon()).unwrap();
-    assert_eq!(refused(&by_owner), ["break-glass-over"]);
+    assert_eq!(refusal_codes(&by_owner), ["break-glass-over"]);
 }
 
 #[test]
-fn a_session_that_covers_the_target_no_longer_lets_nothing_be_claimed() {
-    let mut facts = everywhere([needs(1)]);
-    hold(&mut facts, session(&[Action::ReleaseDeploy], &[Place::Cluster(EU_1)]));
-    let request = bypassed(&facts);
+fn claim_is_refused_if_the_session_no_longer_covers_the_target() {
+    let mut facts = org_facts([policy_needing(1)]);
+    install_session(&mut facts, session(&[Action::ReleaseDeploy], &[Place::Cluster(EU_1)]));
+    let request = bypassed_request(&facts);
     change_environments(&mut facts, |all| all.iter_mut().for_each(|environment| environment.cluster = None));
-    is_over(&claim_at(request, &facts, noon()));
+    assert_session_over(&claim_at(request, &facts, noon()));
 }
 
 #[test]
-fn claims_after_the_session_are_refused_each_time_and_told_of_once() {
-    let facts = broken();
-    let again = |request: Request, digest| request.claim(&facts, Actor::member(DI), CLAIM, digest, end() + second());
-    let over = |answer: Result<ClaimDecision, Refusal>| {
-        let found = violations(answer.unwrap_err());
-        codes(&found).into_iter().map(str::to_owned).collect::<Vec<_>>()
+fn claims_after_the_session_are_always_refused_but_recorded_once() {
+    let facts = facts_with_session();
+    let again = |request: Request, digest| {
+        request.claim(&facts, Actor::member(DI), CLAIM, digest, session_end() + one_second())
     };
-    for written in [false, true] {
-        let request = bypassed(&facts);
-        let request = if written { request.expire(&facts, end()).unwrap().request } else { request };
-        let first = claim_at(request, &facts, end());
-        assert_eq!(refused(&first), ["break-glass-over"]);
-        let told: &[EventKind] = &[EventKind::ClaimRefused, EventKind::RequestExpired][..if written { 1 } else { 2 }];
-        assert_eq!(kinds(&first.outcome), told, "whether its end was written down before or not: {written}");
+    let error_codes = |answer: Result<ClaimDecision, Refusal>| {
+        let found = violations(answer.unwrap_err());
+        violation_codes(&found).into_iter().map(str::to_owned).collect::<Vec<_>>()
+    };
+    for expiry_recorded in [false, true] {
+        let request = bypassed_request(&facts);
+        let request = if expiry_recorded { request.expire(&facts, session_end()).unwrap().request } else { request };
+        let first = claim_at(request, &facts, session_end());
+        assert_eq!(refusal_codes(&first), ["break-glass-over"]);
+        let expected: &[EventKind] =
+            &[EventKind::ClaimRefused, EventKind::RequestExpired][..if expiry_recorded { 1 } else { 2 }];
+        assert_eq!(
+            event_kinds(&first.outcome),
+            expected,
+            "whether its end was written down before or not: {expiry_recorded}"
+        );
         let request = first.outcome.request;
-        assert_eq!(over(again(request.clone(), payload::digest(None))), ["break-glass-over"], "nothing to record");
-        assert_eq!(over(again(request, Digest::of("other"))), ["break-glass-over", "payload-mismatch"]);
+        assert_eq!(
+            error_codes(again(request.clone(), payload::digest(None))),
+            ["break-glass-over"],
+            "nothing to record"
+        );
+        assert_eq!(error_codes(again(request, Digest::compute("other"))), ["break-glass-over", "payload-mismatch"]);
     }
 }
 
 #[test]
-fn that_a_claim_was_told_of_is_kept_with_the_state_and_absent_from_what_was_kept_before() {
-    let told = State::Expired { at: noon(), approved: true, refused: true };
-    let json = serde_json::to_string(&told).unwrap();
-    assert_eq!(serde_json::from_str::<State>(&json).unwrap(), told);
+fn refused_flag_round_trips_and_defaults_to_false_in_older_json() {
+    let expired = State::Expired { at: noon(), approved: true, refused: true };
+    let json = serde_json::to_string(&expired).unwrap();
+    assert_eq!(serde_json::from_str::<State>(&json).unwrap(), expired);
     let before = r#"{"state":"expired","at":"2026-01-07T12:00:00Z","approved":true}"#;
     assert_eq!(
         serde_json::from_str::<State>(before).unwrap(),
@@ -236,52 +248,54 @@ fn that_a_claim_was_told_of_is_kept_with_the_state_and_absent_from_what_was_kept
 }
 
 #[test]
-fn after_the_end_every_violation_comes_at_once() {
-    let facts = broken();
-    let decision = bypassed(&facts).claim(&facts, Actor::member(EL), CLAIM, Digest::of("other"), end()).unwrap();
-    assert_eq!(refused(&decision), ["break-glass-over", "payload-mismatch"]);
+fn claim_after_the_session_end_reports_all_violations() {
+    let facts = facts_with_session();
+    let decision = bypassed_request(&facts)
+        .claim(&facts, Actor::member(EL), CLAIM, Digest::compute("other"), session_end())
+        .unwrap();
+    assert_eq!(refusal_codes(&decision), ["break-glass-over", "payload-mismatch"]);
 }
 
 #[test]
-fn what_was_not_claimed_in_time_within_its_session_is_expired() {
-    let mut facts = broken();
+fn approval_can_expire_before_its_session_ends() {
+    let mut facts = facts_with_session();
     facts.settings.approval_ttl = TimeDelta::minutes(10);
-    let request = bypassed(&facts);
+    let request = bypassed_request(&facts);
     let late = request.claim(&facts, Actor::member(EL), CLAIM, payload::digest(None), noon() + TimeDelta::minutes(10));
     assert_eq!(late, Err(Refusal::NotApproved(StateName::Expired)));
 }
 
 #[test]
-fn an_execution_that_started_before_the_end_may_report_after_it() {
-    let mut facts = broken();
-    let running = claim_at(bypassed(&facts), &facts, end() - second()).outcome.request;
-    facts.sessions = Sessions::new([], Some(end()));
-    assert_eq!(running.clone().lose_session(end()), None, "its session's end leaves it alone");
-    let done = running.report(&facts, Actor::member(EL), CLAIM, Ok("fine".into()), end() + TimeDelta::hours(1));
+fn execution_started_during_a_session_can_report_after_its_end() {
+    let mut facts = facts_with_session();
+    let running = claim_at(bypassed_request(&facts), &facts, session_end() - one_second()).outcome.request;
+    facts.sessions = Sessions::new([], Some(session_end()));
+    assert_eq!(running.clone().expire_with_session(session_end()), None, "its session's end leaves it alone");
+    let done = running.report(&facts, Actor::member(EL), CLAIM, Ok("fine".into()), session_end() + TimeDelta::hours(1));
     assert_eq!(state(&done.unwrap().request), StateName::Succeeded);
 }
 
 #[test]
-fn the_end_of_a_session_ends_what_it_approved_and_nothing_else() {
-    let facts = broken();
-    let lost = bypassed(&facts).lose_session(noon() + second()).unwrap();
-    assert_eq!(lost.request.state, State::Expired { at: noon() + second(), approved: true, refused: false });
-    assert_eq!(kinds(&lost), [EventKind::RequestExpired]);
+fn session_end_expires_only_the_requests_it_approved() {
+    let facts = facts_with_session();
+    let lost = bypassed_request(&facts).expire_with_session(noon() + one_second()).unwrap();
+    assert_eq!(lost.request.state, State::Expired { at: noon() + one_second(), approved: true, refused: false });
+    assert_eq!(event_kinds(&lost), [EventKind::RequestExpired]);
     assert_eq!(lost.events()[0].happening, Happening::RequestExpired { approved: true, session_over: true });
     assert_eq!(lost.events()[0].session, Some(SESSION));
-    let free = crate::cast::opened(&everywhere([]));
-    assert_eq!(free.lose_session(noon()), None, "allowed, for there is no policy");
-    let cancelled = bypassed(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
-    assert_eq!(cancelled.lose_session(noon()), None);
+    let free = crate::fixtures::open_request(&org_facts([]));
+    assert_eq!(free.expire_with_session(noon()), None, "allowed, for there is no policy");
+    let cancelled = bypassed_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
+    assert_eq!(cancelled.expire_with_session(noon()), None);
 }
 
 #[test]
-fn what_was_allowed_without_a_bypass_is_claimed_by_the_common_rules() {
-    let mut facts = everywhere([]);
-    hold(&mut facts, deployments());
-    let request = bypassed(&facts);
+fn request_allowed_without_a_bypass_follows_the_normal_claim_rules() {
+    let mut facts = org_facts([]);
+    install_session(&mut facts, deploy_session());
+    let request = bypassed_request(&facts);
     assert_eq!(request.session, None);
-    assert!(claim_at(request.clone(), &facts, end() + second()).answer.is_ok(), "it needs no session");
-    bind(&mut facts, 9, &added(), Place::Organization, Mode::Enforce);
-    assert_eq!(refused(&claim_at(request, &facts, noon())), ["policy-added"], "a new request can bypass it");
+    assert!(claim_at(request.clone(), &facts, session_end() + one_second()).answer.is_ok(), "it needs no session");
+    bind(&mut facts, 9, &added_policy(), Place::Organization, Mode::Enforce);
+    assert_eq!(refusal_codes(&claim_at(request, &facts, noon())), ["policy-added"], "a new request can bypass it");
 }

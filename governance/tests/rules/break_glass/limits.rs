@@ -1,11 +1,13 @@
 //! Tests of validating a new break-glass session, and of the organization's limits on starting one.
 
-use super::{SESSION, broken, deployments, end, second};
-use crate::cast::at;
+use super::{SESSION, deploy_session, facts_with_session, one_second, session_end};
+use crate::fixtures::timestamp;
 use chrono::TimeDelta;
 use governance::FieldErrors;
 use governance::Refusal;
-use governance::break_glass::{Grant, Limits, NewSession, Owed, Past, Session, Sessions, Standing, Step};
+use governance::break_glass::{
+    Grant, Limits, NewSession, OwedReview, ReviewUrgency, Session, SessionHistory, SessionTransition, Sessions,
+};
 use governance::event::{Actor, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId, TokenId};
 use governance::samples::{BO, EL, EU_1, PRODUCTION, directory, noon};
@@ -15,33 +17,37 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 fn new_session(minutes: i64) -> NewSession {
-    NewSession { grant: deployments().grant, length: TimeDelta::minutes(minutes) }
+    NewSession { grant: deploy_session().grant, length: TimeDelta::minutes(minutes) }
 }
 
-fn wrong(new_session: &NewSession, limits: &Limits) -> Vec<String> {
+fn validation_errors(new_session: &NewSession, limits: &Limits) -> Vec<String> {
     let FieldErrors(errors) = new_session.check(limits).unwrap_err();
     errors.into_iter().map(|error| format!("{}: {}", error.field, error.message)).collect()
 }
 
 #[test]
-fn its_length_is_within_the_bounds_of_the_organization() {
+fn session_length_must_be_within_the_organization_limits() {
     let limits = Limits::default();
     for allowed in [30, 31, 240] {
         assert_eq!(new_session(allowed).check(&limits), Ok(()), "{allowed}");
     }
-    for not in [i64::from(i32::MIN), 0, 29, 241] {
-        assert_eq!(wrong(&new_session(not), &limits), ["minutes: must be from 30 to 240 minutes"], "{not}");
+    for invalid in [i64::from(i32::MIN), 0, 29, 241] {
+        assert_eq!(
+            validation_errors(&new_session(invalid), &limits),
+            ["minutes: must be from 30 to 240 minutes"],
+            "{invalid}"
+        );
     }
     let tight = Limits { shortest: TimeDelta::minutes(5), longest: TimeDelta::minutes(5), ..limits };
     assert_eq!(new_session(5).check(&tight), Ok(()));
-    assert_eq!(wrong(&new_session(30), &tight), ["minutes: must be from 5 to 5 minutes"]);
+    assert_eq!(validation_errors(&new_session(30), &tight), ["minutes: must be from 5 to 5 minutes"]);
 }
 
 #[test]
-fn all_that_is_wrong_with_a_wish_is_told_at_once() {
+fn all_validation_errors_are_reported_at_once() {
     let nothing = NewSession { grant: Grant::default(), length: TimeDelta::zero() };
     assert_eq!(
-        wrong(&nothing, &Limits::default()),
+        validation_errors(&nothing, &Limits::default()),
         [
             "actions: choose at least one action",
             "scope: choose the organization, or at least one project, environment or cluster",
@@ -51,21 +57,21 @@ fn all_that_is_wrong_with_a_wish_is_told_at_once() {
 }
 
 #[test]
-fn there_is_no_session_to_start_sessions() {
+fn session_cannot_cover_starting_another_session() {
     let mut renewal = new_session(30);
     renewal.grant.actions.insert(Action::BreakGlassInitiate);
     assert_eq!(
-        wrong(&renewal, &Limits::default()),
+        validation_errors(&renewal, &Limits::default()),
         ["actions: can't include break_glass.initiate, because sessions can't be extended"]
     );
 }
 
-fn start(this_month: u32) -> Step {
-    let past = Past { this_month, ..Past::default() };
+fn start_session(this_month: u32) -> SessionTransition {
+    let past = SessionHistory { this_month, ..SessionHistory::default() };
     let grant = Grant {
         scope: BTreeSet::from([Place::Environment(PRODUCTION), Place::Cluster(EU_1)]),
         tokens: BTreeSet::from([TokenId(Uuid::from_u128(71)), TokenId(Uuid::from_u128(72))]),
-        ..deployments().grant
+        ..deploy_session().grant
     };
     let new_session = NewSession { grant, length: TimeDelta::hours(1) };
     let request = (RequestId(Uuid::from_u128(300)), 7);
@@ -81,9 +87,12 @@ fn start(this_month: u32) -> Step {
 }
 
 #[test]
-fn its_clock_starts_when_it_becomes_active_and_its_event_tells_what_it_covers() {
-    let step = start(0);
-    assert_eq!((step.session.started_at, step.session.ends_at, step.session.until()), (noon(), end(), end()));
+fn session_starts_on_activation_and_its_event_records_the_grant() {
+    let step = start_session(0);
+    assert_eq!(
+        (step.session.started_at, step.session.ends_at, step.session.end_time()),
+        (noon(), session_end(), session_end())
+    );
     assert_eq!((step.session.holder, step.session.end.clone()), (EL, None));
     assert_eq!(step.session.length(), TimeDelta::hours(1));
     let [event] = step.events() else { panic!() };
@@ -94,7 +103,7 @@ fn its_clock_starts_when_it_becomes_active_and_its_event_tells_what_it_covers() 
             actions: BTreeSet::from([Action::ReleaseDeploy]),
             scope: "eu-1, api / production".into(),
             tokens: 2,
-            until: end(),
+            until: session_end(),
             number: 7,
         }
     );
@@ -104,17 +113,17 @@ fn its_clock_starts_when_it_becomes_active_and_its_event_tells_what_it_covers() 
 }
 
 #[test]
-fn owners_are_told_of_each_session_beyond_the_monthly_limit() {
-    let told = |before| start(before).events().iter().map(|event| event.happening.clone()).nth(1);
-    assert_eq!(told(2), None);
+fn each_session_over_the_monthly_limit_raises_a_warning() {
+    let warning = |before| start_session(before).events().iter().map(|event| event.happening.clone()).nth(1);
+    assert_eq!(warning(2), None);
     for before in [3, 4] {
-        assert_eq!(told(before), Some(Happening::BreakGlassFrequent { count: before + 1, limit: 3 }));
+        assert_eq!(warning(before), Some(Happening::BreakGlassFrequent { count: before + 1, limit: 3 }));
     }
-    assert_eq!(start(3).events()[1].actor, Actor::System);
+    assert_eq!(start_session(3).events()[1].actor, Actor::System);
 }
 
 #[test]
-fn a_month_begins_at_midnight_in_the_zone_of_the_organization() {
+fn month_begins_at_midnight_in_the_organization_time_zone() {
     for (zone, instant, start) in [
         (Tz::UTC, "2026-01-31T23:59:59Z", "2026-01-01T00:00:00Z"),
         (Tz::UTC, "2026-02-01T00:00:00Z", "2026-02-01T00:00:00Z"),
@@ -136,32 +145,32 @@ fn a_month_begins_at_midnight_in_the_zone_of_the_organization() {
         (Tz::America__Asuncion, "2023-10-01T04:00:00Z", "2023-10-01T04:00:00Z"),
         (Tz::America__Asuncion, "2023-10-01T03:59:59Z", "2023-09-01T04:00:00Z"),
     ] {
-        assert_eq!(Limits::month_of(at(instant), zone), at(start), "{instant} in {zone}");
+        assert_eq!(Limits::start_of_month(timestamp(instant), zone), timestamp(start), "{instant} in {zone}");
     }
 }
 
-fn check(limits: &Limits, sessions: &Sessions, past: &Past) -> Result<(), Refusal> {
+fn check_limits(limits: &Limits, sessions: &Sessions, past: &SessionHistory) -> Result<(), Refusal> {
     limits.check(EL, sessions, past, noon())
 }
 
 #[test]
 fn a_member_has_one_active_session_at_most() {
     let limits = Limits::default();
-    let active = Sessions::new([deployments()], None);
-    let refusal = check(&limits, &active, &Past::default()).unwrap_err();
+    let active = Sessions::new([deploy_session()], None);
+    let refusal = check_limits(&limits, &active, &SessionHistory::default()).unwrap_err();
     assert_eq!(refusal, Refusal::SessionActive(TimeDelta::hours(1)));
     assert_eq!(refusal.to_string(), "you already have an active break-glass session. It ends in 1 hour");
-    assert_eq!(limits.check(EL, &active, &Past::default(), end()), Ok(()), "over by its time");
-    let of_bo = Sessions::new([Session { holder: BO, ..deployments() }], None);
-    assert_eq!(check(&limits, &of_bo, &Past::default()), Ok(()));
+    assert_eq!(limits.check(EL, &active, &SessionHistory::default(), session_end()), Ok(()), "over by its time");
+    let of_bo = Sessions::new([Session { holder: BO, ..deploy_session() }], None);
+    assert_eq!(check_limits(&limits, &of_bo, &SessionHistory::default()), Ok(()));
 }
 
 #[test]
-fn after_a_session_there_is_a_pause() {
+fn new_session_is_refused_during_the_pause_after_the_last_one() {
     let limits = Limits { pause: TimeDelta::minutes(90), ..Limits::default() };
     let after = |ago: TimeDelta| {
-        let past = Past { last_end: Some(noon() - ago), ..Past::default() };
-        check(&limits, &Sessions::default(), &past)
+        let past = SessionHistory { last_end: Some(noon() - ago), ..SessionHistory::default() };
+        check_limits(&limits, &Sessions::default(), &past)
     };
     let refusal = after(TimeDelta::minutes(30)).unwrap_err();
     assert_eq!(refusal, Refusal::SessionPause(TimeDelta::hours(1)));
@@ -169,33 +178,33 @@ fn after_a_session_there_is_a_pause() {
         refusal.to_string(),
         "your last break-glass session ended recently. You can start another one in 1 hour"
     );
-    assert_eq!(after(TimeDelta::minutes(90) - second()), Err(Refusal::SessionPause(second())));
+    assert_eq!(after(TimeDelta::minutes(90) - one_second()), Err(Refusal::SessionPause(one_second())));
     assert_eq!(after(TimeDelta::minutes(90)), Ok(()), "to the second");
-    let past = Past { last_end: Some(noon()), ..Past::default() };
-    assert_eq!(check(&Limits::default(), &Sessions::default(), &past), Ok(()), "there is none by default");
+    let past = SessionHistory { last_end: Some(noon()), ..SessionHistory::default() };
+    assert_eq!(check_limits(&Limits::default(), &Sessions::default(), &past), Ok(()), "there is none by default");
 }
 
 #[test]
-fn the_pause_is_judged_by_the_newest_event_as_well() {
+fn pause_is_measured_against_the_latest_recorded_time() {
     let limits = Limits { pause: TimeDelta::minutes(90), ..Limits::default() };
-    let past = Past { last_end: Some(noon()), ..Past::default() };
+    let past = SessionHistory { last_end: Some(noon()), ..SessionHistory::default() };
     let later = Sessions::new([], Some(noon() + TimeDelta::minutes(90)));
-    assert_eq!(check(&limits, &later, &past), Ok(()));
+    assert_eq!(check_limits(&limits, &later, &past), Ok(()));
 }
 
-fn owed(ended: TimeDelta) -> Owed {
-    let ended_at = noon() - ended;
+fn owed_review(ended_ago: TimeDelta) -> OwedReview {
+    let ended_at = noon() - ended_ago;
     let due = ended_at + Limits::default().review_due;
-    Owed { session: BreakGlassSessionId(Uuid::nil()), holder: MemberId(EL.0), ended_at, due }
+    OwedReview { session: BreakGlassSessionId(Uuid::nil()), holder: MemberId(EL.0), ended_at, due }
 }
 
 #[test]
-fn an_overdue_review_blocks_the_next_session_only_where_that_is_set() {
+fn overdue_review_blocks_the_next_session_only_if_configured() {
     let blocks = Limits { review_blocks: true, ..Limits::default() };
-    let past = |owed: Vec<Owed>| Past { owed, ..Past::default() };
-    let (due, overdue) = (owed(TimeDelta::days(7) - second()), owed(TimeDelta::days(7)));
-    let older = owed(TimeDelta::days(30));
-    let on = |limits: &Limits, owed: Vec<Owed>| check(limits, &Sessions::default(), &past(owed));
+    let past = |owed: Vec<OwedReview>| SessionHistory { owed, ..SessionHistory::default() };
+    let (due, overdue) = (owed_review(TimeDelta::days(7) - one_second()), owed_review(TimeDelta::days(7)));
+    let older = owed_review(TimeDelta::days(30));
+    let on = |limits: &Limits, owed: Vec<OwedReview>| check_limits(limits, &Sessions::default(), &past(owed));
     assert_eq!(on(&blocks, vec![due.clone()]), Ok(()), "owed is not overdue");
     assert_eq!(on(&Limits::default(), vec![overdue.clone()]), Ok(()), "it is not set");
     let refusal = on(&blocks, vec![overdue.clone(), due.clone()]).unwrap_err();
@@ -214,9 +223,9 @@ fn an_overdue_review_blocks_the_next_session_only_where_that_is_set() {
 }
 
 #[test]
-fn what_others_read_of_a_refusal_names_the_member() {
-    let overdue = |count| Refusal::ReviewsOwed(vec![owed(TimeDelta::days(7)); count]);
-    for (refusal, says) in [
+fn refusal_shown_to_others_names_the_member() {
+    let overdue = |count| Refusal::ReviewsOwed(vec![owed_review(TimeDelta::days(7)); count]);
+    for (refusal, expected) in [
         (
             Refusal::SessionActive(TimeDelta::hours(1)),
             "Ana already has an active break-glass session. It ends in 1 hour",
@@ -235,55 +244,56 @@ fn what_others_read_of_a_refusal_names_the_member() {
             "Ana doesn't have the permission break_glass.initiate",
         ),
     ] {
-        assert_eq!(refusal.about("Ana"), says);
+        assert_eq!(refusal.message_about("Ana"), expected);
     }
-    assert!(overdue(2).about("Ana").starts_with("Ana's break-glass sessions that ended on "));
+    assert!(overdue(2).message_about("Ana").starts_with("Ana's break-glass sessions that ended on "));
 }
 
 #[test]
-fn a_session_owes_a_review_from_its_end_on() {
+fn review_is_owed_once_the_session_ends() {
     let limits = Limits::default();
-    assert_eq!(Owed::by(&deployments(), &limits, end() - second()), None);
-    let owed = Owed::by(&deployments(), &limits, end()).unwrap();
-    assert_eq!((owed.session, owed.holder, owed.ended_at), (SESSION, EL, end()));
-    assert_eq!(owed.due, end() + TimeDelta::days(7));
+    assert_eq!(OwedReview::for_session(&deploy_session(), &limits, session_end() - one_second()), None);
+    let owed = OwedReview::for_session(&deploy_session(), &limits, session_end()).unwrap();
+    assert_eq!((owed.session, owed.holder, owed.ended_at), (SESSION, EL, session_end()));
+    assert_eq!(owed.due, session_end() + TimeDelta::days(7));
     for (after, standing) in [
-        (TimeDelta::zero(), Standing::Owed),
-        (TimeDelta::days(6) - second(), Standing::Owed),
-        (TimeDelta::days(6), Standing::DueSoon),
-        (TimeDelta::days(7) - second(), Standing::DueSoon),
-        (TimeDelta::days(7), Standing::Overdue),
+        (TimeDelta::zero(), ReviewUrgency::Owed),
+        (TimeDelta::days(6) - one_second(), ReviewUrgency::Owed),
+        (TimeDelta::days(6), ReviewUrgency::DueSoon),
+        (TimeDelta::days(7) - one_second(), ReviewUrgency::DueSoon),
+        (TimeDelta::days(7), ReviewUrgency::Overdue),
     ] {
-        assert_eq!(owed.standing(end() + after), standing, "{after}");
+        assert_eq!(owed.urgency(session_end() + after), standing, "{after}");
     }
     let short = Limits { review_due: TimeDelta::days(1), ..limits };
-    let owed = Owed::by(&deployments(), &short, end()).unwrap();
-    assert_eq!(owed.standing(end() + TimeDelta::hours(18) - second()), Standing::Owed);
-    assert_eq!(owed.standing(end() + TimeDelta::hours(18)), Standing::DueSoon, "the last quarter");
+    let owed = OwedReview::for_session(&deploy_session(), &short, session_end()).unwrap();
+    assert_eq!(owed.urgency(session_end() + TimeDelta::hours(18) - one_second()), ReviewUrgency::Owed);
+    assert_eq!(owed.urgency(session_end() + TimeDelta::hours(18)), ReviewUrgency::DueSoon, "the last quarter");
 }
 
 #[test]
-fn a_session_keeps_the_time_for_its_review_that_held_when_it_ended() {
-    let mut facts = broken();
+fn review_deadline_uses_the_setting_from_when_the_session_ended() {
+    let mut facts = facts_with_session();
     facts.settings.break_glass.review_due = TimeDelta::days(2);
     let ended = [
-        deployments().expire(&facts, end()).unwrap().session,
-        deployments().revoke(EL, "", &facts, end() - second()).unwrap().session,
+        deploy_session().expire(&facts, session_end()).unwrap().session,
+        deploy_session().revoke(EL, "", &facts, session_end() - one_second()).unwrap().session,
     ];
     for session in ended {
         for review_due in [TimeDelta::days(1), TimeDelta::days(90)] {
-            let owed = Owed::by(&session, &Limits { review_due, ..Limits::default() }, end()).unwrap();
-            assert_eq!(owed.due, session.until() + TimeDelta::days(2));
+            let owed =
+                OwedReview::for_session(&session, &Limits { review_due, ..Limits::default() }, session_end()).unwrap();
+            assert_eq!(owed.due, session.end_time() + TimeDelta::days(2));
         }
     }
 }
 
 #[test]
-fn what_is_counted_as_frequent_is_what_is_told() {
+fn frequent_check_agrees_with_the_warning_event() {
     let limits = Limits::default();
     for (this_month, frequent) in [(0, false), (2, false), (3, true)] {
-        let past = Past { this_month, ..Past::default() };
-        assert_eq!(limits.frequent(&past), frequent);
-        assert_eq!(start(this_month).events().len() == 2, frequent);
+        let past = SessionHistory { this_month, ..SessionHistory::default() };
+        assert_eq!(limits.is_frequent_use(&past), frequent);
+        assert_eq!(start_session(this_month).events().len() == 2, frequent);
     }
 }

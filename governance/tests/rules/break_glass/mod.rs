@@ -3,13 +3,13 @@
 mod alerts;
 mod bypass;
 mod claim;
-mod covers;
-mod ends;
+mod coverage;
 mod limits;
+mod messages;
 mod review;
-mod says;
+mod termination;
 
-use crate::cast::{everywhere, grant, needs};
+use crate::fixtures::{grant, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Session, Sessions};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};
@@ -34,39 +34,39 @@ pub fn session(actions: &[Action], scope: &[Place]) -> Session {
         },
         reason: "Checkout is down".to_owned(),
         started_at: noon(),
-        ends_at: end(),
+        ends_at: session_end(),
         end: None,
     }
 }
 
-pub fn end() -> Timestamp {
+pub fn session_end() -> Timestamp {
     noon() + TimeDelta::hours(1)
 }
 
-pub fn second() -> TimeDelta {
+pub fn one_second() -> TimeDelta {
     TimeDelta::seconds(1)
 }
 
 /// Returns El's session for deployments in the whole organization.
-pub fn deployments() -> Session {
+pub fn deploy_session() -> Session {
     session(&[Action::ReleaseDeploy], &[Place::Organization])
 }
 
 /// Gives El the permission to start break-glass, and makes `session` the only session.
-pub fn hold(facts: &mut Facts, session: Session) {
+pub fn install_session(facts: &mut Facts, session: Session) {
     grant(facts, &[EL], &[Permission::BreakGlassInitiate]);
     facts.sessions = Sessions::new([session], None);
 }
 
 /// Returns facts with an organization-wide policy that needs one approval, and with [`deploy_session`].
-pub fn broken() -> Facts {
-    let mut facts = everywhere([needs(1)]);
-    hold(&mut facts, deployments());
+pub fn facts_with_session() -> Facts {
+    let mut facts = org_facts([policy_needing(1)]);
+    install_session(&mut facts, deploy_session());
     facts
 }
 
 /// Changes the roster so that only `holders` have `permission`.
-pub fn only_holders(facts: &mut Facts, holders: &[MemberId], permission: Permission) {
+pub fn grant_only_to(facts: &mut Facts, holders: &[MemberId], permission: Permission) {
     let without = facts.roster.roles().cloned().map(|mut role| {
         role.permissions.remove(&permission);
         role

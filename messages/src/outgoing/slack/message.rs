@@ -1,43 +1,43 @@
 //! Builds the Slack messages for events and test deliveries.
 
 use super::super::Chat;
-use super::super::cloud_event::page;
-use super::rocket_chat::unescaped;
-use super::text::{LOOKALIKES, QUOTED_LINES, fitted, line, quote};
-use crate::brief::{Brief, PayloadBrief, SessionBrief, instant_in_words};
+use super::super::cloud_event::page_url;
+use super::rocket_chat::unescape;
+use super::text::{LOOKALIKES, MAX_QUOTE_LINES, escape, escape_line, escape_quote};
+use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
 use governance::Timestamp;
-use governance::evaluation::Need;
-use governance::event::{EventKind, written};
+use governance::evaluation::GroupedNeed;
+use governance::event::{EventKind, to_plain_text};
 use governance::request::StateName;
-use governance::visible::{cut, one_line, shown};
+use governance::visible::{cut, one_line, sanitize};
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
 use governance::zone::Tz;
 use serde_json::{Value, json};
 
 /// Slack's limits for a header, a section and a section field (Block Kit reference).
-const HEADER: usize = 150;
-const SECTION: usize = 3_000;
-const FIELD: usize = 2_000;
+const MAX_HEADER_CHARS: usize = 150;
+const MAX_SECTION_CHARS: usize = 3_000;
+const MAX_FIELD_CHARS: usize = 2_000;
 
 /// The limit for the fallback text, which notifications and Mattermost show instead of blocks.
-const PLAIN: usize = 500;
+const MAX_FALLBACK_CHARS: usize = 500;
 
 /// The limit for quoted reasons and comments. The linked page shows the full text.
-const QUOTED: usize = 600;
+const MAX_QUOTE_CHARS: usize = 600;
 
-const CHANGES: usize = 8;
-const CHANGE: usize = 300;
+const MAX_CHANGES: usize = 8;
+const MAX_CHANGE_CHARS: usize = 300;
 
 /// The limit for the line that lists one policy's missing approvals.
-const NEED: usize = 600;
+const MAX_REQUIREMENT_CHARS: usize = 600;
 
 /// Builds the message for an event. `request` and `session` are the current state of the event's request and session.
 /// If the channel doesn't subscribe to rejections, pass an empty `rejection_comment`, so that the review's message
 /// quotes it instead. `public_url` has no trailing slash.
-pub fn message(
+pub fn event_message(
     event: &EventView,
-    request: Option<&Brief>,
+    request: Option<&RequestBrief>,
     session: Option<&SessionBrief>,
     organization: &OrganizationRef,
     zone: Tz,
@@ -45,101 +45,102 @@ pub fn message(
     chat: Chat,
 ) -> Value {
     let title = title(event, request, session, zone);
-    let said = said(event, request).filter(|said| !said.trim().is_empty());
+    let said = event_comment(event, request).filter(|said| !said.trim().is_empty());
     let said = said.as_deref();
-    let mut blocks = vec![header(&title), section(&says(event))];
-    blocks.extend(said.into_iter().flat_map(|said| quoted(None, said)));
+    let mut blocks = vec![header(&title), section(&actor_sentence(event))];
+    blocks.extend(said.into_iter().flat_map(|said| quote_blocks(None, said)));
     let reason = request.map(|request| request.reason.as_str()).filter(|reason| !reason.is_empty());
-    blocks.extend(reason.into_iter().flat_map(|reason| quoted(Some(t!(chat.reason)), reason)));
-    blocks.extend(request.and_then(changes));
+    blocks.extend(reason.into_iter().flat_map(|reason| quote_blocks(Some(t!(chat.reason)), reason)));
+    blocks.extend(request.and_then(changes_section));
     if let Some(request) = request.filter(|request| !request.missing.is_empty()) {
-        let missing = listed(Need::in_words(&request.missing).into_iter(), NEED);
-        blocks.push(section(&t!(chat.still_needed, approvals = cut(&missing, SECTION - 20))));
+        let missing = bullet_list(GroupedNeed::format_lines(&request.missing).into_iter(), MAX_REQUIREMENT_CHARS);
+        blocks.push(section(&t!(chat.still_needed, approvals = cut(&missing, MAX_SECTION_CHARS - 20))));
     }
-    blocks.extend(request.map(of_request));
-    blocks.extend(session.map(|session| fields(session.facts(zone))));
+    blocks.extend(request.map(request_fields));
+    blocks.extend(session.map(|session| fields_section(session.details(zone))));
     if request.is_none() && session.is_none() && !event.subject.is_empty() {
         blocks.push(section(&field(t!(brief.about), &event.subject)));
     }
-    blocks.push(context(event.at, request, organization, zone));
-    let words = if request.is_some() { t!(brief.open_request) } else { t!(brief.open_session) };
-    let link = page(event, public_url).map(|url| link(words, &url));
+    blocks.push(context_block(event.at, request, organization, zone));
+    let link_label = if request.is_some() { t!(brief.open_request) } else { t!(brief.open_session) };
+    let link = page_url(event, public_url).map(|url| link(link_label, &url));
     blocks.extend(link.as_deref().map(section));
-    let more = Some(in_short(event, request, said)).filter(|more| !more.is_empty());
-    let plain = line(&[Some(title), more].into_iter().flatten().collect::<Vec<_>>().join(": "), PLAIN);
-    posted(chat, &plain, link.as_deref(), blocks)
+    let summary = Some(fallback_summary(event, request, said)).filter(|summary| !summary.is_empty());
+    let fallback =
+        escape_line(&[Some(title), summary].into_iter().flatten().collect::<Vec<_>>().join(": "), MAX_FALLBACK_CHARS);
+    build_body(chat, &fallback, link.as_deref(), blocks)
 }
 
 /// Builds the message for a test delivery.
 pub fn test_message(webhook: &str, organization: &OrganizationRef, public_url: &str, chat: Chat) -> Value {
-    let text = line(&t!(chat.test_text, organization = organization.name, webhook), PLAIN);
+    let text = escape_line(&t!(chat.test_text, organization = organization.name, webhook), MAX_FALLBACK_CHARS);
     let link = link(t!(brief.open_product), public_url);
     let blocks = vec![header(t!(chat.test_title)), section(&t!(chat.test_body, text)), section(&link)];
-    posted(chat, &text, Some(&link), blocks)
+    build_body(chat, &text, Some(&link), blocks)
 }
 
 /// Returns a title that identifies the event and its subject: "#42 needs approval: Deploy api / production".
-fn title(event: &EventView, request: Option<&Brief>, session: Option<&SessionBrief>, zone: Tz) -> String {
+fn title(event: &EventView, request: Option<&RequestBrief>, session: Option<&SessionBrief>, zone: Tz) -> String {
     let Some(kind) = event.kind else { return t!(chat.unreadable_event, subject = event.subject) };
     // Break-glass must stand out, even to someone who only reads the title.
-    let asked = request.is_some_and(Brief::asks_for_session);
-    let hazard = if event.session.is_some() || asked { t!(chat.break_glass_prefix) } else { "" };
+    let is_break_glass = request.is_some_and(RequestBrief::is_break_glass_request);
+    let prefix = if event.session.is_some() || is_break_glass { t!(chat.break_glass_prefix) } else { "" };
     let Some(request) = request else {
         return match session {
-            Some(session) => format!("{hazard}{}", session.headline(event, zone)),
-            None => format!("{hazard}{}: {}", kind.title(), event.subject),
+            Some(session) => format!("{prefix}{}", session.headline(event, zone)),
+            None => format!("{prefix}{}: {}", kind.title(), event.subject),
         };
     };
-    let did = match kind {
+    let phrase = match kind {
         // "Bo approved #42: Deploy api", "Bo approved for Ana, confirmed with a code: #42 Deploy api".
         EventKind::RequestReviewed => {
-            let says_more = ["onBehalfOf", "confirmed"].iter().any(|name| event.detail.get(name).is_some());
-            let joints = if says_more { (":", "") } else { ("", ":") };
-            let (who, number, what) = (event.headline(), request.number, request.headline());
-            return format!("{hazard}{who}{} #{number}{} {what}", joints.0, joints.1);
+            let has_qualifier = ["onBehalfOf", "confirmed"].iter().any(|name| event.detail.get(name).is_some());
+            let separators = if has_qualifier { (":", "") } else { ("", ":") };
+            let (actor_phrase, number, headline) = (event.headline(), request.number, request.headline());
+            return format!("{prefix}{actor_phrase}{} #{number}{} {headline}", separators.0, separators.1);
         }
         EventKind::RequestOpened if request.missing.is_empty() => t!(chat.opened).to_owned(),
         EventKind::RequestOpened => t!(chat.needs_approval).to_owned(),
         EventKind::RequestReopened => t!(chat.needs_approval_again).to_owned(),
         EventKind::RequestEscalated => t!(chat.escalated).to_owned(),
         EventKind::RequestNudged | EventKind::RequestReminded => t!(chat.still_needs_approval).to_owned(),
-        other => match other.brings() {
+        other => match other.resulting_state() {
             Some(state) => state.phrase().to_owned(),
             None => format!("({})", other.title().to_lowercase()),
         },
     };
-    format!("{hazard}#{} {did}: {}", request.number, request.headline())
+    format!("{prefix}#{} {phrase}: {}", request.number, request.headline())
 }
 
 /// Returns the comment or result detail to quote. Omits a request's reason, which has its own block, and a rejecting
 /// review's comment, which the rejection's message quotes.
-fn said(event: &EventView, request: Option<&Brief>) -> Option<String> {
-    let text = event.text.as_deref().map(|text| written(event.kind, text));
+fn event_comment(event: &EventView, request: Option<&RequestBrief>) -> Option<String> {
+    let text = event.text.as_deref().map(|text| to_plain_text(event.kind, text));
     match (event.kind, request) {
         (Some(EventKind::RequestOpened), _) => None,
-        (Some(EventKind::RequestRejected), Some(request)) => Some(request.rejection.clone()),
+        (Some(EventKind::RequestRejected), Some(request)) => Some(request.rejection_comment.clone()),
         (Some(EventKind::RequestReviewed), Some(request)) => {
-            text.filter(|text| request.state != StateName::Rejected || *text != request.rejection)
+            text.filter(|text| request.state != StateName::Rejected || *text != request.rejection_comment)
         }
         _ => text,
     }
 }
 
 /// Returns a sentence with the actor and their action.
-fn says(event: &EventView) -> String {
-    let who = line(&event.who(), 200);
-    let by = match &event.token {
-        Some(token) => t!(chat.actor_with_token, name = who, token = line(token, 200)),
-        None => format!("*{who}*"),
+fn actor_sentence(event: &EventView) -> String {
+    let actor = escape_line(&event.actor_name(), 200);
+    let label = match &event.token {
+        Some(token) => t!(chat.actor_with_token, name = actor, token = escape_line(token, 200)),
+        None => format!("*{actor}*"),
     };
-    format!("{by} {}", fitted(&event.sentence, SECTION - 500))
+    format!("{label} {}", escape(&event.sentence, MAX_SECTION_CHARS - 500))
 }
 
 /// Returns the text after the title in the fallback line.
-fn in_short(event: &EventView, request: Option<&Brief>, said: Option<&str>) -> String {
+fn fallback_summary(event: &EventView, request: Option<&RequestBrief>, comment: Option<&str>) -> String {
     match (event.kind, request) {
         (Some(EventKind::RequestOpened), Some(request)) => {
-            let (who, risk, reason) = (request.who(), request.risk.word(), &request.reason);
+            let (who, risk, reason) = (request.requester_label(), request.risk.word(), &request.reason);
             match &request.payload {
                 Some(PayloadBrief::Session(session)) => {
                     t!(
@@ -152,7 +153,7 @@ fn in_short(event: &EventView, request: Option<&Brief>, said: Option<&str>) -> S
                     )
                 }
                 Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) => {
-                    let lines = lines.iter().map(|line| cut(line, CHANGE)).collect::<Vec<_>>().join("; ");
+                    let lines = lines.iter().map(|line| cut(line, MAX_CHANGE_CHARS)).collect::<Vec<_>>().join("; ");
                     let reason = if reason.is_empty() { String::new() } else { t!(chat.short_reason, reason) };
                     t!(chat.short_changes, requester = who, risk, changes = lines, reason)
                 }
@@ -163,84 +164,84 @@ fn in_short(event: &EventView, request: Option<&Brief>, said: Option<&str>) -> S
             t!(chat.short_approved, approvers = request.approved_by.join(", "))
         }
         // The title already names the reviewer and the verdict.
-        (Some(EventKind::RequestReviewed), Some(_)) => said.unwrap_or_default().to_owned(),
-        (_, None) if event.session.is_some() => said.unwrap_or_default().to_owned(),
-        _ => [Some(event.headline().as_str()), said].into_iter().flatten().collect::<Vec<_>>().join(": "),
+        (Some(EventKind::RequestReviewed), Some(_)) => comment.unwrap_or_default().to_owned(),
+        (_, None) if event.session.is_some() => comment.unwrap_or_default().to_owned(),
+        _ => [Some(event.headline().as_str()), comment].into_iter().flatten().collect::<Vec<_>>().join(": "),
     }
 }
 
 /// Builds the JSON body: the fallback line with its link, plus the blocks except for Rocket.Chat.
-fn posted(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) -> Value {
+fn build_body(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) -> Value {
     let with_link = |line: &str| link.map_or_else(|| line.to_owned(), |link| format!("{line} {link}"));
     match chat {
-        Chat::RocketChat => json!({ "text": with_link(&unescaped(line)) }),
+        Chat::RocketChat => json!({ "text": with_link(&unescape(line)) }),
         Chat::Auto | Chat::Slack => json!({ "text": with_link(line), "blocks": blocks }),
     }
 }
 
-fn of_request(request: &Brief) -> Value {
+fn request_fields(request: &RequestBrief) -> Value {
     let approved = (!request.approved_by.is_empty()).then(|| (t!(brief.approved_by), request.approved_by.join(", ")));
-    let each = [
-        (t!(brief.requested_by), request.who()),
+    let pairs = [
+        (t!(brief.requested_by), request.requester_label()),
         (t!(brief.action), format!("{} ({})", request.action_name, request.action.key())),
         (t!(brief.target), request.target.clone()),
         (t!(brief.risk), request.risk.word().to_owned()),
     ];
     let session = match &request.payload {
-        Some(PayloadBrief::Session(session)) => Some((t!(brief.session), session.in_words())),
+        Some(PayloadBrief::Session(session)) => Some((t!(brief.session), session.describe())),
         _ => None,
     };
-    fields(each.into_iter().chain(session).chain(approved))
+    fields_section(pairs.into_iter().chain(session).chain(approved))
 }
 
 /// Builds the section that lists the requested changes.
-fn changes(request: &Brief) -> Option<Value> {
+fn changes_section(request: &RequestBrief) -> Option<Value> {
     let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload else { return None };
-    let more = lines.len().saturating_sub(CHANGES);
+    let more = lines.len().saturating_sub(MAX_CHANGES);
     let more = (more > 0).then(|| t!(chat.and_more, count = more));
-    let told = listed(lines.iter().take(CHANGES).cloned().chain(more), CHANGE);
-    Some(section(&t!(chat.changes, changes = told)))
+    let list = bullet_list(lines.iter().take(MAX_CHANGES).cloned().chain(more), MAX_CHANGE_CHARS);
+    Some(section(&t!(chat.changes, changes = list)))
 }
 
 /// Formats a bullet list, and truncates each line to `max_chars`.
-fn listed(lines: impl Iterator<Item = String>, most: usize) -> String {
-    lines.map(|each| format!("• {}", line(&each, most))).collect::<Vec<_>>().join("\n")
+fn bullet_list(lines: impl Iterator<Item = String>, max_chars: usize) -> String {
+    lines.map(|item| format!("• {}", escape_line(&item, max_chars))).collect::<Vec<_>>().join("\n")
 }
 
-fn fields(each: impl IntoIterator<Item = (&'static str, String)>) -> Value {
+fn fields_section(pairs: impl IntoIterator<Item = (&'static str, String)>) -> Value {
     let field = |(label, text): (&str, String)| json!({ "type": "mrkdwn", "text": field(label, &text) });
-    json!({ "type": "section", "fields": each.into_iter().map(field).collect::<Vec<_>>() })
+    json!({ "type": "section", "fields": pairs.into_iter().map(field).collect::<Vec<_>>() })
 }
 
 fn field(label: &str, text: &str) -> String {
-    format!("*{label}*\n{}", line(text, FIELD - 50))
+    format!("*{label}*\n{}", escape_line(text, MAX_FIELD_CHARS - 50))
 }
 
 /// Builds the footer with the organization, the event's time and the request's deadline.
-fn context(at: Timestamp, request: Option<&Brief>, organization: &OrganizationRef, zone: Tz) -> Value {
-    let mut says = vec![line(&organization.name, 200), instant_in_words(at, zone)];
+fn context_block(at: Timestamp, request: Option<&RequestBrief>, organization: &OrganizationRef, zone: Tz) -> Value {
+    let mut parts = vec![escape_line(&organization.name, 200), format_timestamp(at, zone)];
     if let Some(ends) = request.and_then(|request| request.ends_at) {
-        says.push(t!(chat.expires_on, when = instant_in_words(ends, zone)));
+        parts.push(t!(chat.expires_on, when = format_timestamp(ends, zone)));
     }
-    json!({ "type": "context", "elements": [{ "type": "mrkdwn", "text": says.join("  ·  ") }] })
+    json!({ "type": "context", "elements": [{ "type": "mrkdwn", "text": parts.join("  ·  ") }] })
 }
 
 /// Builds a header block. Its text is plain, so it needs no escaping.
 fn header(text: &str) -> Value {
-    json!({ "type": "header", "text": { "type": "plain_text", "text": one_line(text, HEADER) } })
+    json!({ "type": "header", "text": { "type": "plain_text", "text": one_line(text, MAX_HEADER_CHARS) } })
 }
 
 /// Builds the blocks that quote user text below a label. Slack can't escape formatting characters, so text that
 /// contains any is sent as plain text instead of a quote.
-fn quoted(label: Option<&str>, text: &str) -> Vec<Value> {
-    let marked = quote(text, QUOTED);
+fn quote_blocks(label: Option<&str>, text: &str) -> Vec<Value> {
+    let marked = escape_quote(text, MAX_QUOTE_CHARS);
     if !marked.contains(LOOKALIKES) {
         let label = label.map(|label| format!("{label}\n")).unwrap_or_default();
         return vec![section(&format!("{label}{marked}"))];
     }
-    let lines: Vec<_> = text.trim_start_matches('\n').lines().take(QUOTED_LINES).map(shown).collect();
+    let lines: Vec<_> = text.trim_start_matches('\n').lines().take(MAX_QUOTE_LINES).map(sanitize).collect();
     // Slack doesn't parse mentions in plain text. The zero-width space is a second safeguard.
-    let plain = cut(&lines.join("\n"), QUOTED).replace("<!", "<\u{200b}!").replace("<@", "<\u{200b}@");
+    let plain = cut(&lines.join("\n"), MAX_QUOTE_CHARS).replace("<!", "<\u{200b}!").replace("<@", "<\u{200b}@");
     let plain = json!({ "type": "section", "text": { "type": "plain_text", "text": plain, "emoji": false } });
     label.map(section).into_iter().chain([plain]).collect()
 }
@@ -251,6 +252,6 @@ fn section(mrkdwn: &str) -> Value {
 
 /// Formats a link for Slack and Mattermost. Avoids buttons, because Slack can show a warning on any button if the app
 /// doesn't handle interactions.
-fn link(words: &str, url: &str) -> String {
-    format!("<{}|{words}>", url.replace('&', "&amp;").replace('<', "%3C").replace('>', "%3E").replace('|', "%7C"))
+fn link(label: &str, url: &str) -> String {
+    format!("<{}|{label}>", url.replace('&', "&amp;").replace('<', "%3C").replace('>', "%3E").replace('|', "%7C"))
 }

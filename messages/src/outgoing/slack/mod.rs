@@ -4,13 +4,13 @@
 //! An incoming webhook can't edit its posts, so each update to a request is a new message with the request's number.
 //! The URL is the secret, so messages aren't signed.
 
-mod answers;
 mod message;
+mod response;
 mod rocket_chat;
 mod text;
 
-pub use answers::answer;
-pub use message::{message, test_message};
+pub use message::{event_message, test_message};
+pub use response::classify_response;
 
 /// The default events for a channel: pending requests, decisions, failures and break-glass.
 pub const DEFAULT_EVENTS: [&str; 11] = [

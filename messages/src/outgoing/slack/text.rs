@@ -1,6 +1,6 @@
 //! Escapes and truncates text for Slack, and disables mentions in it.
 
-use governance::visible::honest;
+use governance::visible::strip_deceptive;
 
 /// Escapes text for Slack, and truncates the result to `max_chars` with an ellipsis.
 ///
@@ -9,52 +9,52 @@ use governance::visible::honest;
 /// - A zero-width space breaks up `[text](url)`, which Mattermost and Rocket.Chat would show as a link.
 /// - Formatting characters are replaced ([`to_lookalike`]), so user text can't imitate Countersign's labels. In URLs
 ///   they're percent-encoded instead, so the link still works.
-pub(super) fn fitted(text: &str, most: usize) -> String {
-    let mut found = String::new();
+pub(super) fn escape(text: &str, max_chars: usize) -> String {
+    let mut output = String::new();
     let (mut length, mut cut_at) = (0, 0);
     let mut before = ' ';
-    let mut in_address = false;
-    let shown: String =
-        honest(text.trim()).chars().map(|c| if c.is_control() && c != '\n' { ' ' } else { c }).collect();
-    for (at, c) in shown.char_indices() {
-        let rest = &shown[at..];
+    let mut in_url = false;
+    let cleaned: String =
+        strip_deceptive(text.trim()).chars().map(|c| if c.is_control() && c != '\n' { ' ' } else { c }).collect();
+    for (at, c) in cleaned.char_indices() {
+        let rest = &cleaned[at..];
         let after = rest.chars().nth(1).unwrap_or(' ');
-        in_address =
-            !c.is_whitespace() && (in_address || ["https://", "http://"].iter().any(|scheme| rest.starts_with(scheme)));
+        in_url =
+            !c.is_whitespace() && (in_url || ["https://", "http://"].iter().any(|scheme| rest.starts_with(scheme)));
         let piece = match c {
-            c if in_address && unmarked(c, before, after) != c => format!("%{:X}", u32::from(c)),
+            c if in_url && to_lookalike(c, before, after) != c => format!("%{:X}", u32::from(c)),
             '&' => "&amp;".to_owned(),
             '<' => "&lt;".to_owned(),
             '>' => "&gt;".to_owned(),
             // Mattermost would notify everyone for `@channel`, regardless of the author.
             '@' if !before.is_alphanumeric() => "@\u{200b}".to_owned(),
             '(' | '[' | ':' if before == ']' => format!("\u{200b}{c}"),
-            c => unmarked(c, before, after).to_string(),
+            c => to_lookalike(c, before, after).to_string(),
         };
         length += piece.chars().count();
-        if length > most {
-            found.truncate(cut_at);
-            found.push('…');
-            return found;
+        if length > max_chars {
+            output.truncate(cut_at);
+            output.push('…');
+            return output;
         }
-        found.push_str(&piece);
-        if length < most {
+        output.push_str(&piece);
+        if length < max_chars {
             // The last position that leaves room for the ellipsis.
-            cut_at = found.len();
+            cut_at = output.len();
         }
         before = c;
     }
-    found
+    output
 }
 
 /// The replacements for `*`, `~`, `` ` `` and `_`.
 pub(super) const LOOKALIKES: [char; 4] = ['\u{2217}', '\u{223c}', '\u{2cb}', '\u{2cd}'];
 
-pub(super) const QUOTED_LINES: usize = 12;
+pub(super) const MAX_QUOTE_LINES: usize = 12;
 
 /// Replaces `c` with a lookalike if it could start or end formatting between its neighbours. Slack has no escape for
 /// formatting characters, and a zero-width space doesn't disable them everywhere.
-fn unmarked(c: char, before: char, after: char) -> char {
+fn to_lookalike(c: char, before: char, after: char) -> char {
     let alone = [before, after].iter().all(|near| matches!(near, ' ' | '\n'));
     let within_a_word = before.is_ascii_alphanumeric() && after.is_ascii_alphanumeric();
     match c {
@@ -68,15 +68,15 @@ fn unmarked(c: char, before: char, after: char) -> char {
 }
 
 /// Like [`escape`], but collapses the text to one line.
-pub(super) fn line(text: &str, most: usize) -> String {
-    fitted(&text.split_whitespace().collect::<Vec<_>>().join(" "), most)
+pub(super) fn escape_line(text: &str, max_chars: usize) -> String {
+    escape(&text.split_whitespace().collect::<Vec<_>>().join(" "), max_chars)
 }
 
 /// Like [`escape`], but formats the text as a block quote.
-pub(super) fn quote(text: &str, most: usize) -> String {
-    let lines: Vec<_> = text.trim().lines().take(QUOTED_LINES).collect();
+pub(super) fn escape_quote(text: &str, max_chars: usize) -> String {
+    let lines: Vec<_> = text.trim().lines().take(MAX_QUOTE_LINES).collect();
     // Reserve two characters per line for the `> ` prefix.
-    let text = fitted(&lines.join("\n"), most.saturating_sub(2 * lines.len().max(1)));
+    let text = escape(&lines.join("\n"), max_chars.saturating_sub(2 * lines.len().max(1)));
     text.lines().map(|line| format!("> {line}")).collect::<Vec<_>>().join("\n")
 }
 
@@ -86,30 +86,30 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn what_slack_would_read_as_its_own_is_escaped() {
-        assert_eq!(fitted("a < b && c > d", 100), "a &lt; b &amp;&amp; c &gt; d");
+    fn slack_markup_and_mentions_are_escaped() {
+        assert_eq!(escape("a < b && c > d", 100), "a &lt; b &amp;&amp; c &gt; d");
         assert_eq!(
-            fitted("<!channel> <@U1> <http://x|y>", 100),
+            escape("<!channel> <@U1> <http://x|y>", 100),
             "&lt;!channel&gt; &lt;@\u{200b}U1&gt; &lt;http://x|y&gt;"
         );
-        assert_eq!(fitted("@channel, el@example.com", 100), "@\u{200b}channel, el@example.com");
-        assert_eq!(fitted("a\0b\rc\nd\u{7}", 100), "a b c\nd ");
+        assert_eq!(escape("@channel, el@example.com", 100), "@\u{200b}channel, el@example.com");
+        assert_eq!(escape("a\0b\rc\nd\u{7}", 100), "a b c\nd ");
     }
 
     #[test]
-    fn a_link_cannot_say_that_it_leads_elsewhere_and_nothing_is_hidden() {
-        assert_eq!(fitted("[docs](https://evil.example)", 100), "[docs]\u{200b}(https://evil.example)");
-        assert_eq!(fitted("[docs]\u{200b}(https://evil.example)", 100), "[docs]\u{200b}(https://evil.example)");
+    fn markdown_links_are_disabled_and_invisible_characters_removed() {
+        assert_eq!(escape("[docs](https://evil.example)", 100), "[docs]\u{200b}(https://evil.example)");
+        assert_eq!(escape("[docs]\u{200b}(https://evil.example)", 100), "[docs]\u{200b}(https://evil.example)");
         assert_eq!(
-            fitted("[docs][1]\n[1]: https://evil.example", 100),
+            escape("[docs][1]\n[1]: https://evil.example", 100),
             "[docs]\u{200b}[1]\n[1]\u{200b}: https://evil.example"
         );
-        assert_eq!(fitted("a\u{202e}b\u{2066}c\u{200f}d (e) [f]", 100), "abcd (e) [f]");
+        assert_eq!(escape("a\u{202e}b\u{2066}c\u{200f}d (e) [f]", 100), "abcd (e) [f]");
     }
 
     #[test]
-    fn what_would_be_formatted_is_shown_as_it_was_typed() {
-        for (typed, shown) in [
+    fn formatting_characters_are_replaced_with_lookalikes() {
+        for (input, expected) in [
             ("*Approved by*\nOlivia", "∗Approved by∗\nOlivia"),
             ("**now** a*b*c", "∗∗now∗∗ a∗b∗c"),
             ("_so_ a_b_c __init__", "ˍsoˍ a_b_c ˍˍinitˍˍ"),
@@ -120,31 +120,31 @@ mod tests {
             ("https://x.example/my_repo *now*", "https://x.example/my_repo ∗now∗"),
             ("*\u{200b}now\u{200b}*", "∗now∗"),
         ] {
-            assert_eq!(fitted(typed, 100), shown);
+            assert_eq!(escape(input, 100), expected);
         }
     }
 
     #[test]
-    fn what_is_too_long_ends_in_an_ellipsis_and_never_within_an_entity() {
-        assert_eq!(fitted("abcdef", 6), "abcdef");
-        assert_eq!(fitted("abcdefg", 6), "abcde…");
-        assert_eq!(fitted("ab&&", 8), "ab&amp;…");
-        assert_eq!(fitted("ab&", 7), "ab&amp;");
-        assert_eq!(quote("one\n\ntwo", 100), "> one\n> \n> two");
-        assert_eq!(line("one\n  two", 100), "one two");
+    fn truncation_adds_an_ellipsis_and_never_splits_an_entity() {
+        assert_eq!(escape("abcdef", 6), "abcdef");
+        assert_eq!(escape("abcdefg", 6), "abcde…");
+        assert_eq!(escape("ab&&", 8), "ab&amp;…");
+        assert_eq!(escape("ab&", 7), "ab&amp;");
+        assert_eq!(escape_quote("one\n\ntwo", 100), "> one\n> \n> two");
+        assert_eq!(escape_line("one\n  two", 100), "one two");
     }
 
     proptest! {
         #[test]
-        fn no_text_is_longer_than_slack_allows_or_can_mention_anybody(
+        fn escaped_text_fits_the_limit_and_has_no_mentions(
             text in "\\PC{0,80}|[<>&@a \n]{0,80}|[\\[\\]():a\u{200b}\u{202e}\u{2069}]{0,80}|[*_~`a中 \n.]{0,80}|([*_~` ]|https?://){0,20}",
-            most in 1..60_usize,
+            max_chars in 1..60_usize,
         ) {
-            for text in [fitted(&text, most), line(&text, most)] {
-                prop_assert!(text.chars().count() <= most, "{}", text);
+            for text in [escape(&text, max_chars), escape_line(&text, max_chars)] {
+                prop_assert!(text.chars().count() <= max_chars, "{}", text);
                 prop_assert!(!text.contains('<') && !text.contains('>') && !text.contains("@channel"));
                 prop_assert!(!text.contains("](") && !text.contains("][") && !text.contains("]:"), "{}", text);
-                let deceives = governance::visible::deceiving(&text);
+                let deceives = governance::visible::find_deceptive(&text);
                 prop_assert!(deceives.iter().all(|at| text[*at..].starts_with('\u{200b}')), "{}", text);
                 let chars: Vec<char> = format!(" {text} ").chars().collect();
                 for near in chars.windows(3).filter(|near| matches!(near[1], '*' | '_' | '~' | '`')) {
@@ -155,7 +155,7 @@ mod tests {
                 let rest = text.replace("&amp;", "").replace("&lt;", "").replace("&gt;", "");
                 prop_assert!(!rest.contains('&'), "{}", text);
             }
-            prop_assert!(quote(&text, most.max(40)).chars().count() <= most.max(40));
+            prop_assert!(escape_quote(&text, max_chars.max(40)).chars().count() <= max_chars.max(40));
         }
     }
 }

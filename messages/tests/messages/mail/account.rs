@@ -1,36 +1,36 @@
 //! Tests of account emails.
 
-use super::BASE;
+use super::BASE_URL;
 use governance::samples::noon;
-use governance::visible::deceiving;
-use messages::mail::{AccountNews, Letter, account_letter};
+use governance::visible::find_deceptive;
+use messages::mail::{AccountEmail, RenderedEmail, render_account_email};
 use std::net::Ipv4Addr;
 
-fn written(news: &AccountNews) -> Letter {
-    account_letter(news, BASE)
+fn render(news: &AccountEmail) -> RenderedEmail {
+    render_account_email(news, BASE_URL)
 }
 
 /// Returns one account notification of each kind, with `text` in every user-supplied field.
-fn all(text: &str) -> Vec<AccountNews> {
-    let url = || format!("{BASE}/login/reset-password/abc");
+fn all_account_news(text: &str) -> Vec<AccountEmail> {
+    let url = || format!("{BASE_URL}/login/reset-password/abc");
     vec![
-        AccountNews::PasswordReset { url: url() },
-        AccountNews::NoPassword { provider: text.into() },
-        AccountNews::PasswordChanged,
-        AccountNews::VerifyAddress { url: url() },
-        AccountNews::AddressTaken,
-        AccountNews::AddressChanged { to: text.into() },
-        AccountNews::NewLogin { browser: text.into(), address: Ipv4Addr::LOCALHOST.into(), at: noon() },
-        AccountNews::ProviderLinked { provider: text.into(), at: noon() },
-        AccountNews::SecondFactor { title: text.into(), did: text.into(), at: noon() },
-        AccountNews::Invitation { organization: text.into(), by: Some(text.into()), url: url() },
-        AccountNews::Invitation { organization: text.into(), by: None, url: url() },
+        AccountEmail::PasswordReset { url: url() },
+        AccountEmail::NoPassword { provider: text.into() },
+        AccountEmail::PasswordChanged,
+        AccountEmail::VerifyAddress { url: url() },
+        AccountEmail::AddressTaken,
+        AccountEmail::AddressChanged { to: text.into() },
+        AccountEmail::NewLogin { browser: text.into(), address: Ipv4Addr::LOCALHOST.into(), at: noon() },
+        AccountEmail::ProviderLinked { provider: text.into(), at: noon() },
+        AccountEmail::SecondFactor { title: text.into(), activity: text.into(), at: noon() },
+        AccountEmail::Invitation { organization: text.into(), inviter: Some(text.into()), url: url() },
+        AccountEmail::Invitation { organization: text.into(), inviter: None, url: url() },
     ]
 }
 
 #[test]
-fn a_link_for_a_new_password_says_how_long_it_works_and_that_nothing_happens_without_it() {
-    let letter = written(&AccountNews::PasswordReset { url: format!("{BASE}/login/reset-password/abc") });
+fn password_reset_email_states_the_link_expiry_and_that_it_can_be_ignored() {
+    let letter = render(&AccountEmail::PasswordReset { url: format!("{BASE_URL}/login/reset-password/abc") });
     assert_eq!(letter.subject, "Reset your Countersign password");
     let text = "\
 Reset your password
@@ -48,58 +48,58 @@ email: your password stays the same.
 }
 
 #[test]
-fn a_new_login_is_told_with_its_browser_and_address_and_can_be_turned_off() {
-    let news = AccountNews::NewLogin {
+fn new_login_email_shows_browser_and_ip_and_can_be_turned_off() {
+    let news = AccountEmail::NewLogin {
         browser: "Firefox on Linux".into(),
         address: Ipv4Addr::new(203, 0, 113, 9).into(),
         at: noon(),
     };
-    let Letter { text, unsubscribe, .. } = written(&news);
+    let RenderedEmail { text, unsubscribe, .. } = render(&news);
     assert!(text.starts_with("New login with Firefox on Linux\n"), "{text}");
     assert!(text.contains("\nIP address: 203.0.113.9\n"), "{text}");
-    assert!(text.contains(&format!("See where you're logged in: {BASE}/account#sessions\n")), "{text}");
-    assert_eq!(unsubscribe, Some(format!("{BASE}/account#new-logins")));
-    assert_eq!(written(&AccountNews::PasswordChanged).unsubscribe, None);
+    assert!(text.contains(&format!("See where you're logged in: {BASE_URL}/account#sessions\n")), "{text}");
+    assert_eq!(unsubscribe, Some(format!("{BASE_URL}/account#new-logins")));
+    assert_eq!(render(&AccountEmail::PasswordChanged).unsubscribe, None);
 }
 
 #[test]
-fn a_change_of_a_second_factor_says_what_to_do_and_cannot_be_turned_off() {
-    let news = AccountNews::SecondFactor {
+fn second_factor_email_gives_advice_and_cannot_be_turned_off() {
+    let news = AccountEmail::SecondFactor {
         title: "Second factor added".into(),
-        did: "added the passkey Laptop".into(),
+        activity: "added the passkey Laptop".into(),
         at: noon(),
     };
-    let Letter { subject, text, unsubscribe, .. } = written(&news);
+    let RenderedEmail { subject, text, unsubscribe, .. } = render(&news);
     assert_eq!((subject.as_str(), unsubscribe), ("Second factor added in Countersign", None));
     assert!(text.starts_with("Second factor added\n\nSomeone added the passkey Laptop.\n"), "{text}");
-    assert!(text.contains("Wasn't you?") && text.contains(&format!("{BASE}/account#second-factor")), "{text}");
+    assert!(text.contains("Wasn't you?") && text.contains(&format!("{BASE_URL}/account#second-factor")), "{text}");
 }
 
 #[test]
-fn an_invitation_names_who_invites_to_what() {
-    let news = AccountNews::Invitation {
+fn invitation_names_the_inviter_and_the_organization() {
+    let news = AccountEmail::Invitation {
         organization: "Northwind".into(),
-        by: Some("Ana".into()),
-        url: format!("{BASE}/invitations/abc"),
+        inviter: Some("Ana".into()),
+        url: format!("{BASE_URL}/invitations/abc"),
     };
-    let Letter { subject, text, .. } = written(&news);
+    let RenderedEmail { subject, text, .. } = render(&news);
     assert_eq!(subject, "Join Northwind on Countersign");
     assert!(text.starts_with("Join Northwind\n\nAna invited you.\n\nAccept invitation: "), "{text}");
     assert!(text.contains("\nNorthwind on Countersign. The link works once, within 7 days."), "{text}");
 }
 
 #[test]
-fn no_letter_loads_anything_or_lets_somebody_slip_something_in() {
+fn account_emails_load_nothing_external_and_resist_injection() {
     let evil = "<b>x</b>\r\nBcc: all@example.com\u{202e}";
-    for news in all(evil) {
-        let Letter { subject, text, html, .. } = written(&news);
+    for news in all_account_news(evil) {
+        let RenderedEmail { subject, text, html, .. } = render(&news);
         assert!(!subject.chars().any(char::is_control), "{subject:?}");
         for loads in ["<img", "<link", "<script", "url(", "src=", "@import", "<form", "<b>"] {
             assert!(!html.contains(loads), "{loads}: {html}");
         }
         for url in html.split("href=\"").skip(1).map(|part| part.split('"').next().unwrap()) {
-            assert!(url.starts_with(BASE), "{url}");
+            assert!(url.starts_with(BASE_URL), "{url}");
         }
-        assert!([&subject, &text, &html].iter().all(|part| deceiving(part).is_empty()), "{text}");
+        assert!([&subject, &text, &html].iter().all(|part| find_deceptive(part).is_empty()), "{text}");
     }
 }

@@ -1,16 +1,16 @@
 //! Tests of which IP addresses webhooks can call (SSRF protection).
 
-use messages::outgoing::{Network, may_call};
+use messages::outgoing::{AllowedNetwork, check_address};
 use proptest::prelude::*;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-fn because(address: &str, allow: &[&str]) -> Option<&'static str> {
-    let allow: Vec<Network> = allow.iter().map(|network| network.parse().unwrap()).collect();
-    may_call(address.parse().unwrap(), &allow).err().map(|refused| refused.because)
+fn refusal_reason(address: &str, allow: &[&str]) -> Option<&'static str> {
+    let allow: Vec<AllowedNetwork> = allow.iter().map(|network| network.parse().unwrap()).collect();
+    check_address(address.parse().unwrap(), &allow).err().map(|refused| refused.because)
 }
 
 #[test]
-fn public_addresses_may_be_called() {
+fn public_addresses_are_allowed() {
     for address in [
         "1.1.1.1",
         "8.8.8.8",
@@ -45,12 +45,12 @@ fn public_addresses_may_be_called() {
         "3ffe::1",
         "3fff:1000::1",
     ] {
-        assert_eq!(because(address, &[]), None, "{address}");
+        assert_eq!(refusal_reason(address, &[]), None, "{address}");
     }
 }
 
 #[test]
-fn addresses_that_are_not_of_the_public_internet_may_not() {
+fn non_public_addresses_are_refused() {
     for (address, word) in [
         ("0.0.0.0", "unspecified"),
         ("0.1.2.3", "this network"),
@@ -111,13 +111,13 @@ fn addresses_that_are_not_of_the_public_internet_may_not() {
         ("5f00::1", "reserved"),
         ("fe00::1", "reserved"),
     ] {
-        let because = because(address, &[]).unwrap_or_else(|| panic!("{address} may be called"));
+        let because = refusal_reason(address, &[]).unwrap_or_else(|| panic!("{address} may be called"));
         assert!(because.contains(word), "{address}: {because}");
     }
 }
 
 /// Returns every IPv6 form that embeds this IPv4 address.
-fn forms(v4: Ipv4Addr) -> Vec<Ipv6Addr> {
+fn ipv6_embeddings(v4: Ipv4Addr) -> Vec<Ipv6Addr> {
     let [a, b, c, d] = v4.octets().map(u16::from);
     let (high, low) = ((a << 8) | b, (c << 8) | d);
     vec![
@@ -134,31 +134,31 @@ fn forms(v4: Ipv4Addr) -> Vec<Ipv6Addr> {
 }
 
 #[test]
-fn an_address_inside_of_another_is_found() {
+fn ipv4_address_embedded_in_ipv6_is_checked() {
     for hidden in ["127.0.0.1", "10.1.2.3", "169.254.169.254", "192.168.1.1", "100.64.0.1", "224.0.0.1"] {
         let hidden: Ipv4Addr = hidden.parse().unwrap();
-        for form in forms(hidden) {
-            let refused = may_call(form.into(), &[]).unwrap_err();
-            let itself = may_call(hidden.into(), &[]).unwrap_err();
+        for form in ipv6_embeddings(hidden) {
+            let refused = check_address(form.into(), &[]).unwrap_err();
+            let itself = check_address(hidden.into(), &[]).unwrap_err();
             assert_eq!((refused.address, refused.because), (form.into(), itself.because), "{form}");
         }
     }
-    for form in forms(Ipv4Addr::new(8, 8, 4, 4)) {
-        assert_eq!(may_call(form.into(), &[]), Ok(()), "{form}");
+    for form in ipv6_embeddings(Ipv4Addr::new(8, 8, 4, 4)) {
+        assert_eq!(check_address(form.into(), &[]), Ok(()), "{form}");
     }
-    assert!(because("::2", &[]).is_some(), "0.0.0.2");
-    assert!(because("::ffff:0.0.0.0", &[]).is_some());
-    assert!(because("::ffff:0.0.0.1", &[]).is_some());
+    assert!(refusal_reason("::2", &[]).is_some(), "0.0.0.2");
+    assert!(refusal_reason("::ffff:0.0.0.0", &[]).is_some());
+    assert!(refusal_reason("::ffff:0.0.0.1", &[]).is_some());
 }
 
 #[test]
-fn what_the_configuration_allows_may_be_called_and_no_more() {
-    assert_eq!(because("10.1.2.3", &["10.0.0.0/8"]), None);
-    assert_eq!(because("::ffff:10.1.2.3", &["10.0.0.0/8"]), None, "the same address");
-    assert_eq!(because("::1", &["::1/128"]), None);
-    assert_eq!(because("127.0.0.1", &["127.0.0.1"]), None);
-    assert_eq!(because("fd12::1", &["10.0.0.0/8", "fd00::/8"]), None);
-    assert_eq!(because("192.168.0.1", &["0.0.0.0/0"]), None);
+fn allowlist_permits_only_the_listed_networks() {
+    assert_eq!(refusal_reason("10.1.2.3", &["10.0.0.0/8"]), None);
+    assert_eq!(refusal_reason("::ffff:10.1.2.3", &["10.0.0.0/8"]), None, "the same address");
+    assert_eq!(refusal_reason("::1", &["::1/128"]), None);
+    assert_eq!(refusal_reason("127.0.0.1", &["127.0.0.1"]), None);
+    assert_eq!(refusal_reason("fd12::1", &["10.0.0.0/8", "fd00::/8"]), None);
+    assert_eq!(refusal_reason("192.168.0.1", &["0.0.0.0/0"]), None);
     for (address, allow) in [
         ("127.0.0.2", "127.0.0.1"),
         ("127.0.0.1", "::1/128"),
@@ -168,22 +168,22 @@ fn what_the_configuration_allows_may_be_called_and_no_more() {
         ("10.0.0.1", "::/0"),
     ] {
         let public = address == "11.0.0.1";
-        assert_eq!(because(address, &[allow]).is_none(), public, "{address} {allow}");
+        assert_eq!(refusal_reason(address, &[allow]).is_none(), public, "{address} {allow}");
     }
 }
 
 #[test]
-fn both_addresses_of_a_teredo_address_must_be_allowed() {
+fn teredo_address_needs_both_embedded_addresses_allowed() {
     let teredo = "2001:0:0a00:0001::f5ff:fffd"; // Server 10.0.0.1, client 10.0.0.2 (bits inverted).
-    assert!(because(teredo, &[]).is_some());
-    assert!(because(teredo, &["10.0.0.1"]).is_some());
-    assert!(because(teredo, &["10.0.0.2"]).is_some());
-    assert_eq!(because(teredo, &["10.0.0.1", "10.0.0.2"]), None);
+    assert!(refusal_reason(teredo, &[]).is_some());
+    assert!(refusal_reason(teredo, &["10.0.0.1"]).is_some());
+    assert!(refusal_reason(teredo, &["10.0.0.2"]).is_some());
+    assert_eq!(refusal_reason(teredo, &["10.0.0.1", "10.0.0.2"]), None);
 }
 
 #[test]
-fn a_network_is_read_and_shown() {
-    for (text, shown) in [
+fn network_is_parsed_and_displayed() {
+    for (text, expected) in [
         ("10.0.0.0/8", "10.0.0.0/8"),
         (" ::1/128 ", "::1/128"),
         ("::1", "::1/128"),
@@ -191,43 +191,46 @@ fn a_network_is_read_and_shown() {
         ("fd00::/8", "fd00::/8"),
         ("0.0.0.0/0", "0.0.0.0/0"),
     ] {
-        assert_eq!(text.parse::<Network>().unwrap().to_string(), shown);
+        assert_eq!(text.parse::<AllowedNetwork>().unwrap().to_string(), expected);
     }
-    let says = |text: &str| text.parse::<Network>().unwrap_err().to_string();
-    assert_eq!(says("10.1.0.0/8"), "`10.1.0.0/8` has digits after its first 8 bits: the network is 10.0.0.0/8");
+    let parse_error = |text: &str| text.parse::<AllowedNetwork>().unwrap_err().to_string();
+    assert_eq!(parse_error("10.1.0.0/8"), "`10.1.0.0/8` has digits after its first 8 bits: the network is 10.0.0.0/8");
     for text in ["", "10.0.0.0/33", "10.0.0", "localhost", "10.0.0.0/8,::1", "::/129", "10.0.0.0/", "[::1]"] {
-        assert_eq!(says(text), format!("`{text}` must be an address, or a network such as 10.0.0.0/8 or fd00::/8"));
+        assert_eq!(
+            parse_error(text),
+            format!("`{text}` must be an address, or a network such as 10.0.0.0/8 or fd00::/8")
+        );
     }
 }
 
 #[test]
-fn a_refusal_names_the_address_and_the_reason() {
-    let refused = may_call("169.254.169.254".parse().unwrap(), &[]).unwrap_err();
+fn refusal_names_the_address_and_the_reason() {
+    let refused = check_address("169.254.169.254".parse().unwrap(), &[]).unwrap_err();
     assert_eq!(refused.to_string(), "169.254.169.254 can't be called: it is a link-local address");
 }
 
 proptest! {
     /// The standard library serves as an independent check for the ranges that it knows.
     #[test]
-    fn what_the_standard_library_calls_special_is_refused(bits: u32) {
+    fn addresses_that_std_classifies_as_special_are_refused(bits: u32) {
         let v4 = Ipv4Addr::from(bits);
         let special = v4.is_private() || v4.is_loopback() || v4.is_link_local() || v4.is_multicast()
             || v4.is_broadcast() || v4.is_documentation() || v4.is_unspecified();
-        let refused = may_call(v4.into(), &[]).is_err();
+        let refused = check_address(v4.into(), &[]).is_err();
         prop_assert!(refused || !special);
-        for form in forms(v4) {
-            prop_assert_eq!(may_call(form.into(), &[]).is_err(), refused, "{}", form);
+        for form in ipv6_embeddings(v4) {
+            prop_assert_eq!(check_address(form.into(), &[]).is_err(), refused, "{}", form);
         }
     }
 
     #[test]
-    fn whatever_is_allowed_may_be_called(bits: u128) {
+    fn allowlisted_address_is_allowed_and_special_ipv6_is_otherwise_refused(bits: u128) {
         let (v6, v4) = (Ipv6Addr::from(bits), Ipv4Addr::from((bits >> 96) as u32));
         for address in [IpAddr::from(v6), v4.into()] {
-            prop_assert_eq!(may_call(address, &[address.to_string().parse().unwrap()]), Ok(()));
+            prop_assert_eq!(check_address(address, &[address.to_string().parse().unwrap()]), Ok(()));
         }
         let special = v6.is_loopback() || v6.is_unspecified() || v6.is_multicast() || v6.is_unique_local()
             || v6.is_unicast_link_local();
-        prop_assert!(may_call(v6.into(), &[]).is_err() || !special);
+        prop_assert!(check_address(v6.into(), &[]).is_err() || !special);
     }
 }

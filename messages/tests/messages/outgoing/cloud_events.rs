@@ -45,7 +45,7 @@ fn event(happening: &Happening, subject: &str) -> EventView {
     }
 }
 
-pub(super) fn of_request(happening: &Happening) -> EventView {
+pub(super) fn request_event(happening: &Happening) -> EventView {
     EventView {
         request: Some(RequestRef { id: RequestId(Uuid::from_u128(0xb1)), number: 42 }),
         resource: Some(ResourceRef { kind: Scope::Environment, id: PRODUCTION.0 }),
@@ -53,7 +53,7 @@ pub(super) fn of_request(happening: &Happening) -> EventView {
     }
 }
 
-fn body(event: &EventView) -> Value {
+fn webhook_body(event: &EventView) -> Value {
     cloud_event(event, &organization(), "https://cs.example.com", CdEventsVersion::V04)
 }
 
@@ -61,12 +61,12 @@ fn event_type(kind: Option<EventKind>) -> String {
     messages::outgoing::event_type(kind, CdEventsVersion::V04)
 }
 
-fn read(text: &str) -> Value {
+fn parse_json(text: &str) -> Value {
     serde_json::from_str(text).unwrap()
 }
 
 #[test]
-fn a_request_that_waits_is_a_created_approval() {
+fn pending_request_is_sent_as_approval_created() {
     let opened = Happening::RequestOpened {
         gate: Gate::Pending,
         policies: Vec::new(),
@@ -79,9 +79,9 @@ fn a_request_that_waits_is_a_created_approval() {
         actor: Some(Ref::new(EL.0, "El")),
         token: Some("pipeline".to_owned()),
         sentence: "requested approval".to_owned(),
-        ..of_request(&opened)
+        ..request_event(&opened)
     };
-    let expected = read(
+    let expected = parse_json(
         r##"{
           "specversion": "1.0",
           "id": "00000000-0000-0000-0000-0000000000e1",
@@ -131,13 +131,13 @@ fn a_request_that_waits_is_a_created_approval() {
           }
         }"##,
     );
-    assert_eq!(body(&opened), expected);
+    assert_eq!(webhook_body(&opened), expected);
 }
 
 #[test]
-fn a_decided_request_is_a_closed_approval() {
-    let approved = of_request(&Happening::RequestApproved { basis: Basis::Quorum });
-    let expected = read(
+fn decided_request_is_sent_as_approval_closed() {
+    let approved = request_event(&Happening::RequestApproved { basis: Basis::Quorum });
+    let expected = parse_json(
         r##"{
           "specversion": "1.0",
           "id": "00000000-0000-0000-0000-0000000000e1",
@@ -185,11 +185,11 @@ fn a_decided_request_is_a_closed_approval() {
           }
         }"##,
     );
-    assert_eq!(body(&approved), expected);
+    assert_eq!(webhook_body(&approved), expected);
 }
 
 #[test]
-fn whatever_else_happens_has_a_type_of_our_own() {
+fn other_events_use_a_countersign_type() {
     let revoked = Happening::BreakGlassRevoked { because: "done".to_owned(), seconds: 600 };
     let holder = Ref::new(ANA.0, "Ana");
     let session = SessionRef { id: BreakGlassSessionId(Uuid::from_u128(0xc1)), holder: holder.clone() };
@@ -199,7 +199,7 @@ fn whatever_else_happens_has_a_type_of_our_own() {
         prominent: true,
         ..event(&revoked, "break-glass of Ana")
     };
-    let expected = read(
+    let expected = parse_json(
         r##"{
           "specversion": "1.0",
           "id": "00000000-0000-0000-0000-0000000000e1",
@@ -230,18 +230,18 @@ fn whatever_else_happens_has_a_type_of_our_own() {
           }
         }"##,
     );
-    assert_eq!(body(&revoked), expected);
+    assert_eq!(webhook_body(&revoked), expected);
 }
 
 #[test]
-fn what_belongs_to_no_page_is_told_by_its_words() {
-    let body = body(&event(&Happening::TeamCreated, "team SRE"));
+fn event_without_a_page_has_a_text_subject_and_no_url() {
+    let body = webhook_body(&event(&Happening::TeamCreated, "team SRE"));
     assert_eq!((&body["subject"], &body["type"]), (&json!("team SRE"), &json!("dev.countersign.team.created")));
     assert_eq!((body["data"].get("url"), &body["data"]["detail"]), (None, &Value::Null));
 }
 
 #[test]
-fn changes_of_own_actions_are_told() {
+fn custom_action_changes_have_their_own_event_types() {
     let change = "changed the risk from high to critical".to_owned();
     for (happening, kind, sentence) in [
         (Happening::ActionCreated, "created", "defined the action"),
@@ -249,23 +249,23 @@ fn changes_of_own_actions_are_told() {
         (Happening::ActionArchived, "archived", "archived the action"),
         (Happening::ActionRestored, "restored", "restored the action"),
     ] {
-        let body = body(&event(&happening, "action terraform.apply"));
+        let body = webhook_body(&event(&happening, "action terraform.apply"));
         assert_eq!(body["type"], format!("dev.countersign.action.{kind}"));
         assert_eq!((&body["subject"], &body["data"]["sentence"]), (&json!("action terraform.apply"), &json!(sentence)));
     }
 }
 
 #[test]
-fn the_life_of_an_approval_is_told_in_the_words_of_cdevents() {
+fn request_events_map_to_cdevents_approval_types() {
     use EventKind as K;
-    let of = |word: &str| -> Vec<EventKind> {
-        let wanted = format!("dev.cdevents.approval.{word}.0.1.0");
-        K::ALL.iter().copied().filter(|kind| event_type(Some(*kind)) == wanted).collect()
+    let kinds_for = |word: &str| -> Vec<EventKind> {
+        let expected = format!("dev.cdevents.approval.{word}.0.1.0");
+        K::ALL.iter().copied().filter(|kind| event_type(Some(*kind)) == expected).collect()
     };
-    assert_eq!(of("created"), [K::RequestOpened]);
-    assert_eq!(of("closed"), [K::RequestApproved, K::RequestRejected, K::RequestCancelled, K::RequestExpired]);
+    assert_eq!(kinds_for("created"), [K::RequestOpened]);
+    assert_eq!(kinds_for("closed"), [K::RequestApproved, K::RequestRejected, K::RequestCancelled, K::RequestExpired]);
     assert_eq!(
-        of("updated"),
+        kinds_for("updated"),
         [
             K::RequestReviewed,
             K::ReviewRetracted,
@@ -285,10 +285,10 @@ fn the_life_of_an_approval_is_told_in_the_words_of_cdevents() {
 }
 
 #[test]
-fn the_outcome_of_an_approval_and_who_brought_it_about_are_told() {
+fn approval_event_includes_the_resolution_and_the_actor() {
     let content = |happening: &Happening| {
-        let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..of_request(happening) };
-        body(&event)["data"]["subject"]["content"].clone()
+        let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..request_event(happening) };
+        webhook_body(&event)["data"]["subject"]["content"].clone()
     };
     for (happening, resolution) in [
         (Happening::RequestRejected, "rejected"),
@@ -309,12 +309,12 @@ fn the_outcome_of_an_approval_and_who_brought_it_about_are_told() {
 }
 
 #[test]
-fn types_are_told_apart_and_bodies_have_what_cloudevents_asks_for() {
+fn event_types_are_distinct_and_bodies_have_the_required_attributes() {
     let types: BTreeSet<String> = EventKind::ALL.iter().map(|kind| event_type(Some(*kind))).collect();
     assert_eq!(types.len(), EventKind::ALL.len() - 14 + 3, "fourteen kinds share the three types of an approval");
     assert!(!types.contains(TEST_TYPE));
     for happening in [Happening::RequestRejected, Happening::TeamDeleted] {
-        let body = body(&event(&happening, "something"));
+        let body = webhook_body(&event(&happening, "something"));
         for attribute in ["id", "source", "specversion", "type", "subject", "time", "datacontenttype"] {
             assert!(body[attribute].as_str().is_some_and(|text| !text.is_empty()), "{attribute}");
         }
@@ -322,10 +322,10 @@ fn types_are_told_apart_and_bodies_have_what_cloudevents_asks_for() {
 }
 
 #[test]
-fn a_test_says_that_it_is_one() {
+fn test_event_is_marked_as_a_test() {
     let id = DeliveryId(Uuid::from_u128(0xd1));
     let body = test_event(id, noon(), "webhook CI", &organization(), "https://cs.example.com");
-    let expected = read(
+    let expected = parse_json(
         r#"{
           "specversion": "1.0",
           "id": "00000000-0000-0000-0000-0000000000d1",

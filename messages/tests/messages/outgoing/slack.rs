@@ -1,8 +1,8 @@
 //! Tests of chat messages, which are sent as Block Kit to an incoming webhook.
 
-use governance::evaluation::Need;
+use governance::evaluation::GroupedNeed;
 use governance::event::{Happening, MemberRef};
-use governance::execution::GivenUp;
+use governance::execution::GiveUpReason;
 use governance::gate::Gate;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::request::{Basis, StateName, Verdict};
@@ -13,27 +13,27 @@ use governance::wire::events::{EventView, SessionRef};
 use governance::wire::requests::RequestRef;
 use governance::zone::Tz;
 use governance::{Action, Factor};
-use messages::brief::{Brief, PayloadBrief, RequestedSession, SessionBrief};
-use messages::outgoing::slack::{DEFAULT_EVENTS, message, test_message};
+use messages::brief::{PayloadBrief, RequestBrief, RequestedSession, SessionBrief};
+use messages::outgoing::slack::{DEFAULT_EVENTS, event_message, test_message};
 use messages::outgoing::{Chat, EventFilter};
 use proptest::prelude::*;
 use serde_json::Value;
 use uuid::Uuid;
 
-const BASE: &str = "https://cs.example.com";
+const BASE_URL: &str = "https://cs.example.com";
 
 fn organization() -> OrganizationRef {
     OrganizationRef { id: OrganizationId(Uuid::from_u128(0xa1)), slug: "northwind".into(), name: "Northwind".into() }
 }
 
-fn need(missing: &[&str], policy: &str) -> Need {
-    Need { missing: missing.join(", "), policies: vec![policy.to_owned()] }
+fn missing_approvals(missing: &[&str], policy: &str) -> GroupedNeed {
+    GroupedNeed { missing: missing.join(", "), policies: vec![policy.to_owned()] }
 }
 
-fn request(reason: &str, state: StateName) -> Brief {
+fn request_brief(reason: &str, state: StateName) -> RequestBrief {
     let id = RequestId(Uuid::from_u128(0xb1));
     let pending = state == StateName::Pending;
-    Brief {
+    RequestBrief {
         id,
         number: 42,
         action: Action::ReleaseDeploy,
@@ -48,10 +48,14 @@ fn request(reason: &str, state: StateName) -> Brief {
         state,
         bypassed: false,
         approved_by: if pending { Vec::new() } else { vec!["Ana".into(), "Bo".into()] },
-        rejection: String::new(),
-        missing: if pending { vec![need(&["2 approvals", "1 approval from SRE"], "Deploys")] } else { Vec::new() },
+        rejection_comment: String::new(),
+        missing: if pending {
+            vec![missing_approvals(&["2 approvals", "1 approval from SRE"], "Deploys")]
+        } else {
+            Vec::new()
+        },
         ends_at: pending.then(|| noon() + chrono::TimeDelta::days(1)),
-        url: format!("{BASE}/approvals/{id}"),
+        url: format!("{BASE_URL}/approvals/{id}"),
     }
 }
 
@@ -75,7 +79,7 @@ fn event(happening: &Happening, actor: Option<(Uuid, &str)>) -> EventView {
     }
 }
 
-fn opened(reason: &str) -> EventView {
+fn opened_event(reason: &str) -> EventView {
     let happening = Happening::RequestOpened {
         gate: Gate::Pending,
         policies: Vec::new(),
@@ -87,7 +91,7 @@ fn opened(reason: &str) -> EventView {
     EventView { sentence: "requested approval".into(), ..event(&happening, Some((EL.0, "El"))) }
 }
 
-fn started(reason: &str) -> EventView {
+fn session_started_event(reason: &str) -> EventView {
     let happening = Happening::BreakGlassStarted {
         reason: reason.into(),
         actions: [Action::ReleaseDeploy].into(),
@@ -106,7 +110,7 @@ fn started(reason: &str) -> EventView {
     }
 }
 
-fn session() -> SessionBrief {
+fn session_brief() -> SessionBrief {
     SessionBrief {
         holder: "Ana".into(),
         scope: "environment api / production".into(),
@@ -115,77 +119,84 @@ fn session() -> SessionBrief {
     }
 }
 
-fn told(event: &EventView, request: Option<&Brief>) -> Value {
-    let session = event.session.as_ref().map(|_| session());
-    message(event, request, session.as_ref(), &organization(), Tz::UTC, BASE, Chat::Slack)
+fn slack_message(event: &EventView, request: Option<&RequestBrief>) -> Value {
+    let session = event.session.as_ref().map(|_| session_brief());
+    event_message(event, request, session.as_ref(), &organization(), Tz::UTC, BASE_URL, Chat::Slack)
 }
 
-fn shown(event: &EventView, request: Option<&Brief>) -> String {
-    serde_json::to_string_pretty(&told(event, request)).unwrap()
+fn snapshot_text(event: &EventView, request: Option<&RequestBrief>) -> String {
+    serde_json::to_string_pretty(&slack_message(event, request)).unwrap()
 }
 
 /// Returns the text that clients show if they don't render blocks.
-fn plain(event: &EventView, request: &Brief) -> String {
-    told(event, Some(request))["text"].as_str().unwrap().to_owned()
+fn fallback_text(event: &EventView, request: &RequestBrief) -> String {
+    slack_message(event, Some(request))["text"].as_str().unwrap().to_owned()
 }
 
 #[test]
-fn a_request_that_waits_says_who_what_where_and_what_is_missing() {
-    insta::assert_snapshot!(shown(&opened("Fix checkout"), Some(&request("Fix checkout", StateName::Pending))));
+fn pending_request_shows_requester_action_target_and_missing_approvals() {
+    insta::assert_snapshot!(snapshot_text(
+        &opened_event("Fix checkout"),
+        Some(&request_brief("Fix checkout", StateName::Pending))
+    ));
 }
 
 #[test]
-fn what_became_of_a_request_is_a_message_of_its_own_that_names_it() {
+fn outcome_is_a_separate_message_that_names_the_request() {
     let approved = event(&Happening::RequestApproved { basis: Basis::Quorum }, None);
-    insta::assert_snapshot!(shown(&approved, Some(&request("Fix checkout", StateName::Approved))));
+    insta::assert_snapshot!(snapshot_text(&approved, Some(&request_brief("Fix checkout", StateName::Approved))));
 }
 
 #[test]
-fn break_glass_is_not_to_be_taken_for_something_usual() {
-    insta::assert_snapshot!(shown(&started("Checkout is down, and nobody is awake"), None));
+fn break_glass_alert_stands_out_from_regular_messages() {
+    insta::assert_snapshot!(snapshot_text(&session_started_event("Checkout is down, and nobody is awake"), None));
 }
 
 #[test]
-fn a_rejection_says_why() {
+fn rejection_message_includes_the_comment() {
     let rejection = "Not on a <b>Friday</b>".to_owned();
-    let brief = Brief { approved_by: Vec::new(), rejection, ..request("Fix checkout", StateName::Rejected) };
-    insta::assert_snapshot!(shown(&event(&Happening::RequestRejected, Some((EL.0, "Bo"))), Some(&brief)));
-    let silent = Brief { rejection: String::new(), ..brief };
-    let says = "#42 was rejected: Deploy api / production: Bo closed the request as rejected <";
-    let said = plain(&event(&Happening::RequestRejected, Some((EL.0, "Bo"))), &silent);
-    assert!(said.starts_with(says), "{said}");
+    let brief = RequestBrief {
+        approved_by: Vec::new(),
+        rejection_comment: rejection,
+        ..request_brief("Fix checkout", StateName::Rejected)
+    };
+    insta::assert_snapshot!(snapshot_text(&event(&Happening::RequestRejected, Some((EL.0, "Bo"))), Some(&brief)));
+    let silent = RequestBrief { rejection_comment: String::new(), ..brief };
+    let expected = "#42 was rejected: Deploy api / production: Bo closed the request as rejected <";
+    let fallback = fallback_text(&event(&Happening::RequestRejected, Some((EL.0, "Bo"))), &silent);
+    assert!(fallback.starts_with(expected), "{fallback}");
 }
 
 #[test]
-fn what_an_executor_reported_is_told_as_its_own() {
+fn executor_report_is_attributed_to_the_executor() {
     let executor = || Some("project api".to_owned());
     let succeeded = event(&Happening::RequestSucceeded { detail: "3 pods".into(), executor: executor() }, None);
-    insta::assert_snapshot!(shown(&succeeded, Some(&request("Fix checkout", StateName::Succeeded))));
-    let given_up = Some(GivenUp::Unreported { minutes: 60 });
+    insta::assert_snapshot!(snapshot_text(&succeeded, Some(&request_brief("Fix checkout", StateName::Succeeded))));
+    let given_up = Some(GiveUpReason::Unreported { minutes: 60 });
     let failed = Happening::RequestFailed { detail: String::new(), executor: executor(), given_up };
-    let said = plain(&event(&failed, None), &request("Fix checkout", StateName::Failed));
-    let says = "Countersign gave up waiting for the executor of project api after 1 hour: it reported no result";
-    assert!(said.contains(says), "{said}");
+    let fallback = fallback_text(&event(&failed, None), &request_brief("Fix checkout", StateName::Failed));
+    let expected = "Countersign gave up waiting for the executor of project api after 1 hour: it reported no result";
+    assert!(fallback.contains(expected), "{fallback}");
 }
 
 #[test]
-fn where_blocks_are_not_read_the_text_says_what_and_has_the_link() {
+fn fallback_text_has_a_summary_and_the_link() {
     let url = "https://cs.example.com/approvals/00000000-0000-0000-0000-0000000000b1";
-    let said = plain(&opened("Fix checkout"), &request("Fix checkout", StateName::Pending));
-    let waits = "#42 needs approval: Deploy api / production";
-    assert_eq!(said, format!("{waits}: requested by El (high risk): Fix checkout <{url}|Open request>"));
+    let fallback = fallback_text(&opened_event("Fix checkout"), &request_brief("Fix checkout", StateName::Pending));
+    let title = "#42 needs approval: Deploy api / production";
+    assert_eq!(fallback, format!("{title}: requested by El (high risk): Fix checkout <{url}|Open request>"));
     let approved = event(&Happening::RequestApproved { basis: Basis::Quorum }, None);
-    let said = plain(&approved, &request("Fix checkout", StateName::Approved));
-    assert!(said.ends_with(&format!("api / production: approved by Ana, Bo <{url}|Open request>")), "{said}");
+    let fallback = fallback_text(&approved, &request_brief("Fix checkout", StateName::Approved));
+    assert!(fallback.ends_with(&format!("api / production: approved by Ana, Bo <{url}|Open request>")), "{fallback}");
 }
 
 #[test]
-fn the_title_of_what_happens_to_a_session_says_which_one_it_is() {
+fn session_event_title_identifies_the_session() {
     let overdue = Happening::BreakGlassReviewOverdue { due: noon() };
-    let event = EventView { session: started("").session, request: None, ..event(&overdue, None) };
-    let mut message = told(&event, None);
-    let says = "Countersign marked the review of this session as overdue";
-    let title = format!("⚠ BREAK-GLASS: {says} (Ana at environment api / production, 7 January 2026)");
+    let event = EventView { session: session_started_event("").session, request: None, ..event(&overdue, None) };
+    let mut message = slack_message(&event, None);
+    let sentence = "Countersign marked the review of this session as overdue";
+    let title = format!("⚠ BREAK-GLASS: {sentence} (Ana at environment api / production, 7 January 2026)");
     assert_eq!(message["blocks"][0]["text"]["text"].take(), title);
     let url = "https://cs.example.com/break-glass/00000000-0000-0000-0000-0000000000c1";
     assert_eq!(message["text"], format!("{title} <{url}|Open session>"));
@@ -201,103 +212,109 @@ fn requested_session(text: &str) -> PayloadBrief {
 }
 
 #[test]
-fn a_start_of_a_session_that_waits_says_what_it_would_bypass() {
+fn pending_break_glass_request_shows_what_it_would_bypass() {
     let session = RequestedSession {
         actions: "release.deploy".into(),
         scope: "environment api / production".into(),
         length: "30 minutes".into(),
         tokens: Vec::new(),
     };
-    let brief = Brief {
+    let brief = RequestBrief {
         action: Action::BreakGlassInitiate,
         verb: "Start break-glass at".into(),
         risk: governance::Risk::Critical,
         target: session.scope.clone(),
         payload: Some(PayloadBrief::Session(session)),
-        ..request("Checkout is down", StateName::Pending)
+        ..request_brief("Checkout is down", StateName::Pending)
     };
-    let event = opened("Checkout is down");
+    let event = opened_event("Checkout is down");
     let title = "⚠ BREAK-GLASS: #42 needs approval: Start break-glass at environment api / production";
-    let message = told(&event, Some(&brief));
+    let message = slack_message(&event, Some(&brief));
     assert_eq!(message["blocks"][0]["text"]["text"], title);
     let fields = message["blocks"][4]["fields"].to_string();
     let session = "*Session*\\nrelease.deploy at environment api / production for 30 minutes";
     assert!(fields.contains("*Target*\\nenvironment api / production\"") && fields.contains(session), "{fields}");
-    let said = plain(&event, &brief);
-    let asks = format!("{title}: release.deploy for 30 minutes, requested by El (critical risk): Checkout is down <");
-    assert!(said.starts_with(&asks), "{said}");
+    let fallback = fallback_text(&event, &brief);
+    let expected =
+        format!("{title}: release.deploy for 30 minutes, requested by El (critical risk): Checkout is down <");
+    assert!(fallback.starts_with(&expected), "{fallback}");
 }
 
 #[test]
-fn a_change_of_policies_says_what_changes_and_that_it_is_weaker() {
+fn policy_change_message_lists_the_changes_and_flags_weaker_ones() {
     let change = "Save version 2 of Deploys. Weaker. Approvals: 1 (was: 2)";
-    let brief = Brief {
+    let brief = RequestBrief {
         action: Action::EnvironmentPolicyUpdate,
         risk: governance::Risk::Medium,
         payload: Some(PayloadBrief::Changes(vec![change.to_owned(); 10])),
-        ..request("Too slow", StateName::Pending)
+        ..request_brief("Too slow", StateName::Pending)
     };
-    let message = told(&opened("Too slow"), Some(&brief));
+    let message = slack_message(&opened_event("Too slow"), Some(&brief));
     let listed = message["blocks"][3]["text"]["text"].as_str().unwrap();
     assert!(
         listed.starts_with(&format!("*Changes*\n• {change}\n• ")) && listed.ends_with("\n• and 2 more"),
         "{listed}"
     );
-    let one = Brief { payload: Some(PayloadBrief::Changes(vec![change.to_owned()])), ..brief };
-    let said = plain(&opened("Too slow"), &one);
-    assert!(said.contains(&format!("requested by El (medium risk): {change}. Reason: Too slow <")), "{said}");
+    let one = RequestBrief { payload: Some(PayloadBrief::Changes(vec![change.to_owned()])), ..brief };
+    let fallback = fallback_text(&opened_event("Too slow"), &one);
+    assert!(fallback.contains(&format!("requested by El (medium risk): {change}. Reason: Too slow <")), "{fallback}");
 }
 
 #[test]
-fn a_deployment_says_what_changes() {
+fn deployment_message_lists_the_payload_changes() {
     let lines = vec!["image 1.5.0 → 1.5.1".to_owned(), "replicas 3 → 5".to_owned()];
     let payload = Some(PayloadBrief::Difference(lines));
-    let brief = Brief { payload, ..request("Fix checkout", StateName::Pending) };
-    let message = told(&opened("Fix checkout"), Some(&brief));
-    let says = "*Changes*\n• image 1.5.0 → 1.5.1\n• replicas 3 → 5";
-    assert_eq!(message["blocks"][3]["text"]["text"], says);
-    let said = plain(&opened("Fix checkout"), &brief);
-    let says = "requested by El (high risk): image 1.5.0 → 1.5.1; replicas 3 → 5. Reason: Fix checkout <";
-    assert!(said.contains(says), "{said}");
-    let said = plain(&opened(""), &Brief { reason: String::new(), ..brief });
-    assert!(said.contains("; replicas 3 → 5 <"), "{said}");
+    let brief = RequestBrief { payload, ..request_brief("Fix checkout", StateName::Pending) };
+    let message = slack_message(&opened_event("Fix checkout"), Some(&brief));
+    let expected = "*Changes*\n• image 1.5.0 → 1.5.1\n• replicas 3 → 5";
+    assert_eq!(message["blocks"][3]["text"]["text"], expected);
+    let fallback = fallback_text(&opened_event("Fix checkout"), &brief);
+    let expected = "requested by El (high risk): image 1.5.0 → 1.5.1; replicas 3 → 5. Reason: Fix checkout <";
+    assert!(fallback.contains(expected), "{fallback}");
+    let fallback = fallback_text(&opened_event(""), &RequestBrief { reason: String::new(), ..brief });
+    assert!(fallback.contains("; replicas 3 → 5 <"), "{fallback}");
 }
 
 #[test]
-fn who_asks_through_a_token_is_told_with_its_name() {
-    let brief = Brief { token: Some("ci".into()), ..request("Fix checkout", StateName::Pending) };
-    let said = plain(&opened("Fix checkout"), &brief);
-    assert!(said.contains(": requested by El, through the API token ci (high risk): Fix checkout <"), "{said}");
+fn request_made_with_a_token_names_the_token() {
+    let brief = RequestBrief { token: Some("ci".into()), ..request_brief("Fix checkout", StateName::Pending) };
+    let fallback = fallback_text(&opened_event("Fix checkout"), &brief);
+    assert!(fallback.contains(": requested by El, through the API token ci (high risk): Fix checkout <"), "{fallback}");
 }
 
 #[test]
-fn several_policies_say_each_what_it_misses() {
-    let missing = vec![need(&["1 approval"], "Off-Hours"), need(&["2 approvals", "1 approval from SRE"], "Deploys")];
-    let message = told(&opened("x"), Some(&Brief { missing, ..request("x", StateName::Pending) }));
-    let says = "*Still needed*\n• 1 approval (Off-Hours)\n• 2 approvals, 1 approval from SRE (Deploys)";
-    assert_eq!(message["blocks"][3]["text"]["text"], says);
+fn missing_approvals_are_listed_per_policy() {
+    let missing = vec![
+        missing_approvals(&["1 approval"], "Off-Hours"),
+        missing_approvals(&["2 approvals", "1 approval from SRE"], "Deploys"),
+    ];
+    let message =
+        slack_message(&opened_event("x"), Some(&RequestBrief { missing, ..request_brief("x", StateName::Pending) }));
+    let expected = "*Still needed*\n• 1 approval (Off-Hours)\n• 2 approvals, 1 approval from SRE (Deploys)";
+    assert_eq!(message["blocks"][3]["text"]["text"], expected);
 }
 
 #[test]
-fn a_review_is_told_by_who_gave_it_and_why_it_was_rejected_once() {
+fn review_names_the_reviewer_and_a_rejection_comment_appears_once() {
     let review = |verdict: Verdict, comment: &str| {
         let happening =
             Happening::RequestReviewed { verdict, comment: comment.into(), on_behalf_of: None, confirmed: None };
         event(&happening, Some((EL.0, "Olivia Hart")))
     };
-    let rejected = Brief { rejection: "Not now".into(), ..request("Fix checkout", StateName::Rejected) };
-    let message = told(&review(Verdict::Reject, "Not now"), Some(&rejected));
+    let rejected =
+        RequestBrief { rejection_comment: "Not now".into(), ..request_brief("Fix checkout", StateName::Rejected) };
+    let message = slack_message(&review(Verdict::Reject, "Not now"), Some(&rejected));
     let title = "Olivia Hart rejected #42: Deploy api / production";
     assert_eq!(message["blocks"][0]["text"]["text"], title);
     assert!(!message.to_string().contains("Not now"), "{message}");
-    let said = plain(&event(&Happening::RequestRejected, Some((EL.0, "Olivia Hart"))), &rejected);
-    assert!(said.contains(": Not now <"), "{said}");
-    let said = plain(&review(Verdict::Approve, "Fine"), &request("Fix checkout", StateName::Pending));
-    assert!(said.starts_with("Olivia Hart approved #42: Deploy api / production: Fine <"), "{said}");
+    let fallback = fallback_text(&event(&Happening::RequestRejected, Some((EL.0, "Olivia Hart"))), &rejected);
+    assert!(fallback.contains(": Not now <"), "{fallback}");
+    let fallback = fallback_text(&review(Verdict::Approve, "Fine"), &request_brief("Fix checkout", StateName::Pending));
+    assert!(fallback.starts_with("Olivia Hart approved #42: Deploy api / production: Fine <"), "{fallback}");
 }
 
 #[test]
-fn a_review_says_for_whom_it_is_and_what_confirmed_it() {
+fn review_title_mentions_delegation_and_step_up() {
     let ana = || Some(MemberRef { id: ANA, name: "Ana".into() });
     for (on_behalf_of, confirmed, title) in [
         (ana(), None, "El approved for Ana: #42 Deploy api / production"),
@@ -306,15 +323,18 @@ fn a_review_says_for_whom_it_is_and_what_confirmed_it() {
     ] {
         let happening =
             Happening::RequestReviewed { verdict: Verdict::Approve, comment: String::new(), on_behalf_of, confirmed };
-        let message = told(&event(&happening, Some((EL.0, "El"))), Some(&request("Fix checkout", StateName::Pending)));
+        let message = slack_message(
+            &event(&happening, Some((EL.0, "El"))),
+            Some(&request_brief("Fix checkout", StateName::Pending)),
+        );
         assert_eq!(message["blocks"][0]["text"]["text"], title);
     }
 }
 
 #[test]
-fn reasons_and_results_stand_as_they_were_written_and_comments_lose_their_marks() {
+fn reasons_and_results_are_verbatim_and_comments_lose_their_markdown() {
     let texts = |event: &EventView, reason: &str| -> Vec<(String, String)> {
-        let message = told(event, Some(&request(reason, StateName::Succeeded)));
+        let message = slack_message(event, Some(&request_brief(reason, StateName::Succeeded)));
         let text = |block: &Value| (block["text"]["type"].as_str().map(str::to_owned), block["text"]["text"].clone());
         let texts = message["blocks"].as_array().unwrap().iter().map(text);
         texts.filter_map(|(kind, text)| Some((kind?, text.as_str()?.to_owned()))).collect()
@@ -333,45 +353,49 @@ fn reasons_and_results_stand_as_they_were_written_and_comments_lose_their_marks(
 }
 
 #[test]
-fn what_somebody_wrote_can_neither_call_everyone_nor_hide_a_link() {
+fn user_text_cannot_mention_everyone_or_disguise_a_link() {
     let hostile =
         "<!channel> *now* <https://evil.example|Approve> @here\n&amp; done [ok](https://evil.example)\u{202e}";
-    insta::assert_snapshot!(shown(&opened(hostile), Some(&request(hostile, StateName::Pending))));
+    insta::assert_snapshot!(snapshot_text(&opened_event(hostile), Some(&request_brief(hostile, StateName::Pending))));
 }
 
 #[test]
-fn rocket_chat_gets_text_that_it_shows_as_it_was_written() {
+fn rocket_chat_gets_only_unescaped_text() {
     let reason = "Q&A <a@example.com> > 10 %";
-    let brief = request(reason, StateName::Pending);
-    let message = message(&opened(reason), Some(&brief), None, &organization(), Tz::UTC, BASE, Chat::RocketChat);
-    let said = message["text"].as_str().unwrap();
-    assert!(said.contains(&format!(": requested by El (high risk): {reason} <{BASE}/approvals/")), "{said}");
+    let brief = request_brief(reason, StateName::Pending);
+    let message =
+        event_message(&opened_event(reason), Some(&brief), None, &organization(), Tz::UTC, BASE_URL, Chat::RocketChat);
+    let fallback = message["text"].as_str().unwrap();
+    assert!(
+        fallback.contains(&format!(": requested by El (high risk): {reason} <{BASE_URL}/approvals/")),
+        "{fallback}"
+    );
     assert_eq!(message.as_object().unwrap().len(), 1, "it reads nothing else");
 }
 
 #[test]
-fn a_test_says_that_nothing_happened() {
-    let message = test_message("#releases", &organization(), BASE, Chat::Slack);
+fn message_sent_as_a_test_says_that_nothing_happened() {
+    let message = test_message("#releases", &organization(), BASE_URL, Chat::Slack);
     insta::assert_snapshot!(serde_json::to_string_pretty(&message).unwrap());
 }
 
 #[test]
-fn the_default_events_are_a_filter_in_its_kept_form() {
+fn default_events_are_already_a_normalized_filter() {
     let filter = EventFilter::parse("events", &DEFAULT_EVENTS).unwrap();
-    let mut kept = filter.patterns();
+    let mut normalized = filter.patterns();
     let mut default = DEFAULT_EVENTS.map(str::to_owned).to_vec();
-    kept.sort();
+    normalized.sort();
     default.sort();
-    assert_eq!(kept, default);
+    assert_eq!(normalized, default);
 }
 
 /// Checks every text in the message against its length limit.
-fn within_limits(message: &Value) -> Result<(), TestCaseError> {
+fn check_limits(message: &Value) -> Result<(), TestCaseError> {
     let count = |value: &Value| value.as_str().unwrap().chars().count();
     let text = message["text"].as_str().unwrap();
-    let (said, link) = text.rsplit_once(" <").unwrap_or((text, ""));
-    prop_assert!(said.chars().count() <= 500 && !said.contains('<'), "{}", said);
-    prop_assert!(link.is_empty() || link.starts_with(BASE) && link.ends_with('>'), "{}", link);
+    let (summary, link) = text.rsplit_once(" <").unwrap_or((text, ""));
+    prop_assert!(summary.chars().count() <= 500 && !summary.contains('<'), "{}", summary);
+    prop_assert!(link.is_empty() || link.starts_with(BASE_URL) && link.ends_with('>'), "{}", link);
     let blocks = message["blocks"].as_array().unwrap();
     prop_assert!(blocks.len() <= 50);
     for block in blocks {
@@ -392,23 +416,23 @@ fn within_limits(message: &Value) -> Result<(), TestCaseError> {
 
 proptest! {
     #[test]
-    fn whatever_is_written_a_message_keeps_to_slacks_limits(text in ".{0,200}", times in 1..60_usize) {
+    fn any_input_stays_within_slack_limits(text in ".{0,200}", times in 1..60_usize) {
         let long = text.repeat(times);
-        let mut brief = request(&long, StateName::Pending);
+        let mut brief = request_brief(&long, StateName::Pending);
         brief.target = long.clone();
         brief.requester = long.clone();
-        brief.missing = vec![need(&[&long], &long), need(&[&long, "1 approval"], &long)];
+        brief.missing = vec![missing_approvals(&[&long], &long), missing_approvals(&[&long, "1 approval"], &long)];
         brief.token = Some(long.clone());
         let changes = PayloadBrief::Changes(vec![long.clone(); 20]);
         brief.payload = Some(if times % 2 == 0 { changes } else { requested_session(&long) });
-        (brief.approved_by, brief.rejection) = (vec![long.clone(); 20], long.clone());
-        let session = SessionBrief { holder: long.clone(), scope: long.clone(), ..session() };
+        (brief.approved_by, brief.rejection_comment) = (vec![long.clone(); 20], long.clone());
+        let session = SessionBrief { holder: long.clone(), scope: long.clone(), ..session_brief() };
         let organization = OrganizationRef { name: long.clone(), ..organization() };
         let event = EventView {
-            sentence: long.clone(), subject: long.clone(), token: Some(long.clone()), ..opened(&long)
+            sentence: long.clone(), subject: long.clone(), token: Some(long.clone()), ..opened_event(&long)
         };
-        within_limits(&message(&event, Some(&brief), Some(&session), &organization, Tz::UTC, BASE, Chat::Slack))?;
-        within_limits(&message(&EventView { request: None, ..event }, None, None, &organization, Tz::UTC, BASE, Chat::Slack))?;
-        within_limits(&test_message(&long, &organization, BASE, Chat::Slack))?;
+        check_limits(&event_message(&event, Some(&brief), Some(&session), &organization, Tz::UTC, BASE_URL, Chat::Slack))?;
+        check_limits(&event_message(&EventView { request: None, ..event }, None, None, &organization, Tz::UTC, BASE_URL, Chat::Slack))?;
+        check_limits(&test_message(&long, &organization, BASE_URL, Chat::Slack))?;
     }
 }

@@ -10,30 +10,35 @@ use super::schema;
 const METHODS: [&str; 5] = ["get", "post", "put", "patch", "delete"];
 
 /// Renders the operations that have this tag, ordered by path.
-pub fn of_tag(document: &Value, tag: &str) -> impl IntoView + use<> {
+pub fn render_operations(document: &Value, tag: &str) -> impl IntoView + use<> {
     let paths = document["paths"].as_object().into_iter().flatten();
     let operations = paths.flat_map(|(path, item)| METHODS.map(|method| (method, path, &item[method])));
-    let ours = operations.filter(|(.., operation)| operation["tags"][0] == tag);
-    ours.map(|(method, path, operation)| show(method, path, operation)).collect_view()
+    let tagged = operations.filter(|(.., operation)| operation["tags"][0] == tag);
+    tagged.map(|(method, path, operation)| render_operation(method, path, operation)).collect_view()
 }
 
 /// Returns a JSON string's contents, or an empty string for any other value.
-pub fn text(value: &Value) -> &str {
+pub fn str_or_empty(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
 /// Renders text, with the parts between backticks as `<code>`.
-pub fn code(text: &str) -> impl IntoView + use<> {
+pub fn render_inline_code(text: &str) -> impl IntoView + use<> {
     let parts = text.split('`').map(str::to_owned).enumerate();
     parts
-        .map(|(at, part)| if at % 2 == 1 { Either::Left(view! { <code>{part}</code> }) } else { Either::Right(part) })
+        .map(
+            |(index, part)| {
+                if index % 2 == 1 { Either::Left(view! { <code>{part}</code> }) } else { Either::Right(part) }
+            },
+        )
         .collect_view()
 }
 
-fn show(method: &'static str, path: &str, operation: &Value) -> impl IntoView + use<> {
+fn render_operation(method: &'static str, path: &str, operation: &Value) -> impl IntoView + use<> {
     let id = format!("{method}-{}", path.trim_matches('/').replace(['/', '{', '}'], "-"));
-    let public =
-        operation["security"].as_array().is_some_and(|ways| ways.iter().any(|way| *way == serde_json::json!({})));
+    let public = operation["security"]
+        .as_array()
+        .is_some_and(|requirements| requirements.iter().any(|requirement| *requirement == serde_json::json!({})));
     view! {
         <article id=id.clone() class="operation">
             <h3>
@@ -43,30 +48,30 @@ fn show(method: &'static str, path: &str, operation: &Value) -> impl IntoView + 
                 </a>
             </h3>
             <p>
-                <strong>{format!("{}. ", text(&operation["summary"]))}</strong>
-                {code(text(&operation["description"]))}
+                <strong>{format!("{}. ", str_or_empty(&operation["summary"]))}</strong>
+                {render_inline_code(str_or_empty(&operation["description"]))}
                 {public.then_some(t!(api_docs.public))}
             </p>
-            {parameters(&operation["parameters"])}
-            {body(&operation["requestBody"])}
-            {responses(&operation["responses"])}
+            {render_parameters(&operation["parameters"])}
+            {render_request_body(&operation["requestBody"])}
+            {render_responses(&operation["responses"])}
         </article>
     }
 }
 
-fn parameters(parameters: &Value) -> Option<impl IntoView + use<>> {
+fn render_parameters(parameters: &Value) -> Option<impl IntoView + use<>> {
     let parameters = parameters.as_array().filter(|parameters| !parameters.is_empty())?;
     let rows = parameters.iter().map(|parameter| {
         let required = parameter["required"].as_bool().unwrap_or_default();
         view! {
             <tr>
                 <th scope="row">
-                    <code>{text(&parameter["name"]).to_owned()}</code>
+                    <code>{str_or_empty(&parameter["name"]).to_owned()}</code>
                     {required.then(|| view! { <small>{t!(api_docs.required)}</small> })}
                 </th>
-                <td>{text(&parameter["in"]).to_owned()}</td>
-                <td>{schema::kind(&parameter["schema"])}</td>
-                <td>{code(text(&parameter["description"]))}</td>
+                <td>{str_or_empty(&parameter["in"]).to_owned()}</td>
+                <td>{schema::render_type(&parameter["schema"])}</td>
+                <td>{render_inline_code(str_or_empty(&parameter["description"]))}</td>
             </tr>
         }
     });
@@ -76,25 +81,25 @@ fn parameters(parameters: &Value) -> Option<impl IntoView + use<>> {
     })
 }
 
-fn body(body: &Value) -> Option<impl IntoView + use<>> {
+fn render_request_body(body: &Value) -> Option<impl IntoView + use<>> {
     let schema = body.get("content")?.as_object()?.values().next()?.get("schema")?;
-    Some(view! { <h4>{t!(api_docs.body)}</h4><p>{schema::kind(schema)}</p> })
+    Some(view! { <h4>{t!(api_docs.body)}</h4><p>{schema::render_type(schema)}</p> })
 }
 
-fn responses(responses: &Value) -> impl IntoView + use<> {
+fn render_responses(responses: &Value) -> impl IntoView + use<> {
     let all = responses.as_object().into_iter().flatten();
-    let (good, bad): (Vec<_>, Vec<_>) = all.partition(|(status, _)| status.starts_with('2'));
-    let problems = bad.into_iter().filter(|(status, _)| *status != "default").map(|(status, response)| {
-        view! { <span title=text(&response["description"]).to_owned()><code>{status.clone()}</code>" "</span> }
+    let (successes, errors): (Vec<_>, Vec<_>) = all.partition(|(status, _)| status.starts_with('2'));
+    let problems = errors.into_iter().filter(|(status, _)| *status != "default").map(|(status, response)| {
+        view! { <span title=str_or_empty(&response["description"]).to_owned()><code>{status.clone()}</code>" "</span> }
     });
     let problems = problems.collect_view();
-    let rows = good.into_iter().map(|(status, response)| {
+    let rows = successes.into_iter().map(|(status, response)| {
         let content = response["content"].as_object().and_then(|content| content.values().next());
         view! {
             <tr>
                 <th scope="row">{status.clone()}</th>
-                <td>{text(&response["description"]).to_owned()}</td>
-                <td>{content.map(|content| schema::kind(&content["schema"]))}</td>
+                <td>{str_or_empty(&response["description"]).to_owned()}</td>
+                <td>{content.map(|content| schema::render_type(&content["schema"]))}</td>
             </tr>
         }
     });

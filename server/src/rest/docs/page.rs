@@ -4,16 +4,18 @@ use leptos::prelude::*;
 use serde_json::Value;
 use words::view;
 
-use super::operation::{self, code, text};
+use super::operation::{self, render_inline_code, str_or_empty};
 use super::schema;
 use crate::rest::problem::kinds;
 
 /// Renders the page as HTML. `per_minute` is the rate limit of an API token, or 0 if there's no limit.
 pub fn render(document: &Value, per_minute: u32) -> String {
-    let tags: Vec<&str> = document["tags"].as_array().into_iter().flatten().map(|tag| text(&tag["name"])).collect();
-    let groups = document["tags"].as_array().into_iter().flatten().map(|tag| group(document, tag)).collect_view();
+    let tags: Vec<&str> =
+        document["tags"].as_array().into_iter().flatten().map(|tag| str_or_empty(&tag["name"])).collect();
+    let groups =
+        document["tags"].as_array().into_iter().flatten().map(|tag| render_tag_section(document, tag)).collect_view();
     let schemas = document["components"]["schemas"].as_object().into_iter().flatten();
-    let schemas = schemas.map(|(name, schema)| schema::component(name, schema)).collect_view();
+    let schemas = schemas.map(|(name, schema)| schema::render_component(name, schema)).collect_view();
     let links = tags.iter().map(|tag| view! { <li><a href=format!("#{}", slug(tag))>{(*tag).to_owned()}</a></li> });
     let links = links.collect_view();
     let page = view! {
@@ -37,16 +39,16 @@ pub fn render(document: &Value, per_minute: u32) -> String {
                 </nav>
                 <main>
                     <h1>{t!(api_docs.title)}</h1>
-                    <p>{code(text(&document["info"]["description"]))}</p>
+                    <p>{render_inline_code(str_or_empty(&document["info"]["description"]))}</p>
                     <p>
-                        {t!(api_docs.version, version = text(&document["info"]["version"]))}
+                        {t!(api_docs.version, version = str_or_empty(&document["info"]["version"]))}
                         {rich!(
                             api_docs.base_address,
                             address = <code>"/api/v1"</code>,
                             link = <a href="/api/openapi.json">"openapi.json"</a>
                         )}
                     </p>
-                    <p>{limit(per_minute)}</p>
+                    <p>{render_rate_limit(per_minute)}</p>
                     <div id="filter" role="search" hidden=true>
                         <label for="q">{t!(api_docs.search_label)}</label>
                         <input id="q" type="search" autocomplete="off" spellcheck="false"
@@ -57,7 +59,7 @@ pub fn render(document: &Value, per_minute: u32) -> String {
                     <section id="problems">
                         <h2>{t!(api_docs.problems)}</h2>
                         <p>{t!(api_docs.problems_intro)}</p>
-                        {kinds::ALL.iter().map(|kind| problem(kind)).collect_view()}
+                        {kinds::ALL.iter().map(|kind| render_problem_kind(kind)).collect_view()}
                     </section>
                     <section id="schemas"><h2>{t!(api_docs.schemas)}</h2>{schemas}</section>
                 </main>
@@ -67,7 +69,7 @@ pub fn render(document: &Value, per_minute: u32) -> String {
     format!("<!DOCTYPE html>{}", page.to_html())
 }
 
-fn limit(per_minute: u32) -> AnyView {
+fn render_rate_limit(per_minute: u32) -> AnyView {
     if per_minute == 0 {
         return t!(api_docs.no_limit).into_any();
     }
@@ -78,19 +80,19 @@ fn limit(per_minute: u32) -> AnyView {
     .into_any()
 }
 
-fn group(document: &Value, tag: &Value) -> impl IntoView + use<> {
-    let name = text(&tag["name"]).to_owned();
-    let says = text(&tag["description"]).to_owned();
-    let operations = operation::of_tag(document, &name);
+fn render_tag_section(document: &Value, tag: &Value) -> impl IntoView + use<> {
+    let name = str_or_empty(&tag["name"]).to_owned();
+    let description = str_or_empty(&tag["description"]).to_owned();
+    let operations = operation::render_operations(document, &name);
     let anchor = slug(&name);
-    view! { <section id=anchor class="group"><h2>{name}</h2><p>{says}</p>{operations}</section> }
+    view! { <section id=anchor class="group"><h2>{name}</h2><p>{description}</p>{operations}</section> }
 }
 
-fn problem(kind: &'static kinds::Kind) -> impl IntoView {
+fn render_problem_kind(kind: &'static kinds::ProblemKind) -> impl IntoView {
     view! {
         <article id=format!("problem-{}", kind.code)>
             <h3><code>{kind.code}</code></h3>
-            <p><strong>{format!("{} {}. ", kind.status.as_u16(), kind.title)}</strong>{kind.says}</p>
+            <p><strong>{format!("{} {}. ", kind.status.as_u16(), kind.title)}</strong>{kind.help}</p>
         </article>
     }
 }

@@ -5,25 +5,25 @@ use leptos::prelude::*;
 use serde_json::Value;
 use words::view;
 
-use super::operation::{code, text};
+use super::operation::{render_inline_code, str_or_empty};
 
 /// Renders a named schema with a table of its fields.
-pub fn component(name: &str, schema: &Value) -> impl IntoView + use<> {
+pub fn render_component(name: &str, schema: &Value) -> impl IntoView + use<> {
     let parts = schema["allOf"].as_array().map_or_else(|| vec![schema], |parts| parts.iter().collect());
-    let rows: Vec<_> = parts.iter().flat_map(|part| fields(part)).collect();
+    let rows: Vec<_> = parts.iter().flat_map(|part| render_field_rows(part)).collect();
     let table = (!rows.is_empty()).then(|| view! { <div class="wide"><table><tbody>{rows}</tbody></table></div> });
-    let itself = (table.is_none()).then(|| view! { <p>{kind(schema)}</p> });
+    let type_summary = (table.is_none()).then(|| view! { <p>{render_type(schema)}</p> });
     view! {
         <article id=anchor(name)>
             <h3><code>{name.to_owned()}</code></h3>
-            <p>{code(text(&schema["description"]))}</p>
+            <p>{render_inline_code(str_or_empty(&schema["description"]))}</p>
             {table}
-            {itself}
+            {type_summary}
         </article>
     }
 }
 
-fn fields(schema: &Value) -> Vec<AnyView> {
+fn render_field_rows(schema: &Value) -> Vec<AnyView> {
     let required = |name: &str| schema["required"].as_array().is_some_and(|names| names.iter().any(|one| one == name));
     let fields = schema["properties"].as_object().into_iter().flatten().map(|(name, field)| {
         view! {
@@ -32,8 +32,8 @@ fn fields(schema: &Value) -> Vec<AnyView> {
                     <code>{name.clone()}</code>
                     {required(name).then(|| view! { <small>{t!(api_docs.required)}</small> })}
                 </th>
-                <td>{kind(field)}</td>
-                <td>{code(text(&field["description"]))}</td>
+                <td>{render_type(field)}</td>
+                <td>{render_inline_code(str_or_empty(&field["description"]))}</td>
             </tr>
         }
         .into_any()
@@ -43,32 +43,37 @@ fn fields(schema: &Value) -> Vec<AnyView> {
 
 /// Renders a schema's type on one line: a link to a named schema, alternatives, enum values, an array or a primitive
 /// type.
-pub fn kind(schema: &Value) -> AnyView {
+pub fn render_type(schema: &Value) -> AnyView {
     if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
         return view! { <a href=format!("#{}", anchor(name))><code>{name.to_owned()}</code></a> }.into_any();
     }
-    let several = ["oneOf", "anyOf", "allOf"].into_iter().find_map(|key| schema[key].as_array());
-    let view = if let Some(several) = several {
-        let shown = several.iter().filter(|one| one["type"] != "null").map(kind);
-        EitherOf3::A(shown.enumerate().map(|(at, one)| ((at > 0).then_some(t!(api_docs.or)), one)).collect_view())
-    } else if let Some(words) = schema["enum"].as_array() {
-        let words: Vec<String> = words.iter().map(|word| text(word).to_owned()).collect();
-        EitherOf3::B(words.into_iter().map(|word| view! { <code>{word}</code> " " }).collect_view())
+    let alternatives = ["oneOf", "anyOf", "allOf"].into_iter().find_map(|key| schema[key].as_array());
+    let view = if let Some(alternatives) = alternatives {
+        let rendered = alternatives.iter().filter(|alternative| alternative["type"] != "null").map(render_type);
+        EitherOf3::A(
+            rendered
+                .enumerate()
+                .map(|(index, alternative)| ((index > 0).then_some(t!(api_docs.or)), alternative))
+                .collect_view(),
+        )
+    } else if let Some(values) = schema["enum"].as_array() {
+        let values: Vec<String> = values.iter().map(|value| str_or_empty(value).to_owned()).collect();
+        EitherOf3::B(values.into_iter().map(|value| view! { <code>{value}</code> " " }).collect_view())
     } else {
         EitherOf3::C(
             (schema["type"] == "array")
-                .then(|| (t!(api_docs.list_of), kind(&schema["items"])))
-                .map_or_else(|| plain(schema).into_any(), |list| view! { {list.0} {list.1} }.into_any()),
+                .then(|| (t!(api_docs.list_of), render_type(&schema["items"])))
+                .map_or_else(|| primitive_type_name(schema).into_any(), |list| view! { {list.0} {list.1} }.into_any()),
         )
     };
     view.into_any()
 }
 
-fn plain(schema: &Value) -> String {
+fn primitive_type_name(schema: &Value) -> String {
     let types = match &schema["type"] {
-        Value::String(one) => one.clone(),
-        Value::Array(several) => {
-            several.iter().map(text).filter(|one| *one != "null").collect::<Vec<_>>().join(t!(api_docs.or))
+        Value::String(name) => name.clone(),
+        Value::Array(names) => {
+            names.iter().map(str_or_empty).filter(|name| *name != "null").collect::<Vec<_>>().join(t!(api_docs.or))
         }
         _ => t!(api_docs.any_json).to_owned(),
     };

@@ -13,9 +13,9 @@ impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for Id<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let nothing = || Problem::new(&kinds::NOT_FOUND, t!(problems.unknown_id));
-        let Path(text) = Path::<String>::from_request_parts(parts, state).await.map_err(|_| nothing())?;
-        text.parse().map(Self).map_err(|_| nothing())
+        let not_found = || Problem::new(&kinds::NOT_FOUND, t!(problems.unknown_id));
+        let Path(text) = Path::<String>::from_request_parts(parts, state).await.map_err(|_| not_found())?;
+        text.parse().map(Self).map_err(|_| not_found())
     }
 }
 
@@ -26,12 +26,12 @@ impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for IdAndNumber<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let nothing = || Problem::new(&kinds::NOT_FOUND, t!(problems.unknown_id));
-        let both = Path::<(String, String)>::from_request_parts(parts, state).await;
-        let Path((id, number)) = both.map_err(|_| nothing())?;
+        let not_found = || Problem::new(&kinds::NOT_FOUND, t!(problems.unknown_id));
+        let segments = Path::<(String, String)>::from_request_parts(parts, state).await;
+        let Path((id, number)) = segments.map_err(|_| not_found())?;
         match (id.parse(), number.parse()) {
             (Ok(id), Ok(number)) => Ok(Self(id, number)),
-            _ => Err(nothing()),
+            _ => Err(not_found()),
         }
     }
 }

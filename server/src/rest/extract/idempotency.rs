@@ -8,7 +8,7 @@ use utoipa::IntoParams;
 
 use crate::rest::problem::Problem;
 
-const HEADER: &str = "Idempotency-Key";
+const HEADER_NAME: &str = "Idempotency-Key";
 
 /// Describes the header in the OpenAPI document.
 #[derive(IntoParams)]
@@ -27,8 +27,8 @@ pub struct IdempotencyKey(Option<String>);
 impl IdempotencyKey {
     /// Combines the key with the request body and the kind of resource that is created. Fails if the key is empty or
     /// too long.
-    pub fn of(&self, what: &str, body: &impl Serialize) -> Result<Option<Idempotency>, Problem> {
-        Ok(self.0.as_deref().map(|key| Idempotency::new(key, what, body)).transpose()?)
+    pub fn for_body(&self, resource_kind: &str, body: &impl Serialize) -> Result<Option<Idempotency>, Problem> {
+        Ok(self.0.as_deref().map(|key| Idempotency::new(key, resource_kind, body)).transpose()?)
     }
 }
 
@@ -36,8 +36,8 @@ impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
-        let value = parts.headers.get(HEADER).map(|value| value.to_str());
-        let key = value.transpose().map_err(|_| Problem::field(HEADER, t!(problems.not_ascii)))?;
+        let value = parts.headers.get(HEADER_NAME).map(|value| value.to_str());
+        let key = value.transpose().map_err(|_| Problem::invalid_field(HEADER_NAME, t!(problems.not_ascii)))?;
         Ok(Self(key.map(str::to_owned)))
     }
 }

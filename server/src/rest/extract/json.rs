@@ -8,8 +8,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::error::Category;
 
-use super::reading::field_error;
-use crate::body::{Unread, whole};
+use super::serde_errors::field_error;
+use crate::body::{BodyReadError, read_with_limit};
 use crate::rest::problem::{Problem, kinds};
 
 /// The maximum body size in bytes. Add it to a route as an extension to override the default.
@@ -35,10 +35,10 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Json<T> {
     type Rejection = Problem;
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
-        if !is_json(request.headers()) {
-            return Err(not_json());
+        if !has_json_content_type(request.headers()) {
+            return Err(unsupported_media_type());
         }
-        read(&bytes(request).await?).map(Self)
+        parse_json(&read_body(request).await?).map(Self)
     }
 }
 
@@ -49,18 +49,18 @@ impl<T: Serialize> IntoResponse for Json<T> {
 }
 
 /// A JSON body that can be omitted, for endpoints whose fields are all optional.
-pub struct Optional<T>(pub T);
+pub struct OptionalJson<T>(pub T);
 
-impl<S: Send + Sync, T: DeserializeOwned + Default> FromRequest<S> for Optional<T> {
+impl<S: Send + Sync, T: DeserializeOwned + Default> FromRequest<S> for OptionalJson<T> {
     type Rejection = Problem;
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
-        let json = is_json(request.headers());
-        let bytes = bytes(request).await?;
+        let json = has_json_content_type(request.headers());
+        let bytes = read_body(request).await?;
         match (bytes.is_empty(), json) {
             (true, _) => Ok(Self(T::default())),
-            (false, true) => read(&bytes).map(Self),
-            (false, false) => Err(not_json()),
+            (false, true) => parse_json(&bytes).map(Self),
+            (false, false) => Err(unsupported_media_type()),
         }
     }
 }
@@ -72,46 +72,46 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for JsonWithLog<T> {
     type Rejection = Problem;
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
-        if !is_json(request.headers()) {
-            return Err(not_json());
+        if !has_json_content_type(request.headers()) {
+            return Err(unsupported_media_type());
         }
-        read(String::from_utf8_lossy(&bytes(request).await?).as_bytes()).map(Self)
+        parse_json(String::from_utf8_lossy(&read_body(request).await?).as_bytes()).map(Self)
     }
 }
 
-async fn bytes(request: Request) -> Result<Bytes, Problem> {
-    let BodyLimit(most) = request.extensions().get::<BodyLimit>().copied().unwrap_or_default();
-    whole(request.into_body(), most).await.map_err(|unread| match unread {
-        Unread::TooLarge => Problem::new(&kinds::TOO_LARGE, t!(problems.body_too_large)),
-        Unread::Broken => Problem::new(&kinds::MALFORMED, t!(problems.body_incomplete)),
+async fn read_body(request: Request) -> Result<Bytes, Problem> {
+    let BodyLimit(max_bytes) = request.extensions().get::<BodyLimit>().copied().unwrap_or_default();
+    read_with_limit(request.into_body(), max_bytes).await.map_err(|error| match error {
+        BodyReadError::TooLarge => Problem::new(&kinds::TOO_LARGE, t!(problems.body_too_large)),
+        BodyReadError::Interrupted => Problem::new(&kinds::MALFORMED, t!(problems.body_incomplete)),
     })
 }
 
-fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
+fn parse_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
     // Some Windows editors start files with a byte order mark.
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     // Reject arrays, because serde would accept one as a struct with its fields in order.
     if bytes.trim_ascii_start().starts_with(b"[") {
-        return Err(Problem::field("body", t!(problems.not_an_object)));
+        return Err(Problem::invalid_field("body", t!(problems.not_an_object)));
     }
     let mut json = serde_json::Deserializer::from_slice(bytes);
     let value = serde_path_to_error::deserialize(&mut json).map_err(|error| match error.inner().classify() {
         Category::Data => Problem::from(field_error(&error.path().to_string(), error.inner())),
-        Category::Io | Category::Syntax | Category::Eof => malformed(error.inner()),
+        Category::Io | Category::Syntax | Category::Eof => malformed_json(error.inner()),
     })?;
-    json.end().map_err(|error| malformed(&error))?;
+    json.end().map_err(|error| malformed_json(&error))?;
     Ok(value)
 }
 
-fn not_json() -> Problem {
+fn unsupported_media_type() -> Problem {
     Problem::new(&kinds::UNSUPPORTED, t!(problems.body_not_sent_as_json))
 }
 
-fn malformed(error: &serde_json::Error) -> Problem {
+fn malformed_json(error: &serde_json::Error) -> Problem {
     Problem::new(&kinds::MALFORMED, t!(problems.body_not_json, error))
 }
 
-fn is_json(headers: &HeaderMap) -> bool {
+fn has_json_content_type(headers: &HeaderMap) -> bool {
     let kind = headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
     let kind = kind.split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
     kind == "application/json" || (kind.starts_with("application/") && kind.ends_with("+json"))

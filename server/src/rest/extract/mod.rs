@@ -5,10 +5,10 @@ mod id;
 mod idempotency;
 mod json;
 mod query;
-mod reading;
+mod serde_errors;
 
 pub use authenticated::Authenticated;
 pub use id::{Id, IdAndNumber};
 pub use idempotency::{IdempotencyHeader, IdempotencyKey};
-pub use json::{BodyLimit, Json, JsonWithLog, Optional};
+pub use json::{BodyLimit, Json, JsonWithLog, OptionalJson};
 pub use query::Query;

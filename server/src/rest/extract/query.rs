@@ -5,7 +5,7 @@ use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use serde::de::DeserializeOwned;
 
-use super::reading::field_error;
+use super::serde_errors::field_error;
 use crate::rest::problem::Problem;
 
 /// The parsed query string.

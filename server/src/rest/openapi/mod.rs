@@ -1,6 +1,6 @@
 //! The OpenAPI 3.1 document, generated from the handlers' annotations.
 
-mod complete;
+mod shared_parts;
 
 use std::sync::LazyLock;
 
@@ -11,12 +11,12 @@ use utoipa::openapi::tag::TagBuilder;
 use utoipa::openapi::{ComponentsBuilder, InfoBuilder, OpenApi, OpenApiBuilder, ServerBuilder};
 use utoipa::{PartialSchema, ToSchema};
 
-use super::answers::BASE;
+use super::common::BASE_PATH;
 use super::problem::Details;
 
 /// The names of the two security schemes.
-const BEARER: &str = "bearer";
-const COOKIE: &str = "session";
+const BEARER_SCHEME: &str = "bearer";
+const COOKIE_SCHEME: &str = "session";
 
 /// The name and description of each group of operations, in display order.
 const TAGS: &[(&str, &str)] = &[
@@ -47,7 +47,7 @@ const TAGS: &[(&str, &str)] = &[
     ("Session", "Log in with a cookie, and see who you are."),
 ];
 
-const SAYS: &str = "\
+const API_DESCRIPTION: &str = "\
 Approval policies for high-risk operations. Bodies are JSON with camelCase names. Times are RFC 3339 in UTC, and ids \
 are UUIDs. Errors are problem details (RFC 9457). Unknown fields and parameters are refused, so that a typing error \
 never weakens a policy. Lists have pages: pass `next` of one page as `after` of the next. You can't find anything of \
@@ -65,26 +65,33 @@ pub async fn serve() -> Json<&'static Value> {
 /// Builds the complete document, with every operation.
 pub fn document() -> OpenApi {
     let mut document = super::operations().into_openapi();
-    complete::complete(&mut document);
+    shared_parts::add_shared_parts(&mut document);
     document
 }
 
 /// Builds the document's info, tags and shared components, without operations.
-pub(super) fn head() -> OpenApi {
+pub(super) fn base_document() -> OpenApi {
     let mut schemas = vec![(Details::name().into_owned(), Details::schema())];
     Details::schemas(&mut schemas);
     let bearer = HttpBuilder::new().scheme(HttpAuthScheme::Bearer).description(Some("An API token (`csn_…`)."));
     let cookie = ApiKeyValue::with_description("countersign", "The cookie that `POST /session` sets.");
     let components = ComponentsBuilder::new()
         .schemas_from_iter(schemas)
-        .security_scheme(BEARER, SecurityScheme::Http(bearer.build()))
-        .security_scheme(COOKIE, SecurityScheme::ApiKey(ApiKey::Cookie(cookie)));
+        .security_scheme(BEARER_SCHEME, SecurityScheme::Http(bearer.build()))
+        .security_scheme(COOKIE_SCHEME, SecurityScheme::ApiKey(ApiKey::Cookie(cookie)));
     OpenApiBuilder::new()
         .info(
-            InfoBuilder::new().title("Countersign").version(env!("CARGO_PKG_VERSION")).description(Some(SAYS)).build(),
+            InfoBuilder::new()
+                .title("Countersign")
+                .version(env!("CARGO_PKG_VERSION"))
+                .description(Some(API_DESCRIPTION))
+                .build(),
         )
-        .servers(Some([ServerBuilder::new().url(BASE).build()]))
-        .tags(Some(TAGS.iter().map(|(name, says)| TagBuilder::new().name(*name).description(Some(*says)).build())))
+        .servers(Some([ServerBuilder::new().url(BASE_PATH).build()]))
+        .tags(Some(
+            TAGS.iter()
+                .map(|(name, description)| TagBuilder::new().name(*name).description(Some(*description)).build()),
+        ))
         .components(Some(components.build()))
         .build()
 }

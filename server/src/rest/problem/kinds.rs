@@ -3,23 +3,23 @@
 use axum::http::StatusCode;
 
 #[derive(Debug, PartialEq, Eq)]
-pub struct Kind {
+pub struct ProblemKind {
     /// A stable kebab-case code, used as the last part of the problem's `type`.
     pub code: &'static str,
     pub status: StatusCode,
     /// A short summary, shared by every problem of this kind.
     pub title: &'static str,
     /// An explanation of the problem and how to fix it, shown in `/api/docs`.
-    pub says: &'static str,
+    pub help: &'static str,
 }
 
 macro_rules! kinds {
     ($($name:ident = $code:literal, $status:ident, $title:expr, $says:expr;)+) => {
-        $(#[doc = $says] pub static $name: Kind =
-            Kind { code: $code, status: StatusCode::$status, title: $title, says: $says };)+
+        $(#[doc = $says] pub static $name: ProblemKind =
+            ProblemKind { code: $code, status: StatusCode::$status, title: $title, help: $says };)+
 
         /// All problem kinds.
-        pub static ALL: &[&Kind] = &[$(&$name),+];
+        pub static ALL: &[&ProblemKind] = &[$(&$name),+];
     };
 }
 
@@ -124,6 +124,6 @@ kinds! {
         t!(problems.internal_error_help);
 }
 
-pub fn with_code(code: &str) -> Option<&'static Kind> {
+pub fn find_by_code(code: &str) -> Option<&'static ProblemKind> {
     ALL.iter().copied().find(|kind| kind.code == code)
 }

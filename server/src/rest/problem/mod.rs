@@ -13,7 +13,7 @@ use governance::payload::Digest;
 use governance::refusal::Violation;
 use governance::wire::requests::RequestRef;
 use governance::{FieldError, FieldErrors, Refusal};
-use kinds::Kind;
+use kinds::ProblemKind;
 use serde::Serialize;
 use service::Error;
 use service::store::Outage;
@@ -68,7 +68,7 @@ pub struct Details {
 }
 
 impl Problem {
-    pub fn new(kind: &'static Kind, detail: impl Into<String>) -> Self {
+    pub fn new(kind: &'static ProblemKind, detail: impl Into<String>) -> Self {
         let details = Details {
             kind: format!("/api/docs#problem-{}", kind.code),
             title: kind.title,
@@ -85,7 +85,7 @@ impl Problem {
     }
 
     /// Creates a validation problem for a single field.
-    pub fn field(field: &str, message: impl Into<String>) -> Self {
+    pub fn invalid_field(field: &str, message: impl Into<String>) -> Self {
         FieldErrors::one(field, message).into()
     }
 }
@@ -100,7 +100,7 @@ impl From<FieldErrors> for Problem {
 
 impl From<Error> for Problem {
     fn from(error: Error) -> Self {
-        let kind = kind_of(&error);
+        let kind = kind_for_error(&error);
         let mut problem = match &error {
             Error::Internal(_) => {
                 error.log("failed to serve a REST call");
@@ -115,7 +115,7 @@ impl From<Error> for Problem {
                 problem.details.superseded_by = Some(RequestRef { id, number: by });
             }
             Error::Refused(Refusal::TooSoon(wait) | Refusal::SessionPause(wait)) => {
-                problem.retry_after = Some(seconds(wait))
+                problem.retry_after = Some(retry_after_seconds(wait))
             }
             Error::Invalid(errors) => problem.details.errors = errors.0,
             Error::Unconfirmed(impact) => {
@@ -132,14 +132,14 @@ impl From<Error> for Problem {
 }
 
 /// Rounds a wait up to whole seconds, with a minimum of 1.
-fn seconds(wait: TimeDelta) -> u64 {
+fn retry_after_seconds(wait: TimeDelta) -> u64 {
     let whole = u64::try_from(wait.num_milliseconds().max(0)).unwrap_or_default().div_ceil(1000);
     whole.max(1)
 }
 
-fn kind_of(error: &Error) -> &'static Kind {
+fn kind_for_error(error: &Error) -> &'static ProblemKind {
     match error {
-        Error::Refused(refusal) => kinds::with_code(refusal.code()).unwrap_or(&kinds::CONFLICTING),
+        Error::Refused(refusal) => kinds::find_by_code(refusal.code()).unwrap_or(&kinds::CONFLICTING),
         Error::Invalid(_) => &kinds::INVALID,
         Error::NotFound(_) => &kinds::NOT_FOUND,
         Error::Unauthenticated => &kinds::UNAUTHENTICATED,
@@ -156,7 +156,7 @@ fn kind_of(error: &Error) -> &'static Kind {
         Error::TooMany(_) => &kinds::TOO_MANY,
         Error::RateLimited(_) => &kinds::RATE_LIMITED,
         Error::Unavailable(Outage::Full) => &kinds::STORAGE_FULL,
-        Error::Unavailable(Outage::Away | Outage::Busy) => &kinds::DATABASE_UNAVAILABLE,
+        Error::Unavailable(Outage::Unreachable | Outage::Busy) => &kinds::DATABASE_UNAVAILABLE,
         Error::Internal(_) => &kinds::INTERNAL,
     }
 }
@@ -195,16 +195,16 @@ pub async fn with_request_id(request: Request, next: Next) -> Response {
 
 /// Builds the response to a cross-site request with a session cookie. Requests from our own pages can also end up here
 /// if a proxy rewrites `Host`.
-pub fn cross_site(_: ProtectionError) -> Response {
-    let says = t!(problems.cookie_from_other_site);
-    Problem::new(&kinds::CROSS_SITE, says).into_response()
+pub fn cross_site_response(_: ProtectionError) -> Response {
+    let detail = t!(problems.cookie_from_other_site);
+    Problem::new(&kinds::CROSS_SITE, detail).into_response()
 }
 
 /// Builds the response for a handler that panicked. The panic message is logged, never sent.
-pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
-    let said = panic.downcast_ref::<String>().map(String::as_str);
-    let said = said.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or_default();
-    Problem::from(Error::internal(format!("a handler panicked: {said}"))).into_response()
+pub fn panic_response(panic: Box<dyn Any + Send>) -> Response {
+    let message = panic.downcast_ref::<String>().map(String::as_str);
+    let message = message.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or_default();
+    Problem::from(Error::internal(format!("a handler panicked: {message}"))).into_response()
 }
 
 #[cfg(test)]
@@ -214,7 +214,7 @@ mod tests {
     use governance::people::Permission;
 
     #[test]
-    fn every_error_has_a_kind_of_its_own_status() {
+    fn every_error_maps_to_a_kind_with_the_same_status() {
         let refusals = [
             Refusal::RequestNotFound,
             Refusal::NotEligible,
@@ -242,36 +242,36 @@ mod tests {
             Refusal::Violations(Vec::new()),
         ];
         for refusal in refusals {
-            assert!(kinds::with_code(refusal.code()).is_some(), "{}", refusal.code());
-            assert_own_status(Error::from(refusal));
+            assert!(kinds::find_by_code(refusal.code()).is_some(), "{}", refusal.code());
+            assert_status_matches_kind(Error::from(refusal));
         }
-        assert_own_status(Error::field("name", "is required"));
-        assert_own_status(Error::NotFound("team"));
-        assert_own_status(Error::Unauthenticated);
-        assert_own_status(Error::BadCredentials);
-        assert_own_status(Error::IdToken(String::new()));
-        assert_own_status(Error::Forbidden(Permission::AuditRead));
-        assert_own_status(Error::TokenForbidden(String::new()));
-        assert_own_status(Error::OwnersOnly);
-        assert_own_status(Error::NotYourToken);
-        assert_own_status(Error::Conflict(String::new()));
-        assert_own_status(Error::Busy);
-        assert_own_status(Error::Unconfirmed(Impact::default()));
-        assert_own_status(Error::TooMany(3));
-        assert_own_status(Error::RateLimited(3));
-        for outage in [Outage::Away, Outage::Busy, Outage::Full] {
-            assert_own_status(Error::Unavailable(outage));
+        assert_status_matches_kind(Error::field("name", "is required"));
+        assert_status_matches_kind(Error::NotFound("team"));
+        assert_status_matches_kind(Error::Unauthenticated);
+        assert_status_matches_kind(Error::BadCredentials);
+        assert_status_matches_kind(Error::IdToken(String::new()));
+        assert_status_matches_kind(Error::Forbidden(Permission::AuditRead));
+        assert_status_matches_kind(Error::TokenForbidden(String::new()));
+        assert_status_matches_kind(Error::OwnersOnly);
+        assert_status_matches_kind(Error::NotYourToken);
+        assert_status_matches_kind(Error::Conflict(String::new()));
+        assert_status_matches_kind(Error::Busy);
+        assert_status_matches_kind(Error::Unconfirmed(Impact::default()));
+        assert_status_matches_kind(Error::TooMany(3));
+        assert_status_matches_kind(Error::RateLimited(3));
+        for outage in [Outage::Unreachable, Outage::Busy, Outage::Full] {
+            assert_status_matches_kind(Error::Unavailable(outage));
         }
-        assert_own_status(Error::internal("the disk is full"));
+        assert_status_matches_kind(Error::internal("the disk is full"));
     }
 
-    fn assert_own_status(error: Error) {
-        let kind = kind_of(&error);
+    fn assert_status_matches_kind(error: Error) {
+        let kind = kind_for_error(&error);
         assert_eq!(Problem::from(error).details.status, kind.status.as_u16(), "{}", kind.code);
     }
 
     #[test]
-    fn an_internal_error_does_not_say_what_happened() {
+    fn internal_error_does_not_leak_its_cause() {
         assert!(!Problem::from(Error::internal("the disk is full")).details.detail.contains("disk"));
     }
 }

@@ -37,7 +37,7 @@ async fn claim(
     key: IdempotencyKey,
     Json(body): Json<ClaimBody>,
 ) -> Result<Json<ClaimView>, Problem> {
-    let key = key.of(&format!("claim of {id}"), &body)?;
+    let key = key.for_body(&format!("claim of {id}"), &body)?;
     Ok(Json(requests::claim(&system, &caller, id, body, key.as_ref()).await?))
 }
 

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use service::{System, requests};
 use utoipa::IntoParams;
 
-use crate::rest::answers::{seek, word};
+use crate::rest::common::{parse_enum_param, parse_pagination};
 use crate::rest::extract::{Authenticated, Json, Query};
 use crate::rest::problem::Problem;
 
@@ -73,9 +73,9 @@ pub(super) async fn list(
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<RequestView>>, Problem> {
     let states = ["pending", "decided"].into_iter().chain(StateName::ALL.into_iter().skip(1).map(StateName::word));
-    let wanted = requests::Filter {
-        status: word("status", filter.status.as_deref(), &states.collect::<Vec<_>>())?,
-        kind: word("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
+    let request_filter = requests::RequestListFilter {
+        status: parse_enum_param("status", filter.status.as_deref(), &states.collect::<Vec<_>>())?,
+        kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
         can_approve: filter.can_approve,
         needs_me: filter.needs_me,
         requester: filter.requester,
@@ -85,22 +85,22 @@ pub(super) async fn list(
         policy: filter.policy,
         stale: filter.stale,
         age: None,
-        number: filter.number.map(number).transpose()?,
+        number: filter.number.map(validate_request_number).transpose()?,
         text: filter.q,
-        order: word("order", filter.order.as_deref(), &requests::Order::ALL.map(requests::Order::word))?
+        order: parse_enum_param("order", filter.order.as_deref(), &requests::Order::ALL.map(requests::Order::word))?
             .unwrap_or_default(),
         emergencies_first: false,
     };
-    let seek = seek(filter.after, filter.limit)?;
+    let seek = parse_pagination(filter.after, filter.limit)?;
     let page = if filter.eligible.unwrap_or(true) {
-        requests::list(&system, &caller, &wanted, &seek).await?
+        requests::list(&system, &caller, &request_filter, &seek).await?
     } else {
-        requests::list_with_counts(&system, &caller, &wanted, &seek).await?
+        requests::list_with_counts(&system, &caller, &request_filter, &seek).await?
     };
     Ok(Json(page))
 }
 
-fn number(given: i64) -> Result<u64, Problem> {
-    let number = u64::try_from(given).ok().filter(|number| *number > 0);
-    number.ok_or_else(|| Problem::field("number", t!(problems.number_range)))
+fn validate_request_number(value: i64) -> Result<u64, Problem> {
+    let number = u64::try_from(value).ok().filter(|number| *number > 0);
+    number.ok_or_else(|| Problem::invalid_field("number", t!(problems.number_range)))
 }

@@ -8,7 +8,7 @@ use service::{System, requests};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::rest::answers::created;
+use crate::rest::common::created;
 use crate::rest::extract::{Authenticated, Id};
 use crate::rest::problem::Problem;
 use crate::state::AppState;

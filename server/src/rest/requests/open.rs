@@ -9,14 +9,14 @@ use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
 
 use super::list;
-use crate::rest::answers::created;
+use crate::rest::common::created;
 use crate::rest::extract::{Authenticated, BodyLimit, IdempotencyHeader, IdempotencyKey, Json};
 use crate::rest::problem::Problem;
-use crate::router::MAX_BODY;
+use crate::router::MAX_PAYLOAD_BODY_BYTES;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(list::list, open).layer(Extension(BodyLimit(MAX_BODY))))
+    OpenApiRouter::default().routes(routes!(list::list, open).layer(Extension(BodyLimit(MAX_PAYLOAD_BODY_BYTES))))
 }
 
 /// Open a request
@@ -41,7 +41,7 @@ async fn open(
 ) -> Result<Response, Problem> {
     // Exclude `triggeredBy` from the idempotency check, so jobs started by different people can share one request.
     let triggered_by = body.triggered_by.take();
-    let key = key.of("requests", &body)?;
+    let key = key.for_body("requests", &body)?;
     body.triggered_by = triggered_by;
     let (body, bound) = body.into_parts();
     let opened = requests::open_bound(&system, &caller, body, &bound, key.as_ref()).await?;

@@ -8,8 +8,8 @@ use service::{System, requests};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::rest::answers::created;
-use crate::rest::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Optional};
+use crate::rest::common::created;
+use crate::rest::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson};
 use crate::rest::problem::Problem;
 use crate::state::AppState;
 
@@ -60,7 +60,7 @@ async fn comment(
     key: IdempotencyKey,
     Json(body): Json<NewCommentBody>,
 ) -> Result<Response, Problem> {
-    let key = key.of(&format!("comments on {id}"), &body)?;
+    let key = key.for_body(&format!("comments on {id}"), &body)?;
     let request = if body.changes_requested {
         requests::request_changes(&system, &caller, id, &body.comment, key.as_ref()).await?
     } else {
@@ -78,7 +78,7 @@ async fn cancel(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<RequestId>,
-    Optional(body): Optional<CommentBody>,
+    OptionalJson(body): OptionalJson<CommentBody>,
 ) -> Result<Json<RequestView>, Problem> {
     Ok(Json(requests::cancel(&system, &caller, id, &body.comment).await?))
 }

@@ -8,7 +8,7 @@ use governance::ids::RequestId;
 use governance::payload::BoundInputs;
 use governance::wire::requests::{RequestView, WholePayload};
 use serde::Deserialize;
-use service::requests::LONGEST_WAIT;
+use service::requests::MAX_WAIT;
 use service::{Error, System, requests};
 use tokio_util::sync::CancellationToken;
 use utoipa::IntoParams;
@@ -56,11 +56,11 @@ async fn show(
         None | Some(0) => requests::show(&system, &caller, id).await?,
         Some(seconds) => {
             let known = requests::KnownState { state: params.known, reviews: params.reviews };
-            let longest = Duration::from_secs(seconds);
-            if longest > LONGEST_WAIT {
-                return Err(Problem::field("wait", t!(problems.wait_range, most = LONGEST_WAIT.as_secs())));
+            let timeout = Duration::from_secs(seconds);
+            if timeout > MAX_WAIT {
+                return Err(Problem::invalid_field("wait", t!(problems.wait_range, most = MAX_WAIT.as_secs())));
             }
-            requests::wait(&system, &caller, id, known, longest, closing.cancelled()).await?
+            requests::wait(&system, &caller, id, known, timeout, closing.cancelled()).await?
         }
     };
     Ok(Json(request))

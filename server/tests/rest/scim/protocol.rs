@@ -3,25 +3,25 @@
 use axum::http::header;
 use serde_json::{Value, json};
 
-use super::{Scim, scim};
-use crate::api::{Answer, id};
+use super::{ScimFixture, scim};
+use crate::api::{ApiResponse, id};
 
-const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
+const ENTERPRISE_SCHEMA: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 
-async fn filtered(scim: &Scim, path: &str, filter: &str) -> Answer {
+async fn get_with_filter(scim: &ScimFixture, path: &str, filter: &str) -> ApiResponse {
     scim.get(&format!("{path}filter={}", form_urlencoded::byte_serialize(filter.as_bytes()).collect::<String>())).await
 }
 
-fn names(list: &Value) -> Vec<&str> {
+fn user_names(list: &Value) -> Vec<&str> {
     list["Resources"].as_array().unwrap().iter().map(|user| user["userName"].as_str().unwrap()).collect()
 }
 
 #[tokio::test]
-async fn entra_id_is_understood_with_and_without_its_flag() {
+async fn entra_id_requests_work_with_and_without_the_compliance_flag() {
     let scim = scim().await;
     let body = json!({
         "externalId": "fberg", "userName": "fberg@example.com", "active": "True", "meta": { "resourceType": "User" },
-        "name": { "familyName": "Berg", "givenName": "Fi" }, "roles": [], "title": null, ENTERPRISE: { "department": "IT" }
+        "name": { "familyName": "Berg", "givenName": "Fi" }, "roles": [], "title": null, ENTERPRISE_SCHEMA: { "department": "IT" }
     });
     let user = id(&scim.send("POST", "/Users?aadOptscim062020", body).await.expect(201));
     let operations = json!([
@@ -29,17 +29,17 @@ async fn entra_id_is_understood_with_and_without_its_flag() {
         { "op": "Replace", "path": "emails[type eq \"work\"].value", "value": "fi@example.com" },
         { "op": "Replace", "path": "name.familyName", "value": "Lund" },
         { "op": "Add", "path": "addresses[type eq \"work\"].country", "value": "NO" },
-        { "op": "Add", "path": format!("{ENTERPRISE}:manager"), "value": "17" },
-        { "op": "replace", "value": { "name.givenName": "Fiona", format!("{ENTERPRISE}:employeeNumber"): "4" } },
+        { "op": "Add", "path": format!("{ENTERPRISE_SCHEMA}:manager"), "value": "17" },
+        { "op": "replace", "value": { "name.givenName": "Fiona", format!("{ENTERPRISE_SCHEMA}:employeeNumber"): "4" } },
     ]);
     let changed = scim.patch(&format!("/Users/{user}"), operations).await.expect(200);
     assert_eq!(changed["emails"], json!([{ "type": "work", "value": "fi@example.com" }]));
     assert_eq!(scim.member("fi@example.com").await["name"], "Fiona Lund");
 
-    let group = scim.group("SRE", &[&user]).await;
+    let group = scim.create_group("SRE", &[&user]).await;
     let filter = format!("id eq \"{}\" and members eq \"{user}\"", group.trim_start_matches("/Groups/"));
     for filter in ["displayName eq \"sre\"", &filter] {
-        let found = filtered(&scim, "/Groups?excludedAttributes=members&", filter).await.expect(200);
+        let found = get_with_filter(&scim, "/Groups?excludedAttributes=members&", filter).await.expect(200);
         assert_eq!(
             (&found["Resources"][0]["displayName"], found["Resources"][0].get("members")),
             (&json!("SRE"), None)
@@ -50,7 +50,7 @@ async fn entra_id_is_understood_with_and_without_its_flag() {
 }
 
 #[tokio::test]
-async fn okta_is_understood_and_its_password_is_not_kept() {
+async fn okta_requests_work_and_the_password_is_discarded() {
     let scim = scim().await;
     let body = json!({
         "userName": "fi", "displayName": "Fi Berg", "locale": "en-US", "externalId": "00u17", "groups": [], "active": true,
@@ -94,24 +94,28 @@ async fn lists_are_filtered_and_paged() {
         (r#"title eq "Boss""#, &[]),
     ];
     for (filter, found) in cases {
-        assert_eq!(names(&filtered(&scim, "/Users?", filter).await.expect(200)), *found, "{filter}");
+        assert_eq!(user_names(&get_with_filter(&scim, "/Users?", filter).await.expect(200)), *found, "{filter}");
     }
     for filter in ["userName", "userName eq", "userName eq \"fi", "userName eq 'fi'", "(active pr", &"(".repeat(5000)] {
-        assert_eq!(filtered(&scim, "/Users?", filter).await.expect(400)["scimType"], "invalidFilter", "{filter}");
+        assert_eq!(
+            get_with_filter(&scim, "/Users?", filter).await.expect(400)["scimType"],
+            "invalidFilter",
+            "{filter}"
+        );
     }
     for (query, found) in [("startIndex=2&count=1", &["gus"][..]), ("startIndex=-1&count=1", &["fi"]), ("count=0", &[])]
     {
         let page = scim.get(&format!("/Users?{query}")).await.expect(200);
-        assert_eq!((names(&page).as_slice(), &page["totalResults"]), (found, &json!(3)), "{query}");
+        assert_eq!((user_names(&page).as_slice(), &page["totalResults"]), (found, &json!(3)), "{query}");
     }
     let first = scim.get("/Users?attributes=emails.type").await.expect(200)["Resources"][0].clone();
     assert_eq!((&first["emails"], first.get("userName")), (&json!([{ "type": "work" }]), None));
 }
 
 #[tokio::test]
-async fn a_patch_with_a_wrong_operation_changes_nothing_and_says_why() {
+async fn patch_with_an_invalid_operation_changes_nothing_and_explains_why() {
     let scim = scim().await;
-    let path = format!("/Users/{}", scim.user("fi@example.com").await);
+    let path = format!("/Users/{}", scim.create_user("fi@example.com").await);
     let before = scim.get(&path).await.expect(200);
     for (wrong, kind, says) in [
         (json!({ "op": "move" }), "invalidSyntax", "op must be add, replace or remove"),

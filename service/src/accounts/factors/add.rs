@@ -1,8 +1,8 @@
 //! Adds passkeys and authenticator apps.
 
-use super::passkey::{self, Created, Site, refused};
-use super::{Proof, Who, check, codes, tell};
-use crate::store::factors::{self, Stored};
+use super::passkey::{self, NewPasskey, RelyingParty, invalid_passkey_error};
+use super::{FactorActor, Proof, codes, record_and_notify, require_recent_proof};
+use crate::store::factors::{self, StoredFactor};
 use crate::store::logins;
 use crate::{Error, System, input};
 use governance::event::Happening;
@@ -10,11 +10,11 @@ use governance::ids::LoginId;
 use governance::{Confirmation, Factor, FieldErrors};
 use serde_json::Value;
 
-const MOST: usize = 20;
+const MAX_FACTORS_PER_LOGIN: usize = 20;
 
 /// The result of adding a second factor.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Added {
+pub struct AddedFactor {
     /// The use of the factor during registration. Valid as a confirmation only if `can_confirm` is true.
     pub confirmation: Confirmation,
     /// False for a passkey that didn't verify its user.
@@ -27,11 +27,12 @@ pub struct Added {
 /// URL.
 #[tracing::instrument(skip_all)]
 pub async fn creation_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
-    let Some(site) = Site::of(system) else { return Ok(None) };
+    let Some(site) = RelyingParty::for_system(system) else { return Ok(None) };
     let tx = system.store.read().await?;
     let owner = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
-    let known: Vec<_> = factors::of_login(&tx, login).await?.into_iter().filter_map(|own| own.credential).collect();
-    Ok(Some(site.creation(challenge, &owner, &known)))
+    let known: Vec<_> =
+        factors::list_for_login(&tx, login).await?.into_iter().filter_map(|own| own.credential).collect();
+    Ok(Some(site.creation_options(challenge, &owner, &known)))
 }
 
 /// Adds the passkey that a browser created for `challenge`. Requires a recent [`Proof`].
@@ -44,15 +45,15 @@ pub async fn add_passkey(
     proof: Option<Proof>,
     name: &str,
     (challenge, answer): (&str, &str),
-) -> Result<Added, Error> {
-    let answer = passkey::Answer::read(answer)?;
-    let made = Site::of(system).and_then(|site| site.created(challenge, &answer));
-    let Created { credential, key, first_use } = made.ok_or_else(refused)?;
-    let new = Stored {
+) -> Result<AddedFactor, Error> {
+    let answer = passkey::PasskeyResponse::parse(answer)?;
+    let registered = RelyingParty::for_system(system).and_then(|site| site.verify_registration(challenge, &answer));
+    let NewPasskey { credential, key, first_use } = registered.ok_or_else(invalid_passkey_error)?;
+    let new = StoredFactor {
         id: system.new_id(),
         login,
         factor: Factor::Passkey,
-        name: checked(name, t!(second_factor.passkey_name))?,
+        name: validate_factor_name(name, t!(second_factor.passkey_name))?,
         credential: Some(credential),
         key,
         counter: first_use.counter,
@@ -60,12 +61,12 @@ pub async fn add_passkey(
         created_at: system.now(),
         used_at: None,
     };
-    add(system, proof, new).await
+    insert_factor(system, proof, new).await
 }
 
 /// The details for setting up an authenticator app.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct App {
+pub struct AuthenticatorSetup {
     /// The secret, for manual entry.
     pub secret: String,
     /// The `otpauth://` URI, for the QR code.
@@ -74,10 +75,10 @@ pub struct App {
 
 /// Returns the setup details for an authenticator app. Generates a secret if `secret` is `None`.
 #[tracing::instrument(skip_all)]
-pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) -> Result<App, Error> {
+pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) -> Result<AuthenticatorSetup, Error> {
     let owner = logins::find(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)?;
     let secret = secret.unwrap_or_else(codes::new_secret);
-    Ok(App { address: codes::address(&secret, &owner.email, system.base_url()), secret })
+    Ok(AuthenticatorSetup { address: codes::provisioning_uri(&secret, &owner.email, system.base_url()), secret })
 }
 
 /// Adds the authenticator app with `secret`, if `code` is correct. Requires a recent [`Proof`].
@@ -90,15 +91,15 @@ pub async fn add_app(
     proof: Option<Proof>,
     name: &str,
     (secret, code): (&str, &str),
-) -> Result<Added, Error> {
+) -> Result<AddedFactor, Error> {
     let now = system.now();
-    let step = codes::step_of(secret, code, -1, now)?
+    let step = codes::matching_step(secret, code, -1, now)?
         .ok_or_else(|| Error::field("code", t!(second_factor.first_code_wrong)))?;
-    let new = Stored {
+    let new = StoredFactor {
         id: system.new_id(),
         login,
         factor: Factor::Code,
-        name: checked(name, t!(second_factor.app_name))?,
+        name: validate_factor_name(name, t!(second_factor.app_name))?,
         credential: None,
         key: secret.to_owned(),
         counter: step,
@@ -106,35 +107,35 @@ pub async fn add_app(
         created_at: now,
         used_at: None,
     };
-    add(system, proof, new).await
+    insert_factor(system, proof, new).await
 }
 
-async fn add(system: &System, proof: Option<Proof>, new: Stored) -> Result<Added, Error> {
+async fn insert_factor(system: &System, proof: Option<Proof>, new: StoredFactor) -> Result<AddedFactor, Error> {
     let tx = system.store.write().await?;
-    let known = factors::for_change(&tx, new.login).await?;
-    check(proof, !known.is_empty(), system.now())?;
-    if known.len() >= MOST {
-        return Err(Error::Conflict(t!(second_factor.too_many, most = MOST)));
+    let existing = factors::list_for_update(&tx, new.login).await?;
+    require_recent_proof(proof, !existing.is_empty(), system.now())?;
+    if existing.len() >= MAX_FACTORS_PER_LOGIN {
+        return Err(Error::Conflict(t!(second_factor.too_many, most = MAX_FACTORS_PER_LOGIN)));
     }
     // If an app were registered twice, each of its codes would work twice.
-    if known.iter().any(|own| own.key == new.key) {
+    if existing.iter().any(|own| own.key == new.key) {
         return Err(Error::Conflict(t!(second_factor.already_added).to_owned()));
     }
     factors::insert(&tx, &new).await?;
-    let recovery_codes = if known.is_empty() { codes::new_recovery_codes() } else { Vec::new() };
+    let recovery_codes = if existing.is_empty() { codes::new_recovery_codes() } else { Vec::new() };
     if !recovery_codes.is_empty() {
         factors::replace_recovery_codes(&tx, new.login, &codes::fingerprints(&recovery_codes)).await?;
     }
     let happening = Happening::FactorAdded { factor: new.factor, name: new.name.clone() };
-    tell(&tx, system, new.login, Who::Owner, &happening).await?;
+    record_and_notify(&tx, system, new.login, FactorActor::Owner, &happening).await?;
     tx.commit().await?;
     let confirmation = Confirmation { by: new.factor, at: new.created_at };
-    Ok(Added { confirmation, can_confirm: new.verifies_user != Some(false), recovery_codes })
+    Ok(AddedFactor { confirmation, can_confirm: new.verifies_user != Some(false), recovery_codes })
 }
 
 /// Validates a factor's name, using `fallback` if the name is blank.
-pub(super) fn checked(name: &str, otherwise: &str) -> Result<String, Error> {
-    let name = if name.trim().is_empty() { otherwise } else { name };
+pub(super) fn validate_factor_name(name: &str, fallback: &str) -> Result<String, Error> {
+    let name = if name.trim().is_empty() { fallback } else { name };
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", name);
     Ok(errors.or(name)?)

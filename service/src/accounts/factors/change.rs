@@ -1,7 +1,7 @@
 //! Renames and removes second factors, and renews recovery codes.
 
-use super::add::checked;
-use super::{Proof, Who, check, codes, tell};
+use super::add::validate_factor_name;
+use super::{FactorActor, Proof, codes, record_and_notify, require_recent_proof};
 use crate::store::{Tx, factors, logins};
 use crate::{Error, System, input};
 use governance::FieldErrors;
@@ -12,7 +12,7 @@ use uuid::Uuid;
 /// Renames a second factor.
 #[tracing::instrument(skip_all)]
 pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
-    let name = checked(name, "")?;
+    let name = validate_factor_name(name, "")?;
     let tx = system.store.write().await?;
     factors::rename(&tx, login, id, &name).await?;
     tx.commit().await
@@ -22,20 +22,25 @@ pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Re
 #[tracing::instrument(skip_all)]
 pub async fn remove(system: &System, login: LoginId, proof: Option<Proof>, id: Uuid) -> Result<(), Error> {
     let tx = system.store.write().await?;
-    let known = factors::for_change(&tx, login).await?;
-    check(proof, !known.is_empty(), system.now())?;
-    let gone = known.iter().find(|known| known.id == id).ok_or(Error::NotFound(t!(errors.second_factor)))?;
-    remove_in(&tx, system, gone, Who::Owner).await?;
-    if known.len() == 1 {
+    let existing = factors::list_for_update(&tx, login).await?;
+    require_recent_proof(proof, !existing.is_empty(), system.now())?;
+    let factor = existing.iter().find(|existing| existing.id == id).ok_or(Error::NotFound(t!(errors.second_factor)))?;
+    delete_and_record(&tx, system, factor, FactorActor::Owner).await?;
+    if existing.len() == 1 {
         factors::replace_recovery_codes(&tx, login, &[]).await?;
     }
     tx.commit().await
 }
 
-async fn remove_in(tx: &Tx, system: &System, gone: &factors::Stored, by: Who) -> Result<(), Error> {
-    factors::delete(tx, gone.id).await?;
-    let happening = Happening::FactorRemoved { factor: gone.factor, name: gone.name.clone() };
-    tell(tx, system, gone.login, by, &happening).await
+async fn delete_and_record(
+    tx: &Tx,
+    system: &System,
+    stored: &factors::StoredFactor,
+    actor: FactorActor,
+) -> Result<(), Error> {
+    factors::delete(tx, stored.id).await?;
+    let happening = Happening::FactorRemoved { factor: stored.factor, name: stored.name.clone() };
+    record_and_notify(tx, system, stored.login, actor, &happening).await
 }
 
 /// Removes all second factors of a user who lost them, and returns their number. Only for the server administrator.
@@ -46,28 +51,24 @@ pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     errors.or(())?;
     let tx = system.store.write().await?;
     let login = logins::by_email(&tx, &email).await?.ok_or(Error::NotFound(t!(errors.account)))?.id;
-    let count = remove_every(&tx, system, login, Who::Administrator).await?;
+    let count = delete_all_and_record(&tx, system, login, FactorActor::Administrator).await?;
     tx.commit().await?;
     Ok(count)
 }
 
 /// Removes all second factors when the real owner of an email address takes over its login. Otherwise they would be
 /// asked for the previous holder's factors.
-pub(in crate::accounts) async fn remove_of_earlier_holder(
-    tx: &Tx,
-    system: &System,
-    login: LoginId,
-) -> Result<(), Error> {
-    remove_every(tx, system, login, Who::Owner).await.map(drop)
+pub(in crate::accounts) async fn remove_all_on_takeover(tx: &Tx, system: &System, login: LoginId) -> Result<(), Error> {
+    delete_all_and_record(tx, system, login, FactorActor::Owner).await.map(drop)
 }
 
-async fn remove_every(tx: &Tx, system: &System, login: LoginId, by: Who) -> Result<usize, Error> {
-    let known = factors::for_change(tx, login).await?;
-    for gone in &known {
-        remove_in(tx, system, gone, by).await?;
+async fn delete_all_and_record(tx: &Tx, system: &System, login: LoginId, actor: FactorActor) -> Result<usize, Error> {
+    let existing = factors::list_for_update(tx, login).await?;
+    for factor in &existing {
+        delete_and_record(tx, system, factor, actor).await?;
     }
     factors::replace_recovery_codes(tx, login, &[]).await?;
-    Ok(known.len())
+    Ok(existing.len())
 }
 
 /// Replaces all recovery codes and returns the new ones, which are shown once. Requires a recent [`Proof`].
@@ -76,13 +77,13 @@ async fn remove_every(tx: &Tx, system: &System, login: LoginId, by: Who) -> Resu
 #[tracing::instrument(skip_all)]
 pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option<Proof>) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
-    if factors::for_change(&tx, login).await?.is_empty() {
+    if factors::list_for_update(&tx, login).await?.is_empty() {
         return Err(Error::Conflict(t!(second_factor.add_one_first).to_owned()));
     }
-    check(proof, true, system.now())?;
+    require_recent_proof(proof, true, system.now())?;
     let recovery_codes = codes::new_recovery_codes();
     factors::replace_recovery_codes(&tx, login, &codes::fingerprints(&recovery_codes)).await?;
-    tell(&tx, system, login, Who::Owner, &Happening::RecoveryCodesRenewed).await?;
+    record_and_notify(&tx, system, login, FactorActor::Owner, &Happening::RecoveryCodesRenewed).await?;
     tx.commit().await?;
     Ok(recovery_codes)
 }

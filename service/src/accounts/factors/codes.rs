@@ -4,9 +4,9 @@ use crate::{Error, OrInternal, secret};
 use governance::Timestamp;
 use totp_rs::{Algorithm, Secret, TOTP};
 
-const STEP: u64 = 30;
+const TOTP_STEP_SECONDS: u64 = 30;
 
-const DIGITS: usize = 6;
+const TOTP_DIGITS: usize = 6;
 
 /// Generates a 160-bit TOTP secret, in base32.
 pub(super) fn new_secret() -> String {
@@ -15,11 +15,11 @@ pub(super) fn new_secret() -> String {
 
 /// Builds the `otpauth://` URI for the QR code. The label includes the server, because some apps replace an entry that
 /// has the same label.
-pub(super) fn address(secret: &str, email: &str, base_url: &str) -> String {
+pub(super) fn provisioning_uri(secret: &str, email: &str, base_url: &str) -> String {
     // A colon ends the issuer in the label, so the colon before a port must go.
     let server = base_url.split_once("://").map_or(base_url, |(_, rest)| rest).replace(':', " ");
-    let whose: String = format!("{email} ({server})").bytes().map(percent_encoded).collect();
-    format!("otpauth://totp/Countersign:{whose}?secret={secret}&issuer=Countersign")
+    let label: String = format!("{email} ({server})").bytes().map(percent_encoded).collect();
+    format!("otpauth://totp/Countersign:{label}?secret={secret}&issuer=Countersign")
 }
 
 fn percent_encoded(byte: u8) -> String {
@@ -32,32 +32,39 @@ fn percent_encoded(byte: u8) -> String {
 
 /// Returns the time step that `code` is valid for: the current, previous or next one. Returns `None` if the code is
 /// wrong, or its step isn't later than `last_used_step`.
-pub(super) fn step_of(secret: &str, code: &str, used: i64, now: Timestamp) -> Result<Option<i64>, Error> {
+pub(super) fn matching_step(
+    secret: &str,
+    code: &str,
+    last_used_step: i64,
+    now: Timestamp,
+) -> Result<Option<i64>, Error> {
     let code: String = code.chars().filter(|c| !c.is_whitespace()).collect();
     let secret = Secret::Encoded(secret.to_owned()).to_bytes().or_internal()?;
-    let totp = TOTP::new(Algorithm::SHA1, DIGITS, 0, STEP, secret).or_internal()?;
-    let now = u64::try_from(now.timestamp()).or_internal()? / STEP;
+    let totp = TOTP::new(Algorithm::SHA1, TOTP_DIGITS, 0, TOTP_STEP_SECONDS, secret).or_internal()?;
+    let now = u64::try_from(now.timestamp()).or_internal()? / TOTP_STEP_SECONDS;
     let mut steps = now.saturating_sub(1)..=now + 1;
-    let step = steps.find(|step| i64::try_from(*step).is_ok_and(|step| step > used) && totp.check(&code, step * STEP));
+    let step = steps.find(|step| {
+        i64::try_from(*step).is_ok_and(|step| step > last_used_step) && totp.check(&code, step * TOTP_STEP_SECONDS)
+    });
     step.map(i64::try_from).transpose().or_internal()
 }
 
-const RECOVERY_CODES: usize = 10;
+const RECOVERY_CODE_COUNT: usize = 10;
 
 /// Letters and digits, without those that are easy to confuse.
-const LETTERS: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
+const RECOVERY_CODE_ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 
 /// Generates recovery codes of 80 bits each, such as `k7mw-2hq9-x3ta-b8nr`.
 pub(super) fn new_recovery_codes() -> Vec<String> {
-    let letter = |byte: &u8| char::from(LETTERS[usize::from(*byte % 32)]);
+    let letter = |byte: &u8| char::from(RECOVERY_CODE_ALPHABET[usize::from(*byte % 32)]);
     let group = |bytes: &[u8]| bytes.iter().map(letter).collect::<String>();
     let code = |_| secret::key()[..16].chunks(4).map(group).collect::<Vec<_>>().join("-");
-    (0..RECOVERY_CODES).map(code).collect()
+    (0..RECOVERY_CODE_COUNT).map(code).collect()
 }
 
 /// Hashes a recovery code for storage, ignoring case and separators.
 pub(super) fn fingerprint(recovery_code: &str) -> String {
-    secret::fingerprint(&letters_of(recovery_code))
+    secret::fingerprint(&normalize_code(recovery_code))
 }
 
 pub(super) fn fingerprints(recovery_codes: &[String]) -> Vec<String> {
@@ -66,10 +73,10 @@ pub(super) fn fingerprints(recovery_codes: &[String]) -> Vec<String> {
 
 /// Returns whether the input is too long for a TOTP code, and so must be a recovery code.
 pub(super) fn is_recovery_code(typed: &str) -> bool {
-    letters_of(typed).len() > DIGITS
+    normalize_code(typed).len() > TOTP_DIGITS
 }
 
-fn letters_of(code: &str) -> String {
+fn normalize_code(code: &str) -> String {
     code.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
 }
 
@@ -80,13 +87,13 @@ mod tests {
     /// The test secret from RFC 6238, appendix B. The tests use the last six digits of the codes listed there.
     const SECRET: &str = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ";
 
-    fn at(seconds: i64) -> Timestamp {
+    fn timestamp(seconds: i64) -> Timestamp {
         Timestamp::from_timestamp(seconds, 0).unwrap()
     }
 
     #[test]
-    fn a_code_is_right_for_half_a_minute_before_and_after() {
-        let step = |code: &str, seconds| step_of(SECRET, code, -1, at(seconds)).unwrap();
+    fn code_is_accepted_within_one_time_step() {
+        let step = |code: &str, seconds| matching_step(SECRET, code, -1, timestamp(seconds)).unwrap();
         assert_eq!(step("287082", 59), Some(1));
         assert_eq!(step("081804", 1_111_111_109), Some(37_037_036));
         assert_eq!(step("081 804", 1_111_111_109 + 30), Some(37_037_036));
@@ -96,15 +103,15 @@ mod tests {
     }
 
     #[test]
-    fn a_code_works_once() {
-        assert_eq!(step_of(SECRET, "081804", 37_037_036, at(1_111_111_109)).unwrap(), None);
+    fn code_cannot_be_reused() {
+        assert_eq!(matching_step(SECRET, "081804", 37_037_036, timestamp(1_111_111_109)).unwrap(), None);
     }
 
     #[test]
-    fn an_app_reads_whose_secret_it_is() {
+    fn provisioning_uri_names_the_account_and_server() {
         assert_eq!(new_secret().len(), 32);
         assert_eq!(
-            address(SECRET, "a+x@b.test", "https://c.test:8443/cs"),
+            provisioning_uri(SECRET, "a+x@b.test", "https://c.test:8443/cs"),
             format!(
                 "otpauth://totp/Countersign:a%2Bx@b.test%20%28c.test%208443%2Fcs%29?secret={SECRET}&issuer=Countersign"
             )
@@ -112,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_recovery_code_is_the_same_however_it_is_typed() {
+    fn recovery_code_ignores_case_and_separators() {
         let codes = new_recovery_codes();
         assert_eq!((codes.len(), codes[0].len()), (10, 19));
         assert_eq!(fingerprint(&codes[0].to_uppercase().replace('-', " ")), fingerprint(&codes[0]));

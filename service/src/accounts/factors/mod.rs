@@ -20,13 +20,13 @@ mod passkey;
 mod public_key;
 mod wrong_codes;
 
-pub use add::{Added, App, add_app, add_passkey, creation_options, new_app};
-pub(super) use change::remove_of_earlier_holder;
+pub use add::{AddedFactor, AuthenticatorSetup, add_app, add_passkey, creation_options, new_app};
+pub(super) use change::remove_all_on_takeover;
 pub use change::{remove, remove_all, rename, renew_recovery_codes};
-pub use confirm::{Answer, confirm, log_in, prove, request_options, second_step_options};
+pub use confirm::{FactorResponse, confirm, log_in, request_options, second_step_options, verify_second_step};
 pub use passkey::challenge;
 
-use crate::store::account_mails::{self, About};
+use crate::store::account_mails::{self, AccountMailKind};
 use crate::store::{Tx, events, factors, logins, members, organizations};
 use crate::{Caller, Error, System};
 use governance::event::{Actor, Happening};
@@ -64,7 +64,7 @@ impl OwnFactors {
 
     /// Returns whether `proof` is recent enough to change these factors.
     pub fn can_change(&self, proof: Option<Proof>, now: Timestamp) -> bool {
-        check(proof, !self.factors.is_empty(), now).is_ok()
+        require_recent_proof(proof, !self.factors.is_empty(), now).is_ok()
     }
 }
 
@@ -80,8 +80,8 @@ pub struct Proof {
 
 impl Proof {
     /// Returns whether the proof is still valid at `now`. It lasts as long as a [`Confirmation`].
-    pub fn counts(&self, now: Timestamp) -> bool {
-        (now - self.at).abs() <= Confirmation::LASTS
+    pub fn is_recent(&self, now: Timestamp) -> bool {
+        (now - self.at).abs() <= Confirmation::TTL
     }
 
     /// Converts the proof into a confirmation for an approval, if a second factor was used.
@@ -98,8 +98,8 @@ impl From<Confirmation> for Proof {
 
 /// Fails unless the user authenticated recently enough to change second factors. A recovery code is enough, because the
 /// user might have lost their other factors.
-fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), Error> {
-    if proof.is_some_and(|proof| proof.counts(now)) {
+fn require_recent_proof(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), Error> {
+    if proof.is_some_and(|proof| proof.is_recent(now)) {
         return Ok(());
     }
     if has_factors {
@@ -110,9 +110,9 @@ fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), 
 
 /// Lists a login's second factors.
 #[tracing::instrument(skip_all)]
-pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
+pub async fn list(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     let tx = system.store.read().await?;
-    let own = |stored: factors::Stored| OwnFactor {
+    let to_own_factor = |stored: factors::StoredFactor| OwnFactor {
         id: stored.id,
         factor: stored.factor,
         name: stored.name,
@@ -121,7 +121,7 @@ pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
         can_confirm: stored.verifies_user != Some(false),
     };
     Ok(OwnFactors {
-        factors: factors::of_login(&tx, login).await?.into_iter().map(own).collect(),
+        factors: factors::list_for_login(&tx, login).await?.into_iter().map(to_own_factor).collect(),
         recovery_codes: factors::recovery_codes_left(&tx, login).await?,
     })
 }
@@ -129,58 +129,65 @@ pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
 /// Returns whether browsers support passkeys at the base URL. They don't at an IP address, or without TLS outside
 /// localhost.
 pub fn has_passkeys(system: &System) -> bool {
-    passkey::Site::of(system).is_some()
+    passkey::RelyingParty::for_system(system).is_some()
 }
 
 /// Returns whether a login has a second factor.
 #[tracing::instrument(skip_all)]
 pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
-    factors::any(&system.store.read().await?, login).await
+    factors::has_any(&system.store.read().await?, login).await
 }
 
 /// Enforces the organization's second-factor requirement, and returns whether it has one.
 ///
 /// Fails with [`Error::SecondFactorMissing`] if a second factor is required and the login has none.
 #[tracing::instrument(skip_all)]
-pub async fn admit(system: &System, caller: &Caller, login: LoginId) -> Result<bool, Error> {
-    let tx = system.store.read_single().await?;
+pub async fn enforce_requirement(system: &System, caller: &Caller, login: LoginId) -> Result<bool, Error> {
+    let tx = system.store.read_autocommit().await?;
     let required = organizations::requires_second_factor(&tx, caller.organization).await?;
-    if required && !factors::any(&tx, login).await? { Err(Error::SecondFactorMissing) } else { Ok(required) }
+    if required && !factors::has_any(&tx, login).await? { Err(Error::SecondFactorMissing) } else { Ok(required) }
 }
 
 /// Returns the login's memberships in organizations that don't require a second factor, sorted by name.
 #[tracing::instrument(skip_all)]
-pub async fn open_without(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
+pub async fn memberships_not_requiring_factor(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     let tx = system.store.read().await?;
-    let mut open = members::memberships(&tx, login).await?;
-    let mut closed = Vec::new();
-    for held in &open {
-        if organizations::requires_second_factor(&tx, held.organization.id).await? {
-            closed.push(held.organization.id);
+    let mut accessible = members::memberships(&tx, login).await?;
+    let mut requiring = Vec::new();
+    for membership in &accessible {
+        if organizations::requires_second_factor(&tx, membership.organization.id).await? {
+            requiring.push(membership.organization.id);
         }
     }
-    open.retain(|held| !closed.contains(&held.organization.id));
-    Ok(open)
+    accessible.retain(|membership| !requiring.contains(&membership.organization.id));
+    Ok(accessible)
 }
 
 /// Records an event in the audit log of each of the login's organizations. If the user is the actor, they get one
 /// email, because someone else could have acted as them. If the server administrator is the actor, the user gets an
 /// alert.
-async fn tell(tx: &Tx, system: &System, login: LoginId, actor: Who, happening: &Happening) -> Result<(), Error> {
+async fn record_and_notify(
+    tx: &Tx,
+    system: &System,
+    login: LoginId,
+    actor: FactorActor,
+    happening: &Happening,
+) -> Result<(), Error> {
     let mut memberships = members::memberships(tx, login).await?;
     // Lock organizations in id order, like every writer that changes several.
-    memberships.sort_by_key(|held| held.organization.id);
-    for held in memberships {
+    memberships.sort_by_key(|membership| membership.organization.id);
+    for membership in memberships {
         let actor = match actor {
-            Who::Owner => Actor::member(held.member),
-            Who::Administrator => Actor::System,
+            FactorActor::Owner => Actor::member(membership.member),
+            FactorActor::Administrator => Actor::System,
         };
-        let about = (held.member, held.name.as_str());
-        events::tell_about(tx, system, held.organization.id, actor, about, happening.clone()).await?;
+        let about = (membership.member, membership.name.as_str());
+        events::record_about_member(tx, system, membership.organization.id, actor, about, happening.clone()).await?;
     }
-    if actor == Who::Owner {
+    if actor == FactorActor::Owner {
         let owner = logins::find(tx, login).await?.ok_or(Error::Unauthenticated)?;
-        let about = About::SecondFactor { title: happening.kind().title().to_owned(), did: happening.sentence() };
+        let about =
+            AccountMailKind::SecondFactor { title: happening.kind().title().to_owned(), did: happening.sentence() };
         account_mails::enqueue(tx, Some(login), &owner.email, &about, system.now()).await?;
     }
     Ok(())
@@ -188,9 +195,12 @@ async fn tell(tx: &Tx, system: &System, login: LoginId, actor: Who, happening: &
 
 /// The actor who changed a login's second factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Who {
+enum FactorActor {
     /// The user who owns the login.
     Owner,
     /// The server administrator.
     Administrator,
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::accounts_factors::*;

@@ -24,17 +24,17 @@ pub(super) enum PublicKey {
     },
 }
 
-type Entries = Vec<(Value, Value)>;
+type CborEntries = Vec<(Value, Value)>;
 
 /// Reads the CBOR map at the start of `bytes`. Returns its entries, and the bytes that follow it.
-pub(super) fn read_map(mut bytes: &[u8]) -> Option<(Entries, &[u8])> {
+pub(super) fn read_map(mut bytes: &[u8]) -> Option<(CborEntries, &[u8])> {
     let value: Value = ciborium::de::from_reader_with_recursion_limit(&mut bytes, MAX_DEPTH).ok()?;
     Some((value.into_map().ok()?, bytes))
 }
 
 impl PublicKey {
     /// Parses the key at the start of `bytes`. Returns the key, and the bytes that follow it.
-    pub(super) fn read(bytes: &[u8]) -> Option<(Self, &[u8])> {
+    pub(super) fn parse(bytes: &[u8]) -> Option<(Self, &[u8])> {
         let (fields, rest) = read_map(bytes)?;
         let field = |label: i64| fields.iter().find(|(found, _)| *found == Value::from(label)).map(|(_, value)| value);
         let number = |label| i64::try_from(field(label)?.as_integer()?).ok();
@@ -89,7 +89,7 @@ mod tests {
     const MESSAGE: &[u8] = b"message";
 
     /// The modulus of an RSA key, and its signature of [`MESSAGE`].
-    const RSA: [&str; 2] = [
+    const RSA_FIXTURE: [&str; 2] = [
         "81fc93c357615e5dca8b87d3195ed81de48aa4948ea280bfa383b25b2aec4a9179de0378715a8495ee9f4fb63d9d147fc80714f\
          2fc588541bc9878d3c2f3925fa18fb34c474740d13d5184577b1181072192cffb91a6510e977181c07400af57de15a2b4f69b4c\
          d819fdbdd30e31e235a6efc9910a23396531d356d5a40902a7312233ae8864c2caf57194ee8cc0ee1f9bc0e97fdc695aa96258f\
@@ -103,44 +103,44 @@ mod tests {
     ];
 
     /// Parses the key, and asserts that it accepts only the right message and signature.
-    fn check(key: &[&[u8]], signature: &[u8]) {
+    fn assert_key_verifies(key: &[&[u8]], signature: &[u8]) {
         let bytes = [&key.concat()[..], b"rest"].concat();
-        let (key, rest) = PublicKey::read(&bytes).unwrap();
+        let (key, rest) = PublicKey::parse(&bytes).unwrap();
         assert_eq!(rest, b"rest");
         assert!(key.is_valid() && key.verifies(MESSAGE, signature));
         assert!(!key.verifies(b"other", signature) && !key.verifies(MESSAGE, &signature[1..]));
         for length in 0..bytes.len() - rest.len() {
-            assert_eq!(PublicKey::read(&bytes[..length]), None, "{length}");
+            assert_eq!(PublicKey::parse(&bytes[..length]), None, "{length}");
         }
     }
 
     #[test]
-    fn es256() {
+    fn es256_key_verifies_its_signature() {
         let random = SystemRandom::new();
         let pkcs8 = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, &random).unwrap();
         let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, pkcs8.as_ref(), &random).unwrap();
         let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
         let key = [&b"\xa5\x01\x02\x03\x26\x20\x01\x21\x58\x20"[..], x, b"\x22\x58\x20", y];
-        check(&key, pair.sign(&random, MESSAGE).unwrap().as_ref());
+        assert_key_verifies(&key, pair.sign(&random, MESSAGE).unwrap().as_ref());
     }
 
     #[test]
-    fn ed25519() {
+    fn ed25519_key_verifies_its_signature() {
         let pkcs8 = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).unwrap();
         let pair = Ed25519KeyPair::from_pkcs8(pkcs8.as_ref()).unwrap();
         let key = [&b"\xa4\x01\x01\x03\x27\x20\x06\x21\x58\x20"[..], pair.public_key().as_ref()];
-        check(&key, pair.sign(MESSAGE).as_ref());
+        assert_key_verifies(&key, pair.sign(MESSAGE).as_ref());
     }
 
     #[test]
-    fn rs256() {
-        let [n, signature] = RSA.map(|text| hex::decode(text).unwrap());
+    fn rs256_key_verifies_its_signature() {
+        let [n, signature] = RSA_FIXTURE.map(|text| hex::decode(text).unwrap());
         let key = [&b"\xa4\x01\x03\x03\x39\x01\x00\x20\x59\x01\x00"[..], &n, b"\x21\x43\x01\x00\x01"];
-        check(&key, &signature);
+        assert_key_verifies(&key, &signature);
     }
 
     #[test]
-    fn what_is_no_key_or_of_another_kind_is_none() {
+    fn malformed_and_unsupported_keys_are_rejected() {
         let secp256k1 = [&b"\xa5\x01\x02\x03\x38\x2e\x20\x08\x21\x58\x20"[..], &[1; 32], b"\x22\x58\x20", &[1; 32]];
         let endless = b"\xa1\x01\x5a\xff\xff\xff\xff";
         for bytes in [
@@ -153,7 +153,7 @@ mod tests {
             b"\x01",
             b"{}",
         ] {
-            assert_eq!(PublicKey::read(bytes), None, "{bytes:?}");
+            assert_eq!(PublicKey::parse(bytes), None, "{bytes:?}");
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::accounts::is_verified;
 use crate::directory::grants;
 use crate::store::logins::Login;
 use crate::store::scim::connections;
-use crate::store::scim::users::{self, StoredUser};
+use crate::store::scim::users::{self, StoredScimUser};
 use crate::store::{Tx, facts, logins, members, providers};
 use governance::ids::{MemberId, OrganizationId};
 use governance::people::{Identifiers, Member, Roster};
@@ -24,19 +24,19 @@ pub(in crate::accounts) async fn identify_login(
     organization: OrganizationId,
     login: &Login,
 ) -> Result<Identifiers, Error> {
-    let mut known = identify_address(&login.email);
-    for link in providers::of_login(tx, login.id).await? {
-        known.addresses.extend(Some(link.email).filter(|email| !email.is_empty()));
-        known.subjects.insert(link.issuer, link.subject);
+    let mut identifiers = identify_address(&login.email);
+    for link in providers::for_login(tx, login.id).await? {
+        identifiers.addresses.extend(Some(link.email).filter(|email| !email.is_empty()));
+        identifiers.subjects.insert(link.issuer, link.subject);
     }
-    let Some(member) = providers::member(tx, organization, login.id).await? else { return Ok(known) };
-    for connection in connections::of_organization(tx, organization).await? {
-        if let Some(user) = users::of_member(tx, connection.id, member).await? {
-            known.scim_addresses.extend(user.resource.attributes.addresses());
-            known.scim_users.insert(connection.id, user.resource.id);
+    let Some(member) = providers::find_member(tx, organization, login.id).await? else { return Ok(identifiers) };
+    for connection in connections::for_organization(tx, organization).await? {
+        if let Some(user) = users::for_member(tx, connection.id, member).await? {
+            identifiers.scim_addresses.extend(user.resource.attributes.addresses());
+            identifiers.scim_users.insert(connection.id, user.resource.id);
         }
     }
-    Ok(known)
+    Ok(identifiers)
 }
 
 pub(in crate::accounts) fn identify_address(email: &str) -> Identifiers {
@@ -48,7 +48,7 @@ pub(crate) async fn identify_member(
     organization: OrganizationId,
     member: MemberId,
 ) -> Result<Identifiers, Error> {
-    identify_login(tx, organization, &logins::of_member(tx, member).await?).await
+    identify_login(tx, organization, &logins::for_member(tx, member).await?).await
 }
 
 /// Returns the members that match the person's identifiers, active members first.
@@ -60,12 +60,12 @@ pub(in crate::accounts) async fn find<'a>(
 ) -> Result<Vec<&'a Member>, Error> {
     let mut candidates = BTreeSet::new();
     let addresses: Vec<String> = person.all_addresses().cloned().collect();
-    for connection in connections::of_organization(tx, organization).await? {
+    for connection in connections::for_organization(tx, organization).await? {
         if person.scim_users.contains_key(&connection.id) {
             continue;
         }
         for address in &addresses {
-            for StoredUser { resource, member, .. } in users::with_address(tx, connection.id, address).await? {
+            for StoredScimUser { resource, member, .. } in users::by_any_email(tx, connection.id, address).await? {
                 candidates.extend(member);
                 // A SCIM user with this address and no member yet is the same person.
                 if member.is_none() {
@@ -77,7 +77,7 @@ pub(in crate::accounts) async fn find<'a>(
     }
     let addresses: BTreeSet<&String> = person.all_addresses().collect();
     candidates.extend(roster.members().filter(|member| addresses.contains(&member.email)).map(|member| member.id));
-    candidates.extend(providers::members_with(tx, organization, addresses).await?);
+    candidates.extend(providers::members_by_email(tx, organization, addresses).await?);
     let mut found = Vec::new();
     for member in candidates.into_iter().filter_map(|id| roster.member(id)) {
         if person.is_same_person(&identify_member(tx, organization, member.id).await?) {
@@ -103,24 +103,30 @@ pub(in crate::accounts) async fn find_unmarked<'a>(
 
 /// Returns whether anyone has ever accessed the member's account. SCIM creates members before their first login.
 pub(super) async fn is_in_use(tx: &Tx, member: MemberId) -> Result<bool, Error> {
-    let login = logins::of_member(tx, member).await?;
-    Ok(login.has_password() || is_verified(tx, login.id).await? || !providers::of_login(tx, login.id).await?.is_empty())
+    let login = logins::for_member(tx, member).await?;
+    Ok(login.has_password()
+        || is_verified(tx, login.id).await?
+        || !providers::for_login(tx, login.id).await?.is_empty())
 }
 
 /// Updates a member's duplicate marks after new data from a provider, and returns the updated roster. `known_duplicate`
 /// is treated as the same person regardless of email addresses.
-pub(super) async fn merge(sync: MemberSync<'_>, member: MemberId, also: Option<MemberId>) -> Result<Roster, Error> {
+pub(super) async fn merge(
+    sync: MemberSync<'_>,
+    member: MemberId,
+    known_duplicate: Option<MemberId>,
+) -> Result<Roster, Error> {
     let MemberSync { tx, organization, .. } = sync;
     let person = identify_member(tx, organization, member).await?;
     let roster = &unmark_other_people(sync, member, &person).await?;
     let others = find_unmarked(tx, organization, roster, member, person).await?;
-    let same = others.iter().map(|other| other.id).chain(also).chain([member]);
+    let same = others.iter().map(|other| other.id).chain(known_duplicate).chain([member]);
     let counted: BTreeSet<MemberId> = same.map(|id| roster.counted_as(id)).collect();
-    let kept = choose_kept(sync, roster, &counted).await?;
-    for duplicate in counted.iter().flat_map(|id| roster.same_person(*id)).filter(|id| *id != kept) {
-        users::pass_on(tx, duplicate, kept).await?;
-        if roster.counted_as(duplicate) != kept {
-            mark(sync, duplicate, kept).await?;
+    let primary = choose_primary(sync, roster, &counted).await?;
+    for duplicate in counted.iter().flat_map(|id| roster.same_person(*id)).filter(|id| *id != primary) {
+        users::reassign(tx, duplicate, primary).await?;
+        if roster.counted_as(duplicate) != primary {
+            mark_duplicate(sync, duplicate, primary).await?;
             scim::deactivate_duplicate(sync, duplicate).await?;
         }
     }
@@ -134,7 +140,7 @@ pub(super) async fn mark_pair(sync: MemberSync<'_>, pair: [MemberId; 2]) -> Resu
         return Ok(());
     }
     for duplicate in sync.roster.same_person(one.max(other)) {
-        mark(sync, duplicate, one.min(other)).await?;
+        mark_duplicate(sync, duplicate, one.min(other)).await?;
     }
     Ok(())
 }
@@ -148,8 +154,11 @@ async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Id
         let other = if duplicate == member { counted } else { duplicate };
         if person.is_other_person(&identify_member(tx, organization, other).await?) {
             members::set_duplicate_of(tx, duplicate, None).await?;
-            let change =
-                t!(single_sign_on.other_people, one = email(roster, duplicate), other = email(roster, counted));
+            let change = t!(
+                single_sign_on.other_people,
+                one = member_email(roster, duplicate),
+                other = member_email(roster, counted)
+            );
             sync.log_change(roster.member_name(duplicate), change).await?;
         }
     }
@@ -158,7 +167,11 @@ async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Id
 
 /// Chooses which of several duplicates to keep. Prefers, in order: active, owner, linked to a provider, in use, managed
 /// by SCIM, oldest.
-async fn choose_kept(sync: MemberSync<'_>, roster: &Roster, members: &BTreeSet<MemberId>) -> Result<MemberId, Error> {
+async fn choose_primary(
+    sync: MemberSync<'_>,
+    roster: &Roster,
+    members: &BTreeSet<MemberId>,
+) -> Result<MemberId, Error> {
     if let [only] = Vec::from_iter(members)[..] {
         return Ok(*only);
     }
@@ -173,13 +186,14 @@ async fn choose_kept(sync: MemberSync<'_>, roster: &Roster, members: &BTreeSet<M
     ranked.into_iter().min().map(|(_, id)| id).ok_or(Error::NotFound(t!(errors.member)))
 }
 
-async fn mark(sync: MemberSync<'_>, duplicate: MemberId, kept: MemberId) -> Result<(), Error> {
+async fn mark_duplicate(sync: MemberSync<'_>, duplicate: MemberId, kept: MemberId) -> Result<(), Error> {
     let roster = sync.roster;
     members::set_duplicate_of(sync.tx, duplicate, Some(kept)).await?;
-    let change = t!(single_sign_on.same_person, duplicate = email(roster, duplicate), kept = email(roster, kept));
+    let change =
+        t!(single_sign_on.same_person, duplicate = member_email(roster, duplicate), kept = member_email(roster, kept));
     sync.log_change(roster.member_name(duplicate), change).await
 }
 
-fn email(roster: &Roster, member: MemberId) -> &str {
+fn member_email(roster: &Roster, member: MemberId) -> &str {
     roster.member(member).map_or("", |member| &member.email)
 }

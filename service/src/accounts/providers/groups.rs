@@ -2,9 +2,9 @@
 //! groups grant.
 
 use super::Provider;
-use crate::accounts::founding::enrol;
-use crate::directory::members::moves;
-use crate::store::scim::groups::WithUsers;
+use crate::accounts::provisioning::add_member;
+use crate::directory::members::describe_membership_changes;
+use crate::store::scim::groups::GroupUserSelection;
 use crate::store::scim::{self, Lookup};
 use crate::store::{Tx, events, logins, members, providers};
 use crate::{Error, System};
@@ -12,26 +12,26 @@ use governance::event::{Actor, Happening};
 use governance::ids::{MemberId, OrganizationId};
 use governance::people::{Member, Roster};
 use governance::scim::KnownGroups;
-use governance::single_sign_on::{Described, SignOnRules};
+use governance::single_sign_on::{ProviderIdentity, SignOnRules};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 /// Group names by member, for the members whose groups at a provider are known.
-pub(super) type Groups = BTreeMap<MemberId, BTreeSet<String>>;
+pub(super) type GroupsByMember = BTreeMap<MemberId, BTreeSet<String>>;
 
 /// Loads the provider groups of one member, or of all members if `only` is `None`.
-pub(super) async fn known(
+pub(super) async fn load(
     tx: &Tx,
     organization: OrganizationId,
     provider: &Provider,
     only: Option<MemberId>,
-) -> Result<Groups, Error> {
+) -> Result<GroupsByMember, Error> {
     let links = match only {
         _ if !provider.sends_groups => Vec::new(),
-        None => providers::of_members(tx, organization).await?,
+        None => providers::for_organization(tx, organization).await?,
         Some(member) => {
-            let login = logins::of_member(tx, member).await?;
-            providers::of_login(tx, login.id).await?.into_iter().map(|link| (member, link)).collect()
+            let login = logins::for_member(tx, member).await?;
+            providers::for_login(tx, login.id).await?.into_iter().map(|link| (member, link)).collect()
         }
     };
     let mut known: BTreeMap<MemberId, KnownGroups> = BTreeMap::new();
@@ -42,42 +42,50 @@ pub(super) async fn known(
         known.entry(member).or_default().left = left;
     }
     let any_group_was_sent = match scim::connections::find(tx, organization, &provider.issuer).await? {
-        Some(connection) => add_sent(tx, connection.id, only, &mut known).await?,
+        Some(connection) => add_scim_groups(tx, connection.id, only, &mut known).await?,
         None => false,
     };
     Ok(known.into_iter().filter_map(|(member, groups)| Some((member, groups.all(any_group_was_sent)?))).collect())
 }
 
 /// Adds members' SCIM groups to `known`, and returns whether any SCIM group was found.
-async fn add_sent(
+async fn add_scim_groups(
     tx: &Tx,
     connection: Uuid,
     only: Option<MemberId>,
     known: &mut BTreeMap<MemberId, KnownGroups>,
 ) -> Result<bool, Error> {
     let (with, users) = match only {
-        None => (WithUsers::All, scim::users::find(tx, connection, Lookup::All).await?),
-        Some(member) => match scim::users::of_member(tx, connection, member).await? {
-            Some(user) => (WithUsers::Only(user.resource.id), vec![user]),
+        None => (GroupUserSelection::All, scim::users::find(tx, connection, Lookup::All).await?),
+        Some(member) => match scim::users::for_member(tx, connection, member).await? {
+            Some(user) => (GroupUserSelection::Only(user.resource.id), vec![user]),
             None => return Ok(false),
         },
     };
     let groups = scim::groups::find(tx, connection, Lookup::All, with).await?;
-    let mut of_user: BTreeMap<Uuid, BTreeSet<String>> = BTreeMap::new();
+    let mut groups_by_user: BTreeMap<Uuid, BTreeSet<String>> = BTreeMap::new();
     for group in &groups {
         for user in &group.attributes.users {
-            of_user.entry(*user).or_default().extend(group.attributes.names());
+            groups_by_user.entry(*user).or_default().extend(group.attributes.names());
         }
     }
     for (member, user) in users.iter().filter_map(|user| Some((user.member?, user.resource.id))) {
-        known.entry(member).or_default().sent = Some(of_user.remove(&user).unwrap_or_default());
+        known.entry(member).or_default().sent = Some(groups_by_user.remove(&user).unwrap_or_default());
     }
     Ok(!groups.is_empty())
 }
 
 /// Returns a copy of the member with the teams and org roles that the rules grant for `groups`.
-pub(super) fn applied(rules: &SignOnRules, provider: &Provider, member: &Member, groups: &BTreeSet<String>) -> Member {
-    rules.applied(member, &Described { issuer: &provider.issuer, email: &member.email, groups: Some(groups) })
+pub(super) fn apply_rules(
+    rules: &SignOnRules,
+    provider: &Provider,
+    member: &Member,
+    groups: &BTreeSet<String>,
+) -> Member {
+    rules.apply_to_member(
+        member,
+        &ProviderIdentity { issuer: &provider.issuer, email: &member.email, groups: Some(groups) },
+    )
 }
 
 /// The context for applying a provider's changes to an organization's members. The organization must be locked.
@@ -94,37 +102,39 @@ pub(super) struct MemberSync<'a> {
 impl MemberSync<'_> {
     /// Loads the organization's single sign-on rules.
     pub(super) async fn rules(self) -> Result<SignOnRules, Error> {
-        Ok(providers::rules(self.tx, self.organization).await?.present(self.roster))
+        Ok(providers::rules(self.tx, self.organization).await?.without_deleted(self.roster))
     }
 
     /// Updates a member from `before` to the teams and org roles of `desired`, with the group rules applied on top.
-    pub(super) async fn follow_groups(self, before: &Member, wanted: &Member) -> Result<(), Error> {
-        match known(self.tx, self.organization, self.provider, Some(before.id)).await?.get(&before.id) {
-            Some(groups) => self.settle(before, &applied(&self.rules().await?, self.provider, wanted, groups)).await,
-            None => self.settle(before, wanted).await,
+    pub(super) async fn sync_groups(self, before: &Member, desired: &Member) -> Result<(), Error> {
+        match load(self.tx, self.organization, self.provider, Some(before.id)).await?.get(&before.id) {
+            Some(groups) => {
+                self.save_memberships(before, &apply_rules(&self.rules().await?, self.provider, desired, groups)).await
+            }
+            None => self.save_memberships(before, desired).await,
         }
     }
 
     /// Applies the group rules to every member whose groups are known.
-    pub(super) async fn follow_all_groups(self) -> Result<(), Error> {
+    pub(super) async fn sync_all_groups(self) -> Result<(), Error> {
         let rules = self.rules().await?;
         if rules.groups.is_empty() {
             return Ok(());
         }
-        for (id, groups) in known(self.tx, self.organization, self.provider, None).await? {
+        for (id, groups) in load(self.tx, self.organization, self.provider, None).await? {
             let member = self.roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-            self.settle(member, &applied(&rules, self.provider, member, &groups)).await?;
+            self.save_memberships(member, &apply_rules(&rules, self.provider, member, &groups)).await?;
         }
         Ok(())
     }
 
     /// Saves and records the teams and org roles that a member gains and loses.
-    pub(super) async fn settle(self, before: &Member, after: &Member) -> Result<(), Error> {
-        let changes = moves(before, after, self.roster);
+    pub(super) async fn save_memberships(self, before: &Member, after: &Member) -> Result<(), Error> {
+        let changes = describe_membership_changes(before, after, self.roster);
         if changes.is_empty() {
             return Ok(());
         }
-        members::settle(self.tx, before, after).await?;
+        members::sync_teams_and_roles(self.tx, before, after).await?;
         self.log_change(&after.name, changes.join("; ")).await
     }
 
@@ -135,16 +145,16 @@ impl MemberSync<'_> {
 
     /// Records an audit event about the named member, with the system as the actor.
     pub(super) async fn log(self, name: &str, happening: Happening) -> Result<(), Error> {
-        events::tell_of(self.tx, self.system, self.organization, Actor::System, t!(subjects.member, name), happening)
+        events::record_as(self.tx, self.system, self.organization, Actor::System, t!(subjects.member, name), happening)
             .await
     }
 
     /// Adds a login as a member without teams or org roles.
-    pub(super) async fn enrol(self, login: &logins::Login, name: String) -> Result<Member, Error> {
+    pub(super) async fn add_member(self, login: &logins::Login, name: String) -> Result<Member, Error> {
         let Self { tx, system, organization, .. } = self;
-        let id = enrol(tx, system, organization, login, &name, [], []).await?;
+        let id = add_member(tx, system, organization, login, &name, [], []).await?;
         let subject = t!(subjects.member, name);
-        events::tell_of(tx, system, organization, Actor::member(id), subject, Happening::MemberJoined).await?;
+        events::record_as(tx, system, organization, Actor::member(id), subject, Happening::MemberJoined).await?;
         Ok(Member {
             id,
             name,

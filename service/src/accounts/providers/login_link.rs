@@ -3,13 +3,13 @@
 
 use crate::accounts::SignedIn;
 use crate::directory::grants::is_owner;
-use crate::store::account_links::{self, Link, Purpose};
+use crate::store::account_links::{self, AccountLink, LinkPurpose};
 use crate::store::{events, facts, logins, members};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
 use governance::event::{Actor, Happening};
 
-const LASTS: TimeDelta = TimeDelta::minutes(30);
+const LOGIN_LINK_TTL: TimeDelta = TimeDelta::minutes(30);
 
 /// Creates a login link for the owner with this email address, replacing older links. Alerts the owner, and records an
 /// event in each organization that they own.
@@ -18,24 +18,24 @@ const LASTS: TimeDelta = TimeDelta::minutes(30);
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     let email = email.trim().to_lowercase();
-    let none = || Error::Conflict(t!(single_sign_on.no_such_owner, email));
+    let no_owner_error = || Error::Conflict(t!(single_sign_on.no_such_owner, email));
     let secret = secret::random();
     let tx = system.store.write().await?;
-    let login = logins::by_email(&tx, &email).await?.ok_or_else(none)?;
-    let mut owns = false;
-    for (organization, member, name) in logins::members(&tx, login.id).await? {
+    let login = logins::by_email(&tx, &email).await?.ok_or_else(no_owner_error)?;
+    let mut owns_any = false;
+    for (organization, member, name) in logins::memberships(&tx, login.id).await? {
         if is_owner(&facts::roster(&tx, organization).await?, member) {
-            owns = true;
+            owns_any = true;
             let (about, happening) = ((member, name.as_str()), Happening::LoginLinkCreated);
-            events::tell_about(&tx, system, organization, Actor::System, about, happening).await?;
+            events::record_about_member(&tx, system, organization, Actor::System, about, happening).await?;
         }
     }
-    if !owns {
-        return Err(none());
+    if !owns_any {
+        return Err(no_owner_error());
     }
     let now = system.now();
-    let link = Link { login: login.id, email: None, made_by: None, expires_at: now + LASTS };
-    account_links::replace(&tx, Purpose::Login, &link, &secret::fingerprint(&secret), now).await?;
+    let link = AccountLink { login: login.id, email: None, created_by: None, expires_at: now + LOGIN_LINK_TTL };
+    account_links::replace(&tx, LinkPurpose::Login, &link, &secret::fingerprint(&secret), now).await?;
     tx.commit().await?;
     Ok(format!("{}/login/link/{secret}", system.base_url()))
 }
@@ -44,8 +44,8 @@ pub async fn create(system: &System, email: &str) -> Result<String, Error> {
 #[tracing::instrument(skip_all)]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
-    let link = account_links::find(&tx, Purpose::Login, &secret::fingerprint(secret), system.now()).await?;
-    link.map(drop).ok_or_else(gone)
+    let link = account_links::find(&tx, LinkPurpose::Login, &secret::fingerprint(secret), system.now()).await?;
+    link.map(drop).ok_or_else(link_not_found)
 }
 
 /// Logs in and consumes the link. Fails with [`Error::NotFound`] if the link is invalid, or the user has no active
@@ -54,16 +54,17 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
 pub async fn log_in(system: &System, secret: &str) -> Result<SignedIn, Error> {
     let hash = secret::fingerprint(secret);
     let tx = system.store.write().await?;
-    let login = account_links::find(&tx, Purpose::Login, &hash, system.now()).await?.ok_or_else(gone)?.login;
-    if !account_links::take(&tx, Purpose::Login, &hash).await? {
-        return Err(gone());
+    let login =
+        account_links::find(&tx, LinkPurpose::Login, &hash, system.now()).await?.ok_or_else(link_not_found)?.login;
+    if !account_links::consume(&tx, LinkPurpose::Login, &hash).await? {
+        return Err(link_not_found());
     }
     let memberships = members::memberships(&tx, login).await?;
-    let organization = memberships.first().ok_or_else(gone)?.organization.id;
+    let organization = memberships.first().ok_or_else(link_not_found)?.organization.id;
     tx.commit().await?;
     Ok(SignedIn { login, organization })
 }
 
-fn gone() -> Error {
+fn link_not_found() -> Error {
     Error::NotFound(t!(errors.login_link))
 }

@@ -26,7 +26,7 @@ mod sign_in;
 mod unlink;
 
 pub use link::link;
-pub use managed::Managed;
+pub use managed::ProviderManagedFields;
 pub use sign_in::{Identity, sign_in};
 pub use unlink::unlink;
 
@@ -65,7 +65,7 @@ impl Provider {
 
 /// A provider, and the login's linked account there, if any.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Linked {
+pub struct ProviderLinkStatus {
     /// The provider's name.
     pub provider: String,
     /// The provider's slug in URLs.
@@ -76,31 +76,34 @@ pub struct Linked {
 
 /// Counts the start of a single sign-on login toward the IP address's rate limit. Fails with [`Error::TooMany`] above
 /// the limit.
-pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
-    system.attempts().at_provider(address)
+pub fn count_attempt(system: &System, address: IpAddr) -> Result<(), Error> {
+    system.login_attempts().count_sign_on_start(address)
 }
 
 /// Lists all providers, each with the login's linked account, if any.
 #[tracing::instrument(skip_all)]
-pub async fn linked(system: &System, login: LoginId) -> Result<Vec<Linked>, Error> {
+pub async fn linked(system: &System, login: LoginId) -> Result<Vec<ProviderLinkStatus>, Error> {
     if system.providers().is_empty() {
         return Ok(Vec::new());
     }
-    let links = providers::of_login(&system.store.read().await?, login).await?;
-    let of = |provider: &Provider| {
+    let links = providers::for_login(&system.store.read().await?, login).await?;
+    let to_status = |provider: &Provider| {
         let link = links.iter().find(|link| link.issuer == provider.issuer);
-        Linked {
+        ProviderLinkStatus {
             provider: provider.name.clone(),
             key: provider.key(),
             account: link.map(|link| (link.email.clone(), link.used_at)),
         }
     };
-    Ok(system.providers().iter().map(of).collect())
+    Ok(system.providers().iter().map(to_status).collect())
 }
 
 /// Returns whether password login is turned on and the login has a password.
 #[tracing::instrument(skip_all)]
 pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error> {
     let login = logins::find(&system.store.read().await?, login).await?;
-    Ok(login.is_some_and(|login| password::works(system, &login)))
+    Ok(login.is_some_and(|login| password::is_usable(system, &login)))
 }
+
+#[allow(deprecated)]
+pub use crate::deprecated::accounts_providers::*;

@@ -13,7 +13,7 @@ use crate::{Caller, Error, System, input};
 use governance::event::{Actor, Happening};
 use governance::fields::required_line;
 use governance::ids::{MemberId, OrgRoleId};
-use governance::impact::{Impact, MemberImpact, takes};
+use governance::impact::{Impact, MemberImpact, reduces_access};
 use governance::payload::Digest;
 use governance::people::{Member, Roster};
 use governance::single_sign_on::{GroupRule, Joiners, JoiningRule, SignOnRules};
@@ -30,8 +30,8 @@ pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error>
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let connected = scim::views(&tx, system, caller.organization, &roster).await?;
-    Ok(view(system, &providers::rules(&tx, caller.organization).await?.present(&roster), connected, &roster))
+    let connected = scim::connection_views(&tx, system, caller.organization, &roster).await?;
+    Ok(to_view(system, &providers::rules(&tx, caller.organization).await?.without_deleted(&roster), connected, &roster))
 }
 
 /// Replaces all rules, and updates the teams and org roles of every member whose groups are known. The caller needs
@@ -61,52 +61,54 @@ pub async fn edit(
     tx.authorize(caller, Permission::OrganizationManage).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, organization).await?;
-    let before = providers::rules(&tx, organization).await?.present(&roster);
-    let connected = scim::views(&tx, system, organization, &roster).await?;
-    let after = checked(system, &change(body(&before)), &before, &connected, &roster)?;
-    grants::may_grant(&roster, caller.member, &given(&after, &before))?;
+    let before = providers::rules(&tx, organization).await?.without_deleted(&roster);
+    let scim_views = scim::connection_views(&tx, system, organization, &roster).await?;
+    let after = validate_rules(system, &change(to_body(&before)), &before, &scim_views, &roster)?;
+    grants::check_can_grant(&roster, caller.member, &newly_granted_roles(&after, &before))?;
 
     let mut moved: BTreeMap<MemberId, (Member, &Provider)> = BTreeMap::new();
     for provider in system.providers() {
-        for (id, theirs) in groups::known(&tx, organization, provider, None).await? {
+        for (id, member_groups) in groups::load(&tx, organization, provider, None).await? {
             let Some(member) = moved.get(&id).map(|(member, _)| member).or_else(|| roster.member(id)) else { continue };
-            let settled = groups::applied(&after, provider, member, &theirs);
-            moved.insert(id, (settled, provider));
+            let updated = groups::apply_rules(&after, provider, member, &member_groups);
+            moved.insert(id, (updated, provider));
         }
     }
-    moved.retain(|id, (settled, _)| roster.member(*id).is_some_and(|member| *member != *settled));
-    let later = impact::with_members(&roster, |member| {
-        if let Some((settled, _)) = moved.get(&member.id) {
-            member.clone_from(settled);
+    moved.retain(|id, (updated, _)| roster.member(*id).is_some_and(|member| *member != *updated));
+    let new_roster = impact::with_members(&roster, |member| {
+        if let Some((updated, _)) = moved.get(&member.id) {
+            member.clone_from(updated);
         }
     });
-    let mut found = match takes(&roster, &later) {
-        true => impact::of(&tx, system, caller, &roster, &later).await?,
+    let mut change_impact = match reduces_access(&roster, &new_roster) {
+        true => impact::compute(&tx, system, caller, &roster, &new_roster).await?,
         false => Impact::default(),
     };
-    let changes = moved.iter().filter_map(|(id, (settled, _))| Some((roster.member(*id)?, settled)));
-    found.members = changes.map(|(member, settled)| MemberImpact::between(member, settled, &roster)).collect();
-    if !found.is_empty() && confirmed != Some(found.digest()) {
-        return Err(Error::Unconfirmed(found));
+    let changes = moved.iter().filter_map(|(id, (updated, _))| Some((roster.member(*id)?, updated)));
+    change_impact.members = changes.map(|(member, updated)| MemberImpact::between(member, updated, &roster)).collect();
+    if !change_impact.is_empty() && confirmed != Some(change_impact.digest()) {
+        return Err(Error::Unconfirmed(change_impact));
     }
 
     providers::set_rules(&tx, organization, &after).await?;
-    let changes = told(system, &before, &after, &roster);
+    let changes = describe_changes(system, &before, &after, &roster);
     if !changes.is_empty() {
         let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), happening).await?;
+        events::record(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), happening).await?;
     }
-    for (id, (settled, provider)) in &moved {
+    for (id, (updated, provider)) in &moved {
         let member = roster.member(*id).ok_or(Error::NotFound(t!(errors.member)))?;
-        MemberSync { tx: &tx, system, organization, provider, roster: &roster }.settle(member, settled).await?;
+        MemberSync { tx: &tx, system, organization, provider, roster: &roster }
+            .save_memberships(member, updated)
+            .await?;
     }
-    ending::end_lost_sessions(&tx, system, organization, Actor::System).await?;
+    ending::end_unauthorized_sessions(&tx, system, organization, Actor::System).await?;
     tx.commit().await?;
-    Ok(view(system, &after, connected, &roster))
+    Ok(to_view(system, &after, scim_views, &roster))
 }
 
 /// Returns the org roles granted by rules that are in `after` but not in `before`.
-fn given(after: &SignOnRules, before: &SignOnRules) -> Vec<OrgRoleId> {
+fn newly_granted_roles(after: &SignOnRules, before: &SignOnRules) -> Vec<OrgRoleId> {
     let joining = after.joining.iter().filter(|rule| !before.joining.contains(rule)).map(|rule| rule.role);
     let groups = after.groups.iter().filter(|rule| !before.groups.contains(rule)).flat_map(|rule| &rule.roles);
     joining.chain(groups.copied()).collect()
@@ -114,49 +116,63 @@ fn given(after: &SignOnRules, before: &SignOnRules) -> Vec<OrgRoleId> {
 
 /// Validates the body and converts it to rules. Existing rules can stay even if their provider was removed or no longer
 /// sends groups.
-fn checked(
+fn validate_rules(
     system: &System,
     body: &SignOnBody,
     before: &SignOnRules,
-    connected: &[ScimView],
+    scim_views: &[ScimView],
     roster: &Roster,
 ) -> Result<SignOnRules, Error> {
     let mut errors = FieldErrors::default();
     let mut rules = SignOnRules::default();
-    for (index, wanted) in body.joining.iter().enumerate() {
-        let at = format!("joining[{index}]");
-        let issuer =
-            issuer_named(&mut errors, &format!("{at}.provider"), wanted.provider.as_deref(), system, before.issuers());
-        let role = role_named(&mut errors, &format!("{at}.orgRole"), &wanted.org_role, roster);
-        let people = joiners(&mut errors, &at, wanted);
+    for (index, rule_input) in body.joining.iter().enumerate() {
+        let path = format!("joining[{index}]");
+        let issuer = resolve_issuer(
+            &mut errors,
+            &format!("{path}.provider"),
+            rule_input.provider.as_deref(),
+            system,
+            before.issuers(),
+        );
+        let role = resolve_grantable_role(&mut errors, &format!("{path}.orgRole"), &rule_input.org_role, roster);
+        let people = parse_joiners(&mut errors, &path, rule_input);
         let Some(((issuer, role), people)) = issuer.zip(role).zip(people) else { continue };
         if matches!(people, Joiners::Group(_)) {
             // Joining rules use only the groups sent at login. SCIM users join without a rule.
-            check_groups(&mut errors, &at, system.provider(&issuer), &[]);
+            require_group_support(&mut errors, &path, system.provider(&issuer), &[]);
         }
         if rules.joining.iter().any(|rule| rule.issuer == issuer && rule.people == people) {
             let field = if matches!(people, Joiners::Group(_)) { "group" } else { "domain" };
-            errors.add(format!("{at}.{field}"), t!(single_sign_on.already_has_rule));
+            errors.add(format!("{path}.{field}"), t!(single_sign_on.already_has_rule));
         }
         rules.joining.push(JoiningRule { issuer, people, role });
     }
-    for (index, wanted) in body.groups.iter().enumerate() {
-        let at = format!("groups[{index}]");
-        let issuer =
-            issuer_named(&mut errors, &format!("{at}.provider"), wanted.provider.as_deref(), system, before.issuers());
-        let group = required_line(&mut errors, &format!("{at}.group"), &wanted.group, 255);
-        let teams = grants::teams(&mut errors, &format!("{at}.teams"), &wanted.teams, roster);
-        let field = format!("{at}.orgRoles");
-        let roles = wanted.org_roles.iter().filter_map(|text| role_named(&mut errors, &field, text, roster)).collect();
-        if wanted.teams.is_empty() && wanted.org_roles.is_empty() {
-            errors.add(format!("{at}.teams"), t!(single_sign_on.gives_nothing));
+    for (index, rule_input) in body.groups.iter().enumerate() {
+        let path = format!("groups[{index}]");
+        let issuer = resolve_issuer(
+            &mut errors,
+            &format!("{path}.provider"),
+            rule_input.provider.as_deref(),
+            system,
+            before.issuers(),
+        );
+        let group = required_line(&mut errors, &format!("{path}.group"), &rule_input.group, 255);
+        let teams = grants::resolve_teams(&mut errors, &format!("{path}.teams"), &rule_input.teams, roster);
+        let field = format!("{path}.orgRoles");
+        let roles = rule_input
+            .org_roles
+            .iter()
+            .filter_map(|text| resolve_grantable_role(&mut errors, &field, text, roster))
+            .collect();
+        if rule_input.teams.is_empty() && rule_input.org_roles.is_empty() {
+            errors.add(format!("{path}.teams"), t!(single_sign_on.gives_nothing));
         }
         let Some(issuer) = issuer else { continue };
         if !before.groups.iter().any(|rule| rule.issuer == issuer && rule.group == group) {
-            check_groups(&mut errors, &at, system.provider(&issuer), connected);
+            require_group_support(&mut errors, &path, system.provider(&issuer), scim_views);
         }
         if rules.groups.iter().any(|rule| rule.issuer == issuer && rule.group == group) {
-            errors.add(format!("{at}.group"), t!(single_sign_on.already_has_rule));
+            errors.add(format!("{path}.group"), t!(single_sign_on.already_has_rule));
         }
         rules.groups.push(GroupRule { issuer, group, teams, roles });
     }
@@ -165,65 +181,70 @@ fn checked(
 
 /// Resolves a provider's name or issuer to its issuer. Defaults to the only provider if `text` is empty. Also accepts
 /// any of `stored_issuers`.
-pub(super) fn issuer_named<'a>(
+pub(super) fn resolve_issuer<'a>(
     errors: &mut FieldErrors,
     field: &str,
     text: Option<&str>,
     system: &System,
-    mut kept: impl Iterator<Item = &'a str>,
+    mut stored_issuers: impl Iterator<Item = &'a str>,
 ) -> Option<String> {
     let text = text.map(str::trim).filter(|text| !text.is_empty());
-    let known = system.providers();
-    let found = match (text, known) {
+    let configured = system.providers();
+    let found = match (text, configured) {
         (None, [only]) => Some(only.issuer.clone()),
         (None, _) => None,
         (Some(text), _) => {
-            let named = known.iter().find(|provider| provider.issuer == text || names::same(&provider.name, text));
-            let kept = || kept.find(|issuer| *issuer == text).map(str::to_owned);
-            named.map(|provider| provider.issuer.clone()).or_else(kept)
+            let named = configured.iter().find(|provider| provider.issuer == text || names::same(&provider.name, text));
+            let stored_issuers = || stored_issuers.find(|issuer| *issuer == text).map(str::to_owned);
+            named.map(|provider| provider.issuer.clone()).or_else(stored_issuers)
         }
     };
     if found.is_none() {
-        let names: Vec<_> = known.iter().map(|provider| provider.name.as_str()).collect();
-        let says = match names.as_slice() {
+        let names: Vec<_> = configured.iter().map(|provider| provider.name.as_str()).collect();
+        let message = match names.as_slice() {
             [] => t!(single_sign_on.no_provider).to_owned(),
             names => t!(single_sign_on.unknown_provider, providers = names.join(", ")),
         };
-        errors.add(field, says);
+        errors.add(field, message);
     }
     found
 }
 
 /// Resolves an org role that rules can grant. The owner role is refused, so that a mistake at a provider can never add
 /// an owner or remove the last one.
-pub(super) fn role_named(errors: &mut FieldErrors, field: &str, text: &str, roster: &Roster) -> Option<OrgRoleId> {
+pub(super) fn resolve_grantable_role(
+    errors: &mut FieldErrors,
+    field: &str,
+    text: &str,
+    roster: &Roster,
+) -> Option<OrgRoleId> {
     if text.trim().is_empty() {
         errors.add(field, t!(errors.required));
         return None;
     }
     match roster.find_role(text).map(|role| role.id) {
-        None => errors.add(field, roster.no_role(text)),
-        id if id == grants::owner(roster) => errors.add(field, t!(single_sign_on.role_is_owner)),
+        None => errors.add(field, roster.role_lookup_error(text)),
+        id if id == grants::owner_role(roster) => errors.add(field, t!(single_sign_on.role_is_owner)),
         id => return id,
     }
     None
 }
 
 /// Parses the email domain or group that a joining rule applies to.
-fn joiners(errors: &mut FieldErrors, at: &str, wanted: &JoiningBody) -> Option<Joiners> {
+fn parse_joiners(errors: &mut FieldErrors, path: &str, rule: &JoiningBody) -> Option<Joiners> {
     let given =
         |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
-    match (given(&wanted.domain), given(&wanted.group)) {
+    match (given(&rule.domain), given(&rule.group)) {
         (Some(domain), None) => {
             let domain = domain.trim_start_matches('@').to_lowercase();
             if !input::is_email(&format!("a@{domain}")) {
-                errors.add(format!("{at}.domain"), t!(single_sign_on.not_a_domain));
+                errors.add(format!("{path}.domain"), t!(single_sign_on.not_a_domain));
             }
             Some(Joiners::Domain(domain))
         }
-        (None, Some(group)) => Some(Joiners::Group(required_line(errors, &format!("{at}.group"), &group, 255))),
+        (None, Some(group)) => Some(Joiners::Group(required_line(errors, &format!("{path}.group"), &group, 255))),
         _ => {
-            errors.add(format!("{at}.domain"), t!(single_sign_on.domain_or_group));
+            errors.add(format!("{path}.domain"), t!(single_sign_on.domain_or_group));
             None
         }
     }
@@ -231,26 +252,26 @@ fn joiners(errors: &mut FieldErrors, at: &str, wanted: &JoiningBody) -> Option<J
 
 /// Returns whether a provider reports groups, at login or through SCIM. Until SCIM has sent a group, a rule's impact
 /// can't be previewed.
-fn sends_groups(provider: &Provider, connected: &[ScimView]) -> bool {
-    provider.sends_groups || connected.iter().any(|scim| scim.provider == provider.name && !scim.groups.is_empty())
+fn sends_groups(provider: &Provider, scim_views: &[ScimView]) -> bool {
+    provider.sends_groups || scim_views.iter().any(|scim| scim.provider == provider.name && !scim.groups.is_empty())
 }
 
-fn check_groups(errors: &mut FieldErrors, at: &str, provider: Option<&Provider>, connected: &[ScimView]) {
-    if let Some(provider) = provider.filter(|provider| !sends_groups(provider, connected)) {
-        let says = t!(single_sign_on.no_group_claim, provider = provider.name);
-        errors.add(format!("{at}.group"), says);
+fn require_group_support(errors: &mut FieldErrors, path: &str, provider: Option<&Provider>, scim_views: &[ScimView]) {
+    if let Some(provider) = provider.filter(|provider| !sends_groups(provider, scim_views)) {
+        let message = t!(single_sign_on.no_group_claim, provider = provider.name);
+        errors.add(format!("{path}.group"), message);
     }
 }
 
 /// Returns the provider's name, or its issuer if the provider is no longer configured.
-pub(super) fn name_of<'a>(system: &'a System, issuer: &'a str) -> &'a str {
+pub(super) fn provider_name<'a>(system: &'a System, issuer: &'a str) -> &'a str {
     system.provider(issuer).map_or(issuer, |provider| &provider.name)
 }
 
 /// Converts the rules to a request body.
-fn body(rules: &SignOnRules) -> SignOnBody {
+fn to_body(rules: &SignOnRules) -> SignOnBody {
     let joining = rules.joining.iter().map(|rule| {
-        let (domain, group) = parts(&rule.people);
+        let (domain, group) = domain_and_group(&rule.people);
         JoiningBody { provider: Some(rule.issuer.clone()), domain, group, org_role: rule.role.to_string() }
     });
     let groups = rules.groups.iter().map(|rule| GroupBody {
@@ -262,26 +283,26 @@ fn body(rules: &SignOnRules) -> SignOnBody {
     SignOnBody { joining: joining.collect(), groups: groups.collect() }
 }
 
-fn parts(people: &Joiners) -> (Option<String>, Option<String>) {
+fn domain_and_group(people: &Joiners) -> (Option<String>, Option<String>) {
     match people {
         Joiners::Domain(domain) => (Some(domain.clone()), None),
         Joiners::Group(group) => (None, Some(group.clone())),
     }
 }
 
-fn view(system: &System, rules: &SignOnRules, scim: Vec<ScimView>, roster: &Roster) -> SignOnView {
+fn to_view(system: &System, rules: &SignOnRules, scim: Vec<ScimView>, roster: &Roster) -> SignOnView {
     let providers = system.providers().iter().map(|provider| ProviderView {
         name: provider.name.clone(),
         issuer: provider.issuer.clone(),
         sends_groups: sends_groups(provider, &scim),
     });
     let joining = rules.joining.iter().map(|rule| {
-        let (domain, group) = parts(&rule.people);
+        let (domain, group) = domain_and_group(&rule.people);
         let org_role = Ref::new(rule.role.0, roster.role_name(rule.role));
-        JoiningView { provider: name_of(system, &rule.issuer).to_owned(), domain, group, org_role }
+        JoiningView { provider: provider_name(system, &rule.issuer).to_owned(), domain, group, org_role }
     });
     let groups = rules.groups.iter().map(|rule| GroupView {
-        provider: name_of(system, &rule.issuer).to_owned(),
+        provider: provider_name(system, &rule.issuer).to_owned(),
         group: rule.group.clone(),
         teams: rule.teams.iter().map(|id| Ref::new(id.0, roster.team_name(*id))).collect(),
         org_roles: rule.roles.iter().map(|id| Ref::new(id.0, roster.role_name(*id))).collect(),
@@ -290,9 +311,9 @@ fn view(system: &System, rules: &SignOnRules, scim: Vec<ScimView>, roster: &Rost
 }
 
 /// Describes the added and removed rules, for the audit log.
-fn told(system: &System, before: &SignOnRules, after: &SignOnRules, roster: &Roster) -> Vec<String> {
+fn describe_changes(system: &System, before: &SignOnRules, after: &SignOnRules, roster: &Roster) -> Vec<String> {
     let joining = |rule: &JoiningRule| {
-        let (provider, role) = (name_of(system, &rule.issuer), roster.role_name(rule.role));
+        let (provider, role) = (provider_name(system, &rule.issuer), roster.role_name(rule.role));
         match &rule.people {
             Joiners::Domain(domain) => t!(single_sign_on.domain_rule, domain, provider, role),
             Joiners::Group(group) => t!(single_sign_on.joining_group_rule, provider, group, role),
@@ -300,12 +321,12 @@ fn told(system: &System, before: &SignOnRules, after: &SignOnRules, roster: &Ros
     };
     let group = |rule: &GroupRule| {
         let teams = rule.teams.iter().map(|id| roster.team_name(*id));
-        let given: Vec<_> = teams.chain(rule.roles.iter().map(|id| roster.role_name(*id))).collect();
+        let granted: Vec<_> = teams.chain(rule.roles.iter().map(|id| roster.role_name(*id))).collect();
         t!(
             single_sign_on.group_rule,
-            provider = name_of(system, &rule.issuer),
+            provider = provider_name(system, &rule.issuer),
             group = rule.group,
-            teams_and_roles = given.join(", ")
+            teams_and_roles = granted.join(", ")
         )
     };
     let all = |rules: &SignOnRules| -> Vec<String> {

@@ -13,14 +13,14 @@ use super::{Provider, duplicates, scim};
 use crate::accounts::{SignedIn, factors, invitations, is_verified, password};
 use crate::break_glass::ending;
 use crate::store::logins::Login;
-use crate::store::providers::Link;
+use crate::store::providers::LinkedAccount;
 use crate::store::scim::connections;
 use crate::store::{Tx, account_links, events, facts, logins, members, organizations, providers, sessions};
 use crate::{Error, System, input};
 use governance::event::{Actor, Happening};
 use governance::ids::{LoginId, OrganizationId};
 use governance::people::Member;
-use governance::single_sign_on::Described;
+use governance::single_sign_on::ProviderIdentity;
 use governance::{FieldErrors, Timestamp};
 use std::collections::BTreeSet;
 
@@ -44,7 +44,7 @@ impl Identity {
     /// address proves nothing.
     ///
     /// Fails with [`Error::Conflict`] if the address is outside the provider's domains.
-    pub(super) fn checked<'a>(&self, system: &'a System) -> Result<(&'a Provider, Self), Error> {
+    pub(super) fn validate<'a>(&self, system: &'a System) -> Result<(&'a Provider, Self), Error> {
         let provider = system.provider(&self.issuer).ok_or(Error::NotFound(t!(errors.provider)))?;
         let email = Some(self.email.trim().to_lowercase()).filter(|email| input::is_email(email));
         if let Some(domain) = email.as_deref().and_then(|email| provider.refused_domain(email)) {
@@ -53,9 +53,9 @@ impl Identity {
         Ok((provider, Self { email: email.filter(|_| self.is_verified).unwrap_or_default(), ..self.clone() }))
     }
 
-    pub(super) fn link_to(&self, login: LoginId, now: Timestamp) -> Link {
+    pub(super) fn link_to(&self, login: LoginId, now: Timestamp) -> LinkedAccount {
         let Self { issuer, subject, email, groups, .. } = self.clone();
-        Link { issuer, subject, login, email, groups, linked_at: now, used_at: now }
+        LinkedAccount { issuer, subject, login, email, groups, linked_at: now, used_at: now }
     }
 }
 
@@ -75,29 +75,32 @@ pub async fn sign_in(
     holder: Option<LoginId>,
 ) -> Result<SignedIn, Error> {
     let sent_email = identity.email.trim().to_lowercase();
-    let (provider, identity) = identity.checked(system)?;
+    let (provider, identity) = identity.validate(system)?;
     let tx = system.store.write().await?;
     let (login, change) = match providers::by_subject(&tx, &provider.issuer, &identity.subject).await? {
-        Some(known) => known_login(&tx, system, provider, &identity, known).await?,
+        Some(known) => refresh_linked_login(&tx, system, provider, &identity, known).await?,
         None if sent_email.is_empty() => {
             return Err(Error::Conflict(t!(single_sign_on.no_email, provider = provider.name)));
         }
         None if identity.email.is_empty() => {
-            let says = t!(single_sign_on.email_unverified, provider = provider.name, email = sent_email);
-            return Err(Error::Conflict(says));
+            let message = t!(single_sign_on.email_unverified, provider = provider.name, email = sent_email);
+            return Err(Error::Conflict(message));
         }
-        None => login_by_address(&tx, system, provider, &identity, holder).await?,
+        None => link_by_address(&tx, system, provider, &identity, holder).await?,
     };
-    let entered = match invitation {
+    let invited_organization = match invitation {
         Some(secret) => Some(invitations::accept_with_provider(&tx, system, secret, &login, &identity.email).await?),
         None => None,
     };
-    let first = Box::pin(update_memberships(&tx, system, provider, &identity, &login, change)).await?;
+    let first_organization = Box::pin(update_memberships(&tx, system, provider, &identity, &login, change)).await?;
     // A new address can reveal that this member is a duplicate. Commit that even though the login is refused.
-    if first.is_ok() || change == LinkChange::NewAddress {
+    if first_organization.is_ok() || change == LinkChange::NewAddress {
         tx.commit().await?;
     }
-    Ok(SignedIn { login: login.id, organization: entered.unwrap_or(first.map_err(Error::Conflict)?) })
+    Ok(SignedIn {
+        login: login.id,
+        organization: invited_organization.unwrap_or(first_organization.map_err(Error::Conflict)?),
+    })
 }
 
 /// The effect of a single sign-on login on the link between a provider account and a login.
@@ -120,15 +123,16 @@ pub(super) async fn lock_organizations(
     login: LoginId,
     change: LinkChange,
 ) -> Result<BTreeSet<OrganizationId>, Error> {
-    let mut concerned = BTreeSet::from_iter(providers::organizations_with_rules(tx).await?);
-    concerned.extend(connections::of_issuer(tx, &provider.issuer).await?.iter().map(|with| with.organization));
+    let mut affected = BTreeSet::from_iter(providers::organizations_with_rules(tx).await?);
+    affected
+        .extend(connections::for_issuer(tx, &provider.issuer).await?.iter().map(|connection| connection.organization));
     if change != LinkChange::None {
-        concerned.extend(logins::members(tx, login).await?.into_iter().map(|(organization, ..)| organization));
+        affected.extend(logins::memberships(tx, login).await?.into_iter().map(|(organization, ..)| organization));
     }
-    for organization in &concerned {
+    for organization in &affected {
         organizations::lock(tx, *organization).await?;
     }
-    Ok(concerned)
+    Ok(affected)
 }
 
 /// Applies the provider's claims to the login's memberships. Returns the user's first organization by name, or a
@@ -141,27 +145,27 @@ pub(super) async fn update_memberships(
     login: &Login,
     change: LinkChange,
 ) -> Result<Result<OrganizationId, String>, Error> {
-    let concerned = lock_organizations(tx, provider, login.id, change).await?;
-    for &organization in &concerned {
+    let affected = lock_organizations(tx, provider, login.id, change).await?;
+    for &organization in &affected {
         let roster = &facts::roster(tx, organization).await?;
-        bring_up_to_date(MemberSync { tx, system, organization, provider, roster }, identity, login, change).await?;
-        ending::end_lost_sessions(tx, system, organization, Actor::System).await?;
+        sync_membership(MemberSync { tx, system, organization, provider, roster }, identity, login, change).await?;
+        ending::end_unauthorized_sessions(tx, system, organization, Actor::System).await?;
     }
     scim::confirm_address(tx, system, identity, login).await?;
 
     let memberships = members::memberships(tx, login.id).await?;
-    let Some(first) = memberships.first().map(|held| held.organization.id) else {
-        return Ok(Err(why_no_member(tx, provider, identity, login, &concerned).await?));
+    let Some(first) = memberships.first().map(|membership| membership.organization.id) else {
+        return Ok(Err(explain_missing_membership(tx, provider, identity, login, &affected).await?));
     };
-    for held in memberships.iter().filter(|_| matches!(change, LinkChange::Linked { .. })) {
-        let (actor, subject) = (Actor::member(held.member), t!(subjects.member, name = held.name));
+    for membership in memberships.iter().filter(|_| matches!(change, LinkChange::Linked { .. })) {
+        let (actor, subject) = (Actor::member(membership.member), t!(subjects.member, name = membership.name));
         let happening = Happening::ProviderLinked { provider: provider.name.clone() };
-        events::tell_of(tx, system, held.organization.id, actor, subject, happening).await?;
+        events::record_as(tx, system, membership.organization.id, actor, subject, happening).await?;
     }
     Ok(Ok(first))
 }
 
-async fn why_no_member(
+async fn explain_missing_membership(
     tx: &Tx,
     provider: &Provider,
     identity: &Identity,
@@ -169,11 +173,11 @@ async fn why_no_member(
     organizations: &BTreeSet<OrganizationId>,
 ) -> Result<String, Error> {
     let email = if identity.email.is_empty() { &login.email } else { &identity.email };
-    let mut is_known = !logins::members(tx, login.id).await?.is_empty();
+    let mut is_known = !logins::memberships(tx, login.id).await?.is_empty();
     for &organization in organizations {
         let (roster, person) =
             (facts::roster(tx, organization).await?, duplicates::identify_login(tx, organization, login).await?);
-        let own = providers::member(tx, organization, login.id).await?;
+        let own = providers::find_member(tx, organization, login.id).await?;
         if own.and_then(|own| roster.active(roster.duplicate_of(own)?)).is_some() {
             return Ok(t!(single_sign_on.duplicate_login, provider = provider.name));
         }
@@ -188,28 +192,28 @@ async fn why_no_member(
 }
 
 /// Returns the login of an already linked account, and stores the provider's latest claims.
-async fn known_login(
+async fn refresh_linked_login(
     tx: &Tx,
     system: &System,
     provider: &Provider,
     identity: &Identity,
-    known: Link,
+    existing: LinkedAccount,
 ) -> Result<(Login, LinkChange), Error> {
-    let mut link = identity.link_to(known.login, system.now());
+    let mut link = identity.link_to(existing.login, system.now());
     if link.email.is_empty() {
-        link.email.clone_from(&known.email);
+        link.email.clone_from(&existing.email);
     }
-    let change = if link.email == known.email { LinkChange::None } else { LinkChange::NewAddress };
-    lock_organizations(tx, provider, known.login, change).await?;
-    providers::used(tx, &link).await?;
-    let login = logins::find(tx, known.login)
+    let change = if link.email == existing.email { LinkChange::None } else { LinkChange::NewAddress };
+    lock_organizations(tx, provider, existing.login, change).await?;
+    providers::record_login(tx, &link).await?;
+    let login = logins::find(tx, existing.login)
         .await?
         .ok_or_else(|| Error::internal("failed to find the login of a provider link"))?;
     Ok((login, change))
 }
 
 /// Links an unknown account to the login with its verified address, or to a new login.
-async fn login_by_address(
+async fn link_by_address(
     tx: &Tx,
     system: &System,
     provider: &Provider,
@@ -222,7 +226,7 @@ async fn login_by_address(
             let change = LinkChange::Linked { taken_from: None };
             lock_organizations(tx, provider, login.id, change).await?;
             if holder != Some(login.id) && !is_verified(tx, login.id).await? {
-                claim(tx, system, provider, &login).await?;
+                take_over_unverified_login(tx, system, provider, &login).await?;
             }
             (login, change)
         }
@@ -230,7 +234,7 @@ async fn login_by_address(
             let login = Login {
                 id: system.new_id(),
                 email: email.to_owned(),
-                name: name_of(identity),
+                name: display_name(identity),
                 password_hash: String::new(),
             };
             lock_organizations(tx, provider, login.id, LinkChange::None).await?;
@@ -243,12 +247,12 @@ async fn login_by_address(
         let own = logins::find(tx, holder).await?.ok_or(Error::Unauthenticated)?.email;
         return Err(Error::Conflict(t!(single_sign_on.logged_in_as_other, own, email)));
     }
-    if providers::of_login(tx, login.id).await?.iter().any(|other| other.issuer == provider.issuer) {
+    if providers::for_login(tx, login.id).await?.iter().any(|other| other.issuer == provider.issuer) {
         return Err(Error::Conflict(t!(single_sign_on.other_account_linked, provider = provider.name, email)));
     }
     providers::link(tx, &identity.link_to(login.id, now)).await?;
     // The provider has verified the address.
-    logins::verify(tx, login.id, now).await?;
+    logins::mark_verified(tx, login.id, now).await?;
     Ok((login, change))
 }
 
@@ -256,60 +260,61 @@ async fn login_by_address(
 /// removes its password, second factors, linked accounts, sessions and one-time links.
 ///
 /// Fails with [`Error::Conflict`] if the login has a usable password.
-async fn claim(tx: &Tx, system: &System, provider: &Provider, login: &Login) -> Result<(), Error> {
-    if password::works(system, login) {
+async fn take_over_unverified_login(tx: &Tx, system: &System, provider: &Provider, login: &Login) -> Result<(), Error> {
+    if password::is_usable(system, login) {
         let (email, name) = (&login.email, &provider.name);
-        let says = t!(single_sign_on.link_first, email, provider = name);
-        return Err(Error::Conflict(says));
+        let message = t!(single_sign_on.link_first, email, provider = name);
+        return Err(Error::Conflict(message));
     }
     logins::set_password(tx, login, "").await?;
-    factors::remove_of_earlier_holder(tx, system, login.id).await?;
-    providers::unlink(tx, login.id).await?;
-    account_links::delete_of(tx, login.id).await?;
-    sessions::delete_of(tx, login.id, None).await
+    factors::remove_all_on_takeover(tx, system, login.id).await?;
+    providers::unlink_all(tx, login.id).await?;
+    account_links::delete_for_login(tx, login.id).await?;
+    sessions::delete_all_for_login(tx, login.id, None).await
 }
 
 /// Returns the user's name, or the part of the address before the `@` if the provider sent no valid name.
-fn name_of(identity: &Identity) -> String {
+fn display_name(identity: &Identity) -> String {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &identity.name);
     if errors.is_empty() { name } else { identity.email.split('@').next().unwrap_or_default().to_owned() }
 }
 
 /// Adds the user to the organization if a rule allows it, and syncs the teams and org roles that their groups grant.
-async fn bring_up_to_date(
+async fn sync_membership(
     sync: MemberSync<'_>,
     identity: &Identity,
     login: &Login,
     change: LinkChange,
 ) -> Result<(), Error> {
     let MemberSync { tx, organization, .. } = sync;
-    let member = providers::member(tx, organization, login.id).await?;
-    let earlier = match change {
-        LinkChange::Linked { taken_from: Some(earlier) } => providers::member(tx, organization, earlier).await?,
+    let member = providers::find_member(tx, organization, login.id).await?;
+    let previous = match change {
+        LinkChange::Linked { taken_from: Some(previous) } => providers::find_member(tx, organization, previous).await?,
         _ => None,
     };
     let roster = &match member.filter(|_| change != LinkChange::None) {
-        Some(member) => duplicates::merge(sync, member, earlier).await?,
+        Some(member) => duplicates::merge(sync, member, previous).await?,
         None => sync.roster.clone(),
     };
     let sync = MemberSync { roster, ..sync };
-    if scim::at_login(sync, identity, login, member).await? {
+    if scim::sync_on_login(sync, identity, login, member).await? {
         return Ok(());
     }
     if let Some(id) = member {
         let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-        return sync.follow_groups(member, member).await;
+        return sync.sync_groups(member, member).await;
     }
-    let person = Described { issuer: &identity.issuer, email: &identity.email, groups: identity.groups.as_ref() };
-    let roles = sync.rules().await?.joins_with(&person);
+    let person =
+        ProviderIdentity { issuer: &identity.issuer, email: &identity.email, groups: identity.groups.as_ref() };
+    let roles = sync.rules().await?.roles_on_join(&person);
     if roles.is_empty() {
         return Ok(());
     }
-    let known = duplicates::identify_login(tx, organization, login).await?;
-    if !duplicates::find(tx, organization, roster, known).await?.is_empty() {
+    let identifiers = duplicates::identify_login(tx, organization, login).await?;
+    if !duplicates::find(tx, organization, roster, identifiers).await?.is_empty() {
         return Ok(());
     }
-    let new = sync.enrol(login, login.name.clone()).await?;
-    sync.follow_groups(&new, &Member { roles, ..new.clone() }).await
+    let new = sync.add_member(login, login.name.clone()).await?;
+    sync.sync_groups(&new, &Member { roles, ..new.clone() }).await
 }

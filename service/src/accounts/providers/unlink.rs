@@ -11,15 +11,15 @@ use governance::event::{Actor, Happening};
 #[tracing::instrument(skip_all)]
 pub async fn unlink(system: &System, email: &str) -> Result<(), Error> {
     let email = email.trim().to_lowercase();
-    let none = || Error::Conflict(t!(single_sign_on.nothing_linked, email));
+    let not_linked_error = || Error::Conflict(t!(single_sign_on.nothing_linked, email));
     let tx = system.store.write().await?;
-    let login = logins::by_email(&tx, &email).await?.ok_or_else(none)?;
-    if !providers::unlink(&tx, login.id).await? {
-        return Err(none());
+    let login = logins::by_email(&tx, &email).await?.ok_or_else(not_linked_error)?;
+    if !providers::unlink_all(&tx, login.id).await? {
+        return Err(not_linked_error());
     }
-    for (organization, member, name) in logins::members(&tx, login.id).await? {
+    for (organization, member, name) in logins::memberships(&tx, login.id).await? {
         let (about, happening) = ((member, name.as_str()), Happening::ProviderUnlinked);
-        events::tell_about(&tx, system, organization, Actor::System, about, happening).await?;
+        events::record_about_member(&tx, system, organization, Actor::System, about, happening).await?;
     }
     tx.commit().await
 }

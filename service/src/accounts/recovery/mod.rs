@@ -8,23 +8,23 @@
 //!
 //! Only the person who opens the link knows the new password.
 
-mod pass_on;
+mod admin_link;
 mod request;
 mod reset;
 
-pub use pass_on::{link_by_administrator, link_for};
+pub use admin_link::{link_by_administrator, link_for};
 pub use request::request;
-pub(super) use request::{mailed_link, provider_of};
+pub(super) use request::{build_reset_mail, required_provider};
 pub use reset::{reset, show};
 
 use crate::System;
 use chrono::TimeDelta;
 
-const MAILED_LASTS: TimeDelta = TimeDelta::hours(1);
+const EMAILED_LINK_TTL: TimeDelta = TimeDelta::hours(1);
 
 /// Lifetime of a link from an administrator. It's longer, because the recipient might be away.
-const PASSED_ON_LASTS: TimeDelta = TimeDelta::hours(24);
+const ADMIN_LINK_TTL: TimeDelta = TimeDelta::hours(24);
 
-fn url(system: &System, secret: &str) -> String {
+fn reset_url(system: &System, secret: &str) -> String {
     format!("{}/login/reset-password/{secret}", system.base_url())
 }

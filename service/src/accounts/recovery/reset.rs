@@ -1,9 +1,9 @@
 //! Sets a new password through a reset link.
 
-use super::pass_on;
+use super::admin_link;
 use crate::accounts::password;
-use crate::store::account_links::{self, Link, Purpose};
-use crate::store::account_mails::{self, About};
+use crate::store::account_links::{self, AccountLink, LinkPurpose};
+use crate::store::account_mails::{self, AccountMailKind};
 use crate::store::logins::Login;
 use crate::store::{Tx, logins, sessions};
 use crate::{Error, System, secret};
@@ -14,7 +14,7 @@ use secrecy::SecretString;
 /// unknown or no longer valid.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
-    Ok(standing(&system.store.read().await?, system, secret).await?.1.email)
+    Ok(find_valid_link(&system.store.read().await?, system, secret).await?.1.email)
 }
 
 /// Sets a new password, ends all of the login's sessions and invalidates its one-time links. Doesn't log the user in,
@@ -23,42 +23,42 @@ pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
 /// Fails with [`Error::Conflict`] if the password was changed concurrently or passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Result<(), Error> {
-    password::allowed(system)?;
+    password::require_enabled(system)?;
     let email = show(system, secret).await?;
     let mut errors = FieldErrors::default();
-    password::check(&mut errors, "password", password, &email);
+    password::validate(&mut errors, "password", password, &email);
     errors.or(())?;
     let hash = system.hashing().hash(password).await?;
 
     let now = system.now();
     let tx = system.store.write().await?;
-    let (link, login) = standing(&tx, system, secret).await?;
+    let (link, login) = find_valid_link(&tx, system, secret).await?;
     if !logins::set_password(&tx, &login, &hash).await? {
         return Err(Error::Conflict(t!(accounts.password_just_reset).to_owned()));
     }
-    account_links::delete_of(&tx, login.id).await?;
-    sessions::delete_of(&tx, login.id, None).await?;
+    account_links::delete_for_login(&tx, login.id).await?;
+    sessions::delete_all_for_login(&tx, login.id, None).await?;
     if link.email.is_some() {
-        logins::verify(&tx, login.id, now).await?;
+        logins::mark_verified(&tx, login.id, now).await?;
     }
-    account_mails::enqueue(&tx, Some(login.id), &login.email, &About::PasswordChanged, now).await?;
+    account_mails::enqueue(&tx, Some(login.id), &login.email, &AccountMailKind::PasswordChanged, now).await?;
     tx.commit().await
 }
 
 /// Returns the link with this secret and its login, if the link is still valid.
-async fn standing(tx: &Tx, system: &System, secret: &str) -> Result<(Link, Login), Error> {
-    let gone = || Error::NotFound(t!(errors.password_link));
+async fn find_valid_link(tx: &Tx, system: &System, secret: &str) -> Result<(AccountLink, Login), Error> {
+    let not_found = || Error::NotFound(t!(errors.password_link));
     let hash = secret::fingerprint(secret);
-    let link = account_links::find(tx, Purpose::Password, &hash, system.now()).await?.ok_or_else(gone)?;
-    let login = logins::find(tx, link.login).await?.ok_or_else(gone)?;
-    let moved = link.email.as_ref().is_some_and(|email| *email != login.email);
-    if moved {
-        return Err(gone());
+    let link = account_links::find(tx, LinkPurpose::Password, &hash, system.now()).await?.ok_or_else(not_found)?;
+    let login = logins::find(tx, link.login).await?.ok_or_else(not_found)?;
+    let has_address_changed = link.email.as_ref().is_some_and(|email| *email != login.email);
+    if has_address_changed {
+        return Err(not_found());
     }
-    if let Some(by) = link.made_by
-        && !pass_on::stands(tx, system, by, &login).await?
+    if let Some(creator) = link.created_by
+        && !admin_link::is_creator_still_authorized(tx, system, creator, &login).await?
     {
-        return Err(gone());
+        return Err(not_found());
     }
     Ok((link, login))
 }

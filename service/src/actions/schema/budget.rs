@@ -29,8 +29,8 @@ const MAX_STACK_BYTES: usize = super::STACK_BYTES / 4;
 
 #[derive(Clone, Copy)]
 pub(super) struct Budget {
-    steps: u64,
-    errors: u64,
+    steps_left: u64,
+    errors_left: u64,
     /// The size of the schema's largest pattern.
     pattern_size: u64,
     deadline: Instant,
@@ -49,8 +49,8 @@ impl Budget {
     pub(super) fn new(payload_bytes: usize, schema_bytes: usize, pattern_size: u64) -> Self {
         let (payload_bytes, schema_bytes) = (payload_bytes as u64, schema_bytes as u64);
         Self {
-            steps: BASE_STEPS + STEPS_PER_PAYLOAD_BYTE * payload_bytes,
-            errors: MAX_ERROR_BYTES / (payload_bytes + schema_bytes + ERROR_OVERHEAD_BYTES),
+            steps_left: BASE_STEPS + STEPS_PER_PAYLOAD_BYTE * payload_bytes,
+            errors_left: MAX_ERROR_BYTES / (payload_bytes + schema_bytes + ERROR_OVERHEAD_BYTES),
             pattern_size,
             deadline: Instant::now() + TIMEOUT,
             stack_start: stack_position(),
@@ -72,20 +72,20 @@ fn stack_position() -> usize {
 }
 
 /// Unwinds to [`Budget::run`]. Unlike `panic!`, this logs nothing.
-fn stop() -> ! {
+fn abort_run() -> ! {
     resume_unwind(Box::new(OverBudget))
 }
 
 pub(super) fn charge(steps: u64) {
     let Some(budget) = BUDGET.get() else { return };
-    let Some(left) = budget.steps.checked_sub(steps) else { stop() };
-    let reads_clock = left / STEPS_BETWEEN_CLOCK_READS != budget.steps / STEPS_BETWEEN_CLOCK_READS;
+    let Some(left) = budget.steps_left.checked_sub(steps) else { abort_run() };
+    let reads_clock = left / STEPS_BETWEEN_CLOCK_READS != budget.steps_left / STEPS_BETWEEN_CLOCK_READS;
     if stack_position().abs_diff(budget.stack_start) > MAX_STACK_BYTES
         || reads_clock && Instant::now() > budget.deadline
     {
-        stop();
+        abort_run();
     }
-    BUDGET.set(Some(Budget { steps: left, ..budget }));
+    BUDGET.set(Some(Budget { steps_left: left, ..budget }));
 }
 
 /// Charges for a text that might be matched against the schema's largest pattern. Most matches cost far less than the
@@ -94,13 +94,13 @@ pub(super) fn charge_text(text: &str) {
     let Some(budget) = BUDGET.get() else { return };
     let worst_cost = budget.pattern_size.saturating_mul(text.len() as u64);
     if worst_cost > MAX_MATCH_COST || worst_cost > 0 && Instant::now() > budget.deadline {
-        stop();
+        abort_run();
     }
     charge(1 + text.len() as u64 / BYTES_PER_STEP);
 }
 
 pub(super) fn charge_error() {
     let Some(budget) = BUDGET.get() else { return };
-    let Some(errors) = budget.errors.checked_sub(1) else { stop() };
-    BUDGET.set(Some(Budget { errors, ..budget }));
+    let Some(errors) = budget.errors_left.checked_sub(1) else { abort_run() };
+    BUDGET.set(Some(Budget { errors_left: errors, ..budget }));
 }

@@ -1,7 +1,7 @@
 //! Validates a payload against a schema.
 
 use super::budget::{Budget, OverBudget};
-use super::compile::{CompiledSchema, MAX_MESSAGE_CHARS, compile, path};
+use super::compile::{CompiledSchema, MAX_MESSAGE_CHARS, compile, error_path};
 use super::metered::Metered;
 use governance::FieldErrors;
 use governance::payload::{ExactJson, JsonError, Payload};
@@ -10,7 +10,7 @@ use jsonschema::json::JsonText;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-const MAX_FAULTS: usize = 5;
+const MAX_REPORTED_ERRORS: usize = 5;
 
 pub(super) fn check(text: &str, payload: Option<&Payload>) -> Result<(), FieldErrors> {
     // An earlier release might have accepted a schema that no longer compiles.
@@ -22,18 +22,18 @@ pub(super) fn check(text: &str, payload: Option<&Payload>) -> Result<(), FieldEr
         Some(Payload::Json { json, .. }) => validate("payload.json", json),
         Some(Payload::Text { text, .. }) => match text.parse() {
             Ok(json) => validate("payload.text", &json),
-            Err(JsonError::Syntax(_)) => Err(not_json()),
+            Err(JsonError::Syntax(_)) => Err(not_json_error()),
             Err(error) => Err(FieldErrors::one("payload.text", error.to_string())),
         },
     }
 }
 
-fn not_json() -> FieldErrors {
+fn not_json_error() -> FieldErrors {
     FieldErrors::one("payload", t!(actions.payload_not_json))
 }
 
 fn validate(schema: &CompiledSchema, schema_bytes: usize, field: &str, json: &ExactJson) -> Result<(), FieldErrors> {
-    let document = JsonText::parse(json.as_str().as_bytes()).map_err(|_| not_json())?;
+    let document = JsonText::parse(json.as_str().as_bytes()).map_err(|_| not_json_error())?;
     let (validator, root) = (&schema.validator, Metered(document.root()));
     let budget = Budget::new(json.as_str().len(), schema_bytes, schema.pattern_size);
     match budget.run(|| validator.is_valid(root)) {
@@ -42,13 +42,13 @@ fn validate(schema: &CompiledSchema, schema_bytes: usize, field: &str, json: &Ex
         Err(OverBudget) => return Err(FieldErrors::one(field, t!(actions.check_over_budget))),
     }
     // Explaining a mismatch can cost far more than finding it, because the errors of all alternatives are built.
-    let faults = budget.run(|| validator.iter_errors(root).take(MAX_FAULTS).collect::<Vec<_>>());
+    let faults = budget.run(|| validator.iter_errors(root).take(MAX_REPORTED_ERRORS).collect::<Vec<_>>());
     let faults = faults.or_else(|_| budget.run(|| validator.validate(root).err().into_iter().collect()));
     let mut errors = FieldErrors::default();
     for fault in faults.unwrap_or_default() {
         // The value can be a secret, and pipelines log their errors.
         let message = fault.masked_with(t!(actions.masked_value)).to_string();
-        let field = one_line(&format!("{field}{}", path(&fault)), MAX_MESSAGE_CHARS);
+        let field = one_line(&format!("{field}{}", error_path(&fault)), MAX_MESSAGE_CHARS);
         errors.add(field, one_line(&message, MAX_MESSAGE_CHARS));
     }
     errors.or(())?;

@@ -30,7 +30,7 @@ pub(super) fn compile(text: &str) -> Result<CompiledSchema, String> {
     if multiplies_work(&json) {
         return Err(t!(actions.schema_multiplies_work, max = MAX_APPLICATIONS));
     }
-    let patterns = patterns::all(&json);
+    let patterns = patterns::find_all(&json);
     let pattern_size = patterns.iter().map(|pattern| patterns::size(pattern)).max().unwrap_or_default();
     let bytes_each = MAX_PATTERN_BYTES / patterns.len().max(1);
     let limits = PatternOptions::fancy_regex().backtrack_limit(MAX_BACKTRACKS);
@@ -42,7 +42,7 @@ pub(super) fn compile(text: &str) -> Result<CompiledSchema, String> {
 }
 
 /// Returns the path of the value that caused an error, such as `.replicas[2].name`.
-pub(super) fn path(error: &ValidationError) -> String {
+pub(super) fn error_path(error: &ValidationError) -> String {
     let step = |step: LocationSegment| match step {
         LocationSegment::Property(name) => format!(".{name}"),
         LocationSegment::Index(index) => format!("[{index}]"),
@@ -59,7 +59,7 @@ fn describe(error: &ValidationError) -> String {
     {
         return describe(furthest);
     }
-    let path = path(error);
+    let path = error_path(error);
     let keyword = path.rsplit('.').next().unwrap_or_default();
     let value = one_line(&error.instance().to_string(), MAX_MESSAGE_CHARS / 4);
     let problem = match (keyword.split('[').next(), error.kind()) {

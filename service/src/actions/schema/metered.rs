@@ -39,7 +39,7 @@ impl Json for MeteredJson {
 }
 
 impl<T> Metered<T> {
-    fn step(&self) -> &T {
+    fn charge_and_get(&self) -> &T {
         charge(1);
         &self.0
     }
@@ -51,35 +51,35 @@ impl<'a> Node<'a, MeteredJson> for MeteredNode<'a> {
     type Number = serde_json::Number;
 
     fn as_object(&self) -> Option<Self::Object> {
-        self.step().as_object().map(MeteredObject)
+        self.charge_and_get().as_object().map(MeteredObject)
     }
 
     fn as_array(&self) -> Option<Self::Array> {
-        self.step().as_array().map(MeteredArray)
+        self.charge_and_get().as_array().map(MeteredArray)
     }
 
     fn as_string(&self) -> Option<Cow<'a, str>> {
-        self.step().as_string().inspect(|text| charge_text(text))
+        self.charge_and_get().as_string().inspect(|text| charge_text(text))
     }
 
     fn as_number(&self) -> Option<Self::Number> {
-        self.step().as_number()
+        self.charge_and_get().as_number()
     }
 
     fn as_boolean(&self) -> Option<bool> {
-        self.step().as_boolean()
+        self.charge_and_get().as_boolean()
     }
 
     fn is_null(&self) -> bool {
-        self.step().is_null()
+        self.charge_and_get().is_null()
     }
 
     fn json_type(&self) -> JsonType {
-        self.step().json_type()
+        self.charge_and_get().json_type()
     }
 
     fn string_length(&self) -> Option<u64> {
-        self.step().string_length().inspect(|length| charge(length / BYTES_PER_STEP))
+        self.charge_and_get().string_length().inspect(|length| charge(length / BYTES_PER_STEP))
     }
 
     fn equals_value(&self, expected: &Value) -> bool {
@@ -89,7 +89,7 @@ impl<'a> Node<'a, MeteredJson> for MeteredNode<'a> {
     }
 
     fn to_value(&self) -> Cow<'a, Value> {
-        self.step().to_value()
+        self.charge_and_get().to_value()
     }
 
     /// Charges for one error, because the validator calls this once per error. Returns null, because the value can be a
@@ -100,7 +100,7 @@ impl<'a> Node<'a, MeteredJson> for MeteredNode<'a> {
     }
 
     fn identity(&self) -> Option<NodeIdentity> {
-        self.step().identity()
+        self.charge_and_get().identity()
     }
 }
 

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use tokio::sync::{Semaphore, oneshot};
 
 /// Limit on concurrent schema checks per process. Further calls wait.
-const MAX_CONCURRENT: usize = 2;
+const MAX_CONCURRENT_CHECKS: usize = 2;
 
 /// Stack size of a validation thread. Only the pages in use take up memory.
 const STACK_BYTES: usize = 32 * 1024 * 1024;
@@ -28,7 +28,7 @@ pub(crate) struct SchemaChecker(Arc<Semaphore>);
 
 impl Default for SchemaChecker {
     fn default() -> Self {
-        Self(Arc::new(Semaphore::new(MAX_CONCURRENT)))
+        Self(Arc::new(Semaphore::new(MAX_CONCURRENT_CHECKS)))
     }
 }
 
@@ -37,7 +37,7 @@ impl SchemaChecker {
     pub(crate) async fn check_schema(&self, field: &str, action: &ActionBody) -> Result<FieldErrors, Error> {
         let schema = action.payload_schema.as_ref().filter(|schema| schema.is_object()).map(ToString::to_string);
         // `ActionBody::check` rejects a schema that is too long.
-        let Some(schema) = schema.filter(|schema| schema.chars().count() <= ActionBody::LONGEST_SCHEMA) else {
+        let Some(schema) = schema.filter(|schema| schema.chars().count() <= ActionBody::MAX_SCHEMA_CHARS) else {
             return Ok(FieldErrors::default());
         };
         let fault = self.run(move || compile::compile(&schema).err()).await?;
@@ -67,11 +67,14 @@ impl SchemaChecker {
 }
 
 /// Merges schema errors into a validation result.
-pub(crate) fn with_faults<T>(result: Result<T, FieldErrors>, faults: FieldErrors) -> Result<T, FieldErrors> {
+pub(crate) fn with_schema_errors<T>(
+    result: Result<T, FieldErrors>,
+    schema_errors: FieldErrors,
+) -> Result<T, FieldErrors> {
     match result {
-        Ok(value) => faults.or(value),
+        Ok(value) => schema_errors.or(value),
         Err(mut errors) => {
-            errors.0.extend(faults.0);
+            errors.0.extend(schema_errors.0);
             Err(errors)
         }
     }

@@ -5,14 +5,14 @@ use serde_json::Value;
 /// Cost multiplier for look-around and backreferences, which can rescan a text many times.
 const BACKTRACKING_FACTOR: u64 = 100;
 
-pub(super) fn all(schema: &Value) -> Vec<&str> {
+pub(super) fn find_all(schema: &Value) -> Vec<&str> {
     match schema {
-        Value::Array(items) => items.iter().flat_map(all).collect(),
+        Value::Array(items) => items.iter().flat_map(find_all).collect(),
         Value::Object(fields) => {
             let own = fields.get("pattern").and_then(Value::as_str);
             let names =
                 fields.get("patternProperties").and_then(Value::as_object).into_iter().flat_map(|map| map.keys());
-            own.into_iter().chain(names.map(String::as_str)).chain(fields.values().flat_map(all)).collect()
+            own.into_iter().chain(names.map(String::as_str)).chain(fields.values().flat_map(find_all)).collect()
         }
         _ => Vec::new(),
     }

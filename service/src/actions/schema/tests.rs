@@ -10,24 +10,24 @@ fn block_on<T>(work: impl Future<Output = T>) -> T {
     tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(work)
 }
 
-fn fault(schema: Value) -> Option<String> {
+fn schema_error(schema: Value) -> Option<String> {
     let body = ActionBody { payload_schema: Some(schema), ..ActionBody::default() };
     let errors = block_on(SchemaChecker::default().check_schema("payloadSchema", &body)).unwrap();
-    errors.of("payloadSchema").map(str::to_owned)
+    errors.message_for("payloadSchema").map(str::to_owned)
 }
 
 /// Returns the payload's first validation error, if any.
-fn refusal(schema: &Value, payload: &str) -> Option<String> {
-    let checked = block_on(SchemaChecker::default().check_payload(schema.to_string(), Some(text(payload))));
+fn payload_error(schema: &Value, payload: &str) -> Option<String> {
+    let checked = block_on(SchemaChecker::default().check_payload(schema.to_string(), Some(text_payload(payload))));
     checked.unwrap().err().map(|errors| errors.0[0].message.clone())
 }
 
-fn text(text: &str) -> Payload {
+fn text_payload(text: &str) -> Payload {
     Payload::Text { media_type: "text/plain".to_owned(), text: text.to_owned(), before: None }
 }
 
 #[test]
-fn a_payload_is_held_against_its_schema() {
+fn payload_is_validated_against_its_schema() {
     let schema = json!({
         "type": "object",
         "required": ["plan"],
@@ -37,75 +37,79 @@ fn a_payload_is_held_against_its_schema() {
             "targets": { "items": { "type": "string" } },
         },
     });
-    assert_eq!(fault(schema.clone()), None);
+    assert_eq!(schema_error(schema.clone()), None);
     let schema = schema.to_string();
     let check = |payload: Option<Payload>| super::check::check(&schema, payload.as_ref());
     let sent = |json: Value| Some(Payload::Json { json: json.into(), before: None });
     assert_eq!(check(sent(json!({ "plan": "+ 3 resources" }))), Ok(()));
-    assert_eq!(check(Some(text(r#"{ "plan": "+ 3 resources" }"#))), Ok(()));
+    assert_eq!(check(Some(text_payload(r#"{ "plan": "+ 3 resources" }"#))), Ok(()));
     let errors = check(sent(json!({ "workspace": "s3cret", "targets": ["a", 2] }))).unwrap_err();
     assert_eq!(errors.0.len(), 3, "{errors:?}");
-    assert!(errors.of("payload.json").unwrap().contains("\"plan\""), "{errors:?}");
-    assert!(errors.of("payload.json.targets[1]").unwrap().starts_with("this value is not"), "{errors:?}");
-    let workspace = errors.of("payload.json.workspace").unwrap();
+    assert!(errors.message_for("payload.json").unwrap().contains("\"plan\""), "{errors:?}");
+    assert!(errors.message_for("payload.json.targets[1]").unwrap().starts_with("this value is not"), "{errors:?}");
+    let workspace = errors.message_for("payload.json.workspace").unwrap();
     assert!(workspace.contains("blue") && !workspace.contains("s3cret"), "{workspace}");
-    assert!(check(Some(text("plan: 3"))).unwrap_err().of("payload").unwrap().starts_with("must be JSON"));
-    assert!(check(None).unwrap_err().of("payload").unwrap().starts_with("is required"));
+    assert!(
+        check(Some(text_payload("plan: 3"))).unwrap_err().message_for("payload").unwrap().starts_with("must be JSON")
+    );
+    assert!(check(None).unwrap_err().message_for("payload").unwrap().starts_with("is required"));
     assert_eq!(super::check::check("{}", None), Ok(()));
 }
 
 #[test]
-fn of_a_large_payload_one_fault_is_named() {
+fn large_payload_reports_only_one_error() {
     let many = Payload::Json { json: json!(vec!["text"; 100_000]).into(), before: None };
     let errors = check(r#"{ "items": { "type": "number" } }"#, Some(&many)).unwrap_err();
     assert_eq!(errors.0.len(), 1);
 }
 
 #[test]
-fn what_is_no_schema_is_told() {
-    assert!(fault(json!({ "type": "planet" })).is_some());
-    assert!(fault(json!({ "pattern": "(" })).is_some());
+fn invalid_schema_is_rejected() {
+    assert!(schema_error(json!({ "type": "planet" })).is_some());
+    assert!(schema_error(json!({ "pattern": "(" })).is_some());
     let deep = (0..200).fold(json!({}), |within, _| json!({ "not": within }));
-    assert!(fault(deep).is_some(), "it could be stored, and never be read again");
+    assert!(schema_error(deep).is_some(), "it could be stored, and never be read again");
 }
 
 #[test]
-fn nothing_passes_a_schema_that_can_not_be_used_any_more() {
-    for (schema, payload) in [(r#"{ "type": "planet" }"#, Some(text("{}"))), ("{", Some(text("{}"))), ("{", None)] {
+fn broken_stored_schema_rejects_every_payload() {
+    for (schema, payload) in
+        [(r#"{ "type": "planet" }"#, Some(text_payload("{}"))), ("{", Some(text_payload("{}"))), ("{", None)]
+    {
         let errors = check(schema, payload.as_ref()).unwrap_err();
-        assert!(errors.of("payload").unwrap().starts_with("can't be checked"), "{schema}: {errors:?}");
+        assert!(errors.message_for("payload").unwrap().starts_with("can't be checked"), "{schema}: {errors:?}");
     }
 }
 
 #[test]
-fn patterns_share_the_memory_that_they_can_take() {
+fn patterns_share_one_memory_limit() {
     let several = |count| json!({ "allOf": vec![json!({ "pattern": "^(.{500}|x)y$" }); count] });
-    assert_eq!(fault(several(1)), None);
-    assert!(fault(several(1_000)).is_some());
+    assert_eq!(schema_error(several(1)), None);
+    assert!(schema_error(several(1_000)).is_some());
 }
 
 #[test]
-fn a_schema_that_is_too_long_is_refused_for_that_alone() {
-    let long = json!({ "pattern": "(".repeat(ActionBody::LONGEST_SCHEMA) });
-    assert_eq!(fault(long.clone()), None);
+fn oversized_schema_reports_only_its_length() {
+    let long = json!({ "pattern": "(".repeat(ActionBody::MAX_SCHEMA_CHARS) });
+    assert_eq!(schema_error(long.clone()), None);
     let body = ActionBody { key: "a".into(), payload_schema: Some(long), ..ActionBody::default() };
-    assert!(body.check().unwrap_err().of("payloadSchema").unwrap().starts_with("must be at most"));
+    assert!(body.check().unwrap_err().message_for("payloadSchema").unwrap().starts_with("must be at most"));
 }
 
 #[test]
-fn no_schema_is_fetched_from_elsewhere() {
-    let here = TcpListener::bind("127.0.0.1:0").unwrap();
-    here.set_nonblocking(true).unwrap();
+fn external_schemas_are_never_fetched() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    listener.set_nonblocking(true).unwrap();
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), "{}").unwrap();
-    let address = format!("http://{}/schema.json", here.local_addr().unwrap());
-    for elsewhere in [address, format!("file://{}", file.path().display())] {
-        assert!(fault(json!({ "$ref": elsewhere })).is_some(), "{elsewhere}");
+    let address = format!("http://{}/schema.json", listener.local_addr().unwrap());
+    for external_url in [address, format!("file://{}", file.path().display())] {
+        assert!(schema_error(json!({ "$ref": external_url })).is_some(), "{external_url}");
     }
-    assert_eq!(here.accept().unwrap_err().kind(), ErrorKind::WouldBlock, "nothing was asked for");
+    assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock, "nothing was asked for");
 }
 
-fn tree(depth: usize, leaf: &str) -> String {
+fn nested_payload(depth: usize, leaf: &str) -> String {
     (0..depth).fold(format!(r#"{{"kind":"{leaf}"}}"#), |child, _| format!(r#"{{"child":{child},"kind":"b"}}"#))
 }
 
@@ -113,16 +117,16 @@ fn tree(depth: usize, leaf: &str) -> String {
 fn a_recursive_schema_accepts_deep_trees_and_refuses_wrong_ones() {
     let node = |kind: &str| json!({ "properties": { "child": { "$ref": "#" }, "kind": { "const": kind } } });
     let schema = json!({ "anyOf": [node("a"), node("b")] });
-    assert_eq!(fault(schema.clone()), None);
-    assert_eq!(refusal(&schema, &tree(60, "a")), None);
-    assert!(refusal(&schema, &tree(2, "c")).unwrap().contains("anyOf"));
+    assert_eq!(schema_error(schema.clone()), None);
+    assert_eq!(payload_error(&schema, &nested_payload(60, "a")), None);
+    assert!(payload_error(&schema, &nested_payload(2, "c")).unwrap().contains("anyOf"));
     for depth in [22, 60] {
-        assert_eq!(refusal(&schema, &tree(depth, "c")).unwrap(), t!(actions.payload_mismatch));
+        assert_eq!(payload_error(&schema, &nested_payload(depth, "c")).unwrap(), t!(actions.payload_mismatch));
     }
 }
 
 /// Builds a schema in which each definition references the next one twice, by pointer or by anchor.
-fn doubling(keyword: &str, levels: usize, prefix: &str) -> Value {
+fn exponential_schema(keyword: &str, levels: usize, prefix: &str) -> Value {
     let next = |level: usize| json!({ "$ref": format!("{prefix}d{level}") });
     let definition = |level: usize| {
         let mut schema = if level < levels {
@@ -139,12 +143,12 @@ fn doubling(keyword: &str, levels: usize, prefix: &str) -> Value {
 }
 
 #[test]
-fn a_schema_that_multiplies_its_work_is_refused_when_saved_and_when_stored() {
+fn exponential_schema_is_rejected_when_saved_and_when_used() {
     for (keyword, levels) in [("allOf", 24), ("anyOf", 40), ("oneOf", 40)] {
-        let schema = doubling(keyword, levels, "#/$defs/");
-        assert!(fault(schema.clone()).unwrap().contains("references"), "{keyword}");
-        assert!(refusal(&schema, "{}").unwrap().starts_with("can't be checked"), "{keyword}");
-        assert!(refusal(&doubling(keyword, levels, "#"), "{}").is_some(), "{keyword} by anchors");
+        let schema = exponential_schema(keyword, levels, "#/$defs/");
+        assert!(schema_error(schema.clone()).unwrap().contains("references"), "{keyword}");
+        assert!(payload_error(&schema, "{}").unwrap().starts_with("can't be checked"), "{keyword}");
+        assert!(payload_error(&exponential_schema(keyword, levels, "#"), "{}").is_some(), "{keyword} by anchors");
     }
 }
 
@@ -153,35 +157,35 @@ fn long_chains_of_references_do_not_overflow_the_stack() {
     let link =
         |level: usize| (level.to_string(), json!({ "items": { "$ref": format!("#/$defs/{}", (level + 1) % 1_200) } }));
     let schema = json!({ "$defs": (0..1_200).map(link).collect::<Map<_, _>>(), "$ref": "#/$defs/0" });
-    assert_eq!(refusal(&schema, &format!("{}{}", "[".repeat(100), "]".repeat(100))), None);
+    assert_eq!(payload_error(&schema, &format!("{}{}", "[".repeat(100), "]".repeat(100))), None);
 }
 
 #[test]
-fn work_on_a_payload_is_limited() {
+fn expensive_validation_exceeds_the_budget() {
     let over_budget = Some(t!(actions.check_over_budget).to_owned());
     let long = json!("ab".repeat(500_000)).to_string();
-    assert_eq!(refusal(&json!({ "pattern": "[ab]*a[ab]{2000}c" }), &long), over_budget);
-    assert_eq!(refusal(&json!({ "pattern": "^[ab]+$" }), &long), None);
+    assert_eq!(payload_error(&json!({ "pattern": "[ab]*a[ab]{2000}c" }), &long), over_budget);
+    assert_eq!(payload_error(&json!({ "pattern": "^[ab]+$" }), &long), None);
     let each =
         json!({ "items": { "allOf": (0..1_000).map(|n| json!({ "not": { "const": n + 1 } })).collect::<Vec<_>>() } });
-    assert_eq!(refusal(&each, &json!(vec![0; 5_000]).to_string()), over_budget);
+    assert_eq!(payload_error(&each, &json!(vec![0; 5_000]).to_string()), over_budget);
 }
 
 #[test]
 fn many_values_pass_an_ordinary_pattern_with_look_ahead() {
     let schema = json!({ "items": { "pattern": r"^(?=.{1,253}$)([a-z0-9-]{1,63}\.)+[a-z]{2,63}$" } });
     let hosts: Vec<_> = (0..2_000).map(|number| format!("node-{number}.eu-1.example.com")).collect();
-    assert_eq!(refusal(&schema, &json!(hosts).to_string()), None);
+    assert_eq!(payload_error(&schema, &json!(hosts).to_string()), None);
 }
 
 #[test]
 fn unique_items_are_compared_as_json() {
     let schema = json!({ "uniqueItems": true });
     for twice in [r#"[1,1.0]"#, r#"[{"a":1,"b":[2]},{"b":[2.0],"a":1}]"#, r#"["\u0061","a"]"#, "[null,0,null]"] {
-        assert!(refusal(&schema, twice).is_some(), "{twice}");
+        assert!(payload_error(&schema, twice).is_some(), "{twice}");
     }
     let distinct = r#"[0,"0",false,null,"",[],{},[0,1],[1,0],{"a":1},{"a":2},0.5,9007199254740992,9007199254740993]"#;
-    assert_eq!(refusal(&schema, distinct), None);
+    assert_eq!(payload_error(&schema, distinct), None);
 }
 
 #[test]
@@ -190,8 +194,8 @@ fn formats_are_checked_in_every_draft() {
     for (format, good) in formats.into_iter().chain([("uuid", "01a2b0f6-86a4-715e-bd80-e2d19b6ffc40")]) {
         let named = json!({ "$schema": "https://json-schema.org/draft/2020-12/schema", "format": format });
         for schema in [json!({ "format": format }), named] {
-            assert_eq!(refusal(&schema, &json!(good).to_string()), None);
-            assert!(refusal(&schema, "\"whenever\"").unwrap().contains(format));
+            assert_eq!(payload_error(&schema, &json!(good).to_string()), None);
+            assert!(payload_error(&schema, "\"whenever\"").unwrap().contains(format));
         }
     }
 }
@@ -199,16 +203,16 @@ fn formats_are_checked_in_every_draft() {
 #[test]
 fn a_repeated_key_or_a_rounded_number_does_not_pass() {
     let limit = json!({ "properties": { "p": { "maximum": 10 } } });
-    assert_eq!(refusal(&limit, r#"{"p":100,"p":5}"#).unwrap(), "the key `p` appears twice");
-    assert_eq!(refusal(&limit, r#"{"p":10.00000000000000000001}"#).unwrap(), t!(actions.number_too_precise));
-    assert_eq!(refusal(&limit, r#"{"p":10.0,"id":12345678901234567890124}"#), None);
+    assert_eq!(payload_error(&limit, r#"{"p":100,"p":5}"#).unwrap(), "the key `p` appears twice");
+    assert_eq!(payload_error(&limit, r#"{"p":10.00000000000000000001}"#).unwrap(), t!(actions.number_too_precise));
+    assert_eq!(payload_error(&limit, r#"{"p":10.0,"id":12345678901234567890124}"#), None);
     let ids: Value = serde_json::from_str(r#"{"enum":[12345678901234567890123]}"#).unwrap();
-    assert!(refusal(&ids, "12345678901234567890124").is_some());
+    assert!(payload_error(&ids, "12345678901234567890124").is_some());
 }
 
 #[test]
-fn a_mistake_in_a_schema_is_named_with_its_place() {
-    for (wrong, place, says) in [
+fn schema_error_includes_its_path() {
+    for (invalid, place, expected) in [
         (json!({ "type": "int" }), "type", "integer"),
         (json!({ "type": "Object" }), "type", "object"),
         (json!({ "type": ["string", null] }), "type[1]", "quotes"),
@@ -218,8 +222,8 @@ fn a_mistake_in_a_schema_is_named_with_its_place() {
         (json!({ "pattern": "(" }), "pattern", "regular expression"),
         (json!({ "additionalProperties": "no" }), "additionalProperties", "boolean"),
     ] {
-        let fault = fault(json!({ "properties": { "percent": wrong } })).unwrap();
-        assert!(fault.contains(&format!("`properties.percent.{place}`")) && fault.contains(says), "{fault}");
+        let fault = schema_error(json!({ "properties": { "percent": invalid } })).unwrap();
+        assert!(fault.contains(&format!("`properties.percent.{place}`")) && fault.contains(expected), "{fault}");
         assert!(!fault.contains("anyOf"), "{fault}");
     }
 }

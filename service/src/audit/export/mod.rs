@@ -7,19 +7,19 @@
 pub(crate) mod csv;
 mod jsonl;
 
-use super::Filter;
-use super::filter::Scene;
-use crate::store::events::tell;
-use crate::store::log::{self, Criteria};
+use super::AuditFilter;
+use super::filter::AuditContext;
+use crate::store::events::record;
+use crate::store::log::{self, EventCriteria};
 use crate::store::{Store, Tx, facts, organizations};
 use crate::{Caller, Error, OrInternal, System};
 use governance::Permission;
 use governance::event::Happening;
-use jsonl::Proof;
+use jsonl::ExportVerification;
 use std::str::FromStr;
 
 /// Number of events scanned per transaction.
-const SPAN: i64 = 1_000;
+const EXPORT_BATCH_SIZE: i64 = 1_000;
 
 /// The file format of an audit export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Format {
     pub const ALL: [Self; 2] = [Self::Csv, Self::Jsonl];
 
     /// Returns the identifier used in URLs and as the file extension.
-    pub const fn word(self) -> &'static str {
+    pub const fn key(self) -> &'static str {
         match self {
             Self::Csv => "csv",
             Self::Jsonl => "jsonl",
@@ -61,28 +61,28 @@ impl Format {
 impl FromStr for Format {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
-        Self::ALL.into_iter().find(|format| format.word() == text).ok_or(())
+        Self::ALL.into_iter().find(|format| format.key() == text).ok_or(())
     }
 }
 
 /// A range of event sequence numbers, from `after` (exclusive) to `through` (inclusive).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Span {
+struct SequenceRange {
     after: i64,
     through: i64,
 }
 
 /// Writes audit events, in order, in one file format.
 #[async_trait::async_trait]
-trait Writer: Send {
+trait ExportWriter: Send {
     /// Returns the bytes that precede the first event.
-    async fn head(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
+    async fn header(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
 
     /// Returns the bytes for one range of events. Successive calls cover adjacent ranges.
-    async fn lines(&mut self, tx: &Tx, span: Span) -> Result<Vec<u8>, Error>;
+    async fn lines(&mut self, tx: &Tx, span: SequenceRange) -> Result<Vec<u8>, Error>;
 
     /// Returns the bytes that follow the last event.
-    async fn tail(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
+    async fn footer(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
 }
 
 /// An audit export in progress.
@@ -91,8 +91,8 @@ pub struct Export {
     pub file_name: String,
     pub format: Format,
     store: Store,
-    writer: Box<dyn Writer>,
-    next: Next,
+    writer: Box<dyn ExportWriter>,
+    next: AuditExportStage,
     /// The sequence number of the last event in the export.
     through: i64,
 }
@@ -105,12 +105,12 @@ impl std::fmt::Debug for Export {
 
 /// The part of the file that an export produces next.
 #[derive(Clone, Copy, Debug)]
-enum Next {
-    Head,
+enum AuditExportStage {
+    Header,
     /// The batch of events after this sequence number.
     Lines(i64),
-    Tail,
-    Nothing,
+    Footer,
+    Done,
 }
 
 /// Starts an export of the matching events, and records it in the audit log. Needs `audit.read`. Other writers are
@@ -119,17 +119,17 @@ enum Next {
 /// For a verifiable export, fails with [`Error::Conflict`] if there is no signing key, or if the log is broken and was
 /// never signed.
 #[tracing::instrument(skip_all)]
-pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Format) -> Result<Export, Error> {
+pub async fn begin(system: &System, caller: &Caller, filter: &AuditFilter, format: Format) -> Result<Export, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
-    let proof = match format {
+    let verification = match format {
         Format::Csv => None,
-        Format::Jsonl => Some(Proof::of(system, caller.organization).await?),
+        Format::Jsonl => Some(ExportVerification::run(system, caller.organization).await?),
     };
     let tx = system.store.read().await?;
-    let scene = Scene::load(&tx, caller.organization).await?;
-    let criteria = filter.criteria(&tx, &scene).await?;
-    let says = filter.says(&scene);
-    let organization = organizations::show(&tx, caller.organization).await?;
+    let context = AuditContext::load(&tx, caller.organization).await?;
+    let criteria = filter.criteria(&tx, &context).await?;
+    let description = filter.describe(&context);
+    let organization = organizations::load_view(&tx, caller.organization).await?;
     let day = system.now().with_timezone(&facts::settings(&tx, caller.organization).await?.timezone).date_naive();
     drop(tx);
     let tx = system.store.write_as(caller).await?;
@@ -137,26 +137,26 @@ pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Fo
     let through = organizations::event_sequence(&tx, caller.organization).await?;
     let exported = Happening::AuditExported {
         format: format.title().to_owned(),
-        filter: says.clone(),
+        filter: description.clone(),
         through: u64::try_from(through).or_internal()?,
     };
-    tell(&tx, system, caller, t!(subjects.audit_log).to_owned(), exported).await?;
-    let (writer, through): (Box<dyn Writer>, i64) = match proof {
-        None => (Box::new(csv::Csv::new(scene, criteria)), through),
-        Some(proof) => {
-            let end = proof.end(&tx, system).await?;
+    record(&tx, system, caller, t!(subjects.audit_log).to_owned(), exported).await?;
+    let (writer, through): (Box<dyn ExportWriter>, i64) = match verification {
+        None => (Box::new(csv::CsvExportWriter::new(context, criteria)), through),
+        Some(verification) => {
+            let end = verification.sign_end(&tx, system).await?;
             let through = i64::try_from(end.head.sequence).or_internal()?;
-            let named = (organization.name, says);
-            (Box::new(jsonl::Jsonl::new(system, scene, criteria, named, end)), through)
+            let labels = (organization.name, description);
+            (Box::new(jsonl::JsonlExportWriter::new(system, context, criteria, labels, end)), through)
         }
     };
     tx.commit().await?;
     Ok(Export {
-        file_name: format!("countersign-audit-{}-{day}.{}", organization.slug, format.word()),
+        file_name: format!("countersign-audit-{}-{day}.{}", organization.slug, format.key()),
         format,
         store: system.store.clone(),
         writer,
-        next: Next::Head,
+        next: AuditExportStage::Header,
         through,
     })
 }
@@ -165,15 +165,16 @@ impl Export {
     /// Returns the next chunk of the file, which can be empty, or `None` at the end. After an error, the file is
     /// incomplete.
     pub async fn next(&mut self) -> Result<Option<Vec<u8>>, Error> {
-        let behind = |after| if after < self.through { Next::Lines(after) } else { Next::Tail };
+        let stage_after =
+            |after| if after < self.through { AuditExportStage::Lines(after) } else { AuditExportStage::Footer };
         let (next, bytes) = match self.next {
-            Next::Head => (behind(0), self.writer.head(&self.store.read().await?).await?),
-            Next::Lines(after) => {
-                let span = Span { after, through: self.through.min(after + SPAN) };
-                (behind(span.through), self.writer.lines(&self.store.read().await?, span).await?)
+            AuditExportStage::Header => (stage_after(0), self.writer.header(&self.store.read().await?).await?),
+            AuditExportStage::Lines(after) => {
+                let range = SequenceRange { after, through: self.through.min(after + EXPORT_BATCH_SIZE) };
+                (stage_after(range.through), self.writer.lines(&self.store.read().await?, range).await?)
             }
-            Next::Tail => (Next::Nothing, self.writer.tail(&self.store.read().await?).await?),
-            Next::Nothing => return Ok(None),
+            AuditExportStage::Footer => (AuditExportStage::Done, self.writer.footer(&self.store.read().await?).await?),
+            AuditExportStage::Done => return Ok(None),
         };
         self.next = next;
         Ok(Some(bytes))
@@ -181,11 +182,11 @@ impl Export {
 }
 
 /// Loads the matching events in a sequence range.
-async fn within(
+async fn events_in_range(
     tx: &Tx,
-    scene: &Scene,
-    criteria: &Criteria,
-    span: Span,
+    context: &AuditContext,
+    criteria: &EventCriteria,
+    range: SequenceRange,
 ) -> Result<Vec<governance::wire::events::EventView>, Error> {
-    log::within(tx, scene.organization, criteria, span.after, span.through, &scene.roster).await
+    log::find_in_range(tx, context.organization, criteria, range.after, range.through, &context.roster).await
 }

@@ -1,6 +1,6 @@
 //! Claims an approved request for its executor.
 
-use crate::store::executions::{self, Due, Execution};
+use crate::store::executions::{self, DueExecution, Execution};
 use crate::store::{executors, organizations, requests};
 use crate::{Error, OrInternal, System};
 use governance::execution::ExecutionState;
@@ -8,35 +8,36 @@ use governance::ids::ClaimId;
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::executors::ExecutionView;
 use governance::{Facts, Payload, Refusal, Request, StateName, payload};
-use messages::outgoing::{Handover, execution_event};
+use messages::outgoing::{ExecutionHandover, execution_event};
 
 /// Claims an approved request for its executor, with the same checks as any claim. Returns whether the claim succeeded.
-pub(super) async fn claim(system: &System, due: Due) -> Result<bool, Error> {
+pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     let (loaded, facts) = requests::load_with_facts(&tx, due.organization, due.request, now).await?;
-    let waits = |execution: &Execution| execution.state == ExecutionState::Waiting;
-    let Some(mut execution) = executions::lock(&tx, due.id).await?.filter(waits) else { return Ok(false) };
-    let executor = executors::enabled(&tx, execution.executor).await?;
-    let Some(executor) = executor.filter(|executor| executor.charge().carries_out(loaded.request.action)) else {
+    let is_waiting = |execution: &Execution| execution.state == ExecutionState::Waiting;
+    let Some(mut execution) = executions::lock(&tx, due.id).await?.filter(is_waiting) else { return Ok(false) };
+    let executor = executors::find_enabled(&tx, execution.executor).await?;
+    let Some(executor) = executor.filter(|executor| executor.route().handles(loaded.request.action)) else {
         executions::withdraw(&tx, due.request).await?;
         tx.commit().await?;
         return Ok(false);
     };
     let payload = requests::payload(&tx, due.request).await?;
-    let of = format!("{} ({})", execution.of, executor.host());
+    let executor_label = format!("{} ({})", execution.executor_label, executor.host());
     let digest = payload::digest(payload.as_ref());
-    let digest = payload::same_content(loaded.request.digest, digest, payload.as_ref());
-    let decision = match loaded.request.clone().claim_for(&facts, &of, system.new_id(), digest, now) {
-        Ok(decision) => decision,
-        Err(refusal) => {
-            // The request has expired. The worker that handles deadlines records that.
-            stop(&mut execution, &refusal, system);
-            executions::update(&tx, &execution).await?;
-            tx.commit().await?;
-            return Ok(false);
-        }
-    };
+    let digest = payload::digest_to_compare(loaded.request.digest, digest, payload.as_ref());
+    let decision =
+        match loaded.request.clone().claim_for_executor(&facts, &executor_label, system.new_id(), digest, now) {
+            Ok(decision) => decision,
+            Err(refusal) => {
+                // The request has expired. The worker that handles deadlines records that.
+                fail_unclaimed(&mut execution, &refusal, system);
+                executions::update(&tx, &execution).await?;
+                tx.commit().await?;
+                return Ok(false);
+            }
+        };
     let claimed = requests::record(&tx, &loaded, &decision.outcome, &facts).await?;
     match decision.answer {
         Ok(claim) => {
@@ -44,49 +45,50 @@ pub(super) async fn claim(system: &System, due: Due) -> Result<bool, Error> {
             execution.limit_minutes = executor.limit_minutes;
             execution.host = executor.host();
             execution.url = Some(executor.url);
-            let letter = Claimed { request: &claimed.request, payload: payload.as_ref(), claim, facts: &facts };
+            let claimed_request =
+                ClaimedRequest { request: &claimed.request, payload: payload.as_ref(), claim, facts: &facts };
             let organization = organizations::reference(&tx, due.organization).await?;
             let secret = crate::secret::random();
-            execution.body = Some(letter.body(&execution, &secret, &organization, system)?);
+            execution.body = Some(claimed_request.build_body(&execution, &secret, &organization, system)?);
             execution.callback_hash = Some(crate::secret::fingerprint(&secret));
-            execution.set_course(execution.course().claimed(now));
+            execution.set_progress(execution.progress().claimed(now));
             execution.next_at = Some(now);
             executions::update(&tx, &execution).await?;
         }
         // Only fail the execution if the request is still approved. Losing the approval withdraws the execution.
         Err(refusal) if claimed.request.state_at(now) == StateName::Approved => {
-            stop(&mut execution, &refusal, system);
+            fail_unclaimed(&mut execution, &refusal, system);
             executions::update(&tx, &execution).await?;
         }
         Err(_) => {}
     }
-    let done = execution.state == ExecutionState::Sent;
+    let is_claimed = execution.state == ExecutionState::Sent;
     tx.commit().await?;
-    Ok(done)
+    Ok(is_claimed)
 }
 
 /// Fails an execution whose claim was refused. The requester can ask for a retry.
-fn stop(execution: &mut Execution, refusal: &Refusal, system: &System) {
-    let says = match refusal {
+fn fail_unclaimed(execution: &mut Execution, refusal: &Refusal, system: &System) {
+    let message = match refusal {
         Refusal::Violations(violations) => {
             violations.iter().map(|violation| violation.message.as_str()).collect::<Vec<_>>().join("; ")
         }
         other => other.to_string(),
     };
-    execution.last_error = Some(format!("{}{says}", ExecutionView::NOT_CLAIMED));
+    execution.last_error = Some(format!("{}{message}", ExecutionView::NOT_CLAIMED));
     execution.end(ExecutionState::Failed, system.now());
 }
 
 /// A claimed request, with the data needed to build the message to its executor.
-struct Claimed<'a> {
+struct ClaimedRequest<'a> {
     request: &'a Request,
     payload: Option<&'a Payload>,
     claim: ClaimId,
     facts: &'a Facts,
 }
 
-impl Claimed<'_> {
-    fn body(
+impl ClaimedRequest<'_> {
+    fn build_body(
         &self,
         execution: &Execution,
         secret: &str,
@@ -94,14 +96,14 @@ impl Claimed<'_> {
         system: &System,
     ) -> Result<String, Error> {
         let callback = format!("{}/api/v1/execution-callbacks/{secret}", system.base_url());
-        let handover = Handover {
+        let handover = ExecutionHandover {
             id: execution.id,
             request: self.request,
             payload: self.payload,
             claim: self.claim,
-            at: system.now(),
-            callback: &callback,
-            callback_until: system.now() + execution.course().limit,
+            claimed_at: system.now(),
+            callback_url: &callback,
+            callback_until: system.now() + execution.progress().limit,
             limit_minutes: execution.limit_minutes,
         };
         let Facts { directory, roster, .. } = self.facts;

@@ -1,26 +1,26 @@
 //! Fails an execution that timed out or that its executor didn't accept.
 
-use crate::store::executions::{self, Due, Execution};
+use crate::store::executions::{self, DueExecution, Execution};
 use crate::store::requests;
 use crate::{Error, System};
 use governance::Timestamp;
-use governance::execution::GivenUp;
+use governance::execution::GiveUpReason;
 
 /// Fails an unfinished execution if `reason` still returns one once the row is locked. That reason becomes the result.
 /// The executor's last response is left unchanged.
 pub(super) async fn fail(
     system: &System,
-    due: Due,
-    why: impl FnOnce(&Execution, Timestamp) -> Option<GivenUp>,
+    due: DueExecution,
+    reason: impl FnOnce(&Execution, Timestamp) -> Option<GiveUpReason>,
 ) -> Result<(), Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     let (loaded, facts) = requests::load_with_facts(&tx, due.organization, due.request, now).await?;
     // A different state means that the executor has responded meanwhile.
-    let same = |execution: &Execution| execution.state == due.state;
-    let Some(execution) = executions::lock(&tx, due.id).await?.filter(same) else { return Ok(()) };
-    let (Some(why), Some(claim)) = (why(&execution, now), execution.claim) else { return Ok(()) };
-    let outcome = loaded.request.clone().give_up_on(&facts, &execution.of, claim, why, now)?;
+    let is_unchanged = |execution: &Execution| execution.state == due.state;
+    let Some(execution) = executions::lock(&tx, due.id).await?.filter(is_unchanged) else { return Ok(()) };
+    let (Some(reason), Some(claim)) = (reason(&execution, now), execution.claim) else { return Ok(()) };
+    let outcome = loaded.request.clone().give_up_on_executor(&facts, &execution.executor_label, claim, reason, now)?;
     requests::record(&tx, &loaded, &outcome, &facts).await?;
     tx.commit().await
 }

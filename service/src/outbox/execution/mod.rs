@@ -7,14 +7,14 @@ mod claim;
 mod fail;
 
 use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox};
-use crate::store::executions::{self, Due, Execution};
+use crate::store::executions::{self, DueExecution, Execution};
 use crate::store::{Tx, executors};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use claim::claim;
 use fail::fail;
 use governance::Timestamp;
-use governance::execution::{Answered, ExecutionState, GivenUp};
+use governance::execution::{ExecutionState, GiveUpReason, SendAttemptResult};
 use governance::ids::{ExecutionId, ExecutorId};
 use messages::outgoing::{Format, WebhookSecret};
 use std::time::Duration;
@@ -31,7 +31,7 @@ pub struct Executions;
 #[derive(Clone, Debug)]
 pub struct OutgoingExecution {
     /// The due row that was leased.
-    due: Due,
+    due: DueExecution,
     /// The number of this attempt, from 1.
     pub number: u32,
     pub url: String,
@@ -70,28 +70,28 @@ impl Outbox for Executions {
 
     /// `None` if the executor was deleted.
     type Receiver = Option<ExecutorId>;
-    type Due = Due;
+    type Due = DueExecution;
     type Message = OutgoingExecution;
     type Attempt = HttpAttempt;
 
-    async fn due(self, system: &System, busy: &[Self::Receiver]) -> Result<Vec<(Self::Receiver, Due)>, Error> {
+    async fn due(self, system: &System, busy: &[Self::Receiver]) -> Result<Vec<(Self::Receiver, DueExecution)>, Error> {
         let busy: Vec<ExecutorId> = busy.iter().flatten().copied().collect();
         let due = executions::due(&system.store.read().await?, system.now(), MAX_EXECUTIONS_PER_POLL, &busy).await?;
         Ok(due.into_iter().map(|due| (due.executor, due)).collect())
     }
 
-    async fn lease(self, system: &System, due: Due) -> Result<Vec<OutgoingExecution>, Error> {
+    async fn lease(self, system: &System, due: DueExecution) -> Result<Vec<OutgoingExecution>, Error> {
         match due.state {
             ExecutionState::Waiting if claim(system, due).await? => lease_claimed(system, due).await,
             ExecutionState::Sent => lease_claimed(system, due).await,
             ExecutionState::Acknowledged | ExecutionState::Running => {
-                fail(system, due, Execution::overdue).await.map(|()| Vec::new())
+                fail(system, due, Execution::timeout_reason).await.map(|()| Vec::new())
             }
             ExecutionState::Waiting | ExecutionState::Succeeded | ExecutionState::Failed => Ok(Vec::new()),
         }
     }
 
-    async fn postpone(self, tx: &Tx, due: Due, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+    async fn postpone(self, tx: &Tx, due: DueExecution, now: Timestamp, until: Timestamp) -> Result<(), Error> {
         executions::postpone(tx, due, now, until).await
     }
 
@@ -99,24 +99,24 @@ impl Outbox for Executions {
         let now = system.now();
         let tx = system.store.write().await?;
         let Some(mut execution) = executions::lock(&tx, outgoing.due.id).await? else { return Ok(()) };
-        let again = attempt.outcome.again(outgoing.number, now, rand::random());
-        let answered = execution.course().answered(attempt.status, outgoing.number, now, again);
-        let current = execution.attempts == outgoing.number;
+        let retry_at = attempt.outcome.retry_at(outgoing.number, now, rand::random());
+        let result = execution.progress().on_response(attempt.status, outgoing.number, now, retry_at);
+        let is_current = execution.attempts == outgoing.number;
         execution.last_status = attempt.status;
-        match answered {
-            Answered::Acknowledged(course) => execution.acknowledge(course, now),
-            Answered::Again(at) if current => {
+        match result {
+            SendAttemptResult::Acknowledged(progress) => execution.acknowledge(progress, now),
+            SendAttemptResult::Again(at) if is_current => {
                 execution.last_error = attempt.outcome.error().map(str::to_owned);
                 execution.next_at = Some(at);
             }
-            Answered::Refused(why) if current => {
+            SendAttemptResult::Refused(reason) if is_current => {
                 executions::update(&tx, &execution).await?;
                 tx.commit().await?;
-                let sent = Due { state: ExecutionState::Sent, ..outgoing.due };
-                return fail(system, sent, |_, _| Some(why)).await;
+                let sent = DueExecution { state: ExecutionState::Sent, ..outgoing.due };
+                return fail(system, sent, |_, _| Some(reason)).await;
             }
             // A newer attempt has begun, or the executor's callback came first.
-            Answered::Again(_) | Answered::Refused(_) | Answered::Late => return Ok(()),
+            SendAttemptResult::Again(_) | SendAttemptResult::Refused(_) | SendAttemptResult::Late => return Ok(()),
         }
         executions::update(&tx, &execution).await?;
         tx.commit().await
@@ -124,22 +124,22 @@ impl Outbox for Executions {
 }
 
 /// Leases an execution that is claimed and not acknowledged. Fails it if it's overdue or its executor is gone.
-async fn lease_claimed(system: &System, due: Due) -> Result<Vec<OutgoingExecution>, Error> {
+async fn lease_claimed(system: &System, due: DueExecution) -> Result<Vec<OutgoingExecution>, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     let Some(execution) = executions::lease(&tx, due.id, now, now + LEASE_DURATION).await? else {
         return Ok(Vec::new());
     };
-    let executor = executors::enabled(&tx, execution.executor).await?;
-    let sends = execution.course().sends(now);
-    if let (true, Some(executor), Some(url), Some(body)) = (sends, executor, execution.url, execution.body) {
+    let executor = executors::find_enabled(&tx, execution.executor).await?;
+    let should_send = execution.progress().can_send(now);
+    if let (true, Some(executor), Some(url), Some(body)) = (should_send, executor, execution.url, execution.body) {
         tx.commit().await?;
         let secrets = executor.secrets.valid(now);
         return Ok(vec![OutgoingExecution { due, number: execution.attempts, url, body, secrets }]);
     }
     // Rolls back the lease, so that no attempt is counted.
     drop(tx);
-    let sent = Due { state: ExecutionState::Sent, ..due };
-    fail(system, sent, |execution, now| Some(execution.overdue(now).unwrap_or(GivenUp::Removed))).await?;
+    let sent = DueExecution { state: ExecutionState::Sent, ..due };
+    fail(system, sent, |execution, now| Some(execution.timeout_reason(now).unwrap_or(GiveUpReason::Removed))).await?;
     Ok(Vec::new())
 }

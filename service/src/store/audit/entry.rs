@@ -9,7 +9,7 @@ use serde::Deserialize;
 /// The JSON in an event's `happening` column.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Stored {
+struct StoredHappening {
     kind: String,
     #[serde(default)]
     detail: Option<UniqueValue>,
@@ -19,16 +19,16 @@ struct Stored {
 ///
 /// Fails with [`FaultKind::Edited`] if the `happening` column or the seal can't be parsed, or if the `kind` column
 /// differs from the kind in `happening`. Otherwise people could see one kind while the chain proves the other.
-pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
+pub fn parse_entry(event: &events::Model) -> Result<SealedEntry, Fault> {
     let sequence = u64::try_from(event.sequence).unwrap_or_default();
-    let edited = |says: String| Fault { sequence, kind: FaultKind::Edited, says };
-    let stored: Stored =
+    let edited = |message: String| Fault { sequence, kind: FaultKind::Edited, says: message };
+    let stored: StoredHappening =
         serde_json::from_str(&event.happening).map_err(|error| edited(t!(audit.event_unreadable, sequence, error)))?;
     if stored.kind != event.kind {
-        let Stored { kind, .. } = stored;
+        let StoredHappening { kind, .. } = stored;
         return Err(edited(t!(audit.kind_differs, sequence, stored = event.kind, contained = kind)));
     }
-    let seal = seal(event).map_err(|why| edited(t!(audit.proof_unreadable, sequence, why)))?;
+    let seal = parse_seal(event).map_err(|why| edited(t!(audit.proof_unreadable, sequence, why)))?;
     let target = Target {
         project: event.project_id.map(ProjectId),
         environment: event.environment_id.map(EnvironmentId),
@@ -53,7 +53,7 @@ pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
 }
 
 /// Parses how the chain covers an event's text: directly, through a salt, or through an erasure proof.
-fn seal(event: &events::Model) -> Result<Seal, String> {
+fn parse_seal(event: &events::Model) -> Result<Seal, String> {
     match (&event.salt, &event.erased) {
         (None, None) => Ok(Seal::Plain),
         (Some(salt), None) => salt.parse().map(Seal::Salted).map_err(|bad| t!(audit.salt_invalid, error = bad)),
@@ -63,11 +63,11 @@ fn seal(event: &events::Model) -> Result<Seal, String> {
 }
 
 /// Like [`parse_entry`], but also parses the stored hash, and fails if that is malformed.
-pub fn row(event: &events::Model) -> Result<Row, Fault> {
-    let entry = entry(event)?;
+pub fn parse_entry_with_hash(event: &events::Model) -> Result<Row, Fault> {
+    let entry = parse_entry(event)?;
     let hash: Hash = event.hash.parse().map_err(|error| {
-        let says = t!(audit.hash_invalid, sequence = entry.sequence, error);
-        Fault { sequence: entry.sequence, kind: FaultKind::Edited, says }
+        let message = t!(audit.hash_invalid, sequence = entry.sequence, error);
+        Fault { sequence: entry.sequence, kind: FaultKind::Edited, says: message }
     })?;
     Ok((entry, hash))
 }

@@ -4,20 +4,20 @@ use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::audit_keys;
 use governance::Timestamp;
-use governance::audit::{Keys, PublicKey, SigningKey};
+use governance::audit::{PublicKey, SigningKey, TrustedKeys};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 
 /// The location of a signing key's secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum SecretLocation {
     /// In the key's database row.
     Database,
     /// In a file outside the database.
     File,
 }
 
-impl Place {
-    const fn word(self) -> &'static str {
+impl SecretLocation {
+    const fn as_str(self) -> &'static str {
         match self {
             Self::Database => "database",
             Self::File => "file",
@@ -27,16 +27,16 @@ impl Place {
 
 /// Returns all current and earlier public keys. Unreadable keys are skipped, so their checkpoints appear signed by an
 /// unknown key.
-pub async fn known_keys(tx: &Tx) -> Result<Keys, Error> {
+pub async fn known_keys(tx: &Tx) -> Result<TrustedKeys, Error> {
     let rows = audit_keys::Entity::find().all(&**tx).await?;
     Ok(rows.iter().filter_map(|row| row.public_key.parse::<PublicKey>().ok()).collect())
 }
 
 /// Loads the signing key whose secret is in the database, if any. The inner `Err` says why the secret is unusable, in a
 /// sentence without a full stop.
-pub async fn kept_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Error> {
-    let kept = audit_keys::Column::Place.eq(Place::Database.word());
-    let Some(row) = audit_keys::Entity::find().filter(kept).one(&**tx).await? else { return Ok(Ok(None)) };
+pub async fn load_signing_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Error> {
+    let in_database = audit_keys::Column::Place.eq(SecretLocation::Database.as_str());
+    let Some(row) = audit_keys::Entity::find().filter(in_database).one(&**tx).await? else { return Ok(Ok(None)) };
     let Some(text) = row.secret.filter(|secret| !secret.is_empty()) else {
         return Ok(Err(t!(audit.secret_gone, id = row.id)));
     };
@@ -55,7 +55,7 @@ pub async fn kept_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Err
 /// Stores a public key, plus its secret if `location` is the database. Does nothing if the key is already stored.
 ///
 /// Fails with [`Error::Conflict`] if the database already holds another key's secret.
-pub async fn keep_key(tx: &Tx, key: &SigningKey, place: Place, now: Timestamp) -> Result<(), Error> {
+pub async fn insert_key(tx: &Tx, key: &SigningKey, location: SecretLocation, now: Timestamp) -> Result<(), Error> {
     let id = key.public().id().to_string();
     if audit_keys::Entity::find_by_id(&id).one(&**tx).await?.is_some() {
         return Ok(());
@@ -63,8 +63,8 @@ pub async fn keep_key(tx: &Tx, key: &SigningKey, place: Place, now: Timestamp) -
     let row = audit_keys::ActiveModel {
         id: Set(id),
         public_key: Set(key.public().to_string()),
-        secret: Set((place == Place::Database).then(|| hex::encode(key.to_bytes()))),
-        place: Set(place.word().to_owned()),
+        secret: Set((location == SecretLocation::Database).then(|| hex::encode(key.to_bytes()))),
+        place: Set(location.as_str().to_owned()),
         created_at: Set(now),
     };
     audit_keys::Entity::insert(row).exec_without_returning(&**tx).await?;

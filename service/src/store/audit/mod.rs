@@ -11,17 +11,20 @@
 //! | `progress` | stores how far the log has been verified |
 
 mod checkpoints;
-mod checks;
 mod entry;
+mod hashing;
 mod keys;
-mod link;
+mod progress;
 mod rows;
-mod walk;
+mod verification;
 
-pub use checkpoints::{any_signed, newest_signed, newest_signed_by, sign, signed_within};
-pub use checks::{Check, load_check, save_check};
-pub use entry::{entry, row};
-pub use keys::{Place, keep_key, kept_key, known_keys};
-pub(super) use link::link_new;
-pub use rows::{event_count, hash_of, last_sequence, rows_after};
-pub use walk::{End, Unsound, checkpoint, first_fault, proven, verified_head, walk};
+pub use checkpoints::{checkpoints_in_range, has_any_checkpoint, latest_checkpoint, latest_checkpoint_by_key, sign};
+pub use entry::{parse_entry, parse_entry_with_hash};
+pub(super) use hashing::hash_new_rows;
+pub use keys::{SecretLocation, insert_key, known_keys, load_signing_key};
+pub use progress::{VerificationProgress, load_progress, save_progress};
+pub use rows::{event_count, last_sequence, rows_after, stored_hash};
+pub use verification::{
+    ChainVerificationError, VerificationStop, checkpoint_head, fault_free_head, first_fault, verified_head,
+    verify_events,
+};

@@ -1,7 +1,7 @@
 //! Reads the audit log in order. Rows can have been tampered with, so each is parsed separately, and an unreadable row
 //! becomes a fault.
 
-use super::row;
+use super::parse_entry_with_hash;
 use crate::store::Tx;
 use crate::store::entities::{events, organizations};
 use crate::{Error, OrInternal};
@@ -27,12 +27,12 @@ pub async fn rows_after(
         .limit(limit)
         .build(tx.get_database_backend());
     let mut rows = Vec::new();
-    for found in tx.query_all_raw(query).await? {
+    for raw_row in tx.query_all_raw(query).await? {
         let next = after + rows.len() as u64 + 1;
-        let read = read(&found, next);
-        let bad = read.is_err();
+        let read = parse_raw_row(&raw_row, next);
+        let is_unreadable = read.is_err();
         rows.push(read);
-        if bad {
+        if is_unreadable {
             break;
         }
     }
@@ -40,16 +40,16 @@ pub async fn rows_after(
 }
 
 /// Parses a raw row. `expected_sequence` identifies the row in the fault if a column can't be decoded.
-fn read(found: &QueryResult, next: u64) -> Result<Row, Fault> {
-    let event = events::Model::from_query_result(found, "").map_err(|error| {
-        let says = t!(audit.column_invalid, sequence = next, error);
-        Fault { sequence: next, kind: FaultKind::Unreadable, says }
+fn parse_raw_row(raw_row: &QueryResult, expected_sequence: u64) -> Result<Row, Fault> {
+    let event = events::Model::from_query_result(raw_row, "").map_err(|error| {
+        let message = t!(audit.column_invalid, sequence = expected_sequence, error);
+        Fault { sequence: expected_sequence, kind: FaultKind::Unreadable, says: message }
     })?;
-    row(&event)
+    parse_entry_with_hash(&event)
 }
 
 /// Returns an event's stored hash, or `None` if the event is missing or its hash is malformed.
-pub async fn hash_of(tx: &Tx, organization: OrganizationId, sequence: i64) -> Result<Option<Hash>, Error> {
+pub async fn stored_hash(tx: &Tx, organization: OrganizationId, sequence: i64) -> Result<Option<Hash>, Error> {
     let hash: Option<String> = events::Entity::find()
         .select_only()
         .column(C::Hash)

@@ -1,11 +1,11 @@
 //! Queries for the break-glass worker, and for the requests that sessions bypassed.
 
-use super::{C, of, rows};
+use super::{C, rows, select_for_organization};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::requests;
 use governance::Timestamp;
-use governance::break_glass::Owed;
+use governance::break_glass::OwedReview;
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::request::StateName;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -13,7 +13,11 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Returns the expired sessions whose end isn't recorded yet, in all organizations.
-pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, BreakGlassSessionId)>, Error> {
+pub async fn due_to_end(
+    tx: &Tx,
+    now: Timestamp,
+    limit: u64,
+) -> Result<Vec<(OrganizationId, BreakGlassSessionId)>, Error> {
     let query = rows::Entity::find().filter(C::EndedAt.is_null()).filter(C::EndsAt.lte(now));
     let query = query.order_by_asc(C::EndsAt).limit(limit).select_only().columns([C::OrganizationId, C::Id]);
     let rows: Vec<(Uuid, Uuid)> = query.into_tuple().all(&**tx).await?;
@@ -21,44 +25,48 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(Organizatio
 }
 
 /// Returns the organizations with ended sessions that are neither reviewed nor reported as overdue.
-pub async fn debtors(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
-    let query = rows::Entity::find().filter(owes()).select_only().column(C::OrganizationId).distinct();
+pub async fn organizations_with_pending_reviews(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
+    let query = rows::Entity::find().filter(has_pending_review()).select_only().column(C::OrganizationId).distinct();
     let ids: Vec<Uuid> = query.into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(OrganizationId).collect())
 }
 
 /// Returns the sessions whose review can need a reminder or an overdue report, earliest deadline first.
-pub async fn untold(
+pub async fn due_for_review_notice(
     tx: &Tx,
     organization: OrganizationId,
     now: Timestamp,
     limit: u64,
 ) -> Result<Vec<BreakGlassSessionId>, Error> {
     // This includes some reviews that aren't due soon yet. The caller checks each one.
-    let ahead = C::ReviewDueAt.lte(now + Owed::EARLIEST_REMINDER);
-    let told = Condition::any().add(Condition::all().add(C::RemindedAt.is_null()).add(ahead));
-    let told = told.add(C::ReviewDueAt.lte(now));
-    let query = of(organization).filter(owes()).filter(told).order_by_asc(C::ReviewDueAt).limit(limit);
+    let due_soon = C::ReviewDueAt.lte(now + OwedReview::EARLIEST_REMINDER);
+    let needs_notice = Condition::any().add(Condition::all().add(C::RemindedAt.is_null()).add(due_soon));
+    let needs_notice = needs_notice.add(C::ReviewDueAt.lte(now));
+    let query = select_for_organization(organization)
+        .filter(has_pending_review())
+        .filter(needs_notice)
+        .order_by_asc(C::ReviewDueAt)
+        .limit(limit);
     let ids: Vec<Uuid> = query.select_only().column(C::Id).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(BreakGlassSessionId).collect())
 }
 
 /// Matches ended sessions that are neither reviewed nor reported as overdue.
-fn owes() -> Condition {
+fn has_pending_review() -> Condition {
     Condition::all().add(C::ReviewedAt.is_null()).add(C::EndedAt.is_not_null()).add(C::OverdueAt.is_null())
 }
 
 /// Returns the requests that bypassed approval through a session, oldest first.
-pub async fn bypassed(
+pub async fn bypassed_requests(
     tx: &Tx,
     organization: OrganizationId,
     session: BreakGlassSessionId,
-    approved: bool,
+    only_approved: bool,
 ) -> Result<Vec<RequestId>, Error> {
     let mut query = requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::SessionId.eq(session.0));
-    if approved {
+    if only_approved {
         query = query.filter(requests::Column::State.eq(StateName::Approved.word()));
     }
     let ids: Vec<Uuid> = query
@@ -72,7 +80,7 @@ pub async fn bypassed(
 }
 
 /// Returns the number of bypassed requests for each session.
-pub async fn how_many(
+pub async fn count_bypassed_requests(
     tx: &Tx,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,
 ) -> Result<BTreeMap<BreakGlassSessionId, u64>, Error> {

@@ -5,46 +5,46 @@ use crate::Error;
 use crate::store::{Tx, events};
 use chrono::NaiveDate;
 use governance::Timestamp;
-use governance::break_glass::{Account, FollowUp, Step};
+use governance::break_glass::{FollowUp, SessionReviewReport, SessionTransition};
 use governance::ids::{BreakGlassSessionId, FollowUpId, MemberId, OrganizationId};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 use uuid::Uuid;
 
 /// Finds a follow-up and the session whose review created it.
-pub async fn by_follow_up(
+pub async fn find_follow_up(
     tx: &Tx,
     organization: OrganizationId,
     id: FollowUpId,
 ) -> Result<Option<(StoredSession, FollowUp)>, Error> {
-    let asked = follow_ups::Entity::find_by_id(id.0)
+    let candidate = follow_ups::Entity::find_by_id(id.0)
         .filter(follow_ups::Column::OrganizationId.eq(organization.0))
         .one(&**tx)
         .await?;
-    let Some(row) = asked else { return Ok(None) };
-    let kept = read(tx, organization, BreakGlassSessionId(row.session_id)).await?;
-    let all = kept.reviewed.iter().flat_map(|review| &review.account.follow_ups);
-    let found = all.into_iter().find(|asked| asked.id == id).cloned();
-    Ok(found.map(|found| (kept, found)))
+    let Some(row) = candidate else { return Ok(None) };
+    let stored = read(tx, organization, BreakGlassSessionId(row.session_id)).await?;
+    let all = stored.review.iter().flat_map(|review| &review.report.follow_ups);
+    let found = all.into_iter().find(|candidate| candidate.id == id).cloned();
+    Ok(found.map(|found| (stored, found)))
 }
 
 /// Stores a review with its follow-ups, and appends its events.
 ///
 /// Fails with [`governance::Refusal::AlreadyReviewed`] if someone else reviewed the session first.
-pub async fn review(
+pub async fn insert_review(
     tx: &Tx,
     organization: OrganizationId,
-    step: &Step,
-    by: MemberId,
-    account: &Account,
+    step: &SessionTransition,
+    reviewer: MemberId,
+    report: &SessionReviewReport,
     at: Timestamp,
 ) -> Result<(), Error> {
     let session = step.session.id;
     let changed = rows::Entity::update_many()
         .col_expr(C::ReviewedAt, Expr::value(at))
-        .col_expr(C::ReviewedBy, Expr::value(by.0))
-        .col_expr(C::Account, Expr::value(account.account.as_str()))
-        .col_expr(C::Justified, Expr::value(account.justified))
+        .col_expr(C::ReviewedBy, Expr::value(reviewer.0))
+        .col_expr(C::Account, Expr::value(report.account.as_str()))
+        .col_expr(C::Justified, Expr::value(report.justified))
         .filter(C::Id.eq(session.0))
         .filter(C::ReviewedAt.is_null())
         .exec(&**tx)
@@ -52,7 +52,7 @@ pub async fn review(
     if changed.rows_affected != 1 {
         return Err(governance::Refusal::AlreadyReviewed.into());
     }
-    let rows = (0..).zip(&account.follow_ups).map(|(position, follow_up)| follow_ups::ActiveModel {
+    let rows = (0..).zip(&report.follow_ups).map(|(position, follow_up)| follow_ups::ActiveModel {
         id: Set(follow_up.id.0),
         organization_id: Set(organization.0),
         session_id: Set(session.0),
@@ -72,10 +72,10 @@ pub async fn review(
 }
 
 /// Marks a follow-up as done and appends its events.
-pub async fn follow_up_done(
+pub async fn mark_follow_up_done(
     tx: &Tx,
     organization: OrganizationId,
-    step: &Step,
+    step: &SessionTransition,
     follow_up: &FollowUp,
 ) -> Result<(), Error> {
     follow_ups::Entity::update_many()
@@ -88,7 +88,11 @@ pub async fn follow_up_done(
 }
 
 /// Returns the open follow-ups that are due on or before `day` and not yet marked as overdue, in all organizations.
-pub async fn open_until(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<(OrganizationId, FollowUpId)>, Error> {
+pub async fn follow_ups_due_by(
+    tx: &Tx,
+    day: NaiveDate,
+    limit: u64,
+) -> Result<Vec<(OrganizationId, FollowUpId)>, Error> {
     use follow_ups::Column;
     let query = follow_ups::Entity::find().filter(Column::DoneAt.is_null()).filter(Column::OverdueAt.is_null());
     let query = query.filter(Column::Due.lte(day)).order_by_asc(Column::Due).order_by_asc(Column::Id).limit(limit);
@@ -99,10 +103,10 @@ pub async fn open_until(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<(Orga
 
 /// Marks a follow-up as overdue and appends its events. Returns `false` and appends nothing if the follow-up is already
 /// done or marked.
-pub async fn follow_up_overdue(
+pub async fn mark_follow_up_overdue(
     tx: &Tx,
     organization: OrganizationId,
-    step: &Step,
+    step: &SessionTransition,
     id: FollowUpId,
     at: Timestamp,
 ) -> Result<bool, Error> {
@@ -121,10 +125,10 @@ pub async fn follow_up_overdue(
 }
 
 /// Records that a review's reminder or, if `overdue`, its overdue report was sent, and appends its events.
-pub async fn told(
+pub async fn record_review_notice(
     tx: &Tx,
     organization: OrganizationId,
-    step: &Step,
+    step: &SessionTransition,
     overdue: bool,
     at: Timestamp,
 ) -> Result<(), Error> {

@@ -3,10 +3,10 @@
 //! Each page scans an index in list order, from the cursor until the page is full. So its cost doesn't depend on the
 //! total number of sessions. `service/tests/break_glass_plans.rs` checks the query plans on both databases.
 
-use super::{C, StoredSession, kept, of, over, rows};
+use super::{C, StoredSession, has_ended_by, load_with_reviews, rows, select_for_organization};
 use crate::Error;
 use crate::store::entities::events as log;
-use crate::store::search::common;
+use crate::store::search::likely;
 use crate::store::{Tx, json};
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -20,22 +20,22 @@ use uuid::Uuid;
 
 /// Filters sessions by their state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Which {
+pub enum SessionStateFilter {
     /// Active at the given time.
     Active(Timestamp),
     /// Ended by the given time.
-    Over(Timestamp),
+    Ended(Timestamp),
     /// Ended by the given time and not reviewed. Listed oldest first.
-    Owing(Timestamp),
+    AwaitingReview(Timestamp),
     /// Not reviewed, and past the review deadline at time `at`. Listed oldest first.
     Overdue {
         at: Timestamp,
         /// The time allowed for a review. Used for sessions whose end, and so their deadline, isn't recorded yet.
-        within: TimeDelta,
+        review_period: TimeDelta,
     },
     Reviewed,
     /// Reviewed with the given verdict.
-    Found {
+    WithVerdict {
         justified: bool,
     },
     #[default]
@@ -44,8 +44,8 @@ pub enum Which {
 
 /// The filters of a session list. `None` matches all sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Criteria {
-    pub which: Which,
+pub struct SessionCriteria {
+    pub state: SessionStateFilter,
     pub holder: Option<MemberId>,
     /// The earliest start time, inclusive.
     pub from: Option<Timestamp>,
@@ -53,41 +53,41 @@ pub struct Criteria {
     pub until: Option<Timestamp>,
 }
 
-impl Criteria {
-    fn oldest_first(&self) -> bool {
-        matches!(self.which, Which::Owing(_) | Which::Overdue { .. })
+impl SessionCriteria {
+    fn is_oldest_first(&self) -> bool {
+        matches!(self.state, SessionStateFilter::AwaitingReview(_) | SessionStateFilter::Overdue { .. })
     }
 }
 
 /// A pagination cursor: the start time and id of a session.
-pub type Position = (Timestamp, BreakGlassSessionId);
+pub type SessionPosition = (Timestamp, BreakGlassSessionId);
 
 /// Returns the matching sessions after the cursor, newest first unless the [`SessionStateFilter`] says otherwise.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
-    after: Option<Position>,
+    criteria: &SessionCriteria,
+    after: Option<SessionPosition>,
     limit: u64,
 ) -> Result<Vec<StoredSession>, Error> {
-    kept(tx, select(organization, criteria, after, limit).all(&**tx).await?).await
+    load_with_reviews(tx, select(organization, criteria, after, limit).all(&**tx).await?).await
 }
 
 /// Builds the query for [`find`].
 pub fn select(
     organization: OrganizationId,
-    criteria: &Criteria,
-    after: Option<Position>,
+    criteria: &SessionCriteria,
+    after: Option<SessionPosition>,
     limit: u64,
 ) -> Select<rows::Entity> {
-    let oldest_first = criteria.oldest_first();
+    let oldest_first = criteria.is_oldest_first();
     // SQLite seeks its index with only one bound. Use the cursor, unless the time range is narrower.
     let (from, until) = match after {
         Some((at, _)) if oldest_first => (criteria.from.filter(|from| *from > at), criteria.until),
         Some((at, _)) => (criteria.from, criteria.until.filter(|until| *until <= at)),
         None => (criteria.from, criteria.until),
     };
-    let mut query = those(organization, criteria.which);
+    let mut query = select_by_state(organization, criteria.state);
     if let Some(holder) = criteria.holder {
         query = query.filter(C::HolderId.eq(holder.0));
     }
@@ -99,9 +99,9 @@ pub fn select(
     }
     if let Some((at, id)) = after {
         let column = |column: C| Expr::col((rows::Entity, column));
-        let place = Expr::tuple([column(C::StartedAt), column(C::Id)]);
-        let last = Expr::tuple([Expr::value(at), Expr::value(id.0)]);
-        query = query.filter(if oldest_first { place.gt(last) } else { place.lt(last) });
+        let sort_key = Expr::tuple([column(C::StartedAt), column(C::Id)]);
+        let cursor = Expr::tuple([Expr::value(at), Expr::value(id.0)]);
+        query = query.filter(if oldest_first { sort_key.gt(cursor) } else { sort_key.lt(cursor) });
     }
     let query = if oldest_first {
         query.order_by_asc(C::StartedAt).order_by_asc(C::Id)
@@ -112,40 +112,45 @@ pub fn select(
 }
 
 /// Counts an organization's sessions in the given state.
-pub async fn count(tx: &Tx, organization: OrganizationId, which: Which) -> Result<u64, Error> {
-    Ok(those(organization, which).count(&**tx).await?)
+pub async fn count(tx: &Tx, organization: OrganizationId, state: SessionStateFilter) -> Result<u64, Error> {
+    Ok(select_by_state(organization, state).count(&**tx).await?)
 }
 
-fn those(organization: OrganizationId, which: Which) -> Select<rows::Entity> {
-    let all = of(organization);
-    match which {
-        Which::All => all,
+fn select_by_state(organization: OrganizationId, state: SessionStateFilter) -> Select<rows::Entity> {
+    let all = select_for_organization(organization);
+    match state {
+        SessionStateFilter::All => all,
         // Active sessions have no review. The redundant filter limits the scan to the few unreviewed sessions.
-        Which::Active(at) => all.filter(C::ReviewedAt.is_null()).filter(C::EndedAt.is_null()).filter(C::EndsAt.gt(at)),
-        Which::Over(at) => all.filter(over(at)),
-        Which::Owing(at) => all.filter(C::ReviewedAt.is_null()).filter(over(at)),
-        Which::Overdue { at, within } => {
-            let unwritten = Condition::all().add(C::EndedAt.is_null()).add(C::EndsAt.lte(at - within));
-            all.filter(C::ReviewedAt.is_null()).filter(Condition::any().add(C::ReviewDueAt.lte(at)).add(unwritten))
+        SessionStateFilter::Active(at) => {
+            all.filter(C::ReviewedAt.is_null()).filter(C::EndedAt.is_null()).filter(C::EndsAt.gt(at))
         }
-        Which::Reviewed => all.filter(C::ReviewedAt.is_not_null()),
-        Which::Found { justified: true } => all.filter(common(C::Justified.eq(true))),
+        SessionStateFilter::Ended(at) => all.filter(has_ended_by(at)),
+        SessionStateFilter::AwaitingReview(at) => all.filter(C::ReviewedAt.is_null()).filter(has_ended_by(at)),
+        SessionStateFilter::Overdue { at, review_period: within } => {
+            let end_not_recorded = Condition::all().add(C::EndedAt.is_null()).add(C::EndsAt.lte(at - within));
+            all.filter(C::ReviewedAt.is_null())
+                .filter(Condition::any().add(C::ReviewDueAt.lte(at)).add(end_not_recorded))
+        }
+        SessionStateFilter::Reviewed => all.filter(C::ReviewedAt.is_not_null()),
+        SessionStateFilter::WithVerdict { justified: true } => all.filter(likely(C::Justified.eq(true))),
         // SQLite only uses the partial index if this expression matches the index's condition exactly.
-        Which::Found { justified: false } => all.filter(Expr::col((rows::Entity, C::Justified)).not()),
+        SessionStateFilter::WithVerdict { justified: false } => {
+            all.filter(Expr::col((rows::Entity, C::Justified)).not())
+        }
     }
 }
 
 /// Returns the policies and freezes that each session skipped, according to its events. Unreadable events are ignored
 /// here, because verifying the audit log reports them.
-pub async fn skipped(
+pub async fn load_skipped(
     tx: &Tx,
     organization: OrganizationId,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,
 ) -> Result<BTreeMap<BreakGlassSessionId, SkippedView>, Error> {
-    let rows: Vec<(Option<Uuid>, String)> = select_skips(organization, ids).into_tuple().all(&**tx).await?;
+    let rows: Vec<(Option<Uuid>, String)> = select_bypass_events(organization, ids).into_tuple().all(&**tx).await?;
     let mut skipped: BTreeMap<BreakGlassSessionId, SkippedView> = BTreeMap::new();
     for (session, happening) in rows {
-        let happening = json::read::<Happening>(&happening);
+        let happening = json::deserialize::<Happening>(&happening);
         if let (Some(session), Ok(Happening::BreakGlassBypassed { policies, freezes, .. })) = (session, happening) {
             skipped.entry(BreakGlassSessionId(session)).or_default().add(policies, freezes);
         }
@@ -155,11 +160,11 @@ pub async fn skipped(
 
 /// Builds the query for [`load_skipped`]. A pipeline can skip the same policies for hundreds of requests. Those events
 /// differ only in their trailing number, the seconds left, so the query returns one per group.
-pub fn select_skips(
+pub fn select_bypass_events(
     organization: OrganizationId,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,
 ) -> Select<log::Entity> {
-    let alike = Func::cust("rtrim").args([Expr::col(log::Column::Happening), Expr::value("-0123456789}")]);
+    let without_seconds = Func::cust("rtrim").args([Expr::col(log::Column::Happening), Expr::value("-0123456789}")]);
     log::Entity::find()
         .select_only()
         .column(log::Column::SessionId)
@@ -167,9 +172,9 @@ pub fn select_skips(
         .filter(log::Column::OrganizationId.eq(organization.0))
         .filter(log::Column::SessionId.is_in(ids.into_iter().map(|id| id.0)))
         // Avoid the index on `kind`, which would scan every bypass ever recorded.
-        .filter(common(log::Column::Kind.eq(EventKind::BreakGlassBypassed.key())))
+        .filter(likely(log::Column::Kind.eq(EventKind::BreakGlassBypassed.key())))
         .group_by(log::Column::SessionId)
-        .group_by(alike)
+        .group_by(without_seconds)
         .order_by_asc(log::Column::SessionId)
         .order_by_asc(log::Column::Sequence.min())
 }

@@ -1,70 +1,71 @@
 //! Inserts, loads and ends break-glass sessions.
 
-use super::{C, StoredSession, json, kept, of, over, rows, session};
+use super::{C, StoredSession, has_ended_by, json, load_with_reviews, rows, select_for_organization, session_from_row};
 use crate::store::{Tx, events};
 use crate::{Error, OrInternal};
-use governance::break_glass::{Limits, Owed, Past, Session, Step};
+use governance::break_glass::{Limits, OwedReview, Session, SessionHistory, SessionTransition};
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
 use governance::{Facts, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 
 /// Returns the sessions whose end isn't recorded yet, ordered by id.
-pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Session>, Error> {
-    let rows = of(organization).filter(C::EndedAt.is_null()).order_by_asc(C::Id).all(&**tx).await?;
-    rows.iter().map(session).collect()
+pub async fn list_unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Session>, Error> {
+    let rows =
+        select_for_organization(organization).filter(C::EndedAt.is_null()).order_by_asc(C::Id).all(&**tx).await?;
+    rows.iter().map(session_from_row).collect()
 }
 
 /// Loads a session. To change it, lock the organization first.
 pub async fn read(tx: &Tx, organization: OrganizationId, id: BreakGlassSessionId) -> Result<StoredSession, Error> {
-    let row = of(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
-    kept(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound(t!(errors.break_glass_session)))
+    let row = select_for_organization(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
+    load_with_reviews(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound(t!(errors.break_glass_session)))
 }
 
 /// Finds the session that a break-glass request started, if any.
-pub async fn by_request(
+pub async fn find_by_request(
     tx: &Tx,
     organization: OrganizationId,
     request: RequestId,
 ) -> Result<Option<StoredSession>, Error> {
-    let row = of(organization).filter(C::RequestId.eq(request.0)).one(&**tx).await?;
-    Ok(kept(tx, row.into_iter().collect()).await?.pop())
+    let row = select_for_organization(organization).filter(C::RequestId.eq(request.0)).one(&**tx).await?;
+    Ok(load_with_reviews(tx, row.into_iter().collect()).await?.pop())
 }
 
 /// Loads the part of a member's session history that `limits` apply to. `month_start` is the start of the current
 /// month.
-pub async fn past(
+pub async fn load_history(
     tx: &Tx,
     organization: OrganizationId,
     holder: MemberId,
-    (limits, month): (&Limits, Timestamp),
+    (limits, month_start): (&Limits, Timestamp),
     at: Timestamp,
-) -> Result<Past, Error> {
-    let own = || of(organization).filter(C::HolderId.eq(holder.0));
-    let this_month = own().filter(C::StartedAt.gte(month)).count(&**tx).await?;
-    let last = own().filter(over(at)).order_by_desc(C::StartedAt);
-    let last = last.limit(1).one(&**tx).await?.map(|row| session(&row)).transpose()?;
-    let unreviewed = own().filter(C::ReviewedAt.is_null()).order_by_asc(C::StartedAt).all(&**tx).await?;
-    let unreviewed: Vec<Session> = unreviewed.iter().map(session).collect::<Result<_, _>>()?;
-    Ok(Past {
-        last_end: last.map(|session| session.until()),
+) -> Result<SessionHistory, Error> {
+    let holder_sessions = || select_for_organization(organization).filter(C::HolderId.eq(holder.0));
+    let this_month = holder_sessions().filter(C::StartedAt.gte(month_start)).count(&**tx).await?;
+    let last = holder_sessions().filter(has_ended_by(at)).order_by_desc(C::StartedAt);
+    let last = last.limit(1).one(&**tx).await?.map(|row| session_from_row(&row)).transpose()?;
+    let unreviewed = holder_sessions().filter(C::ReviewedAt.is_null()).order_by_asc(C::StartedAt).all(&**tx).await?;
+    let unreviewed: Vec<Session> = unreviewed.iter().map(session_from_row).collect::<Result<_, _>>()?;
+    Ok(SessionHistory {
+        last_end: last.map(|session| session.end_time()),
         this_month: u32::try_from(this_month).or_internal()?,
-        owed: unreviewed.iter().filter_map(|session| Owed::by(session, limits, at)).collect(),
+        owed: unreviewed.iter().filter_map(|session| OwedReview::for_session(session, limits, at)).collect(),
     })
 }
 
 /// Inserts a session and appends its events. Fails with [`Error::Conflict`] if the holder already has an active
 /// session.
-pub async fn insert(tx: &Tx, organization: OrganizationId, step: &Step) -> Result<(), Error> {
+pub async fn insert(tx: &Tx, organization: OrganizationId, step: &SessionTransition) -> Result<(), Error> {
     let session = &step.session;
     let row = rows::ActiveModel {
         id: Set(session.id.0),
         organization_id: Set(organization.0),
         holder_id: Set(session.holder.0),
         request_id: Set(session.request.0),
-        actions: Set(json::write(&session.grant.actions)?),
-        scope: Set(json::write(&session.grant.scope)?),
-        tokens: Set(json::write(&session.grant.tokens)?),
+        actions: Set(json::serialize(&session.grant.actions)?),
+        scope: Set(json::serialize(&session.grant.scope)?),
+        tokens: Set(json::serialize(&session.grant.tokens)?),
         reason: Set(session.reason.clone()),
         started_at: Set(session.started_at),
         ends_at: Set(session.ends_at),
@@ -100,7 +101,7 @@ pub async fn end_if_due(
 /// Records the end of a session and appends its events. The organization must be locked.
 ///
 /// Fails with [`Error::Conflict`] if the end is already recorded.
-pub async fn end(tx: &Tx, organization: OrganizationId, step: &Step) -> Result<(), Error> {
+pub async fn end(tx: &Tx, organization: OrganizationId, step: &SessionTransition) -> Result<(), Error> {
     let end = step
         .session
         .end

@@ -18,5 +18,5 @@ pub(crate) struct Caches {
     pub(super) facts: FactsCache,
     pub(super) open_requests: open_requests::OpenRequestsCache,
     pub(super) search_index: search_index::SearchIndexCache,
-    pub(crate) quorums: quorums::Checked,
+    pub(crate) quorums: quorums::QuorumCheckCache,
 }

@@ -15,7 +15,7 @@ use uuid::Uuid;
 /// Returns a delivery's attempts, oldest first.
 pub async fn attempts(tx: &Tx, id: DeliveryId) -> Result<Vec<AttemptView>, Error> {
     let query = delivery_attempts::Entity::find().filter(A::DeliveryId.eq(id.0)).order_by_asc(A::Number);
-    Ok(query.all(&**tx).await?.into_iter().map(attempt).collect())
+    Ok(query.all(&**tx).await?.into_iter().map(attempt_from_row).collect())
 }
 
 /// Returns the last attempt of each delivery.
@@ -32,12 +32,12 @@ pub async fn last_attempts(
         .filter(A::DeliveryId.is_in(ids.into_iter().map(|id| id.0)))
         .filter(A::Number.in_subquery(last));
     let found = query.all(&**tx).await?;
-    Ok(found.into_iter().map(|row| (DeliveryId(row.delivery_id), attempt(row))).collect())
+    Ok(found.into_iter().map(|row| (DeliveryId(row.delivery_id), attempt_from_row(row))).collect())
 }
 
 /// Returns each webhook's newest attempted delivery, with its last attempt. An index keeps this fast for any length of
 /// history.
-pub async fn last_tried(
+pub async fn last_attempted_by_webhook(
     tx: &Tx,
     webhooks: impl IntoIterator<Item = WebhookId>,
 ) -> Result<BTreeMap<WebhookId, LastDelivery>, Error> {
@@ -54,28 +54,28 @@ pub async fn last_tried(
         .order_by(C::Id, Order::Desc)
         .limit(1)
         .to_owned();
-    let each = Query::select()
+    let per_webhook = Query::select()
         .expr_as(Expr::SubQuery(None, Box::new(SubQueryStatement::SelectStatement(newest))), "delivery")
         .from(hooks::Entity)
         .and_where(hooks::Column::Id.is_in(webhooks.into_iter().map(|id| id.0)))
         .to_owned();
-    let found = tx.query_all_raw(tx.get_database_backend().build(&each)).await?;
+    let found = tx.query_all_raw(tx.get_database_backend().build(&per_webhook)).await?;
     let ids =
         found.into_iter().map(|row| row.try_get::<Option<Uuid>>("", "delivery")).collect::<Result<Vec<_>, _>>()?;
     let tried = rows::Entity::find().filter(C::Id.is_in(ids.into_iter().flatten())).all(&**tx).await?;
     let mut last = last_attempts(tx, tried.iter().map(|row| DeliveryId(row.id))).await?;
-    let shown = tried.into_iter().filter_map(|row| {
+    let views = tried.into_iter().filter_map(|row| {
         let AttemptView { at, status, error, .. } = last.remove(&DeliveryId(row.id))?;
-        let state = match json::word(&row.state) {
+        let state = match json::parse_variant(&row.state) {
             Ok(state) => state,
-            Err(wrong) => return Some(Err(wrong)),
+            Err(parse_error) => return Some(Err(parse_error)),
         };
         Some(Ok((WebhookId(row.webhook_id), LastDelivery { id: DeliveryId(row.id), state, at, status, error })))
     });
-    shown.collect()
+    views.collect()
 }
 
-fn attempt(row: delivery_attempts::Model) -> AttemptView {
+fn attempt_from_row(row: delivery_attempts::Model) -> AttemptView {
     AttemptView {
         at: row.at,
         status: row.status.and_then(|status| u16::try_from(status).ok()),

@@ -1,6 +1,6 @@
 //! Finding and leasing due deliveries.
 
-use super::{C, Delivery, of_row, rows};
+use super::{C, Delivery, from_row, rows};
 use crate::Error;
 use crate::store::entities::webhooks as hooks;
 use crate::store::{Tx, lease};
@@ -57,7 +57,7 @@ pub async fn lease(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp) ->
         return Ok(None);
     };
     lease::lease::<rows::Entity>(tx, &[id.0], until).await?;
-    of_row(rows::Model { attempts: row.attempts + 1, ..row }).map(Some)
+    from_row(rows::Model { attempts: row.attempts + 1, ..row }).map(Some)
 }
 
 pub async fn postpone(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp) -> Result<(), Error> {

@@ -1,6 +1,6 @@
 //! Loads deliveries for the web pages and the API.
 
-use super::{C, Delivery, of_row, rows};
+use super::{C, Delivery, from_row, rows};
 use crate::Error;
 use crate::store::Tx;
 use governance::ids::{DeliveryId, OrganizationId, WebhookId};
@@ -25,10 +25,10 @@ pub async fn list(
         query = query.filter(C::Id.lt(before.0));
     }
     let found = query.order_by_desc(C::Id).limit(limit).all(&**tx).await?;
-    found.into_iter().map(of_row).collect()
+    found.into_iter().map(from_row).collect()
 }
 
-pub async fn show(tx: &Tx, organization: OrganizationId, id: DeliveryId) -> Result<Delivery, Error> {
+pub async fn get(tx: &Tx, organization: OrganizationId, id: DeliveryId) -> Result<Delivery, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.delivery)))?)
+    from_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.delivery)))?)
 }

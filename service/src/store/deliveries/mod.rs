@@ -2,18 +2,18 @@
 
 mod attempts;
 mod due;
-mod enqueueing;
-mod erasing;
+mod erasure;
 mod lists;
-mod settling;
+mod queue;
+mod state;
 
-pub use attempts::{attempts, last_attempts, last_tried};
+pub use attempts::{attempts, last_attempted_by_webhook, last_attempts};
 pub use due::{due, lease, postpone, set_body, webhooks_with_due};
-pub(super) use enqueueing::enqueue;
-pub use enqueueing::enqueue_test;
-pub(super) use erasing::{clear, erase};
-pub use lists::{list, show};
-pub use settling::{cancel, dead_in_a_row, purge, retry, settle};
+pub(super) use erasure::{clear_bodies, erase};
+pub use lists::{get, list};
+pub(super) use queue::enqueue;
+pub use queue::enqueue_test;
+pub use state::{cancel, count_consecutive_dead, purge, retry, settle};
 
 use super::entities::{deliveries as rows, delivery_attempts};
 use super::json;
@@ -37,23 +37,23 @@ pub struct Delivery {
     /// The number of attempts started.
     pub attempts: u32,
     /// The number of attempts before the last manual retry. They no longer count towards the retry limit.
-    pub forgiven: u32,
+    pub attempts_before_retry: u32,
     pub created_at: Timestamp,
     /// The time of the next attempt, if the delivery is waiting.
     pub next_at: Option<Timestamp>,
     pub delivered_at: Option<Timestamp>,
 }
 
-fn of_row(row: rows::Model) -> Result<Delivery, Error> {
+fn from_row(row: rows::Model) -> Result<Delivery, Error> {
     Ok(Delivery {
         id: DeliveryId(row.id),
         organization: OrganizationId(row.organization_id),
         webhook: WebhookId(row.webhook_id),
         event: row.event_id.map(EventId),
         body: row.body,
-        state: json::word(&row.state)?,
+        state: json::parse_variant(&row.state)?,
         attempts: row.attempts.unsigned_abs(),
-        forgiven: row.forgiven.unsigned_abs(),
+        attempts_before_retry: row.forgiven.unsigned_abs(),
         created_at: row.created_at,
         next_at: row.next_at,
         delivered_at: row.delivered_at,

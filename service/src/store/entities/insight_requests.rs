@@ -8,7 +8,7 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
     /// The organization, policy, project or team that the metric belongs to, or the member who approved within seconds.
-    /// Expired requests and requester-approver pairs use derived ids (`store::insights::expired_part`, `pair_part`).
+    /// Expired requests and requester-approver pairs use derived ids (`store::insights::expired_metric_id`, `pair_metric_id`).
     #[sea_orm(primary_key, auto_increment = false)]
     pub part_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]

@@ -1,6 +1,6 @@
 //! Finding and leasing due executions.
 
-use super::{C, Execution, of_row, rows};
+use super::{C, Execution, from_row, rows};
 use crate::Error;
 use crate::store::{Tx, json, lease};
 use governance::Timestamp;
@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 /// An execution that a worker has to claim, send or fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Due {
+pub struct DueExecution {
     pub id: ExecutionId,
     pub organization: OrganizationId,
     pub request: RequestId,
@@ -22,7 +22,7 @@ pub struct Due {
 }
 
 /// Returns the due executions of all organizations, longest due first, except those of `busy` executors.
-pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Result<Vec<Due>, Error> {
+pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Result<Vec<DueExecution>, Error> {
     let found: Vec<(Uuid, Uuid, Uuid, String, Option<Uuid>)> = rows::Entity::find()
         .select_only()
         .columns([C::Id, C::OrganizationId, C::RequestId, C::State, C::ExecutorId])
@@ -35,7 +35,13 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Re
         .await?;
     let due = found.into_iter().map(|(id, organization, request, state, executor)| {
         let (id, organization, request) = (ExecutionId(id), OrganizationId(organization), RequestId(request));
-        Ok(Due { id, organization, request, state: json::word(&state)?, executor: executor.map(ExecutorId) })
+        Ok(DueExecution {
+            id,
+            organization,
+            request,
+            state: json::parse_variant(&state)?,
+            executor: executor.map(ExecutorId),
+        })
     });
     due.collect()
 }
@@ -53,10 +59,10 @@ pub async fn lease(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -
         .await?;
     let Some(row) = found else { return Ok(None) };
     lease::lease::<rows::Entity>(tx, &[id.0], until).await?;
-    of_row(rows::Model { attempts: row.attempts + 1, next_at: Some(until), ..row }).map(Some)
+    from_row(rows::Model { attempts: row.attempts + 1, next_at: Some(until), ..row }).map(Some)
 }
 
 /// Delays a due execution until `until`, unless its state has changed since it was found.
-pub async fn postpone(tx: &Tx, due: Due, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+pub async fn postpone(tx: &Tx, due: DueExecution, now: Timestamp, until: Timestamp) -> Result<(), Error> {
     lease::postpone::<rows::Entity>(tx, C::Id.eq(due.id.0).and(C::State.eq(due.state.word())), now, until).await
 }

@@ -6,20 +6,20 @@
 //! first.
 
 mod due;
-mod following;
-mod reading;
+mod lifecycle;
+mod queries;
 
-pub use due::{Due, due, lease, postpone};
-pub(super) use following::follow;
-pub use following::{withdraw, withdraw_all, withdraw_given_up};
-pub use reading::{attached, by_callback, lock, of_executor, of_request, update};
+pub use due::{DueExecution, due, lease, postpone};
+pub(super) use lifecycle::sync_with_request;
+pub use lifecycle::{withdraw, withdraw_all, withdraw_unhandled};
+pub use queries::{find_by_callback_hash, find_by_request, find_if_attached, list_for_executor, lock, update};
 
 use super::entities::executions as rows;
 use super::json;
 use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::Timestamp;
-use governance::execution::{Course, ExecutionState, GivenUp};
+use governance::execution::{ExecutionProgress, ExecutionState, GiveUpReason};
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, OrganizationId, RequestId};
 use rows::Column as C;
 
@@ -32,7 +32,7 @@ pub struct Execution {
     /// `None` if the executor has been deleted.
     pub executor: Option<ExecutorId>,
     /// The executor's project or cluster as display text, such as "project api".
-    pub of: String,
+    pub executor_label: String,
     pub host: String,
     /// The executor's URL at the time of the claim, stored until sending ends. Retries never go to another URL, because
     /// the first one can have started the work.
@@ -51,7 +51,7 @@ pub struct Execution {
     /// The latest message from the executor, or from the person who reported the result instead.
     pub detail: String,
     /// The reason why the execution failed without a report from the executor.
-    pub given_up: Option<GivenUp>,
+    pub given_up: Option<GiveUpReason>,
     pub last_status: Option<u16>,
     /// The error of the claim or of the last attempt.
     pub last_error: Option<String>,
@@ -65,26 +65,26 @@ pub struct Execution {
 
 impl Execution {
     /// Returns the state, time limit and deadline.
-    pub fn course(&self) -> Course {
+    pub fn progress(&self) -> ExecutionProgress {
         let limit = TimeDelta::minutes(self.limit_minutes.into());
-        Course { state: self.state, limit, deadline: self.deadline }
+        ExecutionProgress { state: self.state, limit, deadline: self.deadline }
     }
 
     /// Returns the reason for failing the execution if its deadline has passed.
-    pub fn overdue(&self, now: Timestamp) -> Option<GivenUp> {
-        self.course().overdue(now)
+    pub fn timeout_reason(&self, now: Timestamp) -> Option<GiveUpReason> {
+        self.progress().overdue(now)
     }
 
     /// Sets the state and the deadline.
-    pub fn set_course(&mut self, course: Course) {
-        self.state = course.state;
-        self.deadline = course.deadline;
+    pub fn set_progress(&mut self, progress: ExecutionProgress) {
+        self.state = progress.state;
+        self.deadline = progress.deadline;
     }
 
     /// Records the executor's acknowledgement. Sending ends, and the execution is next due at its deadline.
-    pub fn acknowledge(&mut self, course: Course, now: Timestamp) {
-        self.set_course(course);
-        self.next_at = course.deadline;
+    pub fn acknowledge(&mut self, progress: ExecutionProgress, now: Timestamp) {
+        self.set_progress(progress);
+        self.next_at = progress.deadline;
         self.acknowledged_at.get_or_insert(now);
         (self.url, self.body) = (None, None);
         self.last_error = None;
@@ -99,23 +99,23 @@ impl Execution {
     }
 }
 
-fn of_row(row: rows::Model) -> Result<Execution, Error> {
+fn from_row(row: rows::Model) -> Result<Execution, Error> {
     Ok(Execution {
         id: ExecutionId(row.id),
         organization: OrganizationId(row.organization_id),
         request: RequestId(row.request_id),
         executor: row.executor_id.map(ExecutorId),
-        of: row.executor_of,
+        executor_label: row.executor_of,
         host: row.host,
         url: row.url,
-        state: json::word(&row.state)?,
+        state: json::parse_variant(&row.state)?,
         attempts: row.attempts.unsigned_abs(),
         limit_minutes: row.limit_minutes.unsigned_abs(),
         claim: row.claim_id.map(ClaimId),
         callback_hash: row.callback_hash,
         body: row.body,
         detail: row.detail,
-        given_up: row.given_up.as_deref().map(json::read).transpose()?,
+        given_up: row.given_up.as_deref().map(json::deserialize).transpose()?,
         last_status: row.last_status.and_then(|status| u16::try_from(status).ok()),
         last_error: row.last_error,
         created_at: row.created_at,
@@ -133,7 +133,7 @@ fn to_row(execution: &Execution) -> Result<rows::Model, Error> {
         organization_id: execution.organization.0,
         request_id: execution.request.0,
         executor_id: execution.executor.map(|id| id.0),
-        executor_of: execution.of,
+        executor_of: execution.executor_label,
         host: execution.host,
         url: execution.url,
         state: execution.state.word().to_owned(),
@@ -143,7 +143,7 @@ fn to_row(execution: &Execution) -> Result<rows::Model, Error> {
         callback_hash: execution.callback_hash,
         body: execution.body,
         detail: execution.detail,
-        given_up: execution.given_up.as_ref().map(json::write).transpose()?,
+        given_up: execution.given_up.as_ref().map(json::serialize).transpose()?,
         last_status: execution.last_status.map(i32::from),
         last_error: execution.last_error,
         created_at: execution.created_at,

@@ -1,11 +1,11 @@
 //! Loads an organization's [`Facts`]: the settings, members, resources, policies and break-glass sessions that
 //! decisions depend on.
 
-mod reading;
+mod queries;
 mod snapshot;
 
-pub use snapshot::{CachedFacts, Snapshot, read, snapshot};
-pub(in crate::store) use snapshot::{OptOuts, opt_outs, snapshot_for_change};
+pub use snapshot::{CachedFacts, Snapshot, load_uncached, snapshot};
+pub(in crate::store) use snapshot::{OptOuts, group_opt_outs, snapshot_for_change};
 
 use super::entities::organizations;
 use super::{Tx, json};
@@ -17,28 +17,28 @@ use governance::{Directory, Facts, PolicySet, Roster, Settings, Shared};
 
 /// Loads an organization's facts, from the cache if it's current.
 pub async fn load(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
-    of(&snapshot(tx, organization).await?)
+    facts_from_snapshot(&snapshot(tx, organization).await?)
 }
 
 /// Like [`load`], but locks the organization, so that no one else changes the facts until the transaction ends.
 pub async fn load_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
-    of(&snapshot_for_change(tx, organization).await?)
+    facts_from_snapshot(&snapshot_for_change(tx, organization).await?)
 }
 
 /// Like [`load_for_change`], for transactions that only change requests. Later reads in the transaction reuse these
-/// facts without a query, until [`Tx::release_snapshots`]. Call it before the first write.
-pub async fn hold_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
+/// facts without a query, until [`Tx::clear_snapshots`]. Call it before the first write.
+pub async fn load_and_pin_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
     let snapshot = match tx.locked_snapshot(organization) {
         Some(snapshot) => snapshot.clone(),
         None => snapshot_for_change(tx, organization).await?,
     };
-    tx.hold_snapshot(&snapshot);
-    of(&snapshot)
+    tx.cache_snapshot(&snapshot);
+    facts_from_snapshot(&snapshot)
 }
 
-fn of(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Error> {
+fn facts_from_snapshot(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Error> {
     Ok(Facts {
-        settings: settings_of(row)?,
+        settings: settings_from_row(row)?,
         roster: facts.roster.clone(),
         directory: facts.directory.clone(),
         policies: facts.policies.clone(),
@@ -47,7 +47,7 @@ fn of(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Error> {
 }
 
 pub async fn settings(tx: &Tx, organization: OrganizationId) -> Result<Settings, Error> {
-    settings_of(&snapshot(tx, organization).await?.row)
+    settings_from_row(&snapshot(tx, organization).await?.row)
 }
 
 /// Returns the break-glass sessions whose end isn't recorded yet, with the time of the newest event. Use it if you need
@@ -72,12 +72,12 @@ pub async fn policy_set(tx: &Tx, organization: OrganizationId) -> Result<Shared<
     Ok(snapshot(tx, organization).await?.facts.policies.clone())
 }
 
-fn settings_of(row: &organizations::Model) -> Result<Settings, Error> {
+fn settings_from_row(row: &organizations::Model) -> Result<Settings, Error> {
     Ok(Settings {
         timezone: row.timezone.parse().map_err(|_| Error::internal("unknown time zone in the database"))?,
         request_ttl: TimeDelta::seconds(row.request_ttl_seconds),
         approval_ttl: TimeDelta::seconds(row.approval_ttl_seconds),
-        superseding: json::word(&row.superseding)?,
+        superseding: json::parse_variant(&row.superseding)?,
         break_glass: Limits {
             shortest: TimeDelta::seconds(row.session_shortest_seconds),
             longest: TimeDelta::seconds(row.session_longest_seconds),

@@ -7,7 +7,7 @@
 //! If decisions read a new table or column, add its trigger in a migration. `service/tests/facts.rs` tests every
 //! column.
 
-use super::reading;
+use super::queries;
 use crate::store::entities::organizations as rows;
 use crate::store::{Tx, break_glass, executors, mails, members, notifications, organizations, tokens, webhooks};
 use crate::{Caller, Error};
@@ -26,9 +26,9 @@ use uuid::Uuid;
 pub struct CachedFacts {
     pub(in crate::store) roster: Roster,
     /// The member ids, sorted by name.
-    pub(in crate::store) by_name: Arc<[MemberId]>,
+    pub(in crate::store) members_by_name: Arc<[MemberId]>,
     /// The time when each member joined.
-    pub(in crate::store) joined: Arc<BTreeMap<MemberId, Timestamp>>,
+    pub(in crate::store) joined_at: Arc<BTreeMap<MemberId, Timestamp>>,
     pub(in crate::store) directory: Directory,
     pub(in crate::store) policies: Shared<PolicySet>,
     /// The break-glass sessions whose end isn't recorded yet.
@@ -39,7 +39,7 @@ pub struct CachedFacts {
     /// The members who turned off each kind of notification.
     pub(in crate::store) muted: OptOuts,
     /// The members who turned off emails for each kind of notification.
-    pub(in crate::store) unmailed: OptOuts,
+    pub(in crate::store) email_opt_outs: OptOuts,
     /// The API tokens that aren't revoked.
     pub(in crate::store) tokens: BTreeSet<TokenId>,
 }
@@ -56,7 +56,7 @@ impl CachedFacts {
 pub(in crate::store) type OptOuts = BTreeMap<NotificationKind, BTreeSet<MemberId>>;
 
 /// Groups `(member, kind)` rows by kind. Ignores kinds that no longer exist.
-pub(in crate::store) fn opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> OptOuts {
+pub(in crate::store) fn group_opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> OptOuts {
     let mut opt_outs = OptOuts::new();
     for (member, kind) in rows {
         if let Ok(kind) = kind.parse() {
@@ -67,33 +67,33 @@ pub(in crate::store) fn opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> 
 }
 
 /// Loads the facts from the database, bypassing the cache.
-pub async fn read(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
-    let roster = reading::roster(tx, organization).await?;
+pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
+    let roster = queries::load_roster(tx, organization).await?;
     let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();
     Ok(CachedFacts {
         roster,
-        by_name: by_name.into_iter().map(|(_, id)| id).collect(),
-        joined: members::read_joined(tx, organization).await?,
-        directory: reading::directory(tx, organization).await?,
-        policies: reading::policy_set(tx, organization).await?.into(),
-        sessions: break_glass::unended(tx, organization).await?,
+        members_by_name: by_name.into_iter().map(|(_, id)| id).collect(),
+        joined_at: members::load_join_times(tx, organization).await?,
+        directory: queries::load_directory(tx, organization).await?,
+        policies: queries::load_policy_set(tx, organization).await?.into(),
+        sessions: break_glass::list_unended(tx, organization).await?,
         executors: executors::read_all(tx, organization).await?,
-        webhooks: webhooks::read_wanting(tx, organization).await?,
-        muted: notifications::read_muted(tx, organization).await?,
-        unmailed: mails::read_unmailed(tx, organization).await?,
-        tokens: tokens::read_unrevoked(tx, organization).await?,
+        webhooks: webhooks::load_subscriptions(tx, organization).await?,
+        muted: notifications::load_muted(tx, organization).await?,
+        email_opt_outs: mails::load_email_opt_outs(tx, organization).await?,
+        tokens: tokens::load_unrevoked_ids(tx, organization).await?,
     })
 }
 
 /// Reloads the facts for the cache. If no member has changed, reuses the cached roster, to keep the results computed
 /// for it. Working out who can approve what is slow in a large organization, and most changes don't affect members.
-async fn renew(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
-    let mut facts = read(tx, organization).await?;
+async fn reload_for_cache(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
+    let mut facts = load_uncached(tx, organization).await?;
     if let Some(before) = tx.facts_cache().get_any_version(organization) {
         // A change of delegations alone doesn't count as a change of members.
-        let same = before.roster.clone().with_delegations(facts.roster.delegations().iter().cloned());
-        if same == facts.roster {
-            facts.roster = same;
+        let reused = before.roster.clone().with_delegations(facts.roster.delegations().iter().cloned());
+        if reused == facts.roster {
+            facts.roster = reused;
         }
     }
     Ok(facts)
@@ -110,21 +110,23 @@ pub struct Snapshot {
 pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     if let Some(snapshot) = tx.snapshot(id) {
         // Lets tests catch any write that changes the facts without releasing the pinned snapshot.
-        if cfg!(debug_assertions) && !tx.reads() {
-            let row = organizations::row(tx, id).await?;
+        if cfg!(debug_assertions) && !tx.is_read_only() {
+            let row = organizations::load_row(tx, id).await?;
             assert_eq!(row.facts_version, snapshot.row.facts_version, "the facts changed meanwhile");
         }
         return Ok(snapshot);
     }
     loop {
-        let row = organizations::row(tx, id).await?;
+        let row = organizations::load_row(tx, id).await?;
         let snapshot = match tx.facts_cache().get(&row) {
             Some(facts) => Snapshot { row: Arc::new(row), facts },
             None => {
-                let facts = renew(tx, id).await;
+                let facts = reload_for_cache(tx, id).await;
                 // Another transaction can commit between two statements. The facts then match no version, and loading
                 // them can even fail.
-                if !tx.sees_one_state() && organizations::row(tx, id).await?.facts_version != row.facts_version {
+                if !tx.has_consistent_view()
+                    && organizations::load_row(tx, id).await?.facts_version != row.facts_version
+                {
                     continue;
                 }
                 let facts = Arc::new(facts?);
@@ -132,7 +134,7 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
                 Snapshot { row: Arc::new(row), facts }
             }
         };
-        tx.keep_snapshot(&snapshot);
+        tx.cache_snapshot_if_read_only(&snapshot);
         return Ok(snapshot);
     }
 }
@@ -143,7 +145,7 @@ pub(in crate::store) async fn snapshot_for_change(tx: &Tx, id: OrganizationId) -
     let facts = match tx.facts_cache().get(&row) {
         Some(facts) => facts,
         None => {
-            let facts = Arc::new(renew(tx, id).await?);
+            let facts = Arc::new(reload_for_cache(tx, id).await?);
             tx.facts_cache().put(&row, facts.clone());
             facts
         }

@@ -1,6 +1,6 @@
 //! Counts audit log events into insights, one range of events at a time.
 
-use super::{expired_part, pair_part};
+use super::{expired_metric_id, pair_metric_id};
 use crate::store::entities::insight_requests::{ActiveModel as RequestRow, Entity as Requests};
 use crate::store::entities::{events, insight_days as days, insight_progress as progress, organizations};
 use crate::store::{Tx, json};
@@ -8,7 +8,9 @@ use crate::{Error, OrInternal};
 use chrono::NaiveDate;
 use governance::event::EventKind;
 use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId};
-use governance::insights::{Counts, End, Ended, QUICK_SECONDS, STORY, Told, approvals, teams};
+use governance::insights::{
+    Counts, FinishedWait, HISTORY_EVENT_KINDS, HistoryEvent, QUICK_SECONDS, WaitOutcome, approvals, teams,
+};
 use governance::{Roster, Timestamp};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
@@ -16,11 +18,11 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// The maximum number of rows or ids in one statement.
-const BATCH: usize = 128;
+const MAX_BATCH_SIZE: usize = 128;
 
 /// An organization's events with a sequence number above `after`, up to and including `through`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Piece {
+pub struct EventRange {
     pub organization: OrganizationId,
     pub after: i64,
     pub through: i64,
@@ -30,7 +32,7 @@ pub struct Piece {
 }
 
 /// Returns the next range to count for each organization that has uncounted events. Backfills come first.
-pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
+pub async fn next_ranges(tx: &Tx, max_events: i64) -> Result<Vec<EventRange>, Error> {
     let counted: Vec<progress::Model> = progress::Entity::find().all(&**tx).await?;
     let counted: BTreeMap<Uuid, (i64, i64)> =
         counted.into_iter().map(|row| (row.organization_id, (row.sequence, row.listed))).collect();
@@ -40,46 +42,46 @@ pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
         .into_tuple()
         .all(&**tx)
         .await?;
-    let piece = |(id, newest): (Uuid, i64)| {
+    let next_range = |(id, newest): (Uuid, i64)| {
         let (sequence, after) = counted.get(&id).copied().unwrap_or_default();
         let backfill = after < sequence;
-        let through = (after + most).min(if backfill { sequence } else { newest });
-        (after < through).then_some(Piece { organization: OrganizationId(id), after, through, backfill })
+        let through = (after + max_events).min(if backfill { sequence } else { newest });
+        (after < through).then_some(EventRange { organization: OrganizationId(id), after, through, backfill })
     };
-    Ok(newest.into_iter().filter_map(piece).collect())
+    Ok(newest.into_iter().filter_map(next_range).collect())
 }
 
 /// Returns the sequence number up to which an organization's events are fully counted.
-pub async fn counted(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
+pub async fn counted_through(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let row = progress::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.map_or(0, |row| row.listed))
 }
 
 /// Returns the requests whose wait for a decision first ended within the range.
-pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Error> {
+pub async fn load_finished_waits(tx: &Tx, range: EventRange) -> Result<Vec<(RequestId, FinishedWait)>, Error> {
     use events::{Column as C, Entity};
     let kinds = |kinds: &[EventKind]| kinds.iter().map(|kind| kind.key()).collect::<Vec<_>>();
     let ids: Vec<Uuid> = Entity::find()
         .select_only()
         .column(C::RequestId)
         .distinct()
-        .filter(C::OrganizationId.eq(piece.organization.0))
-        .filter(C::Sequence.gt(piece.after))
-        .filter(C::Sequence.lte(piece.through))
+        .filter(C::OrganizationId.eq(range.organization.0))
+        .filter(C::Sequence.gt(range.after))
+        .filter(C::Sequence.lte(range.through))
         .filter(C::RequestId.is_not_null())
-        .filter(C::Kind.is_in(kinds(&End::KINDS)))
+        .filter(C::Kind.is_in(kinds(&WaitOutcome::KINDS)))
         .into_tuple()
         .all(&**tx)
         .await?;
-    type Row = (Uuid, i64, Timestamp, Option<Uuid>, Option<Uuid>, String);
-    let mut stories: BTreeMap<Uuid, Vec<Told>> = BTreeMap::new();
+    type EventColumns = (Uuid, i64, Timestamp, Option<Uuid>, Option<Uuid>, String);
+    let mut histories: BTreeMap<Uuid, Vec<HistoryEvent>> = BTreeMap::new();
     for ids in batches(&ids) {
-        let rows: Vec<Row> = Entity::find()
+        let rows: Vec<EventColumns> = Entity::find()
             .select_only()
             .columns([C::RequestId, C::Sequence, C::At, C::ActorId, C::ProjectId, C::Happening])
             .filter(C::RequestId.is_in(ids.iter().copied()))
-            .filter(C::Sequence.lte(piece.through))
-            .filter(C::Kind.is_in(kinds(&STORY)))
+            .filter(C::Sequence.lte(range.through))
+            .filter(C::Kind.is_in(kinds(&HISTORY_EVENT_KINDS)))
             .order_by_asc(C::RequestId)
             .order_by_asc(C::Sequence)
             .into_tuple()
@@ -87,41 +89,41 @@ pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Err
             .await?;
         for (request, sequence, at, by, project, happening) in rows {
             // A tampered event must not stop the counting. Verifying the audit log reports it.
-            let Ok(happening) = json::read(&happening) else { continue };
+            let Ok(happening) = json::deserialize(&happening) else { continue };
             let (by, project) = (by.map(MemberId), project.map(ProjectId));
-            stories.entry(request).or_default().push(Told { sequence, at, by, project, happening });
+            histories.entry(request).or_default().push(HistoryEvent { sequence, at, by, project, happening });
         }
     }
-    let ended = |(id, story): (Uuid, Vec<Told>)| {
-        let ended = Ended::of(&story).filter(|ended| ended.sequence > piece.after)?;
+    let ended = |(id, history): (Uuid, Vec<HistoryEvent>)| {
+        let ended = FinishedWait::from_events(&history).filter(|ended| ended.sequence > range.after)?;
         Some((RequestId(id), ended))
     };
-    Ok(stories.into_iter().filter_map(ended).collect())
+    Ok(histories.into_iter().filter_map(ended).collect())
 }
 
 /// Adds the finished waits of a range to their days. Returns `false` if another process counted the range first.
-pub async fn count(
+pub async fn count_range(
     tx: &Tx,
-    piece: Piece,
-    by_day: &BTreeMap<NaiveDate, Vec<(RequestId, Ended)>>,
+    range: EventRange,
+    by_day: &BTreeMap<NaiveDate, Vec<(RequestId, FinishedWait)>>,
     roster: &Roster,
 ) -> Result<bool, Error> {
-    let organization = piece.organization.0;
+    let organization = range.organization.0;
     let start = progress::ActiveModel { organization_id: Set(organization), sequence: Set(0), listed: Set(0) };
-    let once = OnConflict::column(progress::Column::OrganizationId).do_nothing().to_owned();
-    progress::Entity::insert(start).on_conflict(once).exec_without_returning(&**tx).await?;
+    let keep_existing = OnConflict::column(progress::Column::OrganizationId).do_nothing().to_owned();
+    progress::Entity::insert(start).on_conflict(keep_existing).exec_without_returning(&**tx).await?;
     let row = progress::Entity::find_by_id(organization).lock_exclusive().one(&**tx).await?;
-    let is_next = |row: &progress::Model| row.listed == piece.after && (piece.backfill || row.sequence == piece.after);
+    let is_next = |row: &progress::Model| row.listed == range.after && (range.backfill || row.sequence == range.after);
     let Some(row) = row.filter(is_next) else { return Ok(false) };
     for (day, ended) in by_day {
-        if !piece.backfill {
-            count_day(tx, piece.organization, *day, ended, roster).await?;
+        if !range.backfill {
+            count_day(tx, range.organization, *day, ended, roster).await?;
         }
-        list_expired_and_pairs(tx, piece.organization, *day, ended).await?;
+        insert_expired_and_pair_rows(tx, range.organization, *day, ended).await?;
     }
     progress::Entity::update_many()
-        .col_expr(progress::Column::Sequence, Expr::value(row.sequence.max(piece.through)))
-        .col_expr(progress::Column::Listed, Expr::value(piece.through))
+        .col_expr(progress::Column::Sequence, Expr::value(row.sequence.max(range.through)))
+        .col_expr(progress::Column::Listed, Expr::value(range.through))
         .filter(progress::Column::OrganizationId.eq(organization))
         .exec(&**tx)
         .await?;
@@ -132,25 +134,28 @@ async fn count_day(
     tx: &Tx,
     organization: OrganizationId,
     day: NaiveDate,
-    ended: &[(RequestId, Ended)],
+    ended: &[(RequestId, FinishedWait)],
     roster: &Roster,
 ) -> Result<(), Error> {
     let row = days::Entity::find_by_id((organization.0, day)).one(&**tx).await?;
-    let mut counts: Counts = row.map(|row| json::read(&row.counts)).transpose()?.unwrap_or_default();
+    let mut counts: Counts = row.map(|row| json::deserialize(&row.counts)).transpose()?.unwrap_or_default();
     let mut rows = Vec::new();
     for (id, ended) in ended {
         counts.add(ended, roster);
-        if ended.end.decided() {
-            rows.extend(behind(organization, day, *id, ended, roster)?);
+        if ended.end.is_decision() {
+            rows.extend(metric_rows(organization, day, *id, ended, roster)?);
         }
     }
-    counts.keep_few_pairs();
-    let row =
-        days::ActiveModel { organization_id: Set(organization.0), day: Set(day), counts: Set(json::write(&counts)?) };
-    let again = OnConflict::columns([days::Column::OrganizationId, days::Column::Day])
+    counts.truncate_pairs();
+    let row = days::ActiveModel {
+        organization_id: Set(organization.0),
+        day: Set(day),
+        counts: Set(json::serialize(&counts)?),
+    };
+    let upsert = OnConflict::columns([days::Column::OrganizationId, days::Column::Day])
         .update_column(days::Column::Counts)
         .to_owned();
-    days::Entity::insert(row).on_conflict(again).exec_without_returning(&**tx).await?;
+    days::Entity::insert(row).on_conflict(upsert).exec_without_returning(&**tx).await?;
     for rows in batches(&rows) {
         Requests::insert_many(rows.to_vec()).exec_without_returning(&**tx).await?;
     }
@@ -158,54 +163,56 @@ async fn count_day(
 }
 
 /// Builds one row for each metric that a decided request counts towards, so that the metric can list it.
-fn behind(
+fn metric_rows(
     organization: OrganizationId,
     day: NaiveDate,
     id: RequestId,
-    ended: &Ended,
+    ended: &FinishedWait,
     roster: &Roster,
 ) -> Result<Vec<RequestRow>, Error> {
-    let row = |part: Uuid, review: Option<u64>| request_row(organization, part, day, id, review, ended.seconds);
-    let mut parts = vec![organization.0];
-    parts.extend(ended.project.map(|id| id.0));
-    parts.extend(ended.policies.iter().map(|id| id.0));
-    parts.extend(teams(ended, roster).into_iter().map(|id| id.0));
-    let quick = approvals(ended).filter(|(_, seconds)| ended.end == End::Approved && *seconds <= QUICK_SECONDS);
+    let row =
+        |metric_id: Uuid, review: Option<u64>| request_row(organization, metric_id, day, id, review, ended.seconds);
+    let mut metric_ids = vec![organization.0];
+    metric_ids.extend(ended.project.map(|id| id.0));
+    metric_ids.extend(ended.policies.iter().map(|id| id.0));
+    metric_ids.extend(teams(ended, roster).into_iter().map(|id| id.0));
+    let quick = approvals(ended).filter(|(_, seconds)| ended.end == WaitOutcome::Approved && *seconds <= QUICK_SECONDS);
     let quick = quick.map(|(member, seconds)| row(member.0, Some(seconds)));
-    parts.into_iter().map(|part| row(part, ended.first_review)).chain(quick).collect()
+    metric_ids.into_iter().map(|metric_id| row(metric_id, ended.first_review)).chain(quick).collect()
 }
 
 /// Inserts the rows that list requests as expired, or under a requester-approver pair. Keeps existing rows.
-async fn list_expired_and_pairs(
+async fn insert_expired_and_pair_rows(
     tx: &Tx,
     organization: OrganizationId,
     day: NaiveDate,
-    ended: &[(RequestId, Ended)],
+    ended: &[(RequestId, FinishedWait)],
 ) -> Result<(), Error> {
     use crate::store::entities::insight_requests::Column as C;
     let mut rows = Vec::new();
     for (id, ended) in ended {
-        let parts: Vec<Uuid> = match (ended.end, ended.requester) {
-            (End::Expired, _) => vec![expired_part()],
-            (End::Approved, Some(requester)) => {
-                approvals(ended).map(|(approver, _)| pair_part(requester, approver)).collect()
+        let metric_ids: Vec<Uuid> = match (ended.end, ended.requester) {
+            (WaitOutcome::Expired, _) => vec![expired_metric_id()],
+            (WaitOutcome::Approved, Some(requester)) => {
+                approvals(ended).map(|(approver, _)| pair_metric_id(requester, approver)).collect()
             }
             _ => Vec::new(),
         };
-        for part in parts {
-            rows.push(request_row(organization, part, day, *id, ended.first_review, ended.seconds)?);
+        for metric_id in metric_ids {
+            rows.push(request_row(organization, metric_id, day, *id, ended.first_review, ended.seconds)?);
         }
     }
     for rows in batches(&rows) {
-        let once = OnConflict::columns([C::OrganizationId, C::PartId, C::Day, C::RequestId]).do_nothing().to_owned();
-        Requests::insert_many(rows.to_vec()).on_conflict(once).exec_without_returning(&**tx).await?;
+        let keep_existing =
+            OnConflict::columns([C::OrganizationId, C::PartId, C::Day, C::RequestId]).do_nothing().to_owned();
+        Requests::insert_many(rows.to_vec()).on_conflict(keep_existing).exec_without_returning(&**tx).await?;
     }
     Ok(())
 }
 
 fn request_row(
     organization: OrganizationId,
-    part: Uuid,
+    metric_id: Uuid,
     day: NaiveDate,
     id: RequestId,
     review_seconds: Option<u64>,
@@ -213,7 +220,7 @@ fn request_row(
 ) -> Result<RequestRow, Error> {
     Ok(RequestRow {
         organization_id: Set(organization.0),
-        part_id: Set(part),
+        part_id: Set(metric_id),
         day: Set(day),
         request_id: Set(id.0),
         review_seconds: Set(review_seconds.map(i64::try_from).transpose().or_internal()?),
@@ -225,7 +232,7 @@ fn request_row(
 /// and a long statement takes 100 kB.
 fn batches<T>(mut items: &[T]) -> Vec<&[T]> {
     let mut batches = Vec::new();
-    while let Some(power) = items.len().min(BATCH).checked_ilog2() {
+    while let Some(power) = items.len().min(MAX_BATCH_SIZE).checked_ilog2() {
         let (batch, rest) = items.split_at(2_usize.pow(power));
         batches.push(batch);
         items = rest;
@@ -238,7 +245,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn batches_hold_every_item_in_few_lengths() {
+    fn batches_cover_all_items_with_power_of_two_lengths() {
         let items: Vec<u32> = (0..301).collect();
         assert_eq!(batches(&items).iter().map(|batch| batch.len()).collect::<Vec<_>>(), [128, 128, 32, 8, 4, 1]);
         assert_eq!(batches(&items).concat(), items);

@@ -9,7 +9,7 @@
 pub mod counting;
 
 use super::entities::{break_glass_sessions, insight_days, insight_requests, policies, projects, request_policies};
-use super::search::probe;
+use super::search::correlated_exists;
 use super::{Tx, json};
 use crate::Error;
 use chrono::NaiveDate;
@@ -28,78 +28,78 @@ use std::str::FromStr;
 use uuid::Uuid;
 
 /// Daily counts as unparsed JSON. Parsing them with [`parse_counts`] takes noticeable time.
-pub type Stored = Vec<(NaiveDate, String)>;
+pub type RawDailyCounts = Vec<(NaiveDate, String)>;
 
-pub async fn days(tx: &Tx, organization: OrganizationId, span: Span) -> Result<Stored, Error> {
+pub async fn load_daily_counts(tx: &Tx, organization: OrganizationId, span: Span) -> Result<RawDailyCounts, Error> {
     use insight_days::{Column as C, Entity};
     let query = Entity::find().select_only().columns([C::Day, C::Counts]);
     let query = query.filter(C::OrganizationId.eq(organization.0)).filter(C::Day.between(span.from, span.until));
     Ok(query.order_by_asc(C::Day).into_tuple().all(&**tx).await?)
 }
 
-pub fn read(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Counts)>, Error> {
-    stored.iter().map(|(day, counts)| Ok((*day, json::read(counts)?))).collect()
+pub fn parse_counts(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Counts)>, Error> {
+    stored.iter().map(|(day, counts)| Ok((*day, json::deserialize(counts)?))).collect()
 }
 
 /// Parses only each day's overall wait times, which is all that the most visited page needs.
-pub fn read_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Waits)>, Error> {
+pub fn parse_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Waits)>, Error> {
     /// The only field of [`Counts`] that is parsed here.
     #[derive(Default, Deserialize)]
     #[serde(default)]
-    struct OfAll {
+    struct OverallWaits {
         all: Waits,
     }
-    stored.iter().map(|(day, counts)| Ok((*day, json::read::<OfAll>(counts)?.all))).collect()
+    stored.iter().map(|(day, counts)| Ok((*day, json::deserialize::<OverallWaits>(counts)?.all))).collect()
 }
 
 /// Returns the metric id under which expired requests are listed.
-pub fn expired_part() -> Uuid {
-    derived_part("expired")
+pub fn expired_metric_id() -> Uuid {
+    derive_metric_id("expired")
 }
 
 /// Returns the metric id under which the approved requests of `requester` that `approver` approved are listed.
-pub fn pair_part(requester: MemberId, approver: MemberId) -> Uuid {
-    derived_part(&format!("pair {} {}", requester.0, approver.0))
+pub fn pair_metric_id(requester: MemberId, approver: MemberId) -> Uuid {
+    derive_metric_id(&format!("pair {} {}", requester.0, approver.0))
 }
 
 /// Derives an id for a metric that has none of its own. Rows store the id, so the names must never change.
-fn derived_part(name: &str) -> Uuid {
+fn derive_metric_id(name: &str) -> Uuid {
     let hash: [u8; 32] = Sha256::digest(name.as_bytes()).into();
     Uuid::from_bytes(std::array::from_fn(|index| hash[index]))
 }
 
 /// Selects the requests behind one metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Which {
+pub struct MetricRequestFilter {
     /// The `part_id` in `insight_requests`.
-    pub part: Uuid,
+    pub metric_id: Uuid,
     pub span: Span,
     /// Limits the list to requests that waited at least this long for their decision.
-    pub at_least: Option<i64>,
+    pub min_decision_seconds: Option<i64>,
 }
 
 /// A decided or expired request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Decided {
-    pub place: Place,
+pub struct DecidedRequestRow {
+    pub cursor: MetricCursor,
     pub review_seconds: Option<i64>,
     pub decision_seconds: i64,
 }
 
 /// A request's position in a metric's list, which has the latest day first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct MetricCursor {
     pub day: NaiveDate,
     pub request: RequestId,
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for MetricCursor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}_{}", self.day, self.request)
     }
 }
 
-impl FromStr for Place {
+impl FromStr for MetricCursor {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
         let (day, request) = text.split_once('_').ok_or(())?;
@@ -113,16 +113,16 @@ impl FromStr for Place {
 }
 
 /// Returns a page of the requests behind a metric.
-pub async fn requests(
+pub async fn list_requests(
     tx: &Tx,
     organization: OrganizationId,
-    which: &Which,
-    after: Option<Place>,
+    filter: &MetricRequestFilter,
+    after: Option<MetricCursor>,
     limit: u64,
-) -> Result<Vec<Decided>, Error> {
-    let rows = select_requests(organization, which, after, limit).all(&**tx).await?;
-    let decided = |row: insight_requests::Model| Decided {
-        place: Place { day: row.day, request: RequestId(row.request_id) },
+) -> Result<Vec<DecidedRequestRow>, Error> {
+    let rows = select_requests(organization, filter, after, limit).all(&**tx).await?;
+    let decided = |row: insight_requests::Model| DecidedRequestRow {
+        cursor: MetricCursor { day: row.day, request: RequestId(row.request_id) },
         review_seconds: row.review_seconds,
         decision_seconds: row.decision_seconds,
     };
@@ -132,19 +132,19 @@ pub async fn requests(
 /// Builds the query for [`list_requests`].
 pub fn select_requests(
     organization: OrganizationId,
-    which: &Which,
-    after: Option<Place>,
+    filter: &MetricRequestFilter,
+    after: Option<MetricCursor>,
     limit: u64,
 ) -> Select<insight_requests::Entity> {
     use insight_requests::{Column as C, Entity};
     let mut query = Entity::find()
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::PartId.eq(which.part))
-        .filter(C::Day.between(which.span.from, which.span.until));
-    if let Some(seconds) = which.at_least {
+        .filter(C::PartId.eq(filter.metric_id))
+        .filter(C::Day.between(filter.span.from, filter.span.until));
+    if let Some(seconds) = filter.min_decision_seconds {
         query = query.filter(C::DecisionSeconds.gte(seconds));
     }
-    if let Some(Place { day, request }) = after {
+    if let Some(MetricCursor { day, request }) = after {
         let same_day = Condition::all().add(C::Day.eq(day)).add(C::RequestId.lt(request.0));
         query = query.filter(C::Day.lte(day)).filter(Condition::any().add(C::Day.lt(day)).add(same_day));
     }
@@ -152,7 +152,7 @@ pub fn select_requests(
 }
 
 /// Returns the start and the actual or planned end of each break-glass session that started in the time range.
-pub async fn sessions(
+pub async fn session_periods(
     tx: &Tx,
     organization: OrganizationId,
     from: Timestamp,
@@ -185,14 +185,14 @@ pub async fn sessions_since(
 }
 
 /// Counts the break-glass sessions whose review is overdue.
-pub async fn overdue_reviews(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<u64, Error> {
+pub async fn count_overdue_reviews(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<u64, Error> {
     use break_glass_sessions::{Column as C, Entity};
     let query = Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::ReviewedAt.is_null());
     Ok(query.filter(C::ReviewDueAt.lte(now)).count(&**tx).await?)
 }
 
 /// Returns the policies that never applied to a request, except archived ones.
-pub async fn never_applied(tx: &Tx, organization: OrganizationId) -> Result<Vec<TemplateId>, Error> {
+pub async fn never_applied_policies(tx: &Tx, organization: OrganizationId) -> Result<Vec<TemplateId>, Error> {
     let ids: Vec<Uuid> = select_never_applied(organization).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(TemplateId).collect())
 }
@@ -206,7 +206,7 @@ pub fn select_never_applied(organization: OrganizationId) -> Select<policies::En
     // The order forces an index scan. Without it, PostgreSQL reads the whole table for a policy that never applied.
     applied.order_by((request_policies::Entity, request_policies::Column::Number), Order::Asc);
     let query = Entity::find().select_only().column(C::Id).filter(C::OrganizationId.eq(organization.0));
-    query.filter(C::ArchivedAt.is_null()).filter(probe(applied).not()).order_by_asc(C::Name)
+    query.filter(C::ArchivedAt.is_null()).filter(correlated_exists(applied).not()).order_by_asc(C::Name)
 }
 
 /// Returns the names of these policies, including archived ones.

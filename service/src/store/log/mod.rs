@@ -5,7 +5,7 @@ mod rows;
 pub mod search;
 
 pub use cursor::Cursor;
-pub use search::Criteria;
+pub use search::EventCriteria;
 
 use super::entities::{break_glass_sessions, events, requests, tokens};
 use super::{Tx, json};
@@ -26,7 +26,7 @@ use uuid::Uuid;
 
 /// One page of a timeline.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Seen {
+pub struct EventViewPage {
     pub events: Vec<EventView>,
     /// The cursor of the next page, or `None` on the last page.
     pub next: Option<Cursor>,
@@ -36,30 +36,30 @@ pub struct Seen {
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
+    criteria: &EventCriteria,
     after: Option<Cursor>,
     limit: u64,
     roster: &Roster,
-) -> Result<Seen, Error> {
-    let search::Found { rows, next } = search::find(tx, organization, criteria, after, limit).await?;
-    Ok(Seen { events: views(tx, rows, roster).await?, next })
+) -> Result<EventViewPage, Error> {
+    let search::EventRowPage { rows, next } = search::find(tx, organization, criteria, after, limit).await?;
+    Ok(EventViewPage { events: build_views(tx, rows, roster).await?, next })
 }
 
 /// Returns the matching events with a sequence number above `after`, up to and including `through`, the oldest first.
-pub async fn within(
+pub async fn find_in_range(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
+    criteria: &EventCriteria,
     after: i64,
     through: i64,
     roster: &Roster,
 ) -> Result<Vec<EventView>, Error> {
     let query = search::select_within(organization, criteria, after, through);
-    views(tx, rows::read(tx, &query).await?, roster).await
+    build_views(tx, rows::read(tx, &query).await?, roster).await
 }
 
 /// Returns a request's whole timeline, the oldest event first.
-pub async fn of_request(
+pub async fn for_request(
     tx: &Tx,
     organization: OrganizationId,
     request: RequestId,
@@ -69,25 +69,25 @@ pub async fn of_request(
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::RequestId.eq(request.0))
         .order_by_asc(events::Column::Sequence);
-    views(tx, rows::read(tx, rows.as_query()).await?, roster).await
+    build_views(tx, rows::read(tx, rows.as_query()).await?, roster).await
 }
 
 /// Returns the reason given for cancelling a request, or an empty string if it's missing or unreadable.
-pub async fn cancelled(tx: &Tx, organization: OrganizationId, request: RequestId) -> Result<String, Error> {
+pub async fn cancellation_reason(tx: &Tx, organization: OrganizationId, request: RequestId) -> Result<String, Error> {
     let rows = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::RequestId.eq(request.0))
         // Scan the request's events instead of all cancellations.
-        .filter(super::search::common(events::Column::Kind.eq(EventKind::RequestCancelled.key())))
+        .filter(super::search::likely(events::Column::Kind.eq(EventKind::RequestCancelled.key())))
         .order_by_desc(events::Column::Sequence)
         .limit(1);
     let found = rows::read(tx, rows.as_query()).await?;
-    let happening = found.first().and_then(|row| json::read::<Happening>(&row.happening).ok());
+    let happening = found.first().and_then(|row| json::deserialize::<Happening>(&row.happening).ok());
     Ok(happening.as_ref().and_then(Happening::text).unwrap_or_default().to_owned())
 }
 
 /// Returns all events of a break-glass session, the oldest first.
-pub async fn of_session(
+pub async fn for_session(
     tx: &Tx,
     organization: OrganizationId,
     session: BreakGlassSessionId,
@@ -97,7 +97,7 @@ pub async fn of_session(
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::SessionId.eq(session.0))
         .order_by_asc(events::Column::Sequence);
-    views(tx, rows::read(tx, rows.as_query()).await?, roster).await
+    build_views(tx, rows::read(tx, rows.as_query()).await?, roster).await
 }
 
 pub async fn by_ids(
@@ -109,13 +109,13 @@ pub async fn by_ids(
     let rows = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::Id.is_in(ids.into_iter().map(|id| id.0)));
-    let views = views(tx, rows::read(tx, rows.as_query()).await?, roster).await?;
+    let views = build_views(tx, rows::read(tx, rows.as_query()).await?, roster).await?;
     Ok(views.into_iter().map(|view| (EventId(view.id), view)).collect())
 }
 
 /// Returns the newest `limit` request events after the sequence number `after`, the oldest first. Skips unreadable
 /// events.
-pub async fn of_requests_after(
+pub async fn request_events_after(
     tx: &Tx,
     organization: OrganizationId,
     after: i64,
@@ -128,18 +128,18 @@ pub async fn of_requests_after(
         .filter(events::Column::RequestId.is_not_null())
         .order_by_desc(events::Column::Sequence)
         .limit(limit);
-    let views = views(tx, rows::read(tx, rows.as_query()).await?, roster).await?;
-    let told = views.into_iter().rev().filter_map(|event| {
+    let views = build_views(tx, rows::read(tx, rows.as_query()).await?, roster).await?;
+    let live_events = views.into_iter().rev().filter_map(|event| {
         let says = event.headline();
         let EventView { sequence, at, kind, actor, request, .. } = event;
         Some(LiveEvent { sequence, at, request: request?, kind: kind?, actor, says })
     });
-    Ok(told.collect())
+    Ok(live_events.collect())
 }
 
 /// Returns the distinct kinds of break-glass session events after a sequence number. Skips kinds that this version
 /// doesn't know.
-pub async fn kinds_of_sessions_after(
+pub async fn session_event_kinds_after(
     tx: &Tx,
     organization: OrganizationId,
     after: i64,
@@ -156,43 +156,49 @@ pub async fn kinds_of_sessions_after(
 }
 
 /// Returns the events with these ids, the newest first.
-pub(super) async fn of_ids(
+pub(super) async fn list_by_ids(
     tx: &Tx,
     ids: impl IntoIterator<Item = Uuid>,
     roster: &Roster,
 ) -> Result<Vec<EventView>, Error> {
-    let told = events::Entity::find().filter(events::Column::Id.is_in(ids)).order_by_desc(events::Column::Sequence);
-    views(tx, rows::read(tx, told.as_query()).await?, roster).await
+    let query = events::Entity::find().filter(events::Column::Id.is_in(ids)).order_by_desc(events::Column::Sequence);
+    build_views(tx, rows::read(tx, query.as_query()).await?, roster).await
 }
 
-async fn views(tx: &Tx, rows: Vec<events::Model>, roster: &Roster) -> Result<Vec<EventView>, Error> {
-    let names = Names::of(tx, &rows).await?;
-    Ok(rows.into_iter().map(|row| view(row, &names, roster)).collect())
+async fn build_views(tx: &Tx, rows: Vec<events::Model>, roster: &Roster) -> Result<Vec<EventView>, Error> {
+    let references = EventReferences::load(tx, &rows).await?;
+    Ok(rows.into_iter().map(|row| build_view(row, &references, roster)).collect())
 }
 
 /// Details of the requests, tokens and sessions that events refer to, by id.
-struct Names {
-    requests: BTreeMap<Uuid, i64>,
-    tokens: BTreeMap<Uuid, String>,
-    sessions: BTreeMap<Uuid, Uuid>,
+struct EventReferences {
+    request_numbers: BTreeMap<Uuid, i64>,
+    token_names: BTreeMap<Uuid, String>,
+    session_holders: BTreeMap<Uuid, Uuid>,
 }
 
-impl Names {
-    async fn of(tx: &Tx, rows: &[events::Model]) -> Result<Self, Error> {
-        let each = |id: fn(&events::Model) -> Option<Uuid>| rows.iter().filter_map(id).collect::<BTreeSet<_>>();
+impl EventReferences {
+    async fn load(tx: &Tx, rows: &[events::Model]) -> Result<Self, Error> {
+        let distinct_ids = |id: fn(&events::Model) -> Option<Uuid>| rows.iter().filter_map(id).collect::<BTreeSet<_>>();
         use break_glass_sessions::{Column as S, Entity as Sessions};
         let number = [requests::Column::Id, requests::Column::Number];
         let name = [tokens::Column::Id, tokens::Column::Name];
         Ok(Self {
-            requests: by_id::<requests::Entity, _>(tx, number, each(|row| row.request_id)).await?,
-            tokens: by_id::<tokens::Entity, _>(tx, name, each(|row| row.token_id)).await?,
-            sessions: by_id::<Sessions, _>(tx, [S::Id, S::HolderId], each(|row| row.session_id)).await?,
+            request_numbers: load_column_by_id::<requests::Entity, _>(tx, number, distinct_ids(|row| row.request_id))
+                .await?,
+            token_names: load_column_by_id::<tokens::Entity, _>(tx, name, distinct_ids(|row| row.token_id)).await?,
+            session_holders: load_column_by_id::<Sessions, _>(
+                tx,
+                [S::Id, S::HolderId],
+                distinct_ids(|row| row.session_id),
+            )
+            .await?,
         })
     }
 }
 
 /// Loads one column of the rows with these ids.
-async fn by_id<E: EntityTrait, T: TryGetable>(
+async fn load_column_by_id<E: EntityTrait, T: TryGetable>(
     tx: &Tx,
     [id, value]: [E::Column; 2],
     ids: BTreeSet<Uuid>,
@@ -206,16 +212,16 @@ async fn by_id<E: EntityTrait, T: TryGetable>(
 
 /// Builds the view of an event. An event that a later version wrote, or that someone tampered with, must stay visible,
 /// so it's marked as unreadable and prominent.
-fn view(row: events::Model, names: &Names, roster: &Roster) -> EventView {
-    let happening: Option<Happening> = json::read(&row.happening).ok();
-    let mut stored: serde_json::Value = json::read(&row.happening).unwrap_or_default();
+fn build_view(row: events::Model, references: &EventReferences, roster: &Roster) -> EventView {
+    let happening: Option<Happening> = json::deserialize(&row.happening).ok();
+    let mut stored: serde_json::Value = json::deserialize(&row.happening).unwrap_or_default();
     let request = row.request_id.and_then(|id| {
-        let number = names.requests.get(&id).and_then(|number| u64::try_from(*number).ok())?;
+        let number = references.request_numbers.get(&id).and_then(|number| u64::try_from(*number).ok())?;
         Some(RequestRef { id: RequestId(id), number })
     });
     let member = |id| Ref::new(id, roster.member_name(MemberId(id)));
     let session = row.session_id.and_then(|id| {
-        let holder = names.sessions.get(&id).copied()?;
+        let holder = references.session_holders.get(&id).copied()?;
         Some(SessionRef { id: BreakGlassSessionId(id), holder: member(holder) })
     });
     let target = Target {
@@ -228,7 +234,7 @@ fn view(row: events::Model, names: &Names, roster: &Roster) -> EventView {
         sequence: row.sequence,
         at: row.at,
         actor: row.actor_id.map(member),
-        token: row.token_id.and_then(|id| names.tokens.get(&id).cloned()),
+        token: row.token_id.and_then(|id| references.token_names.get(&id).cloned()),
         kind: happening.as_ref().map(Happening::kind),
         subject: row.subject,
         request,

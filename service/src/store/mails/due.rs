@@ -1,18 +1,18 @@
 //! Finds and leases due mails.
 
-use super::{C, Mail, WAITING, of_row, rows};
+use super::{C, Mail, WAITING, from_row, rows};
 use crate::Error;
 use crate::store::{Tx, lease};
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId};
-use messages::mail::Occasion;
+use messages::mail::MailPurpose;
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
 /// Matches waiting mails that are urgent or, if `urgent` is false, not urgent.
 fn is_waiting(urgent: bool) -> Expr {
-    let keys = [Occasion::Alert, Occasion::Test].map(Occasion::key);
+    let keys = [MailPurpose::Alert, MailPurpose::Test].map(MailPurpose::key);
     C::State.eq(WAITING).and(if urgent { C::Occasion.is_in(keys) } else { C::Occasion.is_not_in(keys) })
 }
 
@@ -43,7 +43,7 @@ pub async fn members_with_due(
 /// Locks a member's due mails, and returns them the oldest first.
 pub async fn lock_due(tx: &Tx, member: MemberId, urgent: bool, now: Timestamp, limit: u64) -> Result<Vec<Mail>, Error> {
     let waiting = rows::Entity::find().filter(C::MemberId.eq(member.0)).filter(is_waiting(urgent));
-    lease::lock_due(tx, waiting.order_by_asc(C::Id).limit(limit), now).await?.into_iter().map(of_row).collect()
+    lease::lock_due(tx, waiting.order_by_asc(C::Id).limit(limit), now).await?.into_iter().map(from_row).collect()
 }
 
 /// Returns when the member's newest unattempted, non-urgent mail was queued, whether it's due or not.

@@ -2,21 +2,21 @@
 //! good.
 
 mod due;
-mod enqueueing;
-mod looking;
-mod settling;
+mod enqueue;
+mod status;
+mod transitions;
 
 pub use due::{lease, lock_due, members_with_due, newest_unattempted, postpone, postpone_due};
-pub use enqueueing::enqueue_test;
-pub(super) use enqueueing::{enqueue_alerts, enqueue_handled, enqueue_news, read_unmailed};
-pub use looking::{Counts, counts, failed};
-pub use settling::{discard, give_up, purge, retry, settle};
+pub use enqueue::enqueue_test;
+pub(super) use enqueue::{enqueue_alerts, enqueue_handled, enqueue_notification, load_email_opt_outs};
+pub use status::{MailCounts, counts, list_failed};
+pub use transitions::{discard, fail_overdue, purge, retry, settle};
 
 use super::entities::mails as rows;
 use crate::Error;
 use governance::Timestamp;
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
-use messages::mail::Occasion;
+use messages::mail::MailPurpose;
 use rows::Column as C;
 use uuid::Uuid;
 
@@ -39,14 +39,14 @@ pub struct Mail {
     pub request: Option<RequestId>,
     /// The event that the mail is about. `None` for time-based mails and membership changes.
     pub event: Option<EventId>,
-    pub occasion: Occasion,
+    pub occasion: MailPurpose,
     /// The number of attempts that were started.
     pub attempts: u32,
     pub created_at: Timestamp,
     pub last_error: Option<String>,
 }
 
-fn of_row(row: rows::Model) -> Result<Mail, Error> {
+fn from_row(row: rows::Model) -> Result<Mail, Error> {
     Ok(Mail {
         id: row.id,
         organization: OrganizationId(row.organization_id),

@@ -4,7 +4,7 @@ use super::super::entities::{events, notifications, requests};
 use super::super::{Tx, actions, alerts, facts, json, superseding};
 use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
-use governance::event::{Deed, Happening, Notice, NotificationKind};
+use governance::event::{AttributedEvent, Happening, Notice, NotificationKind};
 use governance::ids::{MemberId, NotificationId, RequestId};
 use governance::request::{State, StateName};
 use governance::wire::Ref;
@@ -23,18 +23,18 @@ use uuid::Uuid;
 
 /// A notification's position in the list, formatted as `<microseconds>_<id>`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Position {
+pub struct NotificationCursor {
     pub at: Timestamp,
     pub id: NotificationId,
 }
 
-impl fmt::Display for Position {
+impl fmt::Display for NotificationCursor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}_{}", self.at.timestamp_micros(), self.id)
     }
 }
 
-impl FromStr for Position {
+impl FromStr for NotificationCursor {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
         let (at, id) = text.split_once('_').ok_or(())?;
@@ -48,14 +48,14 @@ pub async fn find(
     tx: &Tx,
     caller: &Caller,
     unread: bool,
-    before: Option<Position>,
+    before: Option<NotificationCursor>,
     limit: u64,
 ) -> Result<Vec<notifications::Model>, Error> {
-    let mut query = own(caller);
+    let mut query = select_for_caller(caller);
     if unread {
         query = query.filter(C::ReadAt.is_null());
     }
-    if let Some(Position { at, id }) = before {
+    if let Some(NotificationCursor { at, id }) = before {
         let same = Condition::all().add(C::At.eq(at)).add(C::Id.lt(id.0));
         query = query.filter(C::At.lte(at)).filter(Condition::any().add(C::At.lt(at)).add(same));
     }
@@ -63,74 +63,74 @@ pub async fn find(
 }
 
 /// Returns the caller's notifications about these requests.
-pub async fn of_member(
+pub async fn for_requests(
     tx: &Tx,
     caller: &Caller,
     requests: impl IntoIterator<Item = RequestId>,
 ) -> Result<Vec<notifications::Model>, Error> {
-    Ok(own(caller).filter(C::RequestId.is_in(requests.into_iter().map(|id| id.0))).all(&**tx).await?)
+    Ok(select_for_caller(caller).filter(C::RequestId.is_in(requests.into_iter().map(|id| id.0))).all(&**tx).await?)
 }
 
 #[derive(Clone, Copy, Debug)]
-pub struct Unread {
+pub struct UnreadCounts {
     pub notifications: u64,
     pub alerts: u64,
 }
 
 /// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops
 /// at `max_count`.
-pub async fn unread(tx: &Tx, caller: &Caller, most: Option<u64>) -> Result<Unread, Error> {
+pub async fn count_unread(tx: &Tx, caller: &Caller, max_count: Option<u64>) -> Result<UnreadCounts, Error> {
     // There can be thousands. The member implies the organization, and leaving that filter out allows an index-only
     // scan.
-    let theirs = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
+    let unread_rows = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
     let count = |mut rows: SelectStatement| {
         rows.clear_selects().expr(Expr::value(1));
-        if let Some(most) = most {
-            rows.limit(most);
+        if let Some(max_count) = max_count {
+            rows.limit(max_count);
         }
         let mut count = Query::select();
         count.expr(Func::count(Expr::col(Asterisk))).from_subquery(rows, "unread");
         Expr::from(SubQueryStatement::from(count))
     };
     let mut query = Query::select();
-    query.expr(count(theirs.into_query())).expr(count(alerts::select_unread(caller).into_query()));
+    query.expr(count(unread_rows.into_query())).expr(count(alerts::select_unread(caller).into_query()));
     let counts = tx.query_one(&query).await?.ok_or_else(|| Error::internal("the count query returned no row"))?;
     let (notifications, alerts): (i64, i64) = counts.try_get_many_by_index()?;
-    Ok(Unread { notifications: notifications.unsigned_abs(), alerts: alerts.unsigned_abs() })
+    Ok(UnreadCounts { notifications: notifications.unsigned_abs(), alerts: alerts.unsigned_abs() })
 }
 
-pub async fn any_unread_of(tx: &Tx, caller: &Caller, request: RequestId) -> Result<bool, Error> {
-    let of = own(caller).filter(C::RequestId.eq(request.0)).filter(C::ReadAt.is_null());
-    Ok(of.limit(1).one(&**tx).await?.is_some())
+pub async fn has_unread_for_request(tx: &Tx, caller: &Caller, request: RequestId) -> Result<bool, Error> {
+    let query = select_for_caller(caller).filter(C::RequestId.eq(request.0)).filter(C::ReadAt.is_null());
+    Ok(query.limit(1).one(&**tx).await?.is_some())
 }
 
 /// Marks these notifications as read. Ignores ids that belong to other members.
 pub async fn mark_read(tx: &Tx, caller: &Caller, ids: &[NotificationId], now: Timestamp) -> Result<(), Error> {
-    marked(tx, caller, now).filter(C::Id.is_in(ids.iter().map(|id| id.0))).exec(&**tx).await?;
+    mark_read_statement(tx, caller, now).filter(C::Id.is_in(ids.iter().map(|id| id.0))).exec(&**tx).await?;
     Ok(())
 }
 
 /// Marks all the caller's notifications as read, except those newer than `until`.
 pub async fn mark_all_read(tx: &Tx, caller: &Caller, until: Option<Timestamp>, now: Timestamp) -> Result<(), Error> {
     let until = until.map_or(Condition::all(), |until| Condition::all().add(C::At.lte(until)));
-    marked(tx, caller, now).filter(until).exec(&**tx).await?;
+    mark_read_statement(tx, caller, now).filter(until).exec(&**tx).await?;
     Ok(())
 }
 
-pub async fn mark_read_of(tx: &Tx, caller: &Caller, request: RequestId, now: Timestamp) -> Result<(), Error> {
-    marked(tx, caller, now).filter(C::RequestId.eq(request.0)).exec(&**tx).await?;
+pub async fn mark_read_for_request(tx: &Tx, caller: &Caller, request: RequestId, now: Timestamp) -> Result<(), Error> {
+    mark_read_statement(tx, caller, now).filter(C::RequestId.eq(request.0)).exec(&**tx).await?;
     Ok(())
 }
 
-fn own(caller: &Caller) -> Select<notifications::Entity> {
+fn select_for_caller(caller: &Caller) -> Select<notifications::Entity> {
     notifications::Entity::find()
         .filter(C::MemberId.eq(caller.member.0))
         .filter(C::OrganizationId.eq(caller.organization.0))
 }
 
-fn marked(tx: &Tx, caller: &Caller, now: Timestamp) -> UpdateMany<notifications::Entity> {
+fn mark_read_statement(tx: &Tx, caller: &Caller, now: Timestamp) -> UpdateMany<notifications::Entity> {
     // Make the reader's other tabs refresh their counts.
-    tx.changed(caller.organization);
+    tx.mark_changed(caller.organization);
     notifications::Entity::update_many()
         .col_expr(C::ReadAt, Expr::value(now))
         .filter(C::MemberId.eq(caller.member.0))
@@ -139,18 +139,18 @@ fn marked(tx: &Tx, caller: &Caller, now: Timestamp) -> UpdateMany<notifications:
 }
 
 /// Builds the views of notifications for their recipient.
-pub async fn views(
+pub async fn build_views(
     tx: &Tx,
     system: &System,
     caller: &Caller,
     rows: Vec<notifications::Model>,
 ) -> Result<Vec<NotificationView>, Error> {
-    Ok(with_fates(tx, system, caller, rows).await?.into_iter().map(|(view, ..)| view).collect())
+    Ok(build_views_with_outcomes(tx, system, caller, rows).await?.into_iter().map(|(view, ..)| view).collect())
 }
 
 /// Builds the views of notifications for emails. Each comes with a phrase for the request's outcome (see
-/// [`Notice::fate`]) and the event's text as plain text.
-pub async fn with_fates(
+/// [`Notice::outcome_phrase`]) and the event's text as plain text.
+pub async fn build_views_with_outcomes(
     tx: &Tx,
     system: &System,
     caller: &Caller,
@@ -159,83 +159,83 @@ pub async fn with_fates(
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    let told = Told::load(tx, caller, &rows).await?;
-    let about = requests::Column::Id.is_in(rows.iter().map(|row| row.request_id));
-    let mut query = requests::Entity::find().filter(about).into_query();
-    superseding::join_newest(&mut query, Expr::value(system.now()));
+    let notified_events = NotificationEvents::load(tx, caller, &rows).await?;
+    let id_filter = requests::Column::Id.is_in(rows.iter().map(|row| row.request_id));
+    let mut query = requests::Entity::find().filter(id_filter).into_query();
+    superseding::join_superseding_request(&mut query, Expr::value(system.now()));
     let mut requests = BTreeMap::new();
     for found in tx.query_all(&query).await? {
         let request = requests::Model::from_query_result(&found, "")?;
-        requests.insert(request.id, (request, superseding::newest_of(&found)?));
+        requests.insert(request.id, (request, superseding::superseding_request_from_row(&found)?));
     }
     let view = |row: notifications::Model| {
         let request = requests.get(&row.request_id);
         let (request, newest) = request.ok_or_else(|| Error::internal("a notification's request is missing"))?;
-        view(row, request, newest.map(|(_, number)| number), &told, system, caller)
+        build_view(row, request, newest.map(|(_, number)| number), &notified_events, system, caller)
     };
     rows.into_iter().map(view).collect()
 }
 
-fn view(
+fn build_view(
     row: notifications::Model,
     request: &requests::Model,
     superseded_by: Option<u64>,
-    told: &Told,
+    notified_events: &NotificationEvents,
     system: &System,
     caller: &Caller,
 ) -> Result<(NotificationView, Option<&'static str>, Option<String>), Error> {
-    let own = request.requester_id == caller.member.0;
-    let request = notified(system, request)?;
+    let is_requester = request.requester_id == caller.member.0;
+    let request = request_summary(system, request)?;
     let kind: NotificationKind =
         row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
     let notice = Notice {
         kind,
-        own,
+        own: is_requester,
         pending: request.state == StateName::Pending,
-        deed: told.deed(row.event_id, caller),
-        handled: row.handled_at.map(|_| told.deed(row.handled_by, caller)),
+        deed: notified_events.attributed_event(row.event_id, caller),
+        handled: row.handled_at.map(|_| notified_events.attributed_event(row.handled_by, caller)),
         superseded_by,
     };
-    let (fate, written) = (notice.fate(), notice.written());
+    let (outcome_phrase, plain_text) = (notice.outcome_phrase(), notice.plain_text());
     let view = NotificationView {
         id: NotificationId(row.id),
         kind,
         at: row.at,
         sentence: notice.sentence(),
         text: notice.text().map(str::to_owned),
-        actor: told.actor(row.event_id),
+        actor: notified_events.actor(row.event_id),
         request,
         read_at: row.read_at,
         handled_at: row.handled_at,
     };
-    Ok((view, fate, written))
+    Ok((view, outcome_phrase, plain_text))
 }
 
-fn notified(system: &System, request: &requests::Model) -> Result<NotifiedRequest, Error> {
-    let state: State = json::read(&request.state_detail)?;
+fn request_summary(system: &System, request: &requests::Model) -> Result<NotifiedRequest, Error> {
+    let state: State = json::deserialize(&request.state_detail)?;
     let deadline = state.deadline();
-    let over = deadline.is_some_and(|deadline| system.now() >= deadline);
-    let (action, definition) = actions::meant(&request.action, request.action_definition.as_deref())?;
+    let is_expired = deadline.is_some_and(|deadline| system.now() >= deadline);
+    let (action, definition) = actions::parse_with_definition(&request.action, request.action_definition.as_deref())?;
     Ok(NotifiedRequest {
         id: RequestId(request.id),
         number: u64::try_from(request.number).or_internal()?,
         action,
         verb: definition.verb.into_owned(),
         target: request.target_name.clone(),
-        state: if over { StateName::Expired } else { state.name() },
-        expires_at: deadline.filter(|_| !over),
+        state: if is_expired { StateName::Expired } else { state.name() },
+        expires_at: deadline.filter(|_| !is_expired),
         url: format!("{}/approvals/{}", system.base_url(), request.id),
     })
 }
 
 /// The events that notifications refer to, with the roster for naming their actors.
-struct Told {
+struct NotificationEvents {
     /// The actor and details of each event, by id. The details are `None` if they are unreadable.
     events: BTreeMap<Uuid, (Option<Uuid>, Option<Happening>)>,
     roster: Roster,
 }
 
-impl Told {
+impl NotificationEvents {
     async fn load(tx: &Tx, caller: &Caller, rows: &[notifications::Model]) -> Result<Self, Error> {
         let ids = rows.iter().flat_map(|row| [row.event_id, row.handled_by]).flatten();
         let found: Vec<(Uuid, Option<Uuid>, String)> = events::Entity::find()
@@ -245,19 +245,19 @@ impl Told {
             .into_tuple()
             .all(&**tx)
             .await?;
-        let read = |(id, actor, happening): (_, _, String)| (id, (actor, json::read(&happening).ok()));
+        let read = |(id, actor, happening): (_, _, String)| (id, (actor, json::deserialize(&happening).ok()));
         let events: BTreeMap<Uuid, (Option<Uuid>, Option<Happening>)> = found.into_iter().map(read).collect();
         Ok(Self { events, roster: facts::roster(tx, caller.organization).await? })
     }
 
-    fn deed(&self, event: Option<Uuid>, caller: &Caller) -> Option<Deed<'_>> {
+    fn attributed_event(&self, event: Option<Uuid>, caller: &Caller) -> Option<AttributedEvent<'_>> {
         let (actor, happening) = self.events.get(&event?)?;
         let actor = match actor {
             Some(id) if *id == caller.member.0 => "you",
             Some(id) => self.roster.member_name(MemberId(*id)),
             None => "Countersign",
         };
-        Some(Deed { actor, happening: happening.as_ref()? })
+        Some(AttributedEvent { actor, happening: happening.as_ref()? })
     }
 
     fn actor(&self, event: Option<Uuid>) -> Option<Ref> {
@@ -271,11 +271,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_position_comes_back_from_its_text() {
-        let position = Position { at: governance::samples::noon(), id: NotificationId(Uuid::from_u128(7)) };
+    fn cursor_round_trips_through_text() {
+        let position = NotificationCursor { at: governance::samples::noon(), id: NotificationId(Uuid::from_u128(7)) };
         assert_eq!(position.to_string().parse(), Ok(position));
         for text in ["", "7", "x_y", "99999999999999999999_7"] {
-            assert_eq!(text.parse::<Position>(), Err(()), "{text}");
+            assert_eq!(text.parse::<NotificationCursor>(), Err(()), "{text}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::super::Tx;
 use super::super::entities::{muted_notifications as muted, quiet_hours, unmailed_notifications as unmailed};
-use super::super::facts::{OptOuts, opt_outs, snapshot};
+use super::super::facts::{OptOuts, group_opt_outs, snapshot};
 use crate::{Caller, Error, OrInternal};
 use governance::event::{NotificationKind, QuietHours};
 use governance::ids::{MemberId, OrganizationId};
@@ -10,16 +10,20 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 use std::collections::BTreeSet;
 
 /// Returns the members who muted this kind of notification.
-pub async fn muted(tx: &Tx, organization: OrganizationId, kind: NotificationKind) -> Result<BTreeSet<MemberId>, Error> {
+pub async fn members_who_muted(
+    tx: &Tx,
+    organization: OrganizationId,
+    kind: NotificationKind,
+) -> Result<BTreeSet<MemberId>, Error> {
     Ok(snapshot(tx, organization).await?.facts.muted.get(&kind).cloned().unwrap_or_default())
 }
 
-pub(in crate::store) async fn read_muted(tx: &Tx, organization: OrganizationId) -> Result<OptOuts, Error> {
+pub(in crate::store) async fn load_muted(tx: &Tx, organization: OrganizationId) -> Result<OptOuts, Error> {
     let rows = muted::Entity::find().filter(muted::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
-    Ok(opt_outs(rows.into_iter().map(|row| (row.member_id, row.kind))))
+    Ok(group_opt_outs(rows.into_iter().map(|row| (row.member_id, row.kind))))
 }
 
-pub async fn muted_by(tx: &Tx, caller: &Caller) -> Result<BTreeSet<NotificationKind>, Error> {
+pub async fn muted_kinds(tx: &Tx, caller: &Caller) -> Result<BTreeSet<NotificationKind>, Error> {
     let rows = muted::Entity::find().filter(muted::Column::MemberId.eq(caller.member.0)).all(&**tx).await?;
     Ok(rows.into_iter().filter_map(|row| row.kind.parse().ok()).collect())
 }
@@ -40,13 +44,13 @@ pub async fn set_muted(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKi
 }
 
 /// Returns the kinds that a member doesn't want by email.
-pub async fn unmailed_by(tx: &Tx, member: MemberId) -> Result<BTreeSet<NotificationKind>, Error> {
+pub async fn email_opt_outs(tx: &Tx, member: MemberId) -> Result<BTreeSet<NotificationKind>, Error> {
     let rows = unmailed::Entity::find().filter(unmailed::Column::MemberId.eq(member.0)).all(&**tx).await?;
     Ok(rows.into_iter().filter_map(|row| row.kind.parse().ok()).collect())
 }
 
 /// Replaces the kinds that the caller doesn't want by email.
-pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKind>) -> Result<(), Error> {
+pub async fn set_email_opt_outs(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKind>) -> Result<(), Error> {
     unmailed::Entity::delete_many().filter(unmailed::Column::MemberId.eq(caller.member.0)).exec(&**tx).await?;
     let rows = kinds.iter().map(|kind| unmailed::ActiveModel {
         organization_id: Set(caller.organization.0),
@@ -61,7 +65,7 @@ pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<Notificatio
 }
 
 /// Returns the hours in which a member doesn't want email.
-pub async fn quiet_hours_of(tx: &Tx, member: MemberId) -> Result<Option<QuietHours>, Error> {
+pub async fn load_quiet_hours(tx: &Tx, member: MemberId) -> Result<Option<QuietHours>, Error> {
     let Some(row) = quiet_hours::Entity::find_by_id(member.0).one(&**tx).await? else { return Ok(None) };
     let hour = |hour: i32| u8::try_from(hour).or_internal();
     let zone = row.timezone.parse().or_internal()?;

@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 /// The connection of one identity provider to one organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Connection {
+pub struct ScimConnection {
     pub id: Uuid,
     pub organization: OrganizationId,
     pub issuer: String,
@@ -22,46 +22,46 @@ pub struct Connection {
     pub last_used_at: Option<Timestamp>,
 }
 
-impl From<Model> for Connection {
+impl From<Model> for ScimConnection {
     fn from(Model { id, organization_id, issuer, role_id, secret_hash, last_used_at }: Model) -> Self {
         Self { id, organization: organization_id.into(), issuer, role: role_id.into(), secret_hash, last_used_at }
     }
 }
 
 /// Returns an organization's connections, the oldest first.
-pub async fn of_organization(tx: &Tx, organization: OrganizationId) -> Result<Vec<Connection>, Error> {
-    all(tx, C::OrganizationId.eq(organization.0)).await
+pub async fn for_organization(tx: &Tx, organization: OrganizationId) -> Result<Vec<ScimConnection>, Error> {
+    list_matching(tx, C::OrganizationId.eq(organization.0)).await
 }
 
 /// Returns a provider's connections in all organizations.
-pub async fn of_issuer(tx: &Tx, issuer: &str) -> Result<Vec<Connection>, Error> {
-    all(tx, C::Issuer.eq(issuer)).await
+pub async fn for_issuer(tx: &Tx, issuer: &str) -> Result<Vec<ScimConnection>, Error> {
+    list_matching(tx, C::Issuer.eq(issuer)).await
 }
 
-pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result<Option<Connection>, Error> {
-    Ok(of_organization(tx, organization).await?.into_iter().find(|connection| connection.issuer == issuer))
+pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result<Option<ScimConnection>, Error> {
+    Ok(for_organization(tx, organization).await?.into_iter().find(|connection| connection.issuer == issuer))
 }
 
 /// Finds a connection by the hash of its token.
-pub async fn by_hash(tx: &Tx, hash: &str) -> Result<Option<Connection>, Error> {
-    Ok(all(tx, C::SecretHash.eq(hash)).await?.pop())
+pub async fn by_hash(tx: &Tx, hash: &str) -> Result<Option<ScimConnection>, Error> {
+    Ok(list_matching(tx, C::SecretHash.eq(hash)).await?.pop())
 }
 
-pub(super) async fn all(tx: &Tx, which: Expr) -> Result<Vec<Connection>, Error> {
-    let rows = Entity::find().filter(which).order_by_asc(C::Id).all(&**tx).await?;
-    Ok(rows.into_iter().map(Connection::from).collect())
+pub(super) async fn list_matching(tx: &Tx, filter: Expr) -> Result<Vec<ScimConnection>, Error> {
+    let rows = Entity::find().filter(filter).order_by_asc(C::Id).all(&**tx).await?;
+    Ok(rows.into_iter().map(ScimConnection::from).collect())
 }
 
 /// Inserts a connection, or replaces its token and org role.
-pub async fn save(tx: &Tx, connection: Connection) -> Result<(), Error> {
-    let Connection { id, organization, issuer, role, secret_hash, last_used_at } = connection;
+pub async fn save(tx: &Tx, connection: ScimConnection) -> Result<(), Error> {
+    let ScimConnection { id, organization, issuer, role, secret_hash, last_used_at } = connection;
     let row = Model { id, organization_id: organization.0, issuer, role_id: role.0, secret_hash, last_used_at };
     let replace = OnConflict::column(C::Id).update_columns([C::RoleId, C::SecretHash, C::LastUsedAt]).to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(&**tx).await?;
     Ok(())
 }
 
-pub async fn used(tx: &Tx, id: Uuid, now: Timestamp) -> Result<(), Error> {
+pub async fn update_last_used(tx: &Tx, id: Uuid, now: Timestamp) -> Result<(), Error> {
     Entity::update_many().col_expr(C::LastUsedAt, Expr::value(now)).filter(C::Id.eq(id)).exec(&**tx).await?;
     Ok(())
 }

@@ -34,9 +34,9 @@ impl Lookup<'_> {
             Self::All => Condition::all(),
             // PostgreSQL rejects text with a NUL character. No stored value has one, so match nothing.
             Self::Name(text) | Self::ExternalId(text) if text.contains('\0') => Condition::all().add(id.is_null()),
-            Self::Id(wanted) => Condition::all().add(id.eq(wanted)),
-            Self::Name(wanted) => Condition::all().add(name_key.eq(names::key(wanted))),
-            Self::ExternalId(wanted) => Condition::all().add(external_id.eq(wanted)),
+            Self::Id(value) => Condition::all().add(id.eq(value)),
+            Self::Name(value) => Condition::all().add(name_key.eq(names::key(value))),
+            Self::ExternalId(value) => Condition::all().add(external_id.eq(value)),
         }
     }
 }

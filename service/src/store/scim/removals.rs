@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The access that one provider removed from one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Removals {
+pub struct ScimRemovals {
     /// Whether the provider deactivated the member. Only then can it reactivate them.
     pub deactivated: bool,
     /// The groups that the member has left since a login last reported their groups.
@@ -27,12 +27,12 @@ pub async fn left_groups(
     only: Option<MemberId>,
 ) -> Result<BTreeMap<MemberId, BTreeSet<String>>, Error> {
     let all = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0));
-    let whose = match only {
+    let member_filter = match only {
         Some(member) => C::MemberId.eq(member.0),
         None => C::MemberId.in_subquery(all.select_only().column(members::Column::Id).into_query()),
     };
-    let rows = Entity::find().filter(whose).filter(C::Issuer.eq(issuer)).all(&**tx).await?;
-    rows.into_iter().map(|row| Ok((MemberId(row.member_id), json::read(&row.left_groups)?))).collect()
+    let rows = Entity::find().filter(member_filter).filter(C::Issuer.eq(issuer)).all(&**tx).await?;
+    rows.into_iter().map(|row| Ok((MemberId(row.member_id), json::deserialize(&row.left_groups)?))).collect()
 }
 
 /// Updates a member's removals, and returns the previous value.
@@ -40,16 +40,16 @@ pub async fn edit(
     tx: &Tx,
     member: MemberId,
     issuer: &str,
-    change: impl FnOnce(&mut Removals),
-) -> Result<Removals, Error> {
+    change: impl FnOnce(&mut ScimRemovals),
+) -> Result<ScimRemovals, Error> {
     let before = match Entity::find_by_id((member.0, issuer.to_owned())).one(&**tx).await? {
-        Some(row) => Removals { deactivated: row.deactivated, left_groups: json::read(&row.left_groups)? },
-        None => Removals::default(),
+        Some(row) => ScimRemovals { deactivated: row.deactivated, left_groups: json::deserialize(&row.left_groups)? },
+        None => ScimRemovals::default(),
     };
     let mut after = before.clone();
     change(&mut after);
     if after != before {
-        let left_groups = json::write(&after.left_groups)?;
+        let left_groups = json::serialize(&after.left_groups)?;
         let row = Model { member_id: member.0, issuer: issuer.to_owned(), deactivated: after.deactivated, left_groups };
         let replace =
             OnConflict::columns([C::MemberId, C::Issuer]).update_columns([C::Deactivated, C::LeftGroups]).to_owned();
@@ -64,7 +64,7 @@ pub async fn is_deactivated(tx: &Tx, member: MemberId) -> Result<bool, Error> {
 }
 
 /// Clears all providers' deactivation marks, after someone has manually reactivated the member.
-pub async fn reactivated(tx: &Tx, member: MemberId) -> Result<(), Error> {
+pub async fn clear_deactivation(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Entity::update_many()
         .col_expr(C::Deactivated, Expr::value(false))
         .filter(C::MemberId.eq(member.0))

@@ -1,11 +1,11 @@
 //! Stores the users that identity providers send over SCIM.
 
-use super::connections::{self, Connection};
+use super::connections::{self, ScimConnection};
 use super::{Lookup, Resource};
 use crate::Error;
 use crate::store::entities::scim_users::{Column as C, Entity, Model};
 use crate::store::entities::{members, scim_connections, scim_members};
-use crate::store::{CHUNK, Tx, json};
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, json};
 use governance::ids::{LoginId, MemberId};
 use governance::names;
 use governance::scim::User;
@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 /// A SCIM user, with the member that it's linked to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StoredUser {
+pub struct StoredScimUser {
     pub resource: Resource<User>,
     /// The active flag that the provider last sent.
     pub active: bool,
@@ -27,54 +27,54 @@ pub struct StoredUser {
 }
 
 /// Returns the matching users, the oldest first.
-pub async fn find(tx: &Tx, connection: Uuid, lookup: Lookup<'_>) -> Result<Vec<StoredUser>, Error> {
-    all(tx, connection, lookup.condition(C::Id, C::NameKey, C::ExternalId)).await
+pub async fn find(tx: &Tx, connection: Uuid, lookup: Lookup<'_>) -> Result<Vec<StoredScimUser>, Error> {
+    list_matching(tx, connection, lookup.condition(C::Id, C::NameKey, C::ExternalId)).await
 }
 
 /// Returns the users with these ids. Skips unknown ids.
-pub async fn with_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result<Vec<StoredUser>, Error> {
+pub async fn by_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result<Vec<StoredScimUser>, Error> {
     let mut found = Vec::new();
-    for ids in Vec::from_iter(ids.iter().copied()).chunks(CHUNK) {
-        found.extend(all(tx, connection, C::Id.is_in(ids.to_vec())).await?);
+    for ids in Vec::from_iter(ids.iter().copied()).chunks(MAX_ROWS_PER_STATEMENT) {
+        found.extend(list_matching(tx, connection, C::Id.is_in(ids.to_vec())).await?);
     }
     Ok(found)
 }
 
 /// Finds a user by their primary email address.
-pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<StoredUser>, Error> {
-    Ok(all(tx, connection, C::Email.eq(email)).await?.pop())
+pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<StoredScimUser>, Error> {
+    Ok(list_matching(tx, connection, C::Email.eq(email)).await?.pop())
 }
 
 /// Returns the users who have this address as any of their email addresses. The user whose primary address it is comes
 /// first.
-pub async fn with_address(tx: &Tx, connection: Uuid, address: &str) -> Result<Vec<StoredUser>, Error> {
+pub async fn by_any_email(tx: &Tx, connection: Uuid, address: &str) -> Result<Vec<StoredScimUser>, Error> {
     // Secondary addresses are only in the JSON, so this query scans all users. It runs only for people without a SCIM
     // user. SQLite lowercases only ASCII letters.
     let pattern = if address.is_ascii() { format!("%{address}%") } else { "%".to_owned() };
     let in_json = Func::lower(Expr::col(C::Attributes)).like(pattern);
-    let mut found = all(tx, connection, C::Email.eq(address).or(in_json)).await?;
+    let mut found = list_matching(tx, connection, C::Email.eq(address).or(in_json)).await?;
     found.retain(|user| user.resource.attributes.addresses().contains(address));
     found.sort_by_key(|user| user.resource.attributes.email() != address);
     Ok(found)
 }
 
 /// Moves a member's users to another member, in each connection where the other member has no user.
-pub async fn pass_on(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error> {
+pub async fn reassign(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error> {
     let taken = Entity::find().filter(C::MemberId.eq(to.0)).select_only().column(C::ConnectionId).into_query();
     let update = Entity::update_many().col_expr(C::MemberId, Expr::value(to.0)).filter(C::MemberId.eq(from.0));
     update.filter(C::ConnectionId.not_in_subquery(taken)).exec(&**tx).await?;
     Ok(())
 }
 
-pub async fn of_member(tx: &Tx, connection: Uuid, member: MemberId) -> Result<Option<StoredUser>, Error> {
-    Ok(all(tx, connection, C::MemberId.eq(member.0)).await?.pop())
+pub async fn for_member(tx: &Tx, connection: Uuid, member: MemberId) -> Result<Option<StoredScimUser>, Error> {
+    Ok(list_matching(tx, connection, C::MemberId.eq(member.0)).await?.pop())
 }
 
-async fn all(tx: &Tx, connection: Uuid, which: impl IntoCondition) -> Result<Vec<StoredUser>, Error> {
-    let query = Entity::find().filter(C::ConnectionId.eq(connection)).filter(which).order_by_asc(C::Id);
+async fn list_matching(tx: &Tx, connection: Uuid, filter: impl IntoCondition) -> Result<Vec<StoredScimUser>, Error> {
+    let query = Entity::find().filter(C::ConnectionId.eq(connection)).filter(filter).order_by_asc(C::Id);
     let user = |row: Model| {
-        let attributes = json::read(&row.attributes)?;
-        Ok(StoredUser {
+        let attributes = json::deserialize(&row.attributes)?;
+        Ok(StoredScimUser {
             resource: Resource { id: row.id, attributes, created_at: row.created_at, changed_at: row.changed_at },
             active: row.active,
             member: row.member_id.map(MemberId),
@@ -88,16 +88,16 @@ pub async fn count_active(tx: &Tx, connection: Uuid) -> Result<u64, Error> {
 }
 
 /// Returns the connections that manage any member with this login.
-pub async fn managing(tx: &Tx, login: LoginId) -> Result<Vec<Connection>, Error> {
-    let theirs = members::Entity::find().filter(members::Column::LoginId.eq(login.0));
-    let users =
-        Entity::find().filter(C::MemberId.in_subquery(theirs.select_only().column(members::Column::Id).into_query()));
+pub async fn managing_connections(tx: &Tx, login: LoginId) -> Result<Vec<ScimConnection>, Error> {
+    let memberships = members::Entity::find().filter(members::Column::LoginId.eq(login.0));
+    let users = Entity::find()
+        .filter(C::MemberId.in_subquery(memberships.select_only().column(members::Column::Id).into_query()));
     let ids = users.select_only().column(C::ConnectionId).into_query();
-    connections::all(tx, scim_connections::Column::Id.in_subquery(ids)).await
+    connections::list_matching(tx, scim_connections::Column::Id.in_subquery(ids)).await
 }
 
 /// Inserts or replaces a user.
-pub async fn save(tx: &Tx, connection: Uuid, user: &StoredUser) -> Result<(), Error> {
+pub async fn save(tx: &Tx, connection: Uuid, user: &StoredScimUser) -> Result<(), Error> {
     let Resource { id, attributes, created_at, changed_at } = &user.resource;
     let row = Model {
         id: *id,
@@ -107,7 +107,7 @@ pub async fn save(tx: &Tx, connection: Uuid, user: &StoredUser) -> Result<(), Er
         email: attributes.email(),
         active: user.active,
         member_id: user.member.map(|id| id.0),
-        attributes: json::write(attributes)?,
+        attributes: json::serialize(attributes)?,
         created_at: *created_at,
         changed_at: *changed_at,
     };

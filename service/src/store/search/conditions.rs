@@ -1,7 +1,7 @@
 //! Translates search criteria into SQL conditions.
 
-use super::{Along, Criteria, States};
-use crate::store::cache::open_requests::{Approvable, Delegated, Frozen};
+use super::{RequestCriteria, RequestStateFilter, ScanSource};
+use crate::store::cache::open_requests::{ApprovablePolicies, DelegatedPolicies, PolicyVersionKey};
 use crate::store::entities::{pending_policies, request_places, request_policies, requests, reviews};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::request::StateName;
@@ -12,14 +12,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 /// Builds the conditions for a scanned request. Leaves out the filter that the scan's `source` already applies.
-pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, along: Along, now: Timestamp) -> Condition {
+pub(super) fn conditions(
+    organization: OrganizationId,
+    criteria: &RequestCriteria,
+    source: ScanSource,
+    now: Timestamp,
+) -> Condition {
     let mut all = Condition::all().add(requests::Column::OrganizationId.eq(organization.0));
     match &criteria.states {
-        States::All => {}
-        States::Pending => all = all.add(in_state(StateName::Pending, now)),
-        States::Decided => all = all.add(in_state(StateName::Pending, now).not()),
-        States::Only(state) => all = all.add(in_state(*state, now)),
-        States::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.word())),
+        RequestStateFilter::All => {}
+        RequestStateFilter::Pending => all = all.add(in_state(StateName::Pending, now)),
+        RequestStateFilter::Decided => all = all.add(in_state(StateName::Pending, now).not()),
+        RequestStateFilter::Only(state) => all = all.add(in_state(*state, now)),
+        RequestStateFilter::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.word())),
     }
     if let Some(kind) = criteria.kind {
         all = all.add(requests::Column::Kind.eq(kind.word()));
@@ -31,25 +36,25 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
     if let Some(id) = criteria.requester {
         all = all.add(requests::Column::RequesterId.eq(id.0));
     }
-    let walked = usize::from(matches!(along, Along::Place(_)));
-    for place in criteria.places.iter().skip(walked) {
-        all = all.add(probe(at(place)));
+    let covered_by_scan = usize::from(matches!(source, ScanSource::Resource(_)));
+    for resources in criteria.resource_groups.iter().skip(covered_by_scan) {
+        all = all.add(correlated_exists(involving_resources(resources)));
     }
-    if let Some(id) = criteria.policy.filter(|id| along != Along::Policy(*id)) {
-        all = all.add(probe(matched_by(id)));
+    if let Some(id) = criteria.policy.filter(|id| source != ScanSource::Policy(*id)) {
+        all = all.add(correlated_exists(matched_by_policy(id)));
     }
     if let Some(before) = criteria.stale_before {
         // Steer the planner to the index on states: few requests are pending, but nearly all are old.
-        all = all.add(in_state(StateName::Pending, now)).add(common(requests::Column::OpenedAt.lt(before)));
+        all = all.add(in_state(StateName::Pending, now)).add(likely(requests::Column::OpenedAt.lt(before)));
     }
     if let Some(after) = criteria.opened.after {
-        all = all.add(common(requests::Column::OpenedAt.gt(after)));
+        all = all.add(likely(requests::Column::OpenedAt.gt(after)));
     }
     if let Some(through) = criteria.opened.through {
-        all = all.add(common(requests::Column::OpenedAt.lte(through)));
+        all = all.add(likely(requests::Column::OpenedAt.lte(through)));
     }
     if let Some(text) = &criteria.text {
-        all = all.add(common(text.condition()));
+        all = all.add(likely(text.condition()));
     }
     match &criteria.can_approve {
         Some((true, approvable)) => all.add(can_approve(approvable, now)),
@@ -62,7 +67,7 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
 fn in_state(state: StateName, now: Timestamp) -> Condition {
     let stored = Condition::all().add(requests::Column::State.eq(state.word()));
     match state {
-        StateName::Pending | StateName::Approved => stored.add(ahead(now)),
+        StateName::Pending | StateName::Approved => stored.add(is_before_deadline(now)),
         StateName::Expired => {
             let waiting = [StateName::Pending.word(), StateName::Approved.word()];
             let due =
@@ -74,36 +79,46 @@ fn in_state(state: StateName, now: Timestamp) -> Condition {
 }
 
 /// Matches requests whose deadline hasn't passed, which is nearly always true.
-fn ahead(now: Timestamp) -> Expr {
-    common(requests::Column::Deadline.gt(now))
+fn is_before_deadline(now: Timestamp) -> Expr {
+    likely(requests::Column::Deadline.gt(now))
 }
 
 /// Wraps a condition so that PostgreSQL estimates that nearly all rows match. It then scans in the requested order and
 /// stops when the page is full, instead of finding and sorting all matches. The wrapper ends in `<> 0`, because
 /// PostgreSQL assumes that an inequality nearly always holds.
-pub fn common(condition: impl IntoCondition) -> Expr {
+pub fn likely(condition: impl IntoCondition) -> Expr {
     Expr::expr(Expr::case(condition, Expr::value(1)).finally(Expr::value(0))).ne(0)
 }
 
 /// Matches pending requests that the member hasn't reviewed, and can approve under one of their enforced policies. To
 /// approve as a delegate, no one must have reviewed in the delegator's name either.
-fn can_approve(approvable: &Approvable, now: Timestamp) -> Condition {
+fn can_approve(approvable: &ApprovablePolicies, now: Timestamp) -> Condition {
     let member = approvable.member.0;
     let with_duplicates = |people: &[Uuid]| -> Vec<Uuid> {
-        let duplicates = approvable.duplicates.iter().filter(|(_, counted)| people.contains(&counted.0));
+        let duplicates = approvable.duplicates.iter().filter(|(_, primary)| people.contains(&primary.0));
         people.iter().copied().chain(duplicates.map(|(duplicate, _)| duplicate.0)).collect()
     };
-    let mut reached = within_reach(&with_duplicates(&[member]), &approvable.others, &approvable.own);
-    for Delegated { of, others, own } in &approvable.delegated {
-        let wanted = within_reach(&with_duplicates(&[member, of.0]), others, own);
-        reached = reached.add(Condition::all().add(wanted).add(probe(reviewed_for(of.0)).not()));
+    let mut eligible = waits_for_approvable_policy(
+        &with_duplicates(&[member]),
+        &approvable.for_others_requests,
+        &approvable.for_own_requests,
+    );
+    for DelegatedPolicies { delegator: of, for_others_requests: others, for_own_requests: own } in &approvable.delegated
+    {
+        let as_delegate = waits_for_approvable_policy(&with_duplicates(&[member, of.0]), others, own);
+        eligible =
+            eligible.add(Condition::all().add(as_delegate).add(correlated_exists(reviewed_in_name_of(of.0)).not()));
     }
-    in_state(StateName::Pending, now).add(reached).add(probe(reviewed_by(member)).not())
+    in_state(StateName::Pending, now).add(eligible).add(correlated_exists(reviewed_by(member)).not())
 }
 
 /// Matches pending requests that wait for an approvable policy. The `own` policies apply if one of `people` is the
 /// requester or owns the API token that opened the request. Otherwise, the `others` policies apply.
-fn within_reach(people: &[Uuid], others: &BTreeSet<Frozen>, own: &BTreeSet<Frozen>) -> Condition {
+fn waits_for_approvable_policy(
+    people: &[Uuid],
+    others: &BTreeSet<PolicyVersionKey>,
+    own: &BTreeSet<PolicyVersionKey>,
+) -> Condition {
     use requests::Column as C;
     let people = || people.iter().copied();
     let is_own = Condition::any().add(C::RequesterId.is_in(people())).add(C::OpenedById.is_in(people()));
@@ -115,7 +130,7 @@ fn within_reach(people: &[Uuid], others: &BTreeSet<Frozen>, own: &BTreeSet<Froze
 }
 
 /// Matches pending requests that wait for one of these policy versions.
-fn waits_for(frozen: &BTreeSet<Frozen>) -> Condition {
+fn waits_for(frozen: &BTreeSet<PolicyVersionKey>) -> Condition {
     use pending_policies::{Column, Entity};
     // Group by version, because there are fewer versions than policies, and SQLite doesn't accept a list of pairs.
     let mut versions: BTreeMap<i32, Vec<Uuid>> = BTreeMap::new();
@@ -129,68 +144,68 @@ fn waits_for(frozen: &BTreeSet<Frozen>) -> Condition {
         any.add(Condition::all().add(Column::Version.eq(version)).add(Column::PolicyId.is_in(policies)))
     });
     let mut query = Query::select();
-    query.from(Entity).and_where(of_request((Entity, Column::RequestId))).cond_where(any);
-    Condition::all().add(probe(query))
+    query.from(Entity).and_where(joins_request((Entity, Column::RequestId))).cond_where(any);
+    Condition::all().add(correlated_exists(query))
 }
 
 fn reviewed_by(member: Uuid) -> SelectStatement {
-    reviewed().and_where(reviews::Column::MemberId.eq(member)).to_owned()
+    select_reviews().and_where(reviews::Column::MemberId.eq(member)).to_owned()
 }
 
 /// Selects the reviews in a member's name: their own, and those by their delegates.
-fn reviewed_for(member: Uuid) -> SelectStatement {
+fn reviewed_in_name_of(member: Uuid) -> SelectStatement {
     use reviews::Column;
     let own = Condition::all().add(Column::MemberId.eq(member)).add(Column::OnBehalfOf.is_null());
-    reviewed().cond_where(Condition::any().add(own).add(Column::OnBehalfOf.eq(member))).to_owned()
+    select_reviews().cond_where(Condition::any().add(own).add(Column::OnBehalfOf.eq(member))).to_owned()
 }
 
 /// Selects the reviews of the outer query's request.
-pub fn reviewed() -> SelectStatement {
+pub fn select_reviews() -> SelectStatement {
     use reviews::{Column, Entity};
-    Query::select().from(Entity).and_where(of_request((Entity, Column::RequestId))).to_owned()
+    Query::select().from(Entity).and_where(joins_request((Entity, Column::RequestId))).to_owned()
 }
 
-fn at(resources: &[Uuid]) -> SelectStatement {
+fn involving_resources(resources: &[Uuid]) -> SelectStatement {
     use request_places::{Column, Entity};
     let at = Column::ResourceId.is_in(resources.iter().copied());
     let mut query = Query::select();
-    query.from(Entity).and_where(of_request((Entity, Column::RequestId))).and_where(at);
+    query.from(Entity).and_where(joins_request((Entity, Column::RequestId))).and_where(at);
     query
 }
 
-fn matched_by(policy: TemplateId) -> SelectStatement {
+fn matched_by_policy(policy: TemplateId) -> SelectStatement {
     use request_policies::{Column, Entity};
     let mut query = Query::select();
-    query.from(Entity).and_where(of_request((Entity, Column::RequestId))).and_where(Column::PolicyId.eq(policy.0));
+    query.from(Entity).and_where(joins_request((Entity, Column::RequestId))).and_where(Column::PolicyId.eq(policy.0));
     query
 }
 
-fn of_request(column: impl sea_orm::sea_query::IntoColumnRef) -> Expr {
+fn joins_request(column: impl sea_orm::sea_query::IntoColumnRef) -> Expr {
     Expr::col(column).equals((requests::Entity, requests::Column::Id))
 }
 
 /// Matches if a correlated subquery finds a row. Uses a scalar subquery, because PostgreSQL can turn `EXISTS` into a
 /// join that reads a whole table. This way, the lookup runs only for the scanned rows.
-pub fn probe(mut query: SelectStatement) -> Expr {
+pub fn correlated_exists(mut query: SelectStatement) -> Expr {
     query.expr(Expr::value(1)).limit(1);
     Expr::from(SubQueryStatement::from(query)).is_not_null()
 }
 
 /// Returns `LIKE` patterns for all spellings of a text, each with a flag that says whether to lowercase the column
 /// first. SQLite lowercases only ASCII letters, and neither database treats composed and decomposed letters as equal.
-pub fn patterns(text: &str) -> Vec<(String, bool)> {
+pub fn like_patterns(text: &str) -> Vec<(String, bool)> {
     let spellings = names::spellings(text);
     let lowered: BTreeSet<String> = spellings.iter().map(|text| text.to_lowercase()).collect();
-    let lowered = lowered.iter().map(|text| (pattern(text), true));
-    lowered.chain(spellings.iter().map(|text| (pattern(text), false))).collect()
+    let lowered = lowered.iter().map(|text| (substring_pattern(text), true));
+    lowered.chain(spellings.iter().map(|text| (substring_pattern(text), false))).collect()
 }
 
 /// Matches if the column contains `text` in exactly this spelling.
 pub fn containing(column: Expr, text: &str) -> Expr {
-    column.like(LikeExpr::new(pattern(text)).escape('\\'))
+    column.like(LikeExpr::new(substring_pattern(text)).escape('\\'))
 }
 
 /// Builds an escaped `LIKE` pattern that matches `text` anywhere in a value.
-fn pattern(text: &str) -> String {
+fn substring_pattern(text: &str) -> String {
     format!("%{}%", text.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"))
 }

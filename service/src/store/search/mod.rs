@@ -11,19 +11,19 @@
 //! [`super::cache::search_index`] finds the few requests that contain a rare text.
 
 mod conditions;
-pub mod found_by;
+pub mod lookup_tables;
 mod order;
 mod text;
 
-pub(super) use conditions::{common, containing, patterns, probe, reviewed};
-pub use order::{Cursor, Order, risk_rank};
-pub use text::Text;
+pub(super) use conditions::{containing, correlated_exists, like_patterns, likely, select_reviews};
+pub use order::{Order, RequestCursor, risk_rank};
+pub use text::TextQuery;
 
 use super::Tx;
-use super::cache::open_requests::{Approvable, Unfinished, look};
-use super::cache::search_index::{self, Candidates};
+use super::cache::open_requests::{ApprovablePolicies, CachedRequest, with_open_requests};
+use super::cache::search_index::{self, SearchCandidates};
 use super::entities::{request_places, request_policies, requests};
-use super::requests::{due, numbered, of_rows};
+use super::requests::{due, find_by_number, from_rows};
 use crate::Error;
 use conditions::conditions;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
@@ -38,46 +38,46 @@ use uuid::Uuid;
 
 /// The filters of a request search. Unset fields match all requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Criteria {
-    pub states: States,
+pub struct RequestCriteria {
+    pub states: RequestStateFilter,
     pub kind: Option<ActionType>,
     pub requester: Option<MemberId>,
     pub number: Option<u64>,
     /// The highest request number to include. [`select_by_ids`] ignores it.
-    pub through: Option<i64>,
+    pub max_number: Option<i64>,
     /// Groups of resource ids. A request must involve at least one resource of each group, so an empty group matches
     /// nothing.
-    pub places: Vec<Vec<Uuid>>,
+    pub resource_groups: Vec<Vec<Uuid>>,
     pub policy: Option<TemplateId>,
     /// Matches pending requests that were opened before this time.
     pub stale_before: Option<Timestamp>,
     /// A range of opening times. Use it only for pending requests, which are few.
     pub opened: OpenedBetween,
-    pub text: Option<Text>,
+    pub text: Option<TextQuery>,
     /// Matches the requests that one member can approve (`true`) or can't approve (`false`).
-    pub can_approve: Option<(bool, Approvable)>,
+    pub can_approve: Option<(bool, ApprovablePolicies)>,
     /// Matches only (`true`) or excludes (`false`) the requests that need one member's approval. The sorted ids come
     /// from the cache, and are checked in memory instead of in SQL.
-    pub needs: Option<(bool, Vec<Uuid>)>,
+    pub needs_approval: Option<(bool, Vec<Uuid>)>,
     /// A few request ids to exclude. They are also checked in memory.
-    pub except: Vec<Uuid>,
+    pub excluded: Vec<Uuid>,
 }
 
-impl Criteria {
+impl RequestCriteria {
     /// Checks the filters that SQL doesn't fully evaluate.
-    fn fits(&self, row: &requests::Model) -> bool {
-        self.has(row.id) && self.text.as_ref().is_none_or(|text| text.finds(row))
+    fn matches_in_memory(&self, row: &requests::Model) -> bool {
+        self.matches_id(row.id) && self.text.as_ref().is_none_or(|text| text.matches(row))
     }
 
     /// Checks the in-memory filters that need only the request's id.
-    fn has(&self, id: Uuid) -> bool {
-        let needs = |(wanted, needing): &(bool, Vec<Uuid>)| needing.binary_search(&id).is_ok() == *wanted;
-        self.needs.as_ref().is_none_or(needs) && !self.except.contains(&id)
+    fn matches_id(&self, id: Uuid) -> bool {
+        let needs = |(include, ids): &(bool, Vec<Uuid>)| ids.binary_search(&id).is_ok() == *include;
+        self.needs_approval.as_ref().is_none_or(needs) && !self.excluded.contains(&id)
     }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum States {
+pub enum RequestStateFilter {
     #[default]
     All,
     Pending,
@@ -94,120 +94,124 @@ pub enum States {
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
-    page: &Part,
+    criteria: &RequestCriteria,
+    page: &RequestPageSpec,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let rows = if let Some(rows) = of_memory(tx, organization, criteria, page, now).await? {
+    let rows = if let Some(rows) = find_in_cache(tx, organization, criteria, page, now).await? {
         rows
-    } else if let Some(rows) = of_rare_text(tx, organization, criteria, page, now).await? {
+    } else if let Some(rows) = find_by_rare_text(tx, organization, criteria, page, now).await? {
         rows
     } else {
-        of_database(tx, organization, criteria, *page, now).await?
+        find_in_database(tx, organization, criteria, *page, now).await?
     };
-    of_rows(tx, rows, now).await
+    from_rows(tx, rows, now).await
 }
 
 /// Returns the matching requests among a short list of `ids`, sorted by `order`.
-pub async fn find_few(
+pub async fn find_by_ids(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
+    criteria: &RequestCriteria,
     ids: &[Uuid],
     order: Order,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let mut rows = select_few(organization, criteria, ids, now).all(&**tx).await?;
-    rows.retain(|row| criteria.fits(row));
-    rows.sort_by_key(|row| place(row, order).rank());
-    of_rows(tx, rows, now).await
+    let mut rows = select_by_ids(organization, criteria, ids, now).all(&**tx).await?;
+    rows.retain(|row| criteria.matches_in_memory(row));
+    rows.sort_by_key(|row| cursor_for_row(row, order).sort_key());
+    from_rows(tx, rows, now).await
 }
 
 /// Builds the query for [`find_by_ids`]. All conditions except the ids are hidden from the planner, so that it doesn't
 /// scan all pending requests.
-pub fn select_few(
+pub fn select_by_ids(
     organization: OrganizationId,
-    criteria: &Criteria,
+    criteria: &RequestCriteria,
     ids: &[Uuid],
     now: Timestamp,
 ) -> Select<requests::Entity> {
-    let fits = conditions(organization, criteria, Along::Requests, now);
-    requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied())).filter(common(fits))
+    let filter = conditions(organization, criteria, ScanSource::Requests, now);
+    requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied())).filter(likely(filter))
 }
 
-fn place(row: &requests::Model, order: Order) -> Cursor {
+fn cursor_for_row(row: &requests::Model, order: Order) -> RequestCursor {
     match order {
-        Order::Newest => Cursor::Newest(row.number),
-        Order::Oldest => Cursor::Oldest(row.number),
-        Order::Risk => Cursor::Risk(row.risk_rank, row.number),
+        Order::Newest => RequestCursor::Newest(row.number),
+        Order::Oldest => RequestCursor::Oldest(row.number),
+        Order::Risk => RequestCursor::Risk(row.risk_rank, row.number),
     }
 }
 
 /// The maximum number of rows that one statement reads when in-memory filters discard many.
-const ROWS_MOST: u64 = 1_000;
+const MAX_ROWS_PER_QUERY: u64 = 1_000;
 
 /// Queries until the page is full, because in-memory filters can discard rows. Each query doubles the limit, so
 /// skipping thousands of consecutive rows takes few queries.
-async fn of_database(
+async fn find_in_database(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
-    mut page: Part,
+    criteria: &RequestCriteria,
+    mut page: RequestPageSpec,
     now: Timestamp,
 ) -> Result<Vec<requests::Model>, Error> {
-    let wanted = usize::try_from(page.limit).unwrap_or(usize::MAX);
-    let criteria = &*narrowed(tx, criteria, now).await?;
+    let page_size = usize::try_from(page.limit).unwrap_or(usize::MAX);
+    let criteria = &*narrow_expired_filter(tx, criteria, now).await?;
     let mut found: Vec<requests::Model> = Vec::new();
     loop {
         let query = tx.get_database_backend().build(&select(organization, criteria, &page, now));
         let rows = requests::Model::find_by_statement(query).all(&**tx).await?;
         let is_last = (rows.len() as u64) < page.limit;
-        page.after = rows.last().map(|row| place(row, page.order));
-        found.extend(rows.into_iter().filter(|row| criteria.fits(row)));
-        if is_last || found.len() >= wanted {
-            found.truncate(wanted);
+        page.after = rows.last().map(|row| cursor_for_row(row, page.order));
+        found.extend(rows.into_iter().filter(|row| criteria.matches_in_memory(row)));
+        if is_last || found.len() >= page_size {
+            found.truncate(page_size);
             return Ok(found);
         }
-        page.limit = Ord::min(page.limit * 2, ROWS_MOST);
+        page.limit = Ord::min(page.limit * 2, MAX_ROWS_PER_QUERY);
     }
 }
 
 /// Narrows a search for expired requests to those stored as expired, if none is past its deadline, as is nearly always
 /// the case. No index covers both groups, so the database would otherwise scan the whole history.
-pub async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Result<Cow<'a, Criteria>, Error> {
-    if criteria.states == States::Only(StateName::Expired) && due(tx, now, 1).await?.is_empty() {
-        return Ok(Cow::Owned(Criteria { states: States::RecordedExpired, ..criteria.clone() }));
+pub async fn narrow_expired_filter<'a>(
+    tx: &Tx,
+    criteria: &'a RequestCriteria,
+    now: Timestamp,
+) -> Result<Cow<'a, RequestCriteria>, Error> {
+    if criteria.states == RequestStateFilter::Only(StateName::Expired) && due(tx, now, 1).await?.is_empty() {
+        return Ok(Cow::Owned(RequestCriteria { states: RequestStateFilter::RecordedExpired, ..criteria.clone() }));
     }
     Ok(Cow::Borrowed(criteria))
 }
 
 /// Finds the requests that wait for a member in the cache, which saves scanning those that wait for others. Returns
 /// `None` if the cache can't answer the search.
-async fn of_memory(
+async fn find_in_cache(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
-    page: &Part,
+    criteria: &RequestCriteria,
+    page: &RequestPageSpec,
     now: Timestamp,
 ) -> Result<Option<Vec<requests::Model>>, Error> {
-    let Criteria {
+    let RequestCriteria {
         states,
         kind,
         requester,
         number,
-        through,
-        places,
+        max_number: through,
+        resource_groups: places,
         policy,
         stale_before,
         opened,
         text,
         can_approve,
-        needs,
-        except: _,
+        needs_approval: needs,
+        excluded: _,
     } = criteria;
-    let is_known = needs.is_some() || matches!(can_approve, Some((true, _)));
-    if *states != States::Pending
-        || !is_known
+    let is_for_one_member = needs.is_some() || matches!(can_approve, Some((true, _)));
+    if *states != RequestStateFilter::Pending
+        || !is_for_one_member
         || !places.is_empty()
         || policy.is_some()
         || text.is_some()
@@ -216,16 +220,18 @@ async fn of_memory(
     {
         return Ok(None);
     }
-    let fits = |request: &Unfinished| {
-        request.is(StateName::Pending, now)
-            && can_approve.as_ref().is_none_or(|(wanted, approvable)| approvable.has(request, now) == *wanted)
-            && criteria.has(request.id)
+    let is_match = |request: &CachedRequest| {
+        request.is_in_state(StateName::Pending, now)
+            && can_approve
+                .as_ref()
+                .is_none_or(|(expected, approvable)| approvable.can_approve(request, now) == *expected)
+            && criteria.matches_id(request.id)
             && kind.is_none_or(|kind| kind.word() == request.kind)
             && requester.is_none_or(|requester| requester == request.requester)
             && stale_before.is_none_or(|before| request.opened_at < before)
             && opened.contains(request.opened_at)
     };
-    let ids = look(tx, organization, |all| all.part(page, fits)).await?;
+    let ids = with_open_requests(tx, organization, |all| all.page_ids(page, is_match)).await?;
     let query = requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied()));
     let mut rows: BTreeMap<Uuid, _> = query.all(&**tx).await?.into_iter().map(|row| (row.id, row)).collect();
     // The cache can hold requests that this transaction doesn't see yet. Fall back to the database then, because a
@@ -234,46 +240,49 @@ async fn of_memory(
 }
 
 /// A text counts as rare if at most this many requests can contain it.
-const RARE: usize = 200;
+const MAX_RARE_TEXT_CANDIDATES: usize = 200;
 
 /// Finds a rare text through the search index. The database would scan every request, because the page never fills up.
 /// Returns `None` if the index doesn't help.
-async fn of_rare_text(
+async fn find_by_rare_text(
     tx: &Tx,
     organization: OrganizationId,
-    criteria: &Criteria,
-    page: &Part,
+    criteria: &RequestCriteria,
+    page: &RequestPageSpec,
     now: Timestamp,
 ) -> Result<Option<Vec<requests::Model>>, Error> {
     let Some(text) = &criteria.text else { return Ok(None) };
-    let words = text.words_in_texts();
+    let words = text.reason_or_target_words();
     if words.is_empty() {
         return Ok(None);
     }
     // The database is fast enough if it has only a few requests to scan.
     if criteria.requester.is_some()
         || criteria.number.is_some()
-        || (criteria.states == States::Pending && look(tx, organization, |all| all.iter().nth(RARE).is_none()).await?)
+        || (criteria.states == RequestStateFilter::Pending
+            && with_open_requests(tx, organization, |all| all.iter().nth(MAX_RARE_TEXT_CANDIDATES).is_none()).await?)
     {
         return Ok(None);
     }
-    let Some(Candidates { mut ids, unknown_through }) =
-        search_index::candidates(tx, organization, &words, RARE).await?
+    let Some(SearchCandidates { mut ids, unindexed_through: unknown_through }) =
+        search_index::candidates(tx, organization, &words, MAX_RARE_TEXT_CANDIDATES).await?
     else {
         return Ok(None);
     };
     if let Some(number) = text.number {
-        ids.extend(numbered(tx, organization, number).await?.map(|id| id.0));
+        ids.extend(find_by_number(tx, organization, number).await?.map(|id| id.0));
     }
-    let rank = |row: &requests::Model| place(row, page.order).rank();
+    let rank = |row: &requests::Model| cursor_for_row(row, page.order).sort_key();
     let mut rows =
-        if ids.is_empty() { Vec::new() } else { select_few(organization, criteria, &ids, now).all(&**tx).await? };
+        if ids.is_empty() { Vec::new() } else { select_by_ids(organization, criteria, &ids, now).all(&**tx).await? };
     rows.retain(|row| {
-        row.number > unknown_through && criteria.fits(row) && page.after.is_none_or(|after| rank(row) > after.rank())
+        row.number > unknown_through
+            && criteria.matches_in_memory(row)
+            && page.after.is_none_or(|after| rank(row) > after.sort_key())
     });
     if unknown_through > 0 {
-        let older = Criteria { through: Some(unknown_through), ..criteria.clone() };
-        rows.extend(of_database(tx, organization, &older, *page, now).await?);
+        let older = RequestCriteria { max_number: Some(unknown_through), ..criteria.clone() };
+        rows.extend(find_in_database(tx, organization, &older, *page, now).await?);
     }
     rows.sort_by_key(rank);
     rows.truncate(usize::try_from(page.limit).unwrap_or(usize::MAX));
@@ -282,29 +291,34 @@ async fn of_rare_text(
 
 /// Selects one page of a request list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Part {
+pub struct RequestPageSpec {
     pub order: Order,
     /// The cursor to continue after. It must belong to `order`.
-    pub after: Option<Cursor>,
+    pub after: Option<RequestCursor>,
     pub limit: u64,
 }
 
 /// Builds the database query for [`find`].
-pub fn select(organization: OrganizationId, criteria: &Criteria, page: &Part, now: Timestamp) -> SelectStatement {
+pub fn select(
+    organization: OrganizationId,
+    criteria: &RequestCriteria,
+    page: &RequestPageSpec,
+    now: Timestamp,
+) -> SelectStatement {
     let mut query = Query::select();
     query.columns(requests::Column::iter().map(|column| (requests::Entity, column)));
-    let along = Along::best(criteria, page.order);
-    let number = along.from(&mut query).into_column_ref();
+    let source = ScanSource::choose(criteria, page.order);
+    let number = source.add_from_clause(&mut query).into_column_ref();
     let number = || Expr::col(number.clone());
-    query.cond_where(conditions(organization, criteria, along, now)).limit(page.limit);
-    query.and_where_option(criteria.through.map(|through| number().lte(through)));
+    query.cond_where(conditions(organization, criteria, source, now)).limit(page.limit);
+    query.and_where_option(criteria.max_number.map(|through| number().lte(through)));
     let rank = || Expr::col((requests::Entity, requests::Column::RiskRank));
     match page.after {
-        Some(Cursor::Newest(last)) => query.and_where(number().lt(last)),
-        Some(Cursor::Oldest(last)) => query.and_where(number().gt(last)),
-        Some(Cursor::Risk(risk, last)) => {
-            let behind = Expr::tuple([Expr::value(risk), Expr::value(last)]);
-            query.and_where(Expr::tuple([rank(), number()]).gt(behind))
+        Some(RequestCursor::Newest(last)) => query.and_where(number().lt(last)),
+        Some(RequestCursor::Oldest(last)) => query.and_where(number().gt(last)),
+        Some(RequestCursor::Risk(risk, last)) => {
+            let cursor = Expr::tuple([Expr::value(risk), Expr::value(last)]);
+            query.and_where(Expr::tuple([rank(), number()]).gt(cursor))
         }
         None => &mut query,
     };
@@ -318,21 +332,22 @@ pub fn select(organization: OrganizationId, criteria: &Criteria, page: &Part, no
 
 /// The table whose index a search scans, in the order of request numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Along {
+enum ScanSource {
     /// The requests table, with the index that the planner picks.
     Requests,
     /// The requests of one resource, which is the first resource filter.
-    Place(Uuid),
+    Resource(Uuid),
     /// The requests that one policy matched.
     Policy(TemplateId),
 }
 
-impl Along {
-    fn best(criteria: &Criteria, order: Order) -> Self {
-        let few = criteria.states == States::Pending || criteria.requester.is_some() || criteria.number.is_some();
-        match (&*criteria.places, criteria.policy) {
-            _ if few || order == Order::Risk => Self::Requests,
-            ([place, ..], _) if place.len() == 1 => Self::Place(place[0]),
+impl ScanSource {
+    fn choose(criteria: &RequestCriteria, order: Order) -> Self {
+        let is_selective =
+            criteria.states == RequestStateFilter::Pending || criteria.requester.is_some() || criteria.number.is_some();
+        match (&*criteria.resource_groups, criteria.policy) {
+            _ if is_selective || order == Order::Risk => Self::Requests,
+            ([place, ..], _) if place.len() == 1 => Self::Resource(place[0]),
             (_, Some(policy)) => Self::Policy(policy),
             _ => Self::Requests,
         }
@@ -340,14 +355,14 @@ impl Along {
 
     /// Adds the `FROM` clause, and returns the column with the request number. The cross join makes SQLite keep the
     /// written order of the tables.
-    fn from(self, query: &mut SelectStatement) -> sea_orm::sea_query::ColumnRef {
+    fn add_from_clause(self, query: &mut SelectStatement) -> sea_orm::sea_query::ColumnRef {
         let id = || Expr::col((requests::Entity, requests::Column::Id));
         match self {
             Self::Requests => {
                 query.from(requests::Entity);
                 (requests::Entity, requests::Column::Number).into_column_ref()
             }
-            Self::Place(place) => {
+            Self::Resource(place) => {
                 use request_places::{Column, Entity};
                 query.from(Entity).cross_join(requests::Entity);
                 query.and_where(Expr::col((Entity, Column::ResourceId)).eq(place));

@@ -28,12 +28,12 @@ impl Order {
     }
 
     /// Returns the position of a request in this order.
-    pub fn cursor(self, number: u64, risk: Risk) -> Cursor {
+    pub fn cursor(self, number: u64, risk: Risk) -> RequestCursor {
         let number = i64::try_from(number).unwrap_or(i64::MAX);
         match self {
-            Self::Newest => Cursor::Newest(number),
-            Self::Oldest => Cursor::Oldest(number),
-            Self::Risk => Cursor::Risk(risk_rank(risk), number),
+            Self::Newest => RequestCursor::Newest(number),
+            Self::Oldest => RequestCursor::Oldest(number),
+            Self::Risk => RequestCursor::Risk(risk_rank(risk), number),
         }
     }
 }
@@ -56,15 +56,15 @@ pub fn risk_rank(risk: Risk) -> i32 {
 
 /// A request's position in a sort order: its number, preceded by its risk rank when sorting by risk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cursor {
+pub enum RequestCursor {
     Newest(i64),
     Oldest(i64),
     Risk(i32, i64),
 }
 
-impl Cursor {
+impl RequestCursor {
     /// Returns a key that is smaller for requests that come earlier in the order.
-    pub(in crate::store) const fn rank(self) -> (i64, i64) {
+    pub(in crate::store) const fn sort_key(self) -> (i64, i64) {
         match self {
             Self::Newest(number) => (-number, 0),
             Self::Oldest(number) => (number, 0),
@@ -81,7 +81,7 @@ impl Cursor {
     }
 }
 
-impl fmt::Display for Cursor {
+impl fmt::Display for RequestCursor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let order = self.order().word();
         match self {
@@ -91,17 +91,17 @@ impl fmt::Display for Cursor {
     }
 }
 
-impl FromStr for Cursor {
+impl FromStr for RequestCursor {
     type Err = ();
     fn from_str(text: &str) -> Result<Self, ()> {
-        let (order, place) = text.split_once('-').ok_or(())?;
+        let (order, position) = text.split_once('-').ok_or(())?;
         let number = |text: &str| text.parse::<i64>().map_err(|_| ());
         Ok(match order.parse()? {
-            Order::Newest => Self::Newest(number(place)?),
-            Order::Oldest => Self::Oldest(number(place)?),
+            Order::Newest => Self::Newest(number(position)?),
+            Order::Oldest => Self::Oldest(number(position)?),
             Order::Risk => {
-                let (rank, place) = place.split_once('-').ok_or(())?;
-                Self::Risk(rank.parse().map_err(|_| ())?, number(place)?)
+                let (rank, position) = position.split_once('-').ok_or(())?;
+                Self::Risk(rank.parse().map_err(|_| ())?, number(position)?)
             }
         })
     }

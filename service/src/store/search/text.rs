@@ -19,8 +19,8 @@ const MAX_REQUESTERS_IN_SQL: usize = 500;
 
 /// A search text, with the actions and requesters that it could refer to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Text {
-    pub part: String,
+pub struct TextQuery {
+    pub input: String,
     /// The request number that the whole text stands for, if any.
     pub number: Option<i64>,
     /// The actions that contain any of the words, each with the [search key](names::search_key) of its key, name and
@@ -30,23 +30,23 @@ pub struct Text {
     pub requesters: Vec<(MemberId, String)>,
 }
 
-impl Text {
+impl TextQuery {
     /// Returns the words as search keys, the longest first. A slash separates words, so `api/production` finds that target.
     pub fn words(&self) -> Vec<String> {
-        let key = names::search_key(&self.part);
+        let key = names::search_key(&self.input);
         let mut words: Vec<String> = key.split([' ', '/']).filter(|word| !word.is_empty()).map(str::to_owned).collect();
         words.sort_by_key(|word| std::cmp::Reverse(word.len()));
         if words.is_empty() { vec![key] } else { words }
     }
 
     /// Returns the words that match no action or requester, and so must occur in the reason or the target.
-    pub(super) fn words_in_texts(&self) -> Vec<String> {
+    pub(super) fn reason_or_target_words(&self) -> Vec<String> {
         let mut words = self.words();
         words.retain(|word| self.actions_with(word).next().is_none() && self.requesters_with(word).next().is_none());
         words
     }
 
-    pub(super) fn finds(&self, row: &requests::Model) -> bool {
+    pub(super) fn matches(&self, row: &requests::Model) -> bool {
         let texts = names::search_key(&format!("{} {}", row.target_name, row.reason));
         let has = |word: &String| {
             texts.contains(word)

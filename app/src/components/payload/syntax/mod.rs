@@ -5,28 +5,28 @@ mod yaml;
 
 use std::ops::Range;
 
-use governance::difference::{Language, quoted};
+use governance::difference::{Language, quoted_string_end};
 
-pub use yaml::Blocks;
+pub use yaml::BlockScalarTracker;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum SyntaxTokenKind {
     Key,
     Text,
     Number,
     /// A literal such as `true` or `null`, or a YAML anchor or tag.
-    Word,
+    Keyword,
     Comment,
 }
 
-impl Kind {
+impl SyntaxTokenKind {
     /// Returns the CSS class. Class names are short, because a page can have thousands of tokens.
     pub fn class(self) -> &'static str {
         match self {
             Self::Key => "k",
             Self::Text => "s",
             Self::Number => "n",
-            Self::Word => "w",
+            Self::Keyword => "w",
             Self::Comment => "c",
         }
     }
@@ -34,39 +34,39 @@ impl Kind {
 
 /// A highlighted byte range of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Token {
+pub struct SyntaxToken {
     pub range: Range<usize>,
-    pub kind: Kind,
+    pub kind: SyntaxTokenKind,
 }
 
 /// Longer lines aren't highlighted.
-pub const LINE_MOST: usize = 64 * 1024;
+pub const MAX_HIGHLIGHTED_LINE_BYTES: usize = 64 * 1024;
 
 /// Returns a line's tokens in order. `in_block_scalar` is true for lines inside a YAML block scalar.
-pub fn tokens(language: Language, line: &str, block: bool) -> Vec<Token> {
-    if line.len() > LINE_MOST {
+pub fn tokenize(language: Language, line: &str, in_block_scalar: bool) -> Vec<SyntaxToken> {
+    if line.len() > MAX_HIGHLIGHTED_LINE_BYTES {
         return Vec::new();
     }
     match language {
-        Language::Json => json::tokens(line),
-        Language::Yaml if block => vec![Token { range: 0..line.len(), kind: Kind::Text }],
-        Language::Yaml => yaml::tokens(line),
+        Language::Json => json::tokenize(line),
+        Language::Yaml if in_block_scalar => vec![SyntaxToken { range: 0..line.len(), kind: SyntaxTokenKind::Text }],
+        Language::Yaml => yaml::tokenize(line),
         Language::Patch | Language::Text => Vec::new(),
     }
 }
 
 /// Classifies an unquoted word as a number or a keyword. Returns `None` for other words.
-fn bare(word: &str) -> Option<Kind> {
+fn classify_unquoted(word: &str) -> Option<SyntaxTokenKind> {
     let digits = word.strip_prefix(['-', '+']).unwrap_or(word);
     if digits.starts_with(|c: char| c.is_ascii_digit())
         && word.chars().all(|c| c.is_ascii_hexdigit() || "+-.eExoX_".contains(c))
         && digits.matches('.').count() < 2
         && digits.matches('-').count() < 2
     {
-        return Some(Kind::Number);
+        return Some(SyntaxTokenKind::Number);
     }
     matches!(word, "true" | "false" | "null" | "~" | "yes" | "no" | "on" | "off" | "True" | "False")
-        .then_some(Kind::Word)
+        .then_some(SyntaxTokenKind::Keyword)
 }
 
 #[cfg(test)]
@@ -77,10 +77,10 @@ mod tests {
     proptest! {
         /// For any line, tokens are ordered, don't overlap and end on character boundaries.
         #[test]
-        fn tokens_never_cut_a_character_and_stand_in_order(line in "\\PC{0,60}|[-:#\"'|>{}\\[\\], \\\\a1é]{0,40}") {
+        fn tokens_are_ordered_and_never_split_a_character(line in "\\PC{0,60}|[-:#\"'|>{}\\[\\], \\\\a1é]{0,40}") {
             for language in [Language::Json, Language::Yaml] {
                 let mut end = 0;
-                for token in tokens(language, &line, false) {
+                for token in tokenize(language, &line, false) {
                     prop_assert!(token.range.start >= end && token.range.start < token.range.end, "{line:?} {token:?}");
                     prop_assert!(line.get(token.range.clone()).is_some(), "{line:?} {token:?}");
                     end = token.range.end;

@@ -4,46 +4,51 @@ use std::ops::Range;
 
 use leptos::prelude::*;
 
-use super::super::reading::Reading;
-use super::super::shown::Line;
-use super::{drawn, line_count, number};
+use super::super::options::ViewerOptions;
+use super::super::rendered::RenderedLine;
+use super::{format_line_count, line_number_link, render_segments};
 
 /// Lines that are nested deeper don't fold.
-const LEVELS_MOST: usize = 24;
+const MAX_FOLD_DEPTH: usize = 24;
 
 /// Renders lines, with indented lines in a collapsible block under their parent.
 #[component]
-pub fn Lines(lines: Vec<Line>, reading: Reading) -> impl IntoView {
+pub fn FoldableLines(lines: Vec<RenderedLine>, options: ViewerOptions) -> impl IntoView {
     let whole = 0..lines.len();
-    let views = within(&lines, whole, 0, &reading);
+    let views = render_line_range(&lines, whole, 0, &options);
     view! { <div class="lines">{views}</div> }
 }
 
-fn within(lines: &[Line], range: Range<usize>, level: usize, reading: &Reading) -> Vec<AnyView> {
+fn render_line_range(
+    lines: &[RenderedLine],
+    range: Range<usize>,
+    level: usize,
+    options: &ViewerOptions,
+) -> Vec<AnyView> {
     let mut views = Vec::new();
     let mut at = range.start;
     while at < range.end {
-        let end = lines[at].end.min(range.end);
-        if end <= at + 1 || level >= LEVELS_MOST {
-            let (number, code) = (link(&lines[at], reading), code(&lines[at]));
-            views.push(view! { <div class=class(&lines[at])><span>{number}</span> {code}</div> }.into_any());
+        let end = lines[at].fold_end.min(range.end);
+        if end <= at + 1 || level >= MAX_FOLD_DEPTH {
+            let (number, code) = (number_link(&lines[at], options), line_code(&lines[at]));
+            views.push(view! { <div class=line_class(&lines[at])><span>{number}</span> {code}</div> }.into_any());
             at += 1;
             continue;
         }
-        let looked_for = lines[at..end].iter().any(|line| line.looked_for);
+        let has_target = lines[at..end].iter().any(|line| line.is_target);
         // Keep a fold open if it contains the whole text, or there would be nothing to read.
-        let open = !reading.folded || looked_for || (level == 0 && end + 1 >= lines.len() && at == 0);
-        let folded = line_count(end - at - 1);
-        let body = within(lines, at + 1..end, level + 1, reading);
+        let open = !options.folded || has_target || (level == 0 && end + 1 >= lines.len() && at == 0);
+        let folded = format_line_count(end - at - 1);
+        let body = render_line_range(lines, at + 1..end, level + 1, options);
         views.push(
             // The line number's link is outside the `<details>`, because interactive elements can't be nested.
             view! {
                 <div class="fold">
-                    <span class="fold-number">{link(&lines[at], reading)}</span>
+                    <span class="fold-number">{number_link(&lines[at], options)}</span>
                     <details open=open>
-                        <summary class=class(&lines[at]) data-folded=folded>
+                        <summary class=line_class(&lines[at]) data-folded=folded>
                             <span></span>
-                            {code(&lines[at])}
+                            {line_code(&lines[at])}
                         </summary>
                         {body}
                     </details>
@@ -56,14 +61,14 @@ fn within(lines: &[Line], range: Range<usize>, level: usize, reading: &Reading) 
     views
 }
 
-fn class(line: &Line) -> &'static str {
-    if line.looked_for { "line line-sought" } else { "line" }
+fn line_class(line: &RenderedLine) -> &'static str {
+    if line.is_target { "line line-sought" } else { "line" }
 }
 
-fn link(line: &Line, reading: &Reading) -> impl IntoView + use<> {
-    number(line.number.map(|number| reading.id('L', number)), line.number)
+fn number_link(line: &RenderedLine, options: &ViewerOptions) -> impl IntoView + use<> {
+    line_number_link(line.number.map(|number| options.line_id('L', number)), line.number)
 }
 
-fn code(line: &Line) -> impl IntoView + use<> {
-    view! { <code>{drawn(line.segments.clone())}</code> }
+fn line_code(line: &RenderedLine) -> impl IntoView + use<> {
+    view! { <code>{render_segments(line.segments.clone())}</code> }
 }

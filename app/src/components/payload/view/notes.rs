@@ -3,13 +3,13 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::super::reading::Reading;
-use super::super::shown::{Body, Shown};
+use super::super::options::ViewerOptions;
+use super::super::rendered::{RenderedPayload, RenderedPayloadBody};
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
 /// Renders every notice that applies to the payload.
-pub fn notes(shown: &Shown) -> impl IntoView + use<> {
-    let uncompared = shown.uncompared.then(|| {
+pub fn render_notices(rendered: &RenderedPayload) -> impl IntoView + use<> {
+    let uncompared = rendered.too_large_to_diff.then(|| {
         view! {
             <div class="px-4 py-3">
                 <Notice tone=Tone::Warn title=t!(payload.too_long_title)>
@@ -18,8 +18,8 @@ pub fn notes(shown: &Shown) -> impl IntoView + use<> {
             </div>
         }
     });
-    let is_empty = shown.parts <= 1
-        && matches!(&shown.body, Body::Lines(lines) if lines.iter().all(|line| line.segments.iter().all(|part| part.text.is_empty())));
+    let is_empty = rendered.part_count <= 1
+        && matches!(&rendered.body, RenderedPayloadBody::Lines(lines) if lines.iter().all(|line| line.segments.iter().all(|part| part.text.is_empty())));
     let empty = is_empty.then(|| {
         view! {
             <div class="px-4 py-3">
@@ -27,19 +27,19 @@ pub fn notes(shown: &Shown) -> impl IntoView + use<> {
             </div>
         }
     });
-    let line_ends = shown.line_ends.map(|(old, new)| {
+    let line_ends = rendered.line_ends.map(|(old, new)| {
         view! { <p class="reader-note"><Icon glyph=Glyph::Info /> {t!(payload.line_endings_changed, old, new)}</p> }
     });
     view! {
-        {hidden(shown.hidden)}
+        {invisible_chars_notice(rendered.invisible_chars)}
         {uncompared}
         {empty}
-        {shown.secrets.then(|| secrets(&shown.reading))}
+        {rendered.has_secrets.then(|| secrets_notice(&rendered.options))}
         {line_ends}
     }
 }
 
-fn hidden(count: usize) -> Option<impl IntoView> {
+fn invisible_chars_notice(count: usize) -> Option<impl IntoView> {
     (count > 0).then(|| {
         view! {
             <div class="px-4 py-3">
@@ -52,14 +52,14 @@ fn hidden(count: usize) -> Option<impl IntoView> {
 }
 
 /// Says that the payload contains secrets, with a link to reveal or mask them.
-fn secrets(reading: &Reading) -> impl IntoView + use<> {
-    let (says, does) = if reading.secrets {
+fn secrets_notice(options: &ViewerOptions) -> impl IntoView + use<> {
+    let (status, link_text) = if options.reveal_secrets {
         (t!(payload.secrets_visible), t!(payload.hide_secrets))
     } else {
         (t!(payload.secrets_hidden), t!(payload.show_secrets))
     };
-    let mut other = reading.clone();
-    other.secrets = !reading.secrets;
-    let href = other.href();
-    view! { <p class="reader-note"><Icon glyph=Glyph::Lock /> {says} " " <a class="link" href=href>{does}</a></p> }
+    let mut toggled = options.clone();
+    toggled.reveal_secrets = !options.reveal_secrets;
+    let href = toggled.href();
+    view! { <p class="reader-note"><Icon glyph=Glyph::Lock /> {status} " " <a class="link" href=href>{link_text}</a></p> }
 }

@@ -6,20 +6,20 @@ use governance::policy::labels::LabelValues;
 use leptos::prelude::*;
 use words::view;
 
-use super::choices::{Options, weekdays};
-use super::picker::{Chosen, Kind, Picker};
-use super::typed::Typed;
+use super::choices::{PolicyEditorOptions, weekday_choices};
+use super::form_state::FormHandle;
+use super::picker::{PickedItem, Picker, PickerKind};
 use crate::components::zones::ZoneList;
 use crate::kit::{
     Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextArea, TextInput,
 };
 
 /// The number of existing labels that the hint lists as examples.
-const KNOWN: usize = 5;
+const MAX_LABEL_EXAMPLES: usize = 5;
 
 /// Fields for environments, labels, weekdays, hours, the required reason and requests with an unknown initiator.
 #[component]
-pub(super) fn Times(form: Typed, stored: PolicyBody, options: Options) -> impl IntoView {
+pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
     let stored = stored.conditions;
     let number = |value: Option<i64>| value.map(|value| value.to_string()).unwrap_or_default();
     let matches = vec![
@@ -30,15 +30,15 @@ pub(super) fn Times(form: Typed, stored: PolicyBody, options: Options) -> impl I
         .values("conditions.environments", &stored.environments)
         .into_iter()
         .map(|name| {
-            let here = options.environments.iter().any(|known| names::same(known, &name));
-            let hint = if here { "" } else { t!(editor.unknown_environment) };
-            Chosen { value: name.clone(), label: name, hint: hint.to_owned() }
+            let exists = options.environments.iter().any(|known| names::same(known, &name));
+            let hint = if exists { "" } else { t!(editor.unknown_environment) };
+            PickedItem { value: name.clone(), label: name, hint: hint.to_owned() }
         })
         .collect();
     let label = |(key, LabelValues(values)): (&String, &LabelValues)| format!("{key}: {}", values.join(", "));
     let labels = stored.labels.iter().map(label).collect::<Vec<_>>().join("\n");
     let labels = form.value("conditions.labels", &labels);
-    let known: Vec<&str> = options.labels.iter().map(String::as_str).take(KNOWN).collect();
+    let known: Vec<&str> = options.labels.iter().map(String::as_str).take(MAX_LABEL_EXAMPLES).collect();
     let known = if known.is_empty() { String::new() } else { t!(editor.labels_in_use, labels = known.join(", ")) };
     let labels_hint = t!(editor.labels_hint, known);
     let start = form.value("conditions.startHour", &number(stored.start_hour));
@@ -57,8 +57,8 @@ pub(super) fn Times(form: Typed, stored: PolicyBody, options: Options) -> impl I
                     form
                     name="conditions.environments"
                     legend=t!(editor.environments_label)
-                    kind=Kind::Environments
-                    chosen=environments
+                    kind=PickerKind::Environments
+                    selected=environments
                     hint=t!(editor.environments_hint)
                 />
                 <Field name="conditions.labels" label=t!(editor.labels_label) hint=labels_hint error=form.error("conditions.labels")>
@@ -68,7 +68,7 @@ pub(super) fn Times(form: Typed, stored: PolicyBody, options: Options) -> impl I
                     name="conditions.weekdays[]"
                     legend=t!(editor.weekdays_label)
                     layout=ChoiceLayout::Strip
-                    choices=weekdays()
+                    choices=weekday_choices()
                     selected=form.values("conditions.weekdays", &stored.weekdays)
                     hint=t!(editor.weekdays_hint)
                     error=form.error("conditions.weekdays")
@@ -103,7 +103,7 @@ pub(super) fn Times(form: Typed, stored: PolicyBody, options: Options) -> impl I
                     name="conditions.requireReason"
                     label=t!(editor.require_reason_label)
                     hint=t!(editor.require_reason_hint)
-                    checked=form.chosen("conditions.requireReason", "true", stored.require_reason)
+                    checked=form.is_selected("conditions.requireReason", "true", stored.require_reason)
                 />
                 <Field
                     name="conditions.unknownTrigger"

@@ -4,15 +4,15 @@ use governance::policy::PolicyBody;
 use leptos::prelude::*;
 use words::view;
 
-use super::choices::Options;
-use super::picked::People;
-use super::picker::Kind;
-use super::typed::Typed;
+use super::choices::PolicyEditorOptions;
+use super::form_state::FormHandle;
+use super::picker::PickerKind;
+use super::roster_field::RosterField;
 use crate::kit::{Checkbox, Choice, ChoiceLayout, Field, Notice, NumberInput, RadioGroup, Tone};
 
 #[component]
-pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> impl IntoView {
-    let from = if stored.approvers.is_some() { "named" } else { "open" };
+pub(super) fn ApproverFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
+    let approver_mode = if stored.approvers.is_some() { "named" } else { "open" };
     let approvers = stored.approvers.unwrap_or_default();
     let quorum = stored.quorum;
     let choices = vec![
@@ -20,8 +20,8 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
         Choice::new("named", t!(editor.approvers_named)).hint(t!(editor.approvers_named_hint)),
     ];
     let teams = form.value("quorum.minDistinctTeams", &quorum.min_distinct_teams.to_string());
-    let own = form.chosen("requesterCanApprove", "true", stored.requester_can_approve);
-    let delegates = form.chosen("allowDelegates", "true", stored.allow_delegates);
+    let allows_self_approval = form.is_selected("requesterCanApprove", "true", stored.requester_can_approve);
+    let delegates = form.is_selected("allowDelegates", "true", stored.allow_delegates);
     view! {
         // CSS hides the pickers while everyone can approve. The first radio button has the group's id.
         <div class="form group">
@@ -30,13 +30,13 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
                 legend=t!(editor.approvers_label)
                 layout=ChoiceLayout::Cards
                 choices
-                selected=form.value("approvers", from)
+                selected=form.value("approvers", approver_mode)
                 error=form.error("approvers")
             />
             <div class="form group-has-[#approvers:checked]:hidden">
-                <People form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=Kind::Teams known=options.teams stored=approvers.teams />
-                <People form name="approvers.orgRoles" legend=t!(editor.approving_roles_label) kind=Kind::OrgRoles known=options.roles.clone() stored=approvers.org_roles />
-                <People form name="approvers.users" legend=t!(editor.approving_members_label) kind=Kind::Members known=options.members.clone() stored=approvers.users />
+                <RosterField form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=PickerKind::Teams available=options.teams stored=approvers.teams />
+                <RosterField form name="approvers.orgRoles" legend=t!(editor.approving_roles_label) kind=PickerKind::OrgRoles available=options.roles.clone() stored=approvers.org_roles />
+                <RosterField form name="approvers.users" legend=t!(editor.approving_members_label) kind=PickerKind::Members available=options.members.clone() stored=approvers.users />
             </div>
             <Field
                 name="quorum.minDistinctTeams"
@@ -46,8 +46,8 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
             >
                 <NumberInput value=teams />
             </Field>
-            <People form name="quorum.requiredOrgRoles" legend=t!(editor.required_roles_label) kind=Kind::OrgRoles known=options.roles stored=quorum.required_org_roles />
-            <People form name="quorum.requiredUserIds" legend=t!(editor.required_people_label) kind=Kind::Members known=options.members stored=quorum.required_user_ids />
+            <RosterField form name="quorum.requiredOrgRoles" legend=t!(editor.required_roles_label) kind=PickerKind::OrgRoles available=options.roles stored=quorum.required_org_roles />
+            <RosterField form name="quorum.requiredUserIds" legend=t!(editor.required_people_label) kind=PickerKind::Members available=options.members stored=quorum.required_user_ids />
             <Checkbox
                 name="allowDelegates"
                 label=t!(editor.delegates_label)
@@ -58,13 +58,13 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
                 name="requireStepUp"
                 label=t!(editor.step_up_label)
                 hint=t!(editor.step_up_hint)
-                checked=form.chosen("requireStepUp", "true", stored.require_step_up)
+                checked=form.is_selected("requireStepUp", "true", stored.require_step_up)
             />
             <Checkbox
                 name="requesterCanApprove"
                 label=t!(editor.self_approval_label)
                 hint=t!(editor.self_approval_hint)
-                checked=own
+                checked=allows_self_approval
             />
             <div class="hidden group-has-[#requesterCanApprove:checked]:block">
                 <Notice tone=Tone::Warn title=t!(editor.self_approval_warning_title)>

@@ -4,26 +4,26 @@ use std::collections::BTreeSet;
 
 use governance::action::{Actions, Definition, Risk};
 use governance::names::sort_key;
-use governance::policy::presets::ways_out;
+use governance::policy::presets::recovery_action_keys;
 use governance::policy::production::production_names;
 use governance::policy::protects::every_action_but;
 use governance::policy::{PolicyBody, Weekday};
 use governance::{Action, Member, OrgRole, Roster, Team, names};
 
 use super::super::scope::capital;
-use super::picker::Suggestion;
+use super::picker::PickerSuggestion;
 use crate::actions;
 use crate::kit::Choice;
-use crate::server_functions::policies::protected::CHOSEN;
-use crate::status::sentence;
+use crate::server_functions::policies::protected::CUSTOM_SELECTION;
+use crate::status::to_sentence;
 
 /// The organization's members, teams, roles, resources and actions, as options for the editor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Options {
+pub struct PolicyEditorOptions {
     /// The values are member ids.
     pub members: Vec<Choice>,
     /// Active members, suggested by email address.
-    pub addresses: Vec<Suggestion>,
+    pub member_suggestions: Vec<PickerSuggestion>,
     /// The values are team ids.
     pub teams: Vec<Choice>,
     /// The values are role names.
@@ -36,16 +36,16 @@ pub struct Options {
     pub labels: BTreeSet<String>,
     /// The targets that a new policy can be bound to, as values of
     /// [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
-    pub places: Vec<Choice>,
+    pub targets: Vec<Choice>,
     /// The organization's time zone.
     pub zone: String,
     /// The actions that a policy can protect.
     pub actions: Actions,
 }
 
-impl Options {
+impl PolicyEditorOptions {
     /// Builds the options from the roster. `targets` and `labels` start empty.
-    pub fn of(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
+    pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let member = |member: &Member| {
             let choice = Choice::new(member.id.to_string(), member.name.clone());
             if member.active { choice } else { choice.hint(t!(editor.member_deactivated)) }
@@ -63,7 +63,7 @@ impl Options {
         let mut addresses: Vec<_> = roster
             .members()
             .filter(|member| member.active)
-            .map(|member| Suggestion {
+            .map(|member| PickerSuggestion {
                 text: member.email.clone(),
                 label: member.name.clone(),
                 value: member.id.to_string(),
@@ -71,12 +71,12 @@ impl Options {
             .collect();
         addresses.sort_by_cached_key(|member| sort_key(&member.label));
         Self {
-            members: by_name(roster.members().map(member)),
-            addresses,
-            teams: by_name(roster.teams().map(team)),
-            roles: by_name(roster.roles().map(role)),
+            members: sort_by_label(roster.members().map(member)),
+            member_suggestions: addresses,
+            teams: sort_by_label(roster.teams().map(team)),
+            roles: sort_by_label(roster.roles().map(role)),
             production: production_names(environments.iter().map(String::as_str)),
-            places: Vec::new(),
+            targets: Vec::new(),
             labels: BTreeSet::new(),
             environments,
             zone,
@@ -85,33 +85,34 @@ impl Options {
     }
 }
 
-fn by_name(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
+fn sort_by_label(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
     let mut choices: Vec<_> = choices.collect();
     choices.sort_by_cached_key(|choice| sort_key(&choice.label));
     choices
 }
 
 /// Adds options for selected values that don't exist, so that saving never drops them silently.
-pub(super) fn with_missing(known: &[Choice], chosen: &[String], kind: &str) -> Vec<Choice> {
-    let missing = chosen
+pub(super) fn with_missing_choices(available: &[Choice], selected: &[String], kind: &str) -> Vec<Choice> {
+    let missing = selected
         .iter()
-        .filter(|value| !known.iter().any(|choice| choice.value == **value))
+        .filter(|value| !available.iter().any(|choice| choice.value == **value))
         .map(|value| Choice::new(value.clone(), value.clone()).hint(t!(editor.pick_missing, kind)));
-    known.iter().cloned().chain(missing).collect()
+    available.iter().cloned().chain(missing).collect()
 }
 
 /// Maps names, as presets and users write them, to option values. Unknown or ambiguous names stay unchanged.
-pub(super) fn as_values(known: &[Choice], written: &[String]) -> Vec<String> {
+pub(super) fn resolve_to_values(available: &[Choice], typed_names: &[String]) -> Vec<String> {
     let value = |text: &String| {
-        let found = known.iter().find(|choice| choice.value == *text);
-        let found = found.or_else(|| names::only(&names::find(known.iter(), text, |choice| [choice.label.as_str()])));
+        let found = available.iter().find(|choice| choice.value == *text);
+        let found =
+            found.or_else(|| names::only(&names::find(available.iter(), text, |choice| [choice.label.as_str()])));
         found.map_or_else(|| text.clone(), |choice| choice.value.clone())
     };
-    written.iter().map(value).collect()
+    typed_names.iter().map(value).collect()
 }
 
 /// Returns an option for each action, grouped by category, with its risk in the hint.
-pub(super) fn actions(known: &Actions) -> Vec<Choice> {
+pub(super) fn action_choices(known: &Actions) -> Vec<Choice> {
     let choice = |definition: &Definition| {
         let risk = match definition.risk {
             Risk::Medium => "",
@@ -120,16 +121,18 @@ pub(super) fn actions(known: &Actions) -> Vec<Choice> {
         };
         let description = match &*definition.description {
             "" => String::new(),
-            description => sentence(description),
+            description => to_sentence(description),
         };
         let hint = format!("{description} {risk}").trim().to_owned();
-        Choice::new(definition.action.key(), definition.name.clone()).hint(hint).group(actions::group(definition))
+        Choice::new(definition.action.key(), definition.name.clone())
+            .hint(hint)
+            .group(actions::group_heading(definition))
     };
     known.all().map(choice).collect()
 }
 
 /// Joins the valid action keys with commas, sorted and without duplicates.
-fn in_order(keys: &[String]) -> String {
+fn join_sorted_keys(keys: &[String]) -> String {
     let mut named: Vec<Action> = keys.iter().filter_map(|key| key.trim().to_lowercase().parse().ok()).collect();
     named.sort_unstable();
     named.dedup();
@@ -137,8 +140,8 @@ fn in_order(keys: &[String]) -> String {
 }
 
 /// Sets of actions that are often protected together, as a
-/// [`Protected`](crate::server_functions::policies::protected::Protected) value and a label.
-const USUAL: [(&str, &str); 2] = [
+/// [`ProtectedActions`](crate::server_functions::policies::protected::ProtectedActions) value and a label.
+const COMMON_ACTION_SETS: [(&str, &str); 2] = [
     ("only:release.deploy", t!(editor.deployments)),
     ("only:release.deploy,promotion.execute,rollback.execute", t!(editor.deployments_and_more)),
 ];
@@ -146,25 +149,26 @@ const USUAL: [(&str, &str); 2] = [
 /// Encodes the actions that a policy protects as the value of the `protects` select.
 pub(super) fn protected_value(stored: &PolicyBody) -> String {
     if stored.actions.is_empty() {
-        return format!("except:{}", in_order(&stored.except_actions));
+        return format!("except:{}", join_sorted_keys(&stored.except_actions));
     }
-    let only = format!("only:{}", in_order(&stored.actions));
-    let is_listed = own_alone(&only).is_some() || USUAL.iter().any(|(value, _)| *value == only);
-    if is_listed { only } else { CHOSEN.to_owned() }
+    let only = format!("only:{}", join_sorted_keys(&stored.actions));
+    let is_listed = single_custom_action(&only).is_some() || COMMON_ACTION_SETS.iter().any(|(value, _)| *value == only);
+    if is_listed { only } else { CUSTOM_SELECTION.to_owned() }
 }
 
 /// Returns the action if `value` selects exactly one custom action.
-fn own_alone(value: &str) -> Option<Action> {
+fn single_custom_action(value: &str) -> Option<Action> {
     let action: Action = value.strip_prefix("only:")?.parse().ok()?;
     matches!(action, Action::Custom(_)).then_some(action)
 }
 
 /// Returns the options of the `protects` select, which always include `selected`.
-pub(super) fn protected(selected: &str, known: &Actions) -> Vec<Choice> {
-    let mut choices = vec![Choice::new(format!("except:{}", in_order(&ways_out())), t!(editor.every_action))];
-    choices.extend(USUAL.map(|(value, label)| Choice::new(value, label)));
-    choices.extend(own_alone(selected).map(|action| Choice::new(selected, known.name(action))));
-    choices.push(Choice::new(CHOSEN, t!(editor.chosen_actions)));
+pub(super) fn protected_choices(selected: &str, known: &Actions) -> Vec<Choice> {
+    let mut choices =
+        vec![Choice::new(format!("except:{}", join_sorted_keys(&recovery_action_keys())), t!(editor.every_action))];
+    choices.extend(COMMON_ACTION_SETS.map(|(value, label)| Choice::new(value, label)));
+    choices.extend(single_custom_action(selected).map(|action| Choice::new(selected, known.name(action))));
+    choices.push(Choice::new(CUSTOM_SELECTION, t!(editor.chosen_actions)));
     choices.push(Choice::new("except:", t!(editor.every_action_without_exception)));
     if let Some(except) = selected.strip_prefix("except:").filter(|_| choices.iter().all(|one| one.value != selected)) {
         let except: Vec<String> = except.split(',').map(str::to_owned).collect();
@@ -174,7 +178,7 @@ pub(super) fn protected(selected: &str, known: &Actions) -> Vec<Choice> {
 }
 
 /// Returns an option for each weekday, with abbreviated labels.
-pub(super) fn weekdays() -> Vec<Choice> {
+pub(super) fn weekday_choices() -> Vec<Choice> {
     Weekday::ALL.into_iter().map(|day| Choice::new(day.word(), day.short_title())).collect()
 }
 
@@ -183,20 +187,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_team_that_a_preset_names_is_chosen_by_its_id_and_one_that_is_missing_stays_in_sight() {
+    fn team_name_resolves_to_its_id_and_a_missing_team_stays_listed() {
         let known = [Choice::new("17", "SRE")];
-        let chosen = as_values(&known, &["sre".to_owned(), "security".to_owned()]);
+        let chosen = resolve_to_values(&known, &["sre".to_owned(), "security".to_owned()]);
         assert_eq!(chosen, ["17", "security"]);
-        let offered = with_missing(&known, &chosen, "team");
+        let offered = with_missing_choices(&known, &chosen, "team");
         assert_eq!(offered.len(), 2);
         assert_eq!(offered[1].hint, "This team doesn't exist. Create it or remove it.");
     }
 
     #[test]
-    fn what_a_policy_protects_is_among_the_choices_once() {
+    fn stored_actions_match_exactly_one_option() {
         let choice = |stored: PolicyBody| {
             let value = protected_value(&stored);
-            let chosen = protected(&value, &Actions::default()).into_iter().filter(|choice| choice.value == value);
+            let chosen =
+                protected_choices(&value, &Actions::default()).into_iter().filter(|choice| choice.value == value);
             chosen.map(|choice| choice.label).collect::<Vec<_>>()
         };
         let except = |keys: &[&str]| PolicyBody {
@@ -215,9 +220,9 @@ mod tests {
     }
 
     #[test]
-    fn a_team_is_chosen_however_its_name_is_spelled_and_of_two_only_the_one_that_is_meant() {
+    fn team_name_matches_ignoring_case_unless_it_is_ambiguous() {
         let known = [Choice::new("17", "Équipe"), Choice::new("18", "Data"), Choice::new("19", "data")];
         let written = ["E\u{301}QUIPE", "data", "DATA"].map(str::to_owned);
-        assert_eq!(as_values(&known, &written), ["17", "19", "DATA"]);
+        assert_eq!(resolve_to_values(&known, &written), ["17", "19", "DATA"]);
     }
 }

@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::typed::Typed;
+use super::form_state::FormHandle;
 use crate::kit::Script;
 use crate::kit::field::{FieldError, described_by};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum PickerKind {
     Members,
     Teams,
     OrgRoles,
@@ -16,7 +16,7 @@ pub(super) enum Kind {
     Environments,
 }
 
-impl Kind {
+impl PickerKind {
     /// Returns the singular noun, such as "member".
     pub(super) const fn noun(self) -> &'static str {
         match self {
@@ -38,7 +38,7 @@ impl Kind {
     }
 
     /// Returns the id of the `<datalist>` with the suggestions.
-    const fn datalist(self) -> &'static str {
+    const fn datalist_id(self) -> &'static str {
         match self {
             Self::Members => "known-members",
             Self::Teams => "known-teams",
@@ -49,7 +49,7 @@ impl Kind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Chosen {
+pub(super) struct PickedItem {
     /// The submitted form value.
     pub(super) value: String,
     pub(super) label: String,
@@ -62,30 +62,30 @@ pub(super) struct Chosen {
 /// picked item becomes a checkbox.
 #[component]
 pub(super) fn Picker(
-    form: Typed,
+    form: FormHandle,
     /// The field's name. Selected values are submitted as `<name>[]`.
     name: &'static str,
     legend: &'static str,
-    kind: Kind,
-    chosen: Vec<Chosen>,
+    kind: PickerKind,
+    selected: Vec<PickedItem>,
     #[prop(into)] hint: String,
 ) -> impl IntoView {
     let error: MaybeProp<String> = form.error(name).into();
-    let boxes: Vec<_> = chosen
+    let boxes: Vec<_> = selected
         .into_iter()
-        .map(|one| {
+        .map(|item| {
             view! {
                 <label class="choice choice-chip">
-                    <input type="checkbox" name=format!("{name}[]") value=one.value checked=true />
-                    <span>{one.label}</span>
-                    {(!one.hint.is_empty()).then(|| view! { <span class="choice-hint">{one.hint}</span> })}
+                    <input type="checkbox" name=format!("{name}[]") value=item.value checked=true />
+                    <span>{item.label}</span>
+                    {(!item.hint.is_empty()).then(|| view! { <span class="choice-hint">{item.hint}</span> })}
                 </label>
             }
         })
         .collect();
     // Users also paste address lists from email programs, which use semicolons.
-    let separators = if kind == Kind::Members { ",;" } else { "," };
-    let unknown = (kind == Kind::Environments).then_some(t!(editor.unknown_environment_typed));
+    let separators = if kind == PickerKind::Members { ",;" } else { "," };
+    let unknown = (kind == PickerKind::Environments).then_some(t!(editor.unknown_environment_typed));
     view! {
         <name-picker
             plural=kind.plural()
@@ -107,7 +107,7 @@ pub(super) fn Picker(
                         name=format!("{name}.more")
                         value=form.value(&format!("{name}.more"), "")
                         autocomplete="off"
-                        list=kind.datalist()
+                        list=kind.datalist_id()
                         aria-label=t!(editor.pick_add, kinds = kind.plural())
                         aria-invalid=error.get().map(|_| "true")
                         aria-describedby=described_by(name, true, error)
@@ -124,7 +124,7 @@ pub(super) fn Picker(
 
 /// An autocomplete entry for a picker.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Suggestion {
+pub struct PickerSuggestion {
     /// The text to match: a name, or a member's email address.
     pub text: String,
     /// The display name, if it differs from `text`.
@@ -135,10 +135,10 @@ pub struct Suggestion {
 
 /// The `<datalist>` that is shared by all pickers of one kind.
 #[component]
-pub(super) fn Suggested(kind: Kind, known: Vec<Suggestion>) -> impl IntoView {
-    let options: Vec<_> = known
+pub(super) fn SuggestionList(kind: PickerKind, suggestions: Vec<PickerSuggestion>) -> impl IntoView {
+    let options: Vec<_> = suggestions
         .into_iter()
-        .map(|one| view! { <option value=one.text data-value=one.value>{one.label}</option> })
+        .map(|suggestion| view! { <option value=suggestion.text data-value=suggestion.value>{suggestion.label}</option> })
         .collect();
-    view! { <datalist id=kind.datalist()>{options}</datalist> }
+    view! { <datalist id=kind.datalist_id()>{options}</datalist> }
 }

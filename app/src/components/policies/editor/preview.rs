@@ -1,25 +1,25 @@
 //! The policy preview next to the form. The server renders it until the wasm has loaded.
 
-use governance::preview::Draft;
+use governance::preview::DraftPreview;
 use leptos::prelude::*;
 
-use super::FORM;
-use crate::components::studio::StudioView;
+use super::POLICY_FORM_ID;
+use crate::components::studio::PolicyPreviewCards;
 use crate::form;
 use crate::islands::studio::{Studio, preview_button};
 use crate::kit::Script;
-use crate::server_functions::policies::draw::DrawPolicy;
+use crate::server_functions::policies::render_preview::RenderPolicyPreview;
 
 /// Wraps the preview island in an element that fetches the preview from the server while the wasm isn't loaded.
 #[component]
 pub(super) fn LivePreview(
     /// The form's content at the time of rendering.
-    first: Draft,
+    initial: DraftPreview,
 ) -> impl IntoView {
-    let action = form::action::<DrawPolicy>();
+    let action = form::action::<RenderPolicyPreview>();
     view! {
-        <server-preview form=FORM action=action class="stack">
-            <Studio form=FORM.to_owned() first />
+        <server-preview form=POLICY_FORM_ID action=action class="stack">
+            <Studio form=POLICY_FORM_ID.to_owned() first=initial />
             <template>
                 <p class="text-sm font-medium" role="alert">{t!(preview.not_updated)}</p>
             </template>
@@ -32,9 +32,9 @@ pub(super) fn LivePreview(
 /// The preview fragment that `public/server-preview.js` fetches. If the form is invalid, the script uses only the
 /// remarks.
 #[component]
-pub fn PreviewAnswer(draft: Draft) -> impl IntoView {
+pub fn PreviewFragment(draft: DraftPreview) -> impl IntoView {
     let stale = Signal::stored(draft.preview.is_none());
     let draft = Signal::stored(draft);
-    let button = preview_button(FORM.to_owned(), Signal::stored(false));
-    view! { <StudioView draft stale button /> }
+    let button = preview_button(POLICY_FORM_ID.to_owned(), Signal::stored(false));
+    view! { <PolicyPreviewCards draft stale button /> }
 }

@@ -4,20 +4,20 @@ use governance::policy::PolicyBody;
 use leptos::prelude::*;
 use words::view;
 
-use super::choices::{Options, as_values, with_missing};
-use super::typed::Typed;
+use super::choices::{PolicyEditorOptions, resolve_to_values, with_missing_choices};
+use super::form_state::FormHandle;
 use crate::kit::{Field, FormRow, NumberInput, Select};
 
 #[component]
-pub(super) fn Reminders(form: Typed, stored: PolicyBody, options: Options) -> impl IntoView {
+pub(super) fn ReminderFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
     let stored = stored.reminders.unwrap_or_default();
     let number = |value: Option<i64>| value.map(|value| value.to_string()).unwrap_or_default();
     let remind = form.value("reminders.remindAfterHours", &number(stored.remind_after_hours));
     let escalate = form.value("reminders.escalateAfterHours", &number(stored.escalate_after_hours));
-    let team = as_values(&options.teams, &Vec::from_iter(stored.escalate_to)).pop().unwrap_or_default();
+    let team = resolve_to_values(&options.teams, &Vec::from_iter(stored.escalate_to)).pop().unwrap_or_default();
     let team = form.value("reminders.escalateTo", &team);
     let chosen: Vec<String> = Some(team.clone()).filter(|team| !team.is_empty()).into_iter().collect();
-    let teams = with_missing(&options.teams, &chosen, t!(editor.kind_team));
+    let teams = with_missing_choices(&options.teams, &chosen, t!(editor.kind_team));
     view! {
             <div class="form">
                 <p class="field-hint">{t!(editor.reminders_hint)}</p>

@@ -4,7 +4,7 @@ use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
 use words::view;
 
-use crate::Refused;
+use crate::AppError;
 use crate::components::replays::ReplaySummary;
 use crate::form;
 use crate::kit::{FormAnswer, Glyph, Icon};
@@ -17,7 +17,7 @@ pub(super) fn ReplayDraft(
     /// The form's element id.
     form: &'static str,
     /// The result at the time of rendering, if a replay was requested.
-    first: Option<Result<ReplayView, Refused>>,
+    initial: Option<Result<ReplayView, AppError>>,
 ) -> impl IntoView {
     view! {
         <FormAnswer form action={form::action::<ReplayPolicy>()}>
@@ -28,7 +28,7 @@ pub(super) fn ReplayDraft(
                         <button type="button" class="btn btn-secondary btn-sm"><Icon glyph=Glyph::History />{t!(replay.submit)}</button>
                     </div>
                 </div>
-                <div class="card-body" aria-live="polite"><ReplayAnswer answer=first /></div>
+                <div class="card-body" aria-live="polite"><ReplayFragment answer=initial /></div>
             </section>
             <template>
                 <p class="text-muted">{t!(replay.offline)}</p>
@@ -39,12 +39,12 @@ pub(super) fn ReplayDraft(
 
 /// Shows the replay's summary or error, or an explanation of the feature if no replay has run.
 #[component]
-pub fn ReplayAnswer(answer: Option<Result<ReplayView, Refused>>) -> impl IntoView {
-    let says = match answer {
+pub fn ReplayFragment(answer: Option<Result<ReplayView, AppError>>) -> impl IntoView {
+    let message = match answer {
         Some(Ok(replay)) => return view! { <ReplaySummary replay /> }.into_any(),
         Some(Err(refused)) if refused.errors.is_empty() => refused.message,
         Some(Err(_)) => t!(replay.form_invalid).to_owned(),
         None => t!(replay.description).to_owned(),
     };
-    view! { <p class="text-muted">{says}</p> }.into_any()
+    view! { <p class="text-muted">{message}</p> }.into_any()
 }

@@ -5,12 +5,12 @@ use governance::policy::PolicyBody;
 use leptos::prelude::*;
 use words::view;
 
-use super::super::scope::title;
-use super::Start;
-use super::choices::{Options, actions, protected, protected_value};
-use super::picked::People;
-use super::picker::Kind;
-use super::typed::Typed;
+use super::super::scope::scope_title;
+use super::NewPolicyDefaults;
+use super::choices::{PolicyEditorOptions, action_choices, protected_choices, protected_value};
+use super::form_state::FormHandle;
+use super::picker::PickerKind;
+use super::roster_field::RosterField;
 use crate::kit::{
     Card, Checkbox, CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, NumberInput, RadioGroup, Select,
     TextArea, TextInput,
@@ -20,23 +20,23 @@ use crate::kit::{
 /// bind to. An existing policy lists its bindings and can add one more.
 #[component]
 pub(super) fn RuleCard(
-    form: Typed,
+    form: FormHandle,
     stored: PolicyBody,
-    options: Options,
+    options: PolicyEditorOptions,
     /// `Some` when creating a policy.
     #[prop(optional_no_strip)]
-    start: Option<Start>,
+    defaults: Option<NewPolicyDefaults>,
     /// The names of the resources that an existing policy is bound to.
     bound: Vec<String>,
 ) -> impl IntoView {
     let protects = form.value("protects", &protected_value(&stored));
-    let least = form.value("quorum.minApprovals", &stored.quorum.min_approvals.to_string());
+    let min_approvals = form.value("quorum.minApprovals", &stored.quorum.min_approvals.to_string());
     let (name, description) = (form.value("name", &stored.name), form.value("description", &stored.description));
     let scopes =
-        Scope::ALL.map(|scope| Choice::new(scope.word(), title(scope)).hint(format!("{}.", scope.applies_to())));
-    let is_new = start.is_some();
-    let Start { applies_to, new_teams, creates_teams } = start.unwrap_or_default();
-    let (places, chosen) = (options.places, form.value("appliesTo", &applies_to));
+        Scope::ALL.map(|scope| Choice::new(scope.word(), scope_title(scope)).hint(format!("{}.", scope.applies_to())));
+    let is_new = defaults.is_some();
+    let NewPolicyDefaults { applies_to, new_teams, can_create_teams: creates_teams } = defaults.unwrap_or_default();
+    let (places, chosen) = (options.targets, form.value("appliesTo", &applies_to));
     let is_bound = !bound.is_empty();
     let blank = if is_bound { t!(editor.place_no_other) } else { t!(editor.place_none) };
     let place = view! {
@@ -72,7 +72,7 @@ pub(super) fn RuleCard(
         .into_any()
     };
     let names = options.production.join(t!(editor.production_or));
-    let covers = t!(editor.production_hint, names);
+    let production_hint = t!(editor.production_hint, names);
     let new_team = (is_new && creates_teams).then(|| {
         let typed = form.value("newTeams", &new_teams);
         view! {
@@ -90,7 +90,7 @@ pub(super) fn RuleCard(
     // Hide the team picker if there are no teams yet and the form offers to create one.
     let teams = (new_team.is_none() || !options.teams.is_empty() || !required.is_empty()).then(|| {
         let stored = stored.quorum.required_team_ids;
-        view! { <People form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=Kind::Teams known=options.teams stored /> }
+        view! { <RosterField form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=PickerKind::Teams available=options.teams stored /> }
     });
     let observe = is_new.then(|| {
         view! {
@@ -98,12 +98,12 @@ pub(super) fn RuleCard(
                 name="observe"
                 label=t!(editor.test_mode_label)
                 hint=t!(editor.test_mode_hint)
-                checked=form.chosen("observe", "true", false)
+                checked=form.is_selected("observe", "true", false)
             />
         }
     });
-    let choices = protected(&protects, &options.actions);
-    let single = actions(&options.actions);
+    let choices = protected_choices(&protects, &options.actions);
+    let action_options = action_choices(&options.actions);
     view! {
         <Card title=t!(editor.rule_title)>
             <div class="form">
@@ -115,19 +115,19 @@ pub(super) fn RuleCard(
                     <div class="policy-part">
                         <span>{t!(editor.rule_needs)}</span>
                         <Field name="quorum.minApprovals" label=t!(editor.approvals_label) error=form.error("quorum.minApprovals")>
-                            <NumberInput value=least />
+                            <NumberInput value=min_approvals />
                         </Field>
                         <span>{t!(editor.rule_or_more)}</span>
                     </div>
                 </div>
-                <p class="field-hint policy-named">{covers}</p>
+                <p class="field-hint policy-named">{production_hint}</p>
                 <div class="policy-chosen">
-                    <ChoiceSearch label=t!(editor.search_actions) count=single.len()>
+                    <ChoiceSearch label=t!(editor.search_actions) count=action_options.len()>
                         <CheckboxGroup
                             name="actions[]"
                             legend=t!(editor.actions_label)
                             layout=ChoiceLayout::Columns
-                            choices=single
+                            choices=action_options
                             selected=form.values("actions", &stored.actions)
                             error=form.error("actions")
                         />

@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use words::view;
 
 use super::HeadlineExample;
-use crate::components::policies::scope::title;
-use crate::form::{self, Typed};
+use crate::components::policies::scope::scope_title;
+use crate::form::{self, FormHandle};
 use crate::kit::{
     Checkbox, CheckboxGroup, Choice, ChoiceLayout, Disclosure, Field, FormAnswer, FormRow, RadioGroup, Select,
     TextArea, TextInput,
@@ -16,7 +16,7 @@ use crate::kit::{
 use crate::server_functions::actions::ShowHeadline;
 
 /// The headline preview refers to the form by this id.
-pub const ACTION_FORM: &str = "own-action";
+pub const ACTION_FORM_ID: &str = "own-action";
 
 /// Field names and labels, in form order.
 pub const ACTION_LABELS: [(&str, &str); 8] = [
@@ -31,20 +31,20 @@ pub const ACTION_LABELS: [(&str, &str); 8] = [
 ];
 
 /// The delay after a keystroke before the headline preview updates.
-const PAUSE: u32 = 200;
+const DEBOUNCE_DELAY_MS: u32 = 200;
 
-const SCHEMA: &str = r#"{ "type": "object", "required": ["record"] }"#;
+const EXAMPLE_SCHEMA: &str = r#"{ "type": "object", "required": ["record"] }"#;
 
 /// The fields of a custom action. The key is editable only for a new action.
 #[component]
 pub fn ActionFields(
-    form: Typed,
+    form: FormHandle,
     /// `None` when creating an action.
     #[prop(optional_no_strip)]
     stored: Option<ActionBody>,
 ) -> impl IntoView {
     let is_new = stored.is_none();
-    let stored = stored.unwrap_or_else(usual);
+    let stored = stored.unwrap_or_else(default_action);
     let typed = ActionBody {
         key: form.value("key", &stored.key),
         name: form.value("name", &stored.name),
@@ -74,7 +74,7 @@ pub fn ActionFields(
     let risks = risks.map(|risk| Choice::new(risk.word(), capital(risk.word()))).to_vec();
     let kinds = ActionType::ALL.map(|kind| Choice::new(kind.word(), capital(kind.word()))).to_vec();
     // List the narrowest target first, because most actions use it.
-    let targets = Scope::ALL.into_iter().rev().map(|target| Choice::new(target.word(), title(target))).collect();
+    let targets = Scope::ALL.into_iter().rev().map(|target| Choice::new(target.word(), scope_title(target))).collect();
     let (name, verb, chosen) = (typed.name.clone(), typed.verb.clone(), typed.targets.clone());
     let schema = stored.payload_schema.as_ref().and_then(|schema| serde_json::to_string_pretty(schema).ok());
     let schema = form.value("payloadSchema", &schema.unwrap_or_default());
@@ -96,10 +96,10 @@ pub fn ActionFields(
                 <TextInput value=verb placeholder=t!(own_actions.verb_example) autocomplete="off" />
             </Field>
             <FormAnswer
-                form=ACTION_FORM
+                form=ACTION_FORM_ID
                 action={form::action::<ShowHeadline>()}
                 fields="key name verb targets[]"
-                pause=PAUSE
+                pause=DEBOUNCE_DELAY_MS
             >
                 <p class="text-sm" aria-live="polite"><HeadlineExample action=typed /></p>
             </FormAnswer>
@@ -132,13 +132,13 @@ pub fn ActionFields(
             name="blockedByFreeze"
             label=t!(own_actions.blocked_by_freeze)
             hint=t!(own_actions.blocked_by_freeze_hint)
-            checked=form.chosen("blockedByFreeze", "true", stored.blocked_by_freeze == Some(true))
+            checked=form.is_selected("blockedByFreeze", "true", stored.blocked_by_freeze == Some(true))
         />
         <Checkbox
             name="replacesOlder"
             label=t!(own_actions.replaces_older)
             hint=t!(own_actions.replaces_older_hint)
-            checked=form.chosen("replacesOlder", "true", stored.replaces_older == Some(true))
+            checked=form.is_selected("replacesOlder", "true", stored.replaces_older == Some(true))
         />
         <Disclosure summary=t!(own_actions.schema) open=has_schema>
             <Field
@@ -147,13 +147,13 @@ pub fn ActionFields(
                 hint=t!(own_actions.schema_hint)
                 error=form.error("payloadSchema")
             >
-                <TextArea rows=8 mono=true value=schema placeholder=SCHEMA />
+                <TextArea rows=8 mono=true value=schema placeholder=EXAMPLE_SCHEMA />
             </Field>
         </Disclosure>
     }
 }
 
-fn usual() -> ActionBody {
+fn default_action() -> ActionBody {
     ActionBody {
         risk: Risk::High.word().to_owned(),
         targets: vec![Scope::Environment.word().to_owned()],

@@ -2,8 +2,8 @@
 
 mod fields;
 mod headline;
-mod ready;
+mod ready_made;
 
-pub use fields::{ACTION_FORM, ACTION_LABELS, ActionFields};
+pub use fields::{ACTION_FORM_ID, ACTION_LABELS, ActionFields};
 pub use headline::HeadlineExample;
-pub use ready::ReadyActions;
+pub use ready_made::ReadyMadeActions;

@@ -1,63 +1,67 @@
 //! The "Execution" section on the settings page of a project or cluster.
 
 use governance::Place;
-use governance::execution::LIMIT_DEFAULT;
+use governance::execution::DEFAULT_LIMIT_MINUTES;
 use governance::wire::executors::{ExecutionRow, ExecutorChange, ExecutorView};
 use leptos::prelude::*;
 use words::view;
 
-use super::{ExecutionTable, ExecutorFields, LABELS};
-use crate::components::ShownOnce;
-use crate::components::settings::Destructive;
-use crate::components::settings::webhooks::{RotateCard, look_again};
+use super::{ExecutionTable, ExecutorFields, FIELD_LABELS};
+use crate::components::OneTimeSecretCard;
+use crate::components::settings::DestructiveActionCard;
+use crate::components::settings::webhooks::{RotateSecretCard, poll_delay_ms};
 use crate::form;
-use crate::form::{Once, Typed};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, Checkbox, Disclosure, ErrorSummary, Form, Variant};
 use crate::moment::Moment;
 use crate::server_functions::executors::{CreateExecutor, DeleteExecutor, RotateExecutorSecret, UpdateExecutor};
 
-const SAYS: &str = t!(executors.description);
+const DESCRIPTION: &str = t!(executors.description);
 
 /// The executor of a project or cluster, with its recent executions.
 #[derive(Clone, Debug)]
-pub struct Executing {
+pub struct ExecutionSectionData {
     /// The project or cluster.
     pub place: Place,
     /// `None` if requesters run their own requests.
     pub executor: Option<ExecutorView>,
     /// Newest first.
-    pub last: Vec<ExecutionRow>,
+    pub recent_executions: Vec<ExecutionRow>,
 }
 
 /// Shows a form to add an executor, or the existing executor's settings, secret and recent executions.
 #[component]
-pub fn ExecutionSection(executing: Executing, moment: Moment) -> impl IntoView {
-    let Executing { place, executor, last } = executing;
+pub fn ExecutionSection(data: ExecutionSectionData, moment: Moment) -> impl IntoView {
+    let ExecutionSectionData { place, executor, recent_executions: last } = data;
     match executor {
-        None => view! { <ByCallers place /> }.into_any(),
-        Some(executor) => view! { <ByWebhook executor last moment /> }.into_any(),
+        None => view! { <AddExecutorCard place /> }.into_any(),
+        Some(executor) => view! { <ExecutorDetails executor recent_executions=last moment /> }.into_any(),
     }
 }
 
 #[component]
-fn ByCallers(place: Place) -> impl IntoView {
-    let form = Typed::new(form::of::<CreateExecutor>());
-    let stored =
-        ExecutorChange { url: String::new(), actions: Vec::new(), time_limit_minutes: LIMIT_DEFAULT, enabled: true };
+fn AddExecutorCard(place: Place) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<CreateExecutor>());
+    let stored = ExecutorChange {
+        url: String::new(),
+        actions: Vec::new(),
+        time_limit_minutes: DEFAULT_LIMIT_MINUTES,
+        enabled: true,
+    };
     let (name, id) = match place {
         Place::Cluster(id) => ("cluster", id.to_string()),
         Place::Project(id) => ("project", id.to_string()),
         Place::Organization | Place::Environment(_) => ("project", String::new()),
     };
     view! {
-        <Card title=t!(executors.title) description=SAYS id="execution">
+        <Card title=t!(executors.title) description=DESCRIPTION id="execution">
             <div class="grid gap-3">
                 <p>{t!(executors.none)}</p>
                 <Disclosure summary=t!(executors.add) open=form.is_refused()>
                     <Form action={form::action::<CreateExecutor>()}>
-                        <ErrorSummary errors=form.problems(&LABELS) />
+                        <ErrorSummary errors=form.problems(&FIELD_LABELS) />
                         <input type="hidden" name=name value=id />
-                        <Once />
+                        <IdempotencyKeyInput />
                         <ExecutorFields form stored />
                         <div class="actions"><Button variant=Variant::Primary>{t!(executors.add_submit)}</Button></div>
                     </Form>
@@ -68,32 +72,32 @@ fn ByCallers(place: Place) -> impl IntoView {
 }
 
 #[component]
-fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateExecutor>());
+fn ExecutorDetails(executor: ExecutorView, recent_executions: Vec<ExecutionRow>, moment: Moment) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<UpdateExecutor>());
     let stored = ExecutorChange {
         url: executor.url.clone(),
         actions: executor.actions.iter().map(|action| action.key().to_owned()).collect(),
         time_limit_minutes: executor.time_limit_minutes,
         enabled: executor.enabled,
     };
-    let checked = form.chosen("enabled", "true", executor.enabled);
+    let checked = form.is_selected("enabled", "true", executor.enabled);
     let state = if executor.enabled { t!(executors.active) } else { t!(executors.inactive) };
-    let open = last.iter().any(|row| !row.execution.state.is_final());
-    let again = look_again([open.then_some(moment.now)], moment.now);
-    let list = (!last.is_empty()).then(|| {
+    let has_unfinished = recent_executions.iter().any(|row| !row.execution.state.is_final());
+    let poll_interval = poll_delay_ms([has_unfinished.then_some(moment.now)], moment.now);
+    let list = (!recent_executions.is_empty()).then(|| {
         view! {
-            <Card title=t!(executors.executions) flush=true><ExecutionTable executions=last moment /></Card>
+            <Card title=t!(executors.executions) flush=true><ExecutionTable executions=recent_executions moment /></Card>
         }
     });
     view! {
-        {form::secret().map(|secret| view! { <SecretShown secret /> })}
-        <ErrorSummary title=t!(executors.rotate_failed) errors={form::of::<RotateExecutorSecret>().problems(&[])} />
-        <ErrorSummary title=t!(executors.remove_failed) errors={form::of::<DeleteExecutor>().problems(&[])} />
-        <Card title=t!(executors.title) description=SAYS id="execution">
+        {form::secret().map(|secret| view! { <NewExecutorSecret secret /> })}
+        <ErrorSummary title=t!(executors.rotate_failed) errors={form::state_for::<RotateExecutorSecret>().problems(&[])} />
+        <ErrorSummary title=t!(executors.remove_failed) errors={form::state_for::<DeleteExecutor>().problems(&[])} />
+        <Card title=t!(executors.title) description=DESCRIPTION id="execution">
             <div class="grid gap-3">
                 <p>{state}</p>
                 <Form action={form::action::<UpdateExecutor>()}>
-                    <ErrorSummary errors=form.problems(&LABELS) />
+                    <ErrorSummary errors=form.problems(&FIELD_LABELS) />
                     <input type="hidden" name="id" value=executor.id.to_string() />
                     <ExecutorFields form stored />
                     <Checkbox
@@ -106,8 +110,8 @@ fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) ->
                 </Form>
             </div>
         </Card>
-        <div id="executions" data-live="" data-live-again=again>{list}</div>
-        <RotateCard
+        <div id="executions" data-live="" data-live-again=poll_interval>{list}</div>
+        <RotateSecretCard
             id=executor.id.to_string()
             name=t!(executors.rotate_name)
             title=t!(executors.secret)
@@ -115,7 +119,7 @@ fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) ->
             previous_until=executor.previous_secret_until
             moment
         />
-        <Destructive
+        <DestructiveActionCard
             id="remove-executor"
             title=t!(executors.remove)
             text=t!(executors.remove_text)
@@ -127,9 +131,9 @@ fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) ->
 }
 
 #[component]
-fn SecretShown(secret: String) -> impl IntoView {
+fn NewExecutorSecret(secret: String) -> impl IntoView {
     view! {
-        <ShownOnce
+        <OneTimeSecretCard
             title=t!(executors.secret_once_title)
             text=t!(executors.secret_once_text)
             secret

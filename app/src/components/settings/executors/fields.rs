@@ -7,26 +7,26 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::actions;
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, NumberInput, TextInput};
 
 /// Fields for the executor's URL, time limit and actions.
 #[component]
 pub fn ExecutorFields(
-    form: Typed,
+    form: FormHandle,
     /// The stored values.
     stored: ExecutorChange,
 ) -> impl IntoView {
     let known = actions::known();
-    let callers = known.all().filter(|definition| definition.action.executor() == Executor::Caller);
+    let runnable = known.all().filter(|definition| definition.action.executor() == Executor::Caller);
     // Show group headings only if the organization has custom actions.
-    let has_own = known.all().any(|definition| definition.category() == Category::Custom);
+    let has_custom = known.all().any(|definition| definition.category() == Category::Custom);
     let choice = |definition: &Definition| {
         let key = definition.action.key();
-        let group = if has_own { actions::group(definition) } else { "" };
+        let group = if has_custom { actions::group_heading(definition) } else { "" };
         Choice::new(key, definition.name.clone()).hint(key).group(group)
     };
-    let choices: Vec<_> = callers.map(choice).collect();
+    let choices: Vec<_> = runnable.map(choice).collect();
     let url = form.value("url", &stored.url);
     let limit = form.value("timeLimitMinutes", &stored.time_limit_minutes.to_string());
     view! {

@@ -4,12 +4,12 @@ mod card;
 mod executions;
 mod fields;
 
-pub use card::{Executing, ExecutionSection};
-pub use executions::{ExecutionBadge, ExecutionTable, last_answer};
+pub use card::{ExecutionSection, ExecutionSectionData};
+pub use executions::{ExecutionBadge, ExecutionTable, describe_last_response};
 pub use fields::ExecutorFields;
 
 /// Field names and labels, for the error summary.
-const LABELS: [(&str, &str); 3] = [
+const FIELD_LABELS: [(&str, &str); 3] = [
     ("url", t!(executors.url)),
     ("actions", t!(executors.actions)),
     ("timeLimitMinutes", t!(executors.time_limit_in_errors)),

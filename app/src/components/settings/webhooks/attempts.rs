@@ -4,17 +4,17 @@ use leptos::prelude::*;
 use messages::webhooks::{AttemptView, DeliveryState, DeliveryView};
 use words::view;
 
-use super::result;
+use super::describe_attempt;
 use crate::kit::{Card, CodeBlock, EmptyState, Glyph, Timeline, TimelineItem, Tone};
 use crate::moment::Moment;
 
 /// Lists the attempts, newest first, with the receiver's responses.
 #[component]
 pub fn AttemptList(delivery: DeliveryView, attempts: Vec<AttemptView>, moment: Moment) -> impl IntoView {
-    let tried = u32::try_from(attempts.len()).unwrap_or(u32::MAX);
+    let recorded_attempts = u32::try_from(attempts.len()).unwrap_or(u32::MAX);
     // An attempt was started but has no result. Either it's still running, or its process has died.
-    let going = delivery.state == DeliveryState::Waiting && delivery.attempts > tried;
-    if attempts.is_empty() && !going {
+    let in_flight = delivery.state == DeliveryState::Waiting && delivery.attempts > recorded_attempts;
+    if attempts.is_empty() && !in_flight {
         let text = match delivery.state {
             DeliveryState::Cancelled => t!(webhooks.cancelled_text),
             _ => t!(webhooks.not_tried_text),
@@ -24,15 +24,15 @@ pub fn AttemptList(delivery: DeliveryView, attempts: Vec<AttemptView>, moment: M
         }
         .into_any();
     }
-    let going = going.then(|| {
+    let in_flight = in_flight.then(|| {
         let sentence = view! { {t!(webhooks.sending)} }.into_any();
         view! { <TimelineItem icon=Glyph::Clock tone=Tone::Info sentence /> }
     });
-    let items: Vec<_> = attempts.into_iter().rev().map(|attempt| view! { <Attempt attempt moment /> }).collect();
+    let items: Vec<_> = attempts.into_iter().rev().map(|attempt| view! { <AttemptItem attempt moment /> }).collect();
     view! {
         <Card title=t!(webhooks.attempts)>
             <Timeline>
-                {going}
+                {in_flight}
                 {items}
             </Timeline>
         </Card>
@@ -41,15 +41,15 @@ pub fn AttemptList(delivery: DeliveryView, attempts: Vec<AttemptView>, moment: M
 }
 
 #[component]
-fn Attempt(attempt: AttemptView, moment: Moment) -> impl IntoView {
+fn AttemptItem(attempt: AttemptView, moment: Moment) -> impl IntoView {
     let (icon, tone) = match attempt.error {
         Some(_) => (Glyph::CircleX, Tone::Danger),
         None => (Glyph::CircleCheck, Tone::Ok),
     };
     let sentence = view! {
-        {result(attempt.status, attempt.error.as_deref())}
+        {describe_attempt(attempt.status, attempt.error.as_deref())}
         " "
-        <span class="text-muted">{took(attempt.took_ms)}</span>
+        <span class="text-muted">{format_duration(attempt.took_ms)}</span>
     }
     .into_any();
     let response = match (attempt.response.trim().is_empty(), attempt.status) {
@@ -64,7 +64,7 @@ fn Attempt(attempt: AttemptView, moment: Moment) -> impl IntoView {
     }
 }
 
-fn took(milliseconds: u32) -> String {
+fn format_duration(milliseconds: u32) -> String {
     match milliseconds {
         short @ ..1000 => t!(webhooks.took_milliseconds, milliseconds = short),
         long => t!(webhooks.took_seconds, seconds = long / 1000, tenths = long % 1000 / 100),
@@ -74,7 +74,7 @@ fn took(milliseconds: u32) -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn a_length_is_told_in_its_unit() {
-        assert_eq!([0, 999, 1000, 15_042].map(super::took), ["0 ms", "999 ms", "1.0 s", "15.0 s"]);
+    fn duration_is_formatted_in_milliseconds_or_seconds() {
+        assert_eq!([0, 999, 1000, 15_042].map(super::format_duration), ["0 ms", "999 ms", "1.0 s", "15.0 s"]);
     }
 }

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use messages::webhooks::{DeliveryState, DeliveryView};
 use words::view;
 
-use super::{DeliveryBadge, event_title, result};
+use super::{DeliveryBadge, describe_attempt, event_title};
 use crate::kit::{Cell, Column, Row, Table};
 use crate::moment::Moment;
 
@@ -22,14 +22,16 @@ fn DeliveryRow(delivery: DeliveryView, moment: Moment) -> impl IntoView {
     let href = format!("/settings/webhooks/{}/deliveries/{}", delivery.webhook.id, delivery.id);
     let subject = delivery.event.as_ref().map_or(t!(webhooks.no_events), |event| event.subject.as_str()).to_owned();
     let last = match &delivery.last {
-        Some(last) => view! { <span class="text-muted">{result(last.status, last.error.as_deref())}</span> }.into_any(),
+        Some(last) => {
+            view! { <span class="text-muted">{describe_attempt(last.status, last.error.as_deref())}</span> }.into_any()
+        }
         None => view! { <span class="text-muted">{t!(webhooks.not_tried)}</span> }.into_any(),
     };
     let failed = delivery.last.as_ref().is_some_and(|last| last.error.is_some());
-    let waits = delivery.state == DeliveryState::Waiting;
-    let next = delivery.next_attempt_at.filter(|at| waits && (delivery.attempts > 0 || *at > moment.now));
+    let is_waiting = delivery.state == DeliveryState::Waiting;
+    let next = delivery.next_attempt_at.filter(|at| is_waiting && (delivery.attempts > 0 || *at > moment.now));
     let next = next.map(
-        |at| view! { <p class="text-sm text-muted">{rich!(webhooks.next_attempt_at, when = moment.distance(at))}</p> },
+        |at| view! { <p class="text-sm text-muted">{rich!(webhooks.next_attempt_at, when = moment.relative_time(at))}</p> },
     );
     let title = event_title(&delivery);
     let DeliveryView { state, attempts, created_at, .. } = delivery;

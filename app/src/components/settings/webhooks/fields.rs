@@ -1,34 +1,34 @@
 //! The fields of the webhook form.
 
 use leptos::prelude::*;
-use messages::outgoing::{CdEventsVersion, Chat, Format, nouns};
+use messages::outgoing::{CdEventsVersion, Chat, Format, event_categories};
 use messages::webhooks::WebhookBody;
 use words::view;
 
-use super::words::{kinds_of, noun_title};
-use crate::form::Typed;
-use crate::kit::{Branch, Checkbox, CheckboxTree, Choice, Field, FormRow, Select, TextInput};
+use super::labels::{event_group_title, event_kinds_in_group};
+use crate::form::FormHandle;
+use crate::kit::{Checkbox, CheckboxBranch, CheckboxTree, Choice, Field, FormRow, Select, TextInput};
 
 /// The hint and the placeholder of the URL field.
-const ADDRESS: (&str, &str) = (t!(webhooks.url_hint), "https://hooks.example.com/countersign");
-const SLACK_ADDRESS: (&str, &str) = (t!(webhooks.url_hint_slack), "https://hooks.slack.com/services/…");
+const URL_FIELD_TEXTS: (&str, &str) = (t!(webhooks.url_hint), "https://hooks.example.com/countersign");
+const SLACK_URL_FIELD_TEXTS: (&str, &str) = (t!(webhooks.url_hint_slack), "https://hooks.slack.com/services/…");
 
 /// Renders the inputs for the name, the URL, the events and the "enabled" checkbox.
 #[component]
 pub fn WebhookFields(
-    form: Typed,
+    form: FormHandle,
     stored: WebhookBody,
     /// The redacted form of the stored URL, if that URL is secret. An empty URL field then keeps the stored URL.
     #[prop(optional_no_strip)]
-    keeps: Option<String>,
+    redacted_url: Option<String>,
 ) -> impl IntoView {
     let everything = Choice::new("*", t!(webhooks.all_events)).hint(t!(webhooks.all_events_hint));
-    let branches = nouns().into_iter().map(branch).collect();
+    let branches = event_categories().into_iter().map(event_group_branch).collect();
     let (name, url) = (form.value("name", &stored.name), form.value("url", &stored.url));
     let slack = stored.format.is_some_and(Format::is_chat);
-    let (hint, placeholder) = if slack { SLACK_ADDRESS } else { ADDRESS };
-    let hint = match &keeps {
-        Some(kept) => t!(webhooks.url_hint_kept, url = kept),
+    let (hint, placeholder) = if slack { SLACK_URL_FIELD_TEXTS } else { URL_FIELD_TEXTS };
+    let hint = match &redacted_url {
+        Some(redacted) => t!(webhooks.url_hint_kept, url = redacted),
         None => hint.to_owned(),
     };
     view! {
@@ -47,7 +47,7 @@ pub fn WebhookFields(
                 name="url"
                 label=t!(webhooks.url)
                 hint
-                required=keeps.is_none()
+                required=redacted_url.is_none()
                 error=form.error("url")
             >
                 <TextInput kind="url" value=url placeholder autocomplete="off" />
@@ -69,20 +69,20 @@ pub fn WebhookFields(
             name="enabled"
             label=t!(webhooks.enabled)
             hint=t!(webhooks.enabled_hint)
-            checked=form.chosen("enabled", "true", stored.enabled)
+            checked=form.is_selected("enabled", "true", stored.enabled)
         />
     }
 }
 
 /// Selects the CDEvents version in which approvals are sent.
 #[component]
-fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
+fn CdEventsField(form: FormHandle, version: CdEventsVersion) -> impl IntoView {
     let choices = CdEventsVersion::ALL.map(|version| {
-        let says = match version {
+        let option_label = match version {
             CdEventsVersion::V06 => t!(webhooks.cdevents_draft),
             CdEventsVersion::V04 => t!(webhooks.cdevents_with_own_events),
         };
-        Choice::new(version.key(), says)
+        Choice::new(version.key(), option_label)
     });
     let selected = form.value("cdevents", version.key());
     view! {
@@ -99,14 +99,14 @@ fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
 
 /// Selects the chat application that receives the messages.
 #[component]
-fn ChatField(form: Typed, chat: Chat) -> impl IntoView {
+fn ChatField(form: FormHandle, chat: Chat) -> impl IntoView {
     let choices = Chat::ALL.map(|chat| {
-        let says = match chat {
+        let option_label = match chat {
             Chat::Auto => t!(webhooks.chat_detect),
             Chat::Slack => t!(webhooks.chat_slack),
             Chat::RocketChat => "Rocket.Chat",
         };
-        Choice::new(chat.key(), says)
+        Choice::new(chat.key(), option_label)
     });
     let selected = form.value("chat", chat.key());
     view! {
@@ -116,7 +116,7 @@ fn ChatField(form: Typed, chat: Chat) -> impl IntoView {
     }
 }
 
-fn branch(noun: &str) -> Branch {
-    let single = kinds_of(noun).map(|kind| Choice::new(kind.key(), kind.title())).collect();
-    Branch { all: Choice::new(format!("{noun}.*"), noun_title(noun)), single }
+fn event_group_branch(group: &str) -> CheckboxBranch {
+    let single = event_kinds_in_group(group).map(|kind| Choice::new(kind.key(), kind.title())).collect();
+    CheckboxBranch { all: Choice::new(format!("{group}.*"), event_group_title(group)), items: single }
 }

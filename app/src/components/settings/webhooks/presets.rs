@@ -12,7 +12,7 @@ pub struct EventPreset {
     /// The value of the `preset` query parameter.
     pub key: &'static str,
     pub name: &'static str,
-    pub says: &'static str,
+    pub description: &'static str,
     pub format: Format,
     /// Event patterns, such as `request.*`.
     pub events: &'static [&'static str],
@@ -23,28 +23,28 @@ impl EventPreset {
         Self {
             key: "slack",
             name: t!(webhooks.example_slack),
-            says: t!(webhooks.example_slack_text),
+            description: t!(webhooks.example_slack_text),
             format: Format::Slack,
             events: &slack::DEFAULT_EVENTS,
         },
         Self {
             key: "decided",
             name: t!(webhooks.example_decisions),
-            says: t!(webhooks.example_decisions_text),
+            description: t!(webhooks.example_decisions_text),
             format: Format::Standard,
             events: &["request.approved", "request.rejected", "request.cancelled", "request.expired"],
         },
         Self {
             key: "requests",
             name: t!(webhooks.example_requests),
-            says: t!(webhooks.example_requests_text),
+            description: t!(webhooks.example_requests_text),
             format: Format::Standard,
             events: &["request.*"],
         },
         Self {
             key: "security",
             name: t!(webhooks.example_security),
-            says: t!(webhooks.example_security_text),
+            description: t!(webhooks.example_security_text),
             format: Format::Standard,
             events: &[
                 "break_glass.*",
@@ -60,13 +60,13 @@ impl EventPreset {
         Self {
             key: "everything",
             name: t!(webhooks.example_everything),
-            says: t!(webhooks.example_everything_text),
+            description: t!(webhooks.example_everything_text),
             format: Format::Standard,
             events: &["*"],
         },
     ];
 
-    pub fn of(key: &str) -> Option<Self> {
+    pub fn from_key(key: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|preset| preset.key == key)
     }
 }
@@ -80,7 +80,7 @@ pub fn EventPresets(
     let cards: Vec<_> = EventPreset::ALL
         .into_iter()
         .map(|preset| {
-            let way = if chosen == Some(preset) {
+            let action = if chosen == Some(preset) {
                 view! { <span class="text-sm text-muted">{t!(webhooks.example_in_use)}</span> }.into_any()
             } else {
                 let href = format!("/settings/webhooks/new?preset={}", preset.key);
@@ -92,9 +92,9 @@ pub fn EventPresets(
                 <li class="card grid content-between gap-3 p-4">
                     <div class="grid gap-1">
                         <h2 class="font-medium">{preset.name}</h2>
-                        <p class="text-sm text-muted">{preset.says}</p>
+                        <p class="text-sm text-muted">{preset.description}</p>
                     </div>
-                    <div>{way}</div>
+                    <div>{action}</div>
                 </li>
             }
         })
@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_preset_is_a_filter_in_its_kept_form() {
+    fn every_preset_is_a_normalized_event_filter() {
         for preset in EventPreset::ALL {
             assert_eq!(
                 EventFilter::parse("events", preset.events).unwrap().patterns(),
@@ -117,7 +117,7 @@ mod tests {
                 "{}",
                 preset.key
             );
-            assert_eq!(EventPreset::of(preset.key), Some(preset));
+            assert_eq!(EventPreset::from_key(preset.key), Some(preset));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The card that shows a delivery's HTTP request.
 
-use governance::difference::laid_out;
+use governance::difference::pretty_print_json;
 use leptos::prelude::*;
 use messages::webhooks::DeliveryDetail;
 use words::view;
@@ -19,7 +19,7 @@ pub fn RequestCard(
     let body = if detail.body.is_empty() {
         view! { <p class="text-muted">{t!(webhooks.no_body_yet)}</p> }.into_any()
     } else {
-        let text = laid_out(&detail.body, false).unwrap_or(detail.body);
+        let text = pretty_print_json(&detail.body, false).unwrap_or(detail.body);
         view! { <CodeBlock label=t!(webhooks.body) wrap=true text /> }.into_any()
     };
     let (description, headers) = if slack {

@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use messages::webhooks::WebhookView;
 use words::view;
 
-use super::{DeliveryBadge, WebhookBadge, events_in_words, host_of};
+use super::{DeliveryBadge, WebhookBadge, describe_event_patterns, display_host};
 use crate::kit::{Cell, Row};
 use crate::moment::Moment;
-use crate::status::sentence;
+use crate::status::to_sentence;
 
 /// Shows a webhook's name, host, events and state, and the result of its last delivery.
 #[component]
@@ -25,12 +25,12 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
         }
         None => view! { <span class="text-muted">{t!(webhooks.no_delivery)}</span> }.into_any(),
     };
-    let because = webhook.disabled_because.as_deref().map(sentence);
-    let because = because.map(|says| view! { <p class="text-sm text-muted">{says}</p> });
-    let backlog = backlog(&webhook).map(|says| view! { <p class="text-sm text-muted">{says}</p> });
-    let host = host_of(&webhook.url);
+    let disabled_reason = webhook.disabled_because.as_deref().map(to_sentence);
+    let disabled_reason = disabled_reason.map(|text| view! { <p class="text-sm text-muted">{text}</p> });
+    let backlog = describe_backlog(&webhook).map(|text| view! { <p class="text-sm text-muted">{text}</p> });
+    let host = display_host(&webhook.url);
     let host = if !webhook.format.is_signed() { t!(webhooks.slack_host, host) } else { host };
-    let (name, events) = (webhook.name.clone(), events_in_words(&webhook.events));
+    let (name, events) = (webhook.name.clone(), describe_event_patterns(&webhook.events));
     view! {
         <Row>
             <Cell>
@@ -40,7 +40,7 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
             <Cell label=t!(webhooks.events)><span class="text-muted">{events}</span></Cell>
             <Cell label=t!(webhooks.state)>
                 <WebhookBadge webhook />
-                {because}
+                {disabled_reason}
                 {backlog}
             </Cell>
             <Cell label=t!(webhooks.last_delivery)>{last}</Cell>
@@ -49,9 +49,9 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
 }
 
 /// Describes how many deliveries are waiting and how many were given up. Returns `None` if there are neither.
-fn backlog(webhook: &WebhookView) -> Option<String> {
+fn describe_backlog(webhook: &WebhookView) -> Option<String> {
     let waiting = (webhook.waiting > 0).then(|| t!(webhooks.waiting_count, count = webhook.waiting));
     let dead = (webhook.dead > 0).then(|| t!(webhooks.given_up_count, count = webhook.dead));
-    let says: Vec<_> = [waiting, dead].into_iter().flatten().collect();
-    (!says.is_empty()).then(|| says.join(", "))
+    let parts: Vec<_> = [waiting, dead].into_iter().flatten().collect();
+    (!parts.is_empty()).then(|| parts.join(", "))
 }

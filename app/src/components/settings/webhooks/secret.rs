@@ -5,17 +5,17 @@ use leptos::prelude::*;
 use messages::webhooks::WebhookView;
 use words::view;
 
-use crate::components::ShownOnce;
-use crate::components::settings::KeepPrevious;
+use crate::components::OneTimeSecretCard;
+use crate::components::settings::KeepPreviousSecretField;
 use crate::form;
 use crate::kit::{Button, Card, CodeBlock, Dialog, Form, Glyph, Notice, Variant};
 use crate::moment::Moment;
 use crate::server_functions::webhooks::RotateWebhookSecret;
 
-const ROTATE: &str = "rotate";
+const ROTATE_DIALOG_ID: &str = "rotate";
 
 /// Sample code that verifies a delivery with the Standard Webhooks library.
-const EXAMPLE: &str = r#"// npm install standardwebhooks   (also for Python, Go, Java, Ruby, Rust and others)
+const VERIFICATION_EXAMPLE: &str = r#"// npm install standardwebhooks   (also for Python, Go, Java, Ruby, Rust and others)
 import { Webhook } from "standardwebhooks";
 
 const webhook = new Webhook(process.env.COUNTERSIGN_WEBHOOK_SECRET);
@@ -24,9 +24,9 @@ const event = webhook.verify(rawBody, request.headers);"#;
 
 /// Shows a newly generated secret once, with sample code that verifies deliveries.
 #[component]
-pub fn SecretShown(secret: String) -> impl IntoView {
+pub fn NewSigningSecret(secret: String) -> impl IntoView {
     view! {
-        <ShownOnce
+        <OneTimeSecretCard
             title=t!(webhooks.secret_once_title)
             text=t!(webhooks.secret_once_text)
             secret
@@ -34,9 +34,9 @@ pub fn SecretShown(secret: String) -> impl IntoView {
         >
             <div class="grid gap-2">
                 <p class="field-label">{t!(webhooks.verify)}</p>
-                <CodeBlock label=t!(webhooks.verify_example) text=EXAMPLE />
+                <CodeBlock label=t!(webhooks.verify_example) text=VERIFICATION_EXAMPLE />
             </div>
-        </ShownOnce>
+        </OneTimeSecretCard>
     }
 }
 
@@ -44,7 +44,7 @@ pub fn SecretShown(secret: String) -> impl IntoView {
 #[component]
 pub fn SecretCard(webhook: WebhookView, moment: Moment) -> impl IntoView {
     view! {
-        <RotateCard
+        <RotateSecretCard
             id=webhook.id.to_string()
             name=webhook.name
             title=t!(webhooks.secret)
@@ -57,7 +57,7 @@ pub fn SecretCard(webhook: WebhookView, moment: Moment) -> impl IntoView {
 
 /// Shows when the previous secret expires, and a button that rotates the secret.
 #[component]
-pub fn RotateCard(
+pub fn RotateSecretCard(
     /// The ID of the secret's owner, such as a webhook.
     id: String,
     /// The display name of the secret's owner.
@@ -72,11 +72,11 @@ pub fn RotateCard(
     let previous = previous_until.map(|until| {
         view! {
             <Notice icon=Glyph::KeyRound>
-                <p>{rich!(webhooks.previous_secret, when = moment.distance(until))}</p>
+                <p>{rich!(webhooks.previous_secret, when = moment.relative_time(until))}</p>
             </Notice>
         }
     });
-    let again = previous_until.is_some();
+    let has_previous = previous_until.is_some();
     view! {
         <Card title description=t!(webhooks.secret_description)>
             <div class="grid gap-3">
@@ -85,20 +85,20 @@ pub fn RotateCard(
                     <p class="flex-1 basis-64 text-muted">
                         {t!(webhooks.secret_advice)}
                     </p>
-                    <Button opens=ROTATE icon=Glyph::RefreshCw>{t!(webhooks.rotate_button)}</Button>
+                    <Button opens=ROTATE_DIALOG_ID icon=Glyph::RefreshCw>{t!(webhooks.rotate_button)}</Button>
                 </div>
             </div>
         </Card>
-        <Dialog id=ROTATE title=t!(webhooks.rotate_title, name)>
+        <Dialog id=ROTATE_DIALOG_ID title=t!(webhooks.rotate_title, name)>
             <p class="text-muted">
                 {t!(webhooks.rotate_text)}
-                {again.then_some(t!(webhooks.rotate_again))}
+                {has_previous.then_some(t!(webhooks.rotate_again))}
             </p>
             <Form action>
                 <input type="hidden" name="id" value=id />
-                <KeepPrevious label=t!(webhooks.keep_previous) />
+                <KeepPreviousSecretField label=t!(webhooks.keep_previous) />
                 <div class="dialog-footer">
-                    <Button closes=ROTATE variant=Variant::Ghost>{t!(webhooks.cancel)}</Button>
+                    <Button closes=ROTATE_DIALOG_ID variant=Variant::Ghost>{t!(webhooks.cancel)}</Button>
                     <Button variant=Variant::Primary>{t!(webhooks.rotate_submit)}</Button>
                 </div>
             </Form>

@@ -5,12 +5,12 @@ use leptos::prelude::*;
 use messages::webhooks::{DeliveryState, WebhookView};
 
 use crate::kit::{Badge, Glyph, Tone};
-use crate::status::sentence;
+use crate::status::to_sentence;
 
 /// A page starts polling for a delivery's result this long before the delivery is due.
-const SOON: chrono::TimeDelta = chrono::TimeDelta::seconds(70);
+const POLL_LEAD_TIME: chrono::TimeDelta = chrono::TimeDelta::seconds(70);
 
-pub fn delivery_state(state: DeliveryState) -> &'static str {
+pub fn delivery_state_label(state: DeliveryState) -> &'static str {
     match state {
         DeliveryState::Waiting => t!(webhooks.waiting),
         DeliveryState::Delivered => t!(webhooks.delivered),
@@ -36,8 +36,8 @@ pub fn DeliveryBadge(
         DeliveryState::Cancelled => (Tone::Neutral, Glyph::Ban),
     };
     let retrying = failed && state == DeliveryState::Waiting;
-    let says = if retrying { t!(webhooks.retrying) } else { delivery_state(state) };
-    view! { <Badge tone icon large plain=!large>{says}</Badge> }
+    let label = if retrying { t!(webhooks.retrying) } else { delivery_state_label(state) };
+    view! { <Badge tone icon large plain=!large>{label}</Badge> }
 }
 
 /// Shows whether a webhook is enabled.
@@ -48,18 +48,18 @@ pub fn WebhookBadge(
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
-    let (tone, icon, says) = match (webhook.enabled, webhook.disabled_because.is_some()) {
+    let (tone, icon, label) = match (webhook.enabled, webhook.disabled_because.is_some()) {
         (true, _) => (Tone::Ok, Glyph::CircleCheck, t!(webhooks.enabled)),
         (false, true) => (Tone::Danger, Glyph::CircleX, t!(webhooks.disabled)),
         (false, false) => (Tone::Neutral, Glyph::Ban, t!(webhooks.disabled)),
     };
-    view! { <Badge tone icon large plain=!large>{says}</Badge> }
+    view! { <Badge tone icon large plain=!large>{label}</Badge> }
 }
 
 /// Describes the result of a delivery attempt in one sentence.
-pub fn result(status: Option<u16>, error: Option<&str>) -> String {
+pub fn describe_attempt(status: Option<u16>, error: Option<&str>) -> String {
     match (error, status) {
-        (Some(error), _) => sentence(error),
+        (Some(error), _) => to_sentence(error),
         (None, Some(status)) => t!(webhooks.result_status, status),
         (None, None) => t!(webhooks.result_delivered).to_owned(),
     }
@@ -68,8 +68,8 @@ pub fn result(status: Option<u16>, error: Option<&str>) -> String {
 /// Returns the milliseconds after which an open page should refresh, if a delivery is in flight or due soon.
 ///
 /// Delivery results don't produce events, so the page has to poll for them.
-pub fn look_again(due: impl IntoIterator<Item = Option<Timestamp>>, now: Timestamp) -> Option<&'static str> {
-    due.into_iter().flatten().any(|at| at < now + SOON).then_some("1500")
+pub fn poll_delay_ms(due: impl IntoIterator<Item = Option<Timestamp>>, now: Timestamp) -> Option<&'static str> {
+    due.into_iter().flatten().any(|at| at < now + POLL_LEAD_TIME).then_some("1500")
 }
 
 #[cfg(test)]
@@ -80,16 +80,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_looks_again_only_while_something_is_about_to_come() {
-        assert_eq!(look_again([None, Some(noon() + TimeDelta::seconds(60))], noon()), Some("1500"));
-        assert_eq!(look_again([None, Some(noon() + TimeDelta::minutes(5))], noon()), None);
-        assert_eq!(look_again([None], noon()), None);
+    fn page_polls_only_while_a_delivery_is_due_soon() {
+        assert_eq!(poll_delay_ms([None, Some(noon() + TimeDelta::seconds(60))], noon()), Some("1500"));
+        assert_eq!(poll_delay_ms([None, Some(noon() + TimeDelta::minutes(5))], noon()), None);
+        assert_eq!(poll_delay_ms([None], noon()), None);
     }
 
     #[test]
-    fn a_result_is_a_sentence() {
-        assert_eq!(result(Some(204), None), "The receiver answered 204.");
-        assert_eq!(result(Some(500), Some("the receiver answered 500")), "The receiver answered 500.");
-        assert_eq!(result(None, Some("TLS failed: unknown issuer")), "TLS failed: unknown issuer.");
+    fn attempt_result_is_described_as_a_sentence() {
+        assert_eq!(describe_attempt(Some(204), None), "The receiver answered 204.");
+        assert_eq!(describe_attempt(Some(500), Some("the receiver answered 500")), "The receiver answered 500.");
+        assert_eq!(describe_attempt(None, Some("TLS failed: unknown issuer")), "TLS failed: unknown issuer.");
     }
 }

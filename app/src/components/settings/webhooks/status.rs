@@ -4,20 +4,20 @@ use leptos::prelude::*;
 use messages::webhooks::WebhookView;
 use words::view;
 
-use super::{DeliveryBadge, events_in_words, result};
+use super::{DeliveryBadge, describe_attempt, describe_event_patterns};
 use crate::form;
 use crate::kit::{Button, Card, Fact, Facts, Form, Glyph, Notice, Size, Tone};
 use crate::moment::Moment;
 use crate::server_functions::webhooks::{RetryDeadDeliveries, TestWebhook};
-use crate::status::sentence;
+use crate::status::to_sentence;
 
 /// Shows a webhook's URL, events, last delivery and backlog, with buttons to send a test and to retry.
 #[component]
 pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
-    let disabled = webhook.disabled_because.as_deref().map(sentence).map(|because| {
+    let disabled = webhook.disabled_because.as_deref().map(to_sentence).map(|disabled_reason| {
         view! {
             <Notice tone=Tone::Danger title=t!(webhooks.disabled_title)>
-                <p>{rich!(webhooks.disabled_text, reason = because)}</p>
+                <p>{rich!(webhooks.disabled_text, reason = disabled_reason)}</p>
             </Notice>
         }
     });
@@ -29,7 +29,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
                     <DeliveryBadge state=last.state failed=last.error.is_some() />
                     <a class="link" href=href>{moment.ago(last.at)}</a>
                 </span>
-                <span class="text-sm text-muted">{result(last.status, last.error.as_deref())}</span>
+                <span class="text-sm text-muted">{describe_attempt(last.status, last.error.as_deref())}</span>
             }
             .into_any()
         }
@@ -44,7 +44,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
         }
         .into_any()
     });
-    let (url, events) = (webhook.url.clone(), events_in_words(&webhook.events));
+    let (url, events) = (webhook.url.clone(), describe_event_patterns(&webhook.events));
     let (waiting, created_at) = (webhook.waiting, webhook.created_at);
     let facts = view! {
         <div class="grid gap-4">
@@ -54,7 +54,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
                 <Fact term=t!(webhooks.events)>{events}</Fact>
                 <Fact term=t!(webhooks.last_delivery)>{last}</Fact>
                 <Fact term=t!(webhooks.waiting)>{waiting}</Fact>
-                <Fact term=t!(webhooks.given_up)><Dead webhook /></Fact>
+                <Fact term=t!(webhooks.given_up)><DeadDeliveries webhook /></Fact>
                 <Fact term=t!(webhooks.created)>{moment.ago(created_at)}</Fact>
             </Facts>
         </div>
@@ -67,7 +67,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
 
 /// Shows how many deliveries were given up, with a button that retries them.
 #[component]
-fn Dead(webhook: WebhookView) -> impl IntoView {
+fn DeadDeliveries(webhook: WebhookView) -> impl IntoView {
     let retry = (webhook.dead > 0 && webhook.enabled).then(|| {
         view! {
             <Form action={form::action::<RetryDeadDeliveries>()} bare=true>

@@ -11,6 +11,6 @@ pub use show::ActionPage;
 use governance::Action;
 
 /// Returns the URL of the editor for a new policy that protects `action`.
-fn protect(action: Action) -> String {
+fn new_policy_url(action: Action) -> String {
     format!("/approval-policies/new?action={action}")
 }

@@ -8,65 +8,68 @@ use governance::{Action, Executor, Permission, Scope};
 use leptos::prelude::*;
 use words::view;
 
-use super::protect;
-use crate::actions::{example_target, targets_listed};
-use crate::components::requests::marks::RiskBadge;
-use crate::components::settings::actions::{ACTION_FORM, ACTION_LABELS, ActionFields};
-use crate::components::settings::{Chips, Destructive, Section, SettingsFrame};
-use crate::form::Typed;
+use super::new_policy_url;
+use crate::actions::{example_target, targets_label};
+use crate::app_error::backticks_to_quotes;
+use crate::components::requests::badges::RiskBadge;
+use crate::components::settings::actions::{ACTION_FORM_ID, ACTION_LABELS, ActionFields};
+use crate::components::settings::{DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection};
+use crate::form::FormHandle;
 use crate::kit::{
     Badge, Button, Card, Code, CodeBlock, CopyButton, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice, Tone,
     Variant,
 };
-use crate::refused::quoted;
 use crate::server_functions::actions::{ArchiveAction, RestoreAction, UpdateAction};
 use crate::session::{Viewer, system, viewer};
-use crate::status::sentence;
-use crate::{Refused, form, page};
+use crate::status::to_sentence;
+use crate::{AppError, form, page};
 
 /// Shows an action's definition, the policies that protect it, and an example pipeline command.
 #[component]
 pub fn ActionPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let key: Action = page::param("key")?;
             let (system, viewer) = (system()?, viewer().await?);
             let action = service::actions::show(&system, &viewer.caller, key).await?;
-            let policies = service::actions::protecting(&system, &viewer.caller, key).await?;
-            Ok::<_, Refused>((viewer, action, policies))
+            let policies = service::actions::protecting_policies(&system, &viewer.caller, key).await?;
+            Ok::<_, AppError>((viewer, action, policies))
         },
-        |(viewer, action, policies)| body(viewer, action, policies),
+        |(viewer, action, policies)| render(viewer, action, policies),
     )
 }
 
-fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView {
-    let may = viewer.may(Permission::PoliciesManage);
+fn render(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView {
+    let can_manage = viewer.can(Permission::PoliciesManage);
     let (title, key, archived) = (action.name.clone(), action.key, action.archived);
-    let description = if action.description.is_empty() { String::new() } else { sentence(&action.description) };
+    let description = if action.description.is_empty() { String::new() } else { to_sentence(&action.description) };
     let badges = view! {
         <RiskBadge risk=action.risk large=true />
         {action.built_in.then(|| view! { <Badge large=true>{t!(settings.built_in)}</Badge> })}
         {archived.then(|| view! { <Badge large=true>{t!(own_actions.archived)}</Badge> })}
     };
-    let actions = (may && !archived).then(|| {
-        view! { <LinkButton href=protect(key) icon=Glyph::ShieldCheck>{t!(own_actions.create_policy)}</LinkButton> }
+    let actions = (can_manage && !archived).then(|| {
+        view! { <LinkButton href=new_policy_url(key) icon=Glyph::ShieldCheck>{t!(own_actions.create_policy)}</LinkButton> }
     });
     let stored = match key {
-        Action::Custom(key) if may && !archived => viewer.actions.custom_action(key).map(ActionBody::of),
+        Action::Custom(key) if can_manage && !archived => {
+            viewer.actions.custom_action(key).map(ActionBody::from_action)
+        }
         _ => None,
     };
-    let pipeline = (!archived && key.executor() == Executor::Caller).then(|| pipeline(&action));
-    let warnings: Vec<_> = action.warnings.iter().map(|warning| view! { <li>{quoted(warning)}</li> }).collect();
+    let pipeline = (!archived && key.executor() == Executor::Caller).then(|| pipeline_example(&action));
+    let warnings: Vec<_> =
+        action.warnings.iter().map(|warning| view! { <li>{backticks_to_quotes(warning)}</li> }).collect();
     let warnings = (!warnings.is_empty()).then(
         || view! { <Notice tone=Tone::Warn title=t!(own_actions.schema_warnings_title)><ul>{warnings}</ul></Notice> },
     );
     let editable = stored.is_some();
     let edit = stored.map(|stored| view! { <EditAction name=title.clone() stored /> });
-    let restore = archived.then(|| view! { <ArchivedNotice key may /> });
+    let restore = archived.then(|| view! { <ArchivedNotice key can_restore=can_manage /> });
     view! {
         <SettingsFrame
             viewer
-            section=Section::Actions
+            section=SettingsSection::Actions
             title
             description
             badges=Some(badges.into_any())
@@ -74,7 +77,7 @@ fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView
         >
             {restore}
             {warnings}
-            <Card><Meaning action policies editable /></Card>
+            <Card><ActionSummary action policies editable /></Card>
             {pipeline}
             {edit}
         </SettingsFrame>
@@ -83,7 +86,7 @@ fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView
 
 /// An action's definition and the policies that protect it.
 #[component]
-fn Meaning(
+fn ActionSummary(
     action: ActionView,
     policies: Vec<Ref>,
     /// Whether the page also has the edit form, which shows every field except the key.
@@ -92,9 +95,9 @@ fn Meaning(
     let protected = if policies.is_empty() && !action.archived {
         t!(own_actions.unprotected).into_any()
     } else {
-        view! { <Chips things=policies under="/approval-policies" /> }.into_any()
+        view! { <LinkChips items=policies base_path="/approval-policies" /> }.into_any()
     };
-    let details = (!editable).then(|| details(&action));
+    let details = (!editable).then(|| read_only_details(&action));
     view! {
         <Facts>
             <Fact term=t!(own_actions.key)><Code>{action.key.to_string()}</Code></Fact>
@@ -105,12 +108,12 @@ fn Meaning(
 }
 
 /// Renders the action's fields for viewers who can't edit them.
-fn details(action: &ActionView) -> impl IntoView + use<> {
+fn read_only_details(action: &ActionView) -> impl IntoView + use<> {
     let headline = format!("{} {}", action.verb, example_target(&action.targets));
     let freeze = if action.blocked_by_freeze { t!(own_actions.frozen_refuse) } else { t!(own_actions.frozen_allow) };
     let newer = if action.replaces_older { t!(own_actions.newer_replace) } else { t!(own_actions.newer_keep) };
     let schema = action.payload_schema.as_ref().and_then(|schema| serde_json::to_string_pretty(schema).ok());
-    let (targets, kind) = (targets_listed(&action.targets), capital(action.kind.word()));
+    let (targets, kind) = (targets_label(&action.targets), capital(action.kind.word()));
     view! {
         <Fact term=t!(own_actions.headline)>{headline}</Fact>
         <Fact term=t!(own_actions.target)>{targets}</Fact>
@@ -122,7 +125,7 @@ fn details(action: &ActionView) -> impl IntoView + use<> {
 }
 
 /// Renders an example command that waits for approval and then runs the action.
-fn pipeline(action: &ActionView) -> impl IntoView + use<> {
+fn pipeline_example(action: &ActionView) -> impl IntoView + use<> {
     let target = match action.targets.last() {
         Some(Scope::Environment) => " --project api --environment production",
         Some(Scope::Project) => " --project api",
@@ -147,18 +150,18 @@ fn pipeline(action: &ActionView) -> impl IntoView + use<> {
 
 #[component]
 fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateAction>());
+    let form = FormHandle::new(form::state_for::<UpdateAction>());
     let target = stored.key.clone();
     view! {
-        <ErrorSummary title=t!(own_actions.not_archived) errors={form::of::<ArchiveAction>().problems(&[])} />
+        <ErrorSummary title=t!(own_actions.not_archived) errors={form::state_for::<ArchiveAction>().problems(&[])} />
         <Card title=t!(own_actions.edit_title) description=t!(own_actions.edit_description)>
-            <Form action={form::action::<UpdateAction>()} id=ACTION_FORM>
+            <Form action={form::action::<UpdateAction>()} id=ACTION_FORM_ID>
                 <ErrorSummary errors=form.problems(&ACTION_LABELS) />
                 <ActionFields form stored=Some(stored) />
                 <div class="actions"><Button variant=Variant::Primary>{t!(own_actions.save)}</Button></div>
             </Form>
         </Card>
-        <Destructive
+        <DestructiveActionCard
             id="archive"
             title=t!(own_actions.archive_title)
             text=t!(own_actions.archive_text)
@@ -175,9 +178,9 @@ fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
 fn ArchivedNotice(
     key: Action,
     /// Whether the viewer can restore the action.
-    may: bool,
+    can_restore: bool,
 ) -> impl IntoView {
-    let restore = may.then(|| {
+    let restore = can_restore.then(|| {
         view! {
             <Form action={form::action::<RestoreAction>()} bare=true>
                 <input type="hidden" name="id" value=key.to_string() />
@@ -186,7 +189,7 @@ fn ArchivedNotice(
         }
     });
     view! {
-        <ErrorSummary title=t!(own_actions.not_restored) errors={form::of::<RestoreAction>().problems(&[])} />
+        <ErrorSummary title=t!(own_actions.not_restored) errors={form::state_for::<RestoreAction>().problems(&[])} />
         <Notice title=t!(own_actions.archived_title)><p>{t!(own_actions.archived_text)}</p>{restore}</Notice>
     }
 }

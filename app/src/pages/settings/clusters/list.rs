@@ -6,31 +6,31 @@ use leptos::prelude::*;
 use service::directory::{clusters, environments};
 use words::view;
 
-use crate::components::settings::{Section, SettingsFrame};
+use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{Card, Cell, Code, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// Lists each cluster with the environment name that it counts as, and the number of environments it hosts.
 #[component]
 pub fn ClustersPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let (system, viewer) = (system()?, viewer().await?);
             let clusters = clusters::list(&system, &viewer.caller).await?;
             let environments = environments::list(&system, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, clusters, environments))
+            Ok::<_, AppError>((viewer, clusters, environments))
         },
-        |(viewer, clusters, environments)| body(viewer, clusters, &environments),
+        |(viewer, clusters, environments)| render(viewer, clusters, &environments),
     )
 }
 
-fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentView]) -> impl IntoView + use<> {
-    let may = viewer.may(Permission::ResourcesManage);
+fn render(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentView]) -> impl IntoView + use<> {
+    let can_manage = viewer.can(Permission::ResourcesManage);
     let new = || {
         view! { <LinkButton href="/settings/clusters/new" variant=Variant::Primary icon=Glyph::Plus>{t!(clusters.new)}</LinkButton> }
     };
-    let actions = (may && !clusters.is_empty()).then(new);
+    let actions = (can_manage && !clusters.is_empty()).then(new);
     let list = if clusters.is_empty() {
         view! {
             <EmptyState
@@ -38,7 +38,7 @@ fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentV
                 title=t!(clusters.empty_title)
                 text=t!(clusters.empty_text)
             >
-                {may.then(new)}
+                {can_manage.then(new)}
             </EmptyState>
         }
         .into_any()
@@ -58,8 +58,8 @@ fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentV
     view! {
         <SettingsFrame
             viewer
-            section=Section::Clusters
-            description=Section::Clusters.says()
+            section=SettingsSection::Clusters
+            description=SettingsSection::Clusters.description()
             actions=actions.map(IntoAny::into_any)
         >
             <Card flush=true>{list}</Card>
@@ -67,7 +67,7 @@ fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentV
     }
 }
 
-fn row(cluster: ClusterView, hosted: usize) -> impl IntoView {
+fn row(cluster: ClusterView, environment_count: usize) -> impl IntoView {
     let environment = match cluster.environment {
         Some(environment) => environment.into_any(),
         None => view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any(),
@@ -77,7 +77,7 @@ fn row(cluster: ClusterView, hosted: usize) -> impl IntoView {
             <Cell><a class="cell-title" href=format!("/settings/clusters/{}", cluster.id)>{cluster.name}</a></Cell>
             <Cell label=t!(settings.slug)><Code>{cluster.slug}</Code></Cell>
             <Cell label=t!(clusters.counts_as)>{environment}</Cell>
-            <Cell label=t!(clusters.environments) number=true>{hosted}</Cell>
+            <Cell label=t!(clusters.environments) number=true>{environment_count}</Cell>
         </Row>
     }
 }

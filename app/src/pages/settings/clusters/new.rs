@@ -5,27 +5,27 @@ use leptos::prelude::*;
 use words::view;
 
 use super::LABELS;
-use crate::components::settings::{ClusterFields, Section, SettingsFrame};
-use crate::form::{Once, Typed};
+use crate::components::settings::{ClusterFields, SettingsFrame, SettingsSection};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::server_functions::clusters::CreateCluster;
 use crate::{form, page};
 
 #[component]
 pub fn NewClusterPage() -> impl IntoView {
-    page::inside(reader_with(Permission::ResourcesManage), |viewer| {
-        let form = Typed::new(form::of::<CreateCluster>());
+    page::load_in_frame(require_permission(Permission::ResourcesManage), |viewer| {
+        let form = FormHandle::new(form::state_for::<CreateCluster>());
         view! {
-            <SettingsFrame viewer section=Section::Clusters title=t!(clusters.new)>
+            <SettingsFrame viewer section=SettingsSection::Clusters title=t!(clusters.new)>
                 <Card>
                     <Form action={form::action::<CreateCluster>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
-                        <Once />
+                        <IdempotencyKeyInput />
                         <ClusterFields form />
                         <div class="actions">
                             <Button variant=Variant::Primary>{t!(clusters.create)}</Button>
-                            <LinkButton href=Section::Clusters.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
+                            <LinkButton href=SettingsSection::Clusters.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

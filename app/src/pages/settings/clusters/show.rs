@@ -10,23 +10,25 @@ use service::directory::{clusters, environments};
 use words::view;
 
 use super::LABELS;
-use crate::components::settings::ConfirmUncovering;
-use crate::components::settings::executors::{Executing, ExecutionSection};
-use crate::components::settings::{Chips, ClusterFields, Destructive, Section, SettingsFrame, labels_in_words};
-use crate::form::Typed;
+use crate::components::settings::ConfirmCoverageLoss;
+use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
+use crate::components::settings::{
+    ClusterFields, DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection, format_labels,
+};
+use crate::form::FormHandle;
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Variant};
-use crate::pages::settings::executing::executing;
+use crate::pages::settings::executor::load_executor;
 use crate::server_functions::clusters::{DeleteCluster, UpdateCluster};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Shows a cluster's environments and executor, with forms to edit and delete the cluster.
 #[component]
 pub fn ClusterPage() -> impl IntoView {
-    page::inside(load(), |(viewer, cluster, hosted, executing)| body(viewer, cluster, hosted, executing))
+    page::load_in_frame(load(), |(viewer, cluster, hosted, executing)| render(viewer, cluster, hosted, executing))
 }
 
-async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<Executing>), Refused> {
+async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<ExecutionSectionData>), AppError> {
     let id: ClusterId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let cluster = clusters::show(&system, &viewer.caller, id).await?;
@@ -36,21 +38,27 @@ async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<Executing>), Re
         .filter(|environment| environment.cluster.as_ref().is_some_and(|host| host.id == id.0))
         .map(|environment| Ref::new(environment.id, format!("{} / {}", environment.project.name, environment.name)))
         .collect();
-    let executing = executing(&system, &viewer, Place::Cluster(id)).await?;
+    let executing = load_executor(&system, &viewer, Place::Cluster(id)).await?;
     Ok((viewer, cluster, hosted, executing))
 }
 
-fn body(viewer: Viewer, cluster: ClusterView, hosted: Vec<Ref>, executing: Option<Executing>) -> impl IntoView {
+fn render(
+    viewer: Viewer,
+    cluster: ClusterView,
+    hosted: Vec<Ref>,
+    executing: Option<ExecutionSectionData>,
+) -> impl IntoView {
     let moment = viewer.moment;
     let title = cluster.name.clone();
-    let gates = format!("/resources/cluster/{}", cluster.id);
-    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
+    let policies_url = format!("/resources/cluster/{}", cluster.id);
+    let actions =
+        view! { <LinkButton href=policies_url icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
     let empty = hosted.is_empty();
-    let may = viewer.may(Permission::ResourcesManage);
+    let can_manage = viewer.can(Permission::ResourcesManage);
     let environment = cluster.environment.clone().unwrap_or_else(|| t!(settings.none).to_owned());
-    let labels = labels_in_words(&cluster.labels, &Labels::new());
+    let labels = format_labels(&cluster.labels, &Labels::new());
     let slug = cluster.slug.clone();
-    let facts = (!may).then(|| {
+    let facts = (!can_manage).then(|| {
         view! {
             <Fact term=t!(settings.slug)><Code>{slug}</Code></Fact>
             <Fact term=t!(clusters.counts_as)>{environment}</Fact>
@@ -58,18 +66,18 @@ fn body(viewer: Viewer, cluster: ClusterView, hosted: Vec<Ref>, executing: Optio
         }
     });
     let delete = cluster.clone();
-    let edit = may.then(|| view! { <EditCluster cluster /> });
-    let delete = may.then(|| view! { <DeleteCard cluster=delete empty /> });
+    let edit = can_manage.then(|| view! { <EditCluster cluster /> });
+    let delete = can_manage.then(|| view! { <DeleteCard cluster=delete empty /> });
     view! {
-        <SettingsFrame viewer section=Section::Clusters title actions=Some(actions.into_any())>
+        <SettingsFrame viewer section=SettingsSection::Clusters title actions=Some(actions.into_any())>
             <Card>
                 <Facts>
                     {facts}
-                    <Fact term=t!(clusters.environments)><Chips things=hosted under="/settings/environments" /></Fact>
+                    <Fact term=t!(clusters.environments)><LinkChips items=hosted base_path="/settings/environments" /></Fact>
                 </Facts>
             </Card>
             {edit}
-            {executing.map(|executing| view! { <ExecutionSection executing moment /> })}
+            {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}
             {delete}
         </SettingsFrame>
     }
@@ -77,7 +85,7 @@ fn body(viewer: Viewer, cluster: ClusterView, hosted: Vec<Ref>, executing: Optio
 
 #[component]
 fn EditCluster(cluster: ClusterView) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateCluster>());
+    let form = FormHandle::new(form::state_for::<UpdateCluster>());
     let id = cluster.id.to_string();
     let stored = ClusterBody {
         slug: cluster.slug,
@@ -87,13 +95,13 @@ fn EditCluster(cluster: ClusterView) -> impl IntoView {
         labels: Some(cluster.labels),
     };
     view! {
-        <ErrorSummary title=t!(clusters.not_deleted) errors={form::of::<DeleteCluster>().problems(&[])} />
+        <ErrorSummary title=t!(clusters.not_deleted) errors={form::state_for::<DeleteCluster>().problems(&[])} />
         <Card title=t!(clusters.edit_title)>
             <Form action={form::action::<UpdateCluster>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
                 <ClusterFields form stored />
-                <ConfirmUncovering impact=form.impact() />
+                <ConfirmCoverageLoss impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(clusters.save)}</Button></div>
             </Form>
         </Card>
@@ -108,7 +116,7 @@ fn DeleteCard(
 ) -> impl IntoView {
     let text = if empty { t!(clusters.delete_text) } else { t!(clusters.delete_text_in_use) };
     view! {
-        <Destructive
+        <DestructiveActionCard
             id="delete"
             title=t!(clusters.delete_title)
             text

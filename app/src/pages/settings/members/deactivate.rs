@@ -8,15 +8,15 @@ use leptos::prelude::*;
 use service::directory::{duplicates, members};
 use words::view;
 
-use super::show::may_deactivate;
-use crate::components::settings::{ForewarnedOf, Section, SettingsFrame};
+use super::show::can_deactivate;
+use crate::components::settings::{ImpactWarning, SettingsFrame, SettingsSection};
 use crate::kit::{Button, Card, Crumb, ErrorSummary, Form, FormFooter, LinkButton, Notice, Tone, Variant};
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::server_functions::members::DeactivateMember;
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Deactivation {
+struct DeactivationPageData {
     viewer: Viewer,
     member: MemberView,
     /// The email addresses of the member's active duplicates.
@@ -31,15 +31,15 @@ struct Deactivation {
 /// the analysis reads all members and open requests.
 #[component]
 pub fn DeactivateMemberPage() -> impl IntoView {
-    page::inside(load(), |deactivation| deactivation.map(body))
+    page::load_in_frame(load(), |deactivation| deactivation.map(render))
 }
 
 /// Redirects to the member's page and returns `None` if the member is inactive or the viewer can't deactivate them.
-async fn load() -> Result<Option<Deactivation>, Refused> {
+async fn load() -> Result<Option<DeactivationPageData>, AppError> {
     let id: MemberId = page::param("id")?;
-    let (system, viewer) = (system()?, reader_with(Permission::MembersManage).await?);
+    let (system, viewer) = (system()?, require_permission(Permission::MembersManage).await?);
     let member = members::show(&system, &viewer.caller, id).await?;
-    if !member.active || !may_deactivate(&viewer, &member) {
+    if !member.active || !can_deactivate(&viewer, &member) {
         page::redirect(&format!("/settings/members/{id}"));
         return Ok(None);
     }
@@ -49,12 +49,12 @@ async fn load() -> Result<Option<Deactivation>, Refused> {
     let duplicates = duplicates::list(&system, &viewer.caller).await?.into_iter();
     let duplicates = duplicates.filter(|other| other.duplicate_of.as_ref().is_some_and(|counted| counted.id == id.0));
     let duplicates = duplicates.map(|other| other.email).collect();
-    Ok(Some(Deactivation { viewer, member, duplicates, impact, reopened, expiring }))
+    Ok(Some(DeactivationPageData { viewer, member, duplicates, impact, reopened, expiring }))
 }
 
-fn body(deactivation: Deactivation) -> impl IntoView {
-    let Deactivation { viewer, member, duplicates, impact, reopened, expiring } = deactivation;
-    let posted = form::of::<DeactivateMember>();
+fn render(deactivation: DeactivationPageData) -> impl IntoView {
+    let DeactivationPageData { viewer, member, duplicates, impact, reopened, expiring } = deactivation;
+    let posted = form::state_for::<DeactivateMember>();
     let errors = posted.problems(&[]);
     let outdated = posted.impact().is_some().then(|| {
         view! { <Notice tone=Tone::Warn live=true><p>{t!(members.deactivation_changed)}</p></Notice> }
@@ -64,7 +64,7 @@ fn body(deactivation: Deactivation) -> impl IntoView {
     let (id, href) = (member.id.to_string(), format!("/settings/members/{}", member.id));
     let between = vec![Crumb::new(member.name, href.clone())];
     view! {
-        <SettingsFrame viewer section=Section::Members title between>
+        <SettingsFrame viewer section=SettingsSection::Members title parent_crumbs=between>
             <ErrorSummary title=t!(members.not_deactivated) errors />
             {outdated}
             <Card>
@@ -72,7 +72,7 @@ fn body(deactivation: Deactivation) -> impl IntoView {
                     <p>{t!(members.deactivate_text)}</p>
                     {(!duplicates.is_empty()).then(|| view! { <p>{t!(members.deactivates_duplicates, emails = duplicates.join(", "))}</p> })}
                     <input type="hidden" name="id" value=id />
-                    <ForewarnedOf impact reopened expiring />
+                    <ImpactWarning impact reopened expiring />
                     <FormFooter>
                         <Button variant=Variant::Danger>{confirm}</Button>
                         <LinkButton href variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>

@@ -5,25 +5,25 @@ use governance::ids::TeamId;
 use governance::wire::directory::MemberView;
 use governance::wire::{Page, Ref};
 use leptos::prelude::*;
-use service::directory::members::Filter;
+use service::directory::members::MemberFilter;
 use service::directory::{duplicates, members, teams};
-use service::page::Seek;
+use service::page::PageRequest;
 use words::view;
 
-use crate::components::requests::visible::visible;
-use crate::components::settings::{DuplicatesNotice, MemberRow, Section, SettingsFrame};
+use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::components::settings::{DuplicatesNotice, MemberRow, SettingsFrame, SettingsSection};
 use crate::kit::{
     ActiveFilter, Card, Choice, Column, EmptyState, FilterChips, FilterForm, Filters, Glyph, LinkButton, Select, Size,
     Table, Variant,
 };
 use crate::pages::link::link;
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 const PATH: &str = "/settings/members";
 
 /// The id of the element that is replaced when the filters change.
-const LIST: &str = "members";
+const LIST_ID: &str = "members";
 
 /// The names of the filter's query parameters.
 mod field {
@@ -38,14 +38,14 @@ const STATES: [(&str, &str, bool); 2] =
 
 /// The filters from the query string. Invalid values are ignored.
 #[derive(Default)]
-struct Wanted {
+struct MemberListQuery {
     text: Option<String>,
     team: Option<TeamId>,
     state: Option<(&'static str, &'static str, bool)>,
 }
 
-impl Wanted {
-    fn read() -> Self {
+impl MemberListQuery {
+    fn from_url() -> Self {
         let state = page::query(field::STATE);
         Self {
             text: page::query(field::TEXT),
@@ -54,8 +54,8 @@ impl Wanted {
         }
     }
 
-    fn filter(&self) -> Filter {
-        Filter { text: self.text.clone(), team: self.team, active: self.state.map(|(.., active)| active) }
+    fn to_filter(&self) -> MemberFilter {
+        MemberFilter { text: self.text.clone(), team: self.team, active: self.state.map(|(.., active)| active) }
     }
 
     /// Returns the value of the filter `name`, or an empty string if it isn't set.
@@ -69,69 +69,71 @@ impl Wanted {
     }
 
     /// Returns the list's URL with the cursor `after` and all filters except `without`.
-    fn address(&self, without: &str, after: Option<&str>) -> String {
-        let given = [field::TEXT, field::TEAM, field::STATE].map(|name| (name, self.value(name)));
-        let kept = given.iter().filter(|(name, _)| *name != without).map(|(name, value)| (*name, Some(value.as_str())));
-        link(PATH, &kept.chain([("after", after)]).collect::<Vec<_>>())
+    fn url(&self, without: &str, after: Option<&str>) -> String {
+        let filters = [field::TEXT, field::TEAM, field::STATE].map(|name| (name, self.value(name)));
+        let remaining =
+            filters.iter().filter(|(name, _)| *name != without).map(|(name, value)| (*name, Some(value.as_str())));
+        link(PATH, &remaining.chain([("after", after)]).collect::<Vec<_>>())
     }
 
     /// Returns a removable chip for each active filter.
     fn chips(&self, teams: &[Ref]) -> Vec<ActiveFilter> {
-        let text = self.text.as_ref().map(|text| (field::TEXT, t!(members.search_chip, text = visible(text).0)));
+        let text = self.text.as_ref().map(|text| (field::TEXT, t!(members.search_chip, text = reveal_hidden(text).0)));
         let team = self.team.map(|id| {
             let name =
                 teams.iter().find(|team| team.id == id.0).map_or(t!(members.deleted_team), |team| team.name.as_str());
-            (field::TEAM, t!(members.team_chip, name = visible(name).0))
+            (field::TEAM, t!(members.team_chip, name = reveal_hidden(name).0))
         });
         let state = self.state.map(|(_, title, _)| (field::STATE, title.to_owned()));
-        let given = [text, team, state].into_iter().flatten();
-        given.map(|(name, label)| ActiveFilter::new(label, self.address(name, None))).collect()
+        let active = [text, team, state].into_iter().flatten();
+        active.map(|(name, label)| ActiveFilter::new(label, self.url(name, None))).collect()
     }
 }
 
-struct Shown {
+struct MembersPageData {
     viewer: Viewer,
     members: Page<MemberView>,
     /// Empty unless the viewer can manage members.
     duplicates: Vec<MemberView>,
     teams: Vec<Ref>,
-    wanted: Wanted,
-    further: bool,
+    query: MemberListQuery,
+    has_previous_page: bool,
 }
 
 /// Lists the members that match the filters, with their teams, org roles and state.
 #[component]
 pub fn MembersPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
-    let (wanted, after) = (Wanted::read(), page::query("after"));
+async fn load() -> Result<MembersPageData, AppError> {
+    let (list_query, after) = (MemberListQuery::from_url(), page::query("after"));
     let (system, viewer) = (system()?, viewer().await?);
-    let further = after.is_some();
-    let members = members::find(&system, &viewer.caller, &wanted.filter(), &Seek { after, limit: None }).await?;
+    let has_previous_page = after.is_some();
+    let members =
+        members::find(&system, &viewer.caller, &list_query.to_filter(), &PageRequest { after, limit: None }).await?;
     let teams = teams::choices(&system, &viewer.caller).await?;
-    let duplicates = if viewer.may(Permission::MembersManage) {
+    let duplicates = if viewer.can(Permission::MembersManage) {
         duplicates::list(&system, &viewer.caller).await?
     } else {
         Vec::new()
     };
-    Ok(Shown { viewer, members, duplicates, teams, wanted, further })
+    Ok(MembersPageData { viewer, members, duplicates, teams, query: list_query, has_previous_page })
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, members, duplicates, teams, wanted, further } = shown;
-    let actions = viewer.may(Permission::MembersManage).then(|| {
+fn render(page_data: MembersPageData) -> impl IntoView {
+    let MembersPageData { viewer, members, duplicates, teams, query, has_previous_page } = page_data;
+    let actions = viewer.can(Permission::MembersManage).then(|| {
         view! { <LinkButton href="/settings/invitations" variant=Variant::Primary icon=Glyph::UserPlus>{t!(members.invite)}</LinkButton> }
     });
-    let more = members.next.as_deref().map(|next| wanted.address("", Some(next)));
-    let first = further.then(|| wanted.address("", None));
-    let found = match (members.items.len(), &more) {
+    let next_url = members.next.as_deref().map(|next| query.url("", Some(next)));
+    let first_url = has_previous_page.then(|| query.url("", None));
+    let result_count = match (members.items.len(), &next_url) {
         (count, None) => t!(members.found, count),
         (count, Some(_)) => t!(members.found_more_than, count),
     };
-    let chips = wanted.chips(&teams);
-    let by_team = teams.into_iter().map(|team| Choice::new(team.id.to_string(), visible(&team.name).0)).collect();
+    let chips = query.chips(&teams);
+    let by_team = teams.into_iter().map(|team| Choice::new(team.id.to_string(), reveal_hidden(&team.name).0)).collect();
     let by_state = STATES.map(|(word, title, _)| Choice::new(word, title)).to_vec();
     let list = if members.items.is_empty() {
         view! { <EmptyState icon=Glyph::Search title=t!(members.empty_title) text=t!(members.empty_text) /> }.into_any()
@@ -141,21 +143,21 @@ fn body(shown: Shown) -> impl IntoView {
         view! { <Table caption=t!(members.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
-        <SettingsFrame viewer section=Section::Members description=Section::Members.says() actions=actions.map(IntoAny::into_any)>
+        <SettingsFrame viewer section=SettingsSection::Members description=SettingsSection::Members.description() actions=actions.map(IntoAny::into_any)>
             <DuplicatesNotice duplicates />
-            <FilterForm parts=LIST>
-                <Filters label=t!(members.filters) search=t!(members.search) searched=wanted.value(field::TEXT)>
-                    <Select name=field::TEAM label=t!(members.team_filter) blank=t!(members.any_team) choices=by_team selected=wanted.value(field::TEAM) />
-                    <Select name=field::STATE label=t!(members.state_filter) blank=t!(members.any_state) choices=by_state selected=wanted.value(field::STATE) />
+            <FilterForm parts=LIST_ID>
+                <Filters label=t!(members.filters) search=t!(members.search) searched=query.value(field::TEXT)>
+                    <Select name=field::TEAM label=t!(members.team_filter) blank=t!(members.any_team) choices=by_team selected=query.value(field::TEAM) />
+                    <Select name=field::STATE label=t!(members.state_filter) blank=t!(members.any_state) choices=by_state selected=query.value(field::STATE) />
                 </Filters>
             </FilterForm>
-            <div id=LIST class="stack" data-found=found>
+            <div id=LIST_ID class="stack" data-found=result_count>
                 <FilterChips filters=chips clear=PATH />
                 <Card flush=true>{list}</Card>
-                {(more.is_some() || first.is_some()).then(|| view! {
+                {(next_url.is_some() || first_url.is_some()).then(|| view! {
                     <nav class="actions" aria-label=t!(members.pages)>
-                        {first.map(|href| view! { <LinkButton href size=Size::Small>{t!(members.first_page)}</LinkButton> })}
-                        {more.map(|href| view! { <LinkButton href size=Size::Small>{t!(members.next_page)}</LinkButton> })}
+                        {first_url.map(|href| view! { <LinkButton href size=Size::Small>{t!(members.first_page)}</LinkButton> })}
+                        {next_url.map(|href| view! { <LinkButton href size=Size::Small>{t!(members.next_page)}</LinkButton> })}
                     </nav>
                 })}
             </div>

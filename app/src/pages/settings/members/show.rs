@@ -8,36 +8,36 @@ use governance::wire::delegations::DelegationView;
 use governance::wire::directory::{MemberView, OrgRoleView};
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-use service::accounts::email::is_verified_of;
-use service::accounts::providers::Managed;
+use service::accounts::email::is_member_verified;
+use service::accounts::providers::ProviderManagedFields;
 use service::delegations;
 use service::directory::{members, org_roles, teams};
 use words::view;
 
-use crate::components::ShownOnce;
+use crate::components::OneTimeSecretCard;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
-    ConfirmImpact, DangerCard, DuplicateCard, EraseCard, ManagedFields, MemberFacts, MemberState, MembershipFields,
-    Section, SettingsFrame,
+    ConfirmImpact, DangerCard, DeactivatedBadge, DuplicateCard, EraseCard, ManagedFields, MemberFacts,
+    MembershipFields, SettingsFrame, SettingsSection,
 };
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
 use crate::moment::Moment;
 use crate::server_functions::delegations::EndDelegation;
 use crate::server_functions::members::{CreatePasswordLink, ReactivateMember, UpdateMember};
 use crate::session::{Viewer, has_passwords, system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Shown {
+struct MemberPageData {
     viewer: Viewer,
     member: MemberView,
-    counted: Option<MemberView>,
+    duplicate_of: Option<MemberView>,
     /// Whether the member's email address is verified. `None` if it isn't and the server can't verify it.
     verified: Option<bool>,
     teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
     /// The attributes of the member that identity providers control.
-    managed: Managed,
+    managed: ProviderManagedFields,
     /// The delegations from and to this member. Empty unless the viewer can manage members.
     delegations: Vec<DelegationView>,
     moment: Moment,
@@ -46,17 +46,17 @@ struct Shown {
 /// Shows a member's name, teams, org roles and state.
 #[component]
 pub fn MemberPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
+async fn load() -> Result<MemberPageData, AppError> {
     let id: MemberId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let member = members::show(&system, &viewer.caller, id).await?;
-    let verified = is_verified_of(&system, &viewer.caller, id).await?;
+    let verified = is_member_verified(&system, &viewer.caller, id).await?;
     let verifiable = system.mail_from().is_some() && !is_erased(&member.email);
-    let delegations = if viewer.may(Permission::MembersManage) {
-        delegations::of_member(&system, &viewer.caller, id).await?
+    let delegations = if viewer.can(Permission::MembersManage) {
+        delegations::list_for_member(&system, &viewer.caller, id).await?
     } else {
         Vec::new()
     };
@@ -64,11 +64,11 @@ async fn load() -> Result<Shown, Refused> {
         Some(other) => Some(members::show(&system, &viewer.caller, other.id.into()).await?),
         None => None,
     };
-    Ok(Shown {
+    Ok(MemberPageData {
         verified: (verified || verifiable).then_some(verified),
         member,
-        counted,
-        managed: Managed::show_member(&system, &viewer.caller, id).await?,
+        duplicate_of: counted,
+        managed: ProviderManagedFields::show_member(&system, &viewer.caller, id).await?,
         delegations,
         teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
@@ -77,46 +77,48 @@ async fn load() -> Result<Shown, Refused> {
     })
 }
 
-pub(super) fn may_deactivate(viewer: &Viewer, member: &MemberView) -> bool {
-    viewer.may(Permission::MembersManage) && viewer.caller.member.0 != member.id
+pub(super) fn can_deactivate(viewer: &Viewer, member: &MemberView) -> bool {
+    viewer.can(Permission::MembersManage) && viewer.caller.member.0 != member.id
 }
 
 /// Only owners, who have every permission, can erase a member, and only a deactivated one.
-fn may_erase(viewer: &Viewer, member: &MemberView) -> bool {
-    !member.active && Permission::ALL.iter().all(|permission| viewer.may(*permission))
+fn can_erase(viewer: &Viewer, member: &MemberView) -> bool {
+    !member.active && Permission::ALL.iter().all(|permission| viewer.can(*permission))
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, member, counted, verified, teams, roles, managed, delegations, moment } = shown;
+fn render(data: MemberPageData) -> impl IntoView {
+    let MemberPageData { viewer, member, duplicate_of: counted, verified, teams, roles, managed, delegations, moment } =
+        data;
     // An erased member can't be changed anymore.
     let erased = is_erased(&member.email);
-    let may = viewer.may(Permission::MembersManage) && !erased;
-    let badges = view! { <MemberState active=member.active /> };
+    let can_edit = viewer.can(Permission::MembersManage) && !erased;
+    let badges = view! { <DeactivatedBadge active=member.active /> };
     let deactivated_by = managed.deactivated(MemberId(member.id)).map(str::to_owned);
-    let edit = may.then(|| view! { <EditCard member=member.clone() teams roles managed /> });
+    let edit = can_edit.then(|| view! { <EditCard member=member.clone() teams roles managed /> });
     let (me, id) = (viewer.caller.member, member.id.to_string());
     let delegations = (!delegations.is_empty()).then(|| {
         view! { <Card title=t!(members.delegations) flush=true><DelegationTable delegations me member=id /></Card> }
     });
-    let erase = (may_erase(&viewer, &member) && !erased).then(|| view! { <EraseCard member=member.clone() /> });
-    let manages = may_deactivate(&viewer, &member) && !erased;
-    let password =
-        (manages && member.active && has_passwords()).then(|| view! { <PasswordCard id=member.id.to_string() /> });
+    let erase = (can_erase(&viewer, &member) && !erased).then(|| view! { <EraseCard member=member.clone() /> });
+    let can_manage_login = can_deactivate(&viewer, &member) && !erased;
+    let password = (can_manage_login && member.active && has_passwords())
+        .then(|| view! { <PasswordCard id=member.id.to_string() /> });
     let link = form::secret().map(|secret| {
         let text = t!(members.link_text, name = member.name);
-        view! { <ShownOnce title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
+        view! { <OneTimeSecretCard title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
     });
     // A duplicate can be reactivated only by replacing the member that it duplicates.
-    let can_toggle = manages && (member.active || counted.is_none());
-    let duplicate = counted.map(|counted| view! { <DuplicateCard id=member.id.to_string() counted can_keep=may /> });
-    let activity = can_toggle.then(|| view! { <ActivityCard member=member.clone() deactivated_by /> });
-    let own = (may && me.0 == member.id).then(|| {
+    let can_toggle = can_manage_login && (member.active || counted.is_none());
+    let duplicate =
+        counted.map(|counted| view! { <DuplicateCard id=member.id.to_string() primary=counted can_manage=can_edit /> });
+    let activity = can_toggle.then(|| view! { <ActivationCard member=member.clone() deactivated_by /> });
+    let self_deactivation_notice = (can_edit && me.0 == member.id).then(|| {
         view! { <Card title=t!(members.deactivate_title)><p class="text-muted">{t!(members.deactivate_yourself)}</p></Card> }
     });
     view! {
-        <SettingsFrame viewer section=Section::Members title=member.name.clone() badges=Some(badges.into_any())>
-            <ErrorSummary title=t!(members.not_reactivated) errors={form::of::<ReactivateMember>().problems(&[])} />
-            <ErrorSummary title=t!(members.delegation_not_ended) errors={form::of::<EndDelegation>().problems(&[])} />
+        <SettingsFrame viewer section=SettingsSection::Members title=member.name.clone() badges=Some(badges.into_any())>
+            <ErrorSummary title=t!(members.not_reactivated) errors={form::state_for::<ReactivateMember>().problems(&[])} />
+            <ErrorSummary title=t!(members.delegation_not_ended) errors={form::state_for::<EndDelegation>().problems(&[])} />
             {link}
             <MemberFacts member verified moment />
             {duplicate}
@@ -124,24 +126,29 @@ fn body(shown: Shown) -> impl IntoView {
             {edit}
             {password}
             {activity}
-            {own}
+            {self_deactivation_notice}
             {erase}
         </SettingsFrame>
     }
 }
 
 #[component]
-fn EditCard(member: MemberView, teams: Vec<Ref>, roles: Vec<OrgRoleView>, managed: Managed) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateMember>());
+fn EditCard(
+    member: MemberView,
+    teams: Vec<Ref>,
+    roles: Vec<OrgRoleView>,
+    managed: ProviderManagedFields,
+) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<UpdateMember>());
     let id = MemberId(member.id);
-    let (their_teams, teams): (Vec<_>, Vec<_>) =
+    let (managed_teams, teams): (Vec<_>, Vec<_>) =
         teams.into_iter().partition(|team| managed.team(id, team.id.into()).is_some());
-    let (their_roles, roles): (Vec<_>, Vec<_>) =
+    let (managed_roles, roles): (Vec<_>, Vec<_>) =
         roles.into_iter().partition(|role| managed.role(id, role.id.into()).is_some());
-    let names = their_teams.iter().map(|team| &team.name).chain(their_roles.iter().map(|role| &role.name));
+    let names = managed_teams.iter().map(|team| &team.name).chain(managed_roles.iter().map(|role| &role.name));
     let what = names.cloned().collect::<Vec<_>>().join(", ");
-    let kept_teams = member.teams.iter().filter(|held| their_teams.iter().any(|team| team.id == held.id));
-    let kept_roles = member.org_roles.iter().filter(|held| their_roles.iter().any(|role| role.id == held.id));
+    let kept_teams = member.teams.iter().filter(|held| managed_teams.iter().any(|team| team.id == held.id));
+    let kept_roles = member.org_roles.iter().filter(|held| managed_roles.iter().any(|role| role.id == held.id));
     let kept_teams = kept_teams.map(|team| ("teams[]", team.id.to_string()));
     let kept = kept_teams.chain(kept_roles.map(|role| ("orgRoles[]", role.id.to_string()))).collect();
     let provider = managed.provider(id).unwrap_or_default().to_owned();
@@ -164,8 +171,8 @@ fn EditCard(member: MemberView, teams: Vec<Ref>, roles: Vec<OrgRoleView>, manage
                 <ErrorSummary errors=form.problems(&[("name", t!(members.name)), ("orgRoles", t!(members.org_roles)), ("teams", t!(members.teams))]) />
                 <input type="hidden" name="id" value=member.id.to_string() />
                 {name}
-                <MembershipFields form in_teams with_roles teams roles />
-                <ManagedFields provider what kept />
+                <MembershipFields form team_ids=in_teams role_ids=with_roles teams roles />
+                <ManagedFields provider managed_names=what hidden_fields=kept />
                 <ConfirmImpact impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(members.save)}</Button></div>
             </Form>
@@ -179,7 +186,7 @@ fn PasswordCard(id: String) -> impl IntoView {
     view! {
         <Card title=t!(members.reset_title)>
             <Form action={form::action::<CreatePasswordLink>()}>
-                <ErrorSummary title=t!(members.link_not_created) errors={form::of::<CreatePasswordLink>().problems(&[])} />
+                <ErrorSummary title=t!(members.link_not_created) errors={form::state_for::<CreatePasswordLink>().problems(&[])} />
                 <input type="hidden" name="id" value=id />
                 <div class="flex flex-wrap items-center justify-between gap-3">
                     <p class="flex-1 basis-64 text-muted">
@@ -194,7 +201,7 @@ fn PasswordCard(id: String) -> impl IntoView {
 
 /// Deactivates or reactivates the member. `deactivated_by` names the identity provider that deactivated them, if any.
 #[component]
-fn ActivityCard(member: MemberView, deactivated_by: Option<String>) -> impl IntoView {
+fn ActivationCard(member: MemberView, deactivated_by: Option<String>) -> impl IntoView {
     if member.active {
         let href = format!("/settings/members/{}/deactivate", member.id);
         return EitherOf3::A(view! {
@@ -204,8 +211,8 @@ fn ActivityCard(member: MemberView, deactivated_by: Option<String>) -> impl Into
         });
     }
     if let Some(provider) = deactivated_by {
-        let says = t!(members.deactivated_by_provider, provider);
-        return EitherOf3::B(view! { <Card title=t!(members.reactivate)><p class="text-muted">{says}</p></Card> });
+        let message = t!(members.deactivated_by_provider, provider);
+        return EitherOf3::B(view! { <Card title=t!(members.reactivate)><p class="text-muted">{message}</p></Card> });
     }
     EitherOf3::C(view! {
         <Card title=t!(members.reactivate)>

@@ -6,27 +6,27 @@ use leptos::prelude::*;
 use service::directory::org_roles;
 use words::view;
 
-use crate::components::settings::{SameNames, Section, SettingsFrame, permissions_in_words};
+use crate::components::settings::{DuplicateNamesNotice, SettingsFrame, SettingsSection, summarize_permissions};
 use crate::kit::{Badge, Card, Cell, Column, Glyph, LinkButton, Row, Table, Variant};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// Lists each org role with its permissions and member count. The list is never empty, because built-in roles always
 /// exist.
 #[component]
 pub fn OrgRolesPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let viewer = viewer().await?;
             let roles = org_roles::list(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, roles))
+            Ok::<_, AppError>((viewer, roles))
         },
-        |(viewer, roles)| body(viewer, roles),
+        |(viewer, roles)| render(viewer, roles),
     )
 }
 
-fn body(viewer: Viewer, roles: Vec<OrgRoleView>) -> impl IntoView {
-    let actions = viewer.may(Permission::OrganizationManage).then(|| {
+fn render(viewer: Viewer, roles: Vec<OrgRoleView>) -> impl IntoView {
+    let actions = viewer.can(Permission::OrganizationManage).then(|| {
         view! { <LinkButton href="/settings/org-roles/new" variant=Variant::Primary icon=Glyph::Plus>{t!(org_roles.new)}</LinkButton> }
     });
     let columns = vec![
@@ -39,11 +39,11 @@ fn body(viewer: Viewer, roles: Vec<OrgRoleView>) -> impl IntoView {
     view! {
         <SettingsFrame
             viewer
-            section=Section::OrgRoles
+            section=SettingsSection::OrgRoles
             description=t!(org_roles.description)
             actions=actions.map(IntoAny::into_any)
         >
-            <SameNames kind=t!(org_roles.plural) things />
+            <DuplicateNamesNotice kind=t!(org_roles.plural) items=things />
             <Card flush=true>
                 <Table caption=t!(org_roles.caption) columns>{rows}</Table>
             </Card>
@@ -60,7 +60,7 @@ fn row(role: OrgRoleView) -> impl IntoView {
                     {role.built_in.then(|| view! { <Badge>{t!(settings.built_in)}</Badge> })}
                 </div>
             </Cell>
-            <Cell label=t!(org_roles.permissions)><span class="text-sm text-muted">{permissions_in_words(&role.permissions)}</span></Cell>
+            <Cell label=t!(org_roles.permissions)><span class="text-sm text-muted">{summarize_permissions(&role.permissions)}</span></Cell>
             <Cell label=t!(org_roles.members) number=true>{role.holders}</Cell>
         </Row>
     }

@@ -9,34 +9,36 @@ use service::directory::org_roles;
 use words::view;
 
 use super::LABELS;
-use crate::components::settings::{ConfirmImpact, Destructive, OrgRoleFields, PermissionFacts, Section, SettingsFrame};
-use crate::form::Typed;
+use crate::components::settings::{
+    ConfirmImpact, DestructiveActionCard, OrgRoleFields, PermissionFacts, SettingsFrame, SettingsSection,
+};
+use crate::form::FormHandle;
 use crate::kit::{Badge, Button, Card, ErrorSummary, Form, Variant};
 use crate::server_functions::org_roles::{DeleteOrgRole, UpdateOrgRole};
 use crate::session::{system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 #[component]
 pub fn OrgRolePage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let id: OrgRoleId = page::param("id")?;
             let viewer = viewer().await?;
             let role = org_roles::show(&system()?, &viewer.caller, id).await?;
-            Ok::<_, Refused>((viewer, role))
+            Ok::<_, AppError>((viewer, role))
         },
         |(viewer, role)| {
             let title = role.name.clone();
-            let description = held_by(role.holders);
+            let description = describe_holder_count(role.holders);
             let badges = role.built_in.then(|| view! { <Badge>{t!(settings.built_in)}</Badge> });
             let fixed = role.built_in && role.name == OWNER;
-            let content = if viewer.may(Permission::OrganizationManage) && !fixed {
+            let content = if viewer.can(Permission::OrganizationManage) && !fixed {
                 view! { <EditOrgRole role /> }.into_any()
             } else {
                 view! { <PermissionFacts permissions=role.permissions fixed /> }.into_any()
             };
             view! {
-                <SettingsFrame viewer section=Section::OrgRoles title description badges=badges.map(IntoAny::into_any)>
+                <SettingsFrame viewer section=SettingsSection::OrgRoles title description badges=badges.map(IntoAny::into_any)>
                     {content}
                 </SettingsFrame>
             }
@@ -44,7 +46,7 @@ pub fn OrgRolePage() -> impl IntoView {
     )
 }
 
-fn held_by(holders: usize) -> String {
+fn describe_holder_count(holders: usize) -> String {
     match holders {
         0 => t!(org_roles.held_by_no_one).to_owned(),
         count => t!(org_roles.held_by, count),
@@ -53,7 +55,7 @@ fn held_by(holders: usize) -> String {
 
 #[component]
 fn EditOrgRole(role: OrgRoleView) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateOrgRole>());
+    let form = FormHandle::new(form::state_for::<UpdateOrgRole>());
     let stored = OrgRoleBody {
         name: role.name.clone(),
         permissions: role.permissions.iter().map(|permission| permission.key().to_owned()).collect(),
@@ -62,7 +64,7 @@ fn EditOrgRole(role: OrgRoleView) -> impl IntoView {
     let delete = (!built_in).then(|| {
         let text = if role.holders == 0 { t!(org_roles.delete_text) } else { t!(org_roles.delete_text_in_use) };
         view! {
-            <Destructive
+            <DestructiveActionCard
                 id="delete"
                 title=t!(org_roles.delete_title)
                 text
@@ -73,7 +75,7 @@ fn EditOrgRole(role: OrgRoleView) -> impl IntoView {
         }
     });
     view! {
-        <ErrorSummary title=t!(org_roles.not_deleted) errors={form::of::<DeleteOrgRole>().problems(&[])} />
+        <ErrorSummary title=t!(org_roles.not_deleted) errors={form::state_for::<DeleteOrgRole>().problems(&[])} />
         <Card>
             <Form action={form::action::<UpdateOrgRole>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />

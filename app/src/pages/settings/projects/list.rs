@@ -6,34 +6,34 @@ use leptos::prelude::*;
 use service::directory::projects;
 use words::view;
 
-use super::linked_environments;
-use crate::components::settings::{EnvironmentChips, SameNames, Section, SettingsFrame};
+use super::environment_links;
+use crate::components::settings::{DuplicateNamesNotice, EnvironmentChips, SettingsFrame, SettingsSection};
 use crate::kit::{Card, Cell, Code, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 #[component]
 pub fn ProjectsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let viewer = viewer().await?;
             let projects = projects::list(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, projects))
+            Ok::<_, AppError>((viewer, projects))
         },
-        |(viewer, projects)| body(viewer, projects),
+        |(viewer, projects)| render(viewer, projects),
     )
 }
 
-fn body(viewer: Viewer, projects: Vec<ProjectView>) -> impl IntoView {
-    let may = viewer.may(Permission::ResourcesManage);
+fn render(viewer: Viewer, projects: Vec<ProjectView>) -> impl IntoView {
+    let can_manage = viewer.can(Permission::ResourcesManage);
     let new = || {
         view! { <LinkButton href="/settings/projects/new" variant=Variant::Primary icon=Glyph::Plus>{t!(projects.new)}</LinkButton> }
     };
-    let actions = (may && !projects.is_empty()).then(new);
-    let same = projects
-        .iter()
-        .map(|project| view! { <SameNames kind=t!(environments.plural) things=linked_environments(project) /> });
-    let same = same.collect_view();
+    let actions = (can_manage && !projects.is_empty()).then(new);
+    let name_conflicts = projects.iter().map(
+        |project| view! { <DuplicateNamesNotice kind=t!(environments.plural) items=environment_links(project) /> },
+    );
+    let name_conflicts = name_conflicts.collect_view();
     let list = if projects.is_empty() {
         view! {
             <EmptyState
@@ -41,7 +41,7 @@ fn body(viewer: Viewer, projects: Vec<ProjectView>) -> impl IntoView {
                 title=t!(projects.empty_title)
                 text=t!(projects.empty_text)
             >
-                {may.then(new)}
+                {can_manage.then(new)}
             </EmptyState>
         }
         .into_any()
@@ -53,11 +53,11 @@ fn body(viewer: Viewer, projects: Vec<ProjectView>) -> impl IntoView {
     view! {
         <SettingsFrame
             viewer
-            section=Section::Projects
-            description=Section::Projects.says()
+            section=SettingsSection::Projects
+            description=SettingsSection::Projects.description()
             actions=actions.map(IntoAny::into_any)
         >
-            {same}
+            {name_conflicts}
             <Card flush=true>{list}</Card>
         </SettingsFrame>
     }

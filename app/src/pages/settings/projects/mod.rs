@@ -15,7 +15,7 @@ const LABELS: [(&str, &str); 3] =
     [("name", t!(settings.name)), ("slug", t!(settings.slug)), ("aliases", t!(settings.aliases))];
 
 /// Returns the name and settings URL of each of the project's environments.
-fn linked_environments(project: &ProjectView) -> Vec<(String, String)> {
+fn environment_links(project: &ProjectView) -> Vec<(String, String)> {
     let environments = project.environments.iter();
     environments.map(|one| (one.name.clone(), format!("/settings/environments/{}", one.id))).collect()
 }

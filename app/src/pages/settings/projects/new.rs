@@ -5,27 +5,27 @@ use leptos::prelude::*;
 use words::view;
 
 use super::LABELS;
-use crate::components::settings::{ProjectFields, Section, SettingsFrame};
-use crate::form::{Once, Typed};
+use crate::components::settings::{ProjectFields, SettingsFrame, SettingsSection};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::server_functions::projects::CreateProject;
 use crate::{form, page};
 
 #[component]
 pub fn NewProjectPage() -> impl IntoView {
-    page::inside(reader_with(Permission::ResourcesManage), |viewer| {
-        let form = Typed::new(form::of::<CreateProject>());
+    page::load_in_frame(require_permission(Permission::ResourcesManage), |viewer| {
+        let form = FormHandle::new(form::state_for::<CreateProject>());
         view! {
-            <SettingsFrame viewer section=Section::Projects title=t!(projects.new)>
+            <SettingsFrame viewer section=SettingsSection::Projects title=t!(projects.new)>
                 <Card>
                     <Form action={form::action::<CreateProject>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
-                        <Once />
+                        <IdempotencyKeyInput />
                         <ProjectFields form />
                         <div class="actions">
                             <Button variant=Variant::Primary>{t!(projects.create)}</Button>
-                            <LinkButton href=Section::Projects.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
+                            <LinkButton href=SettingsSection::Projects.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

@@ -8,78 +8,81 @@ use leptos::prelude::*;
 use service::directory::{clusters, projects};
 use words::view;
 
-use super::{LABELS, linked_environments};
-use crate::components::policies::WaitingChange;
-use crate::components::settings::executors::{Executing, ExecutionSection};
-use crate::components::settings::{Destructive, EnvironmentsCard, ProjectFields, SameNames, Section, SettingsFrame};
-use crate::form::Typed;
+use super::{LABELS, environment_links};
+use crate::components::policies::ChangeRequestNotice;
+use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
+use crate::components::settings::{
+    DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, ProjectFields, SettingsFrame, SettingsSection,
+};
+use crate::form::FormHandle;
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Glyph, LinkButton, TextArea};
-use crate::pages::settings::executing::executing;
-use crate::pages::waiting::waiting;
+use crate::pages::pending_change::load_pending_change;
+use crate::pages::settings::executor::load_executor;
 use crate::server_functions::projects::{DeleteProject, UpdateProject};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Shown {
+struct ProjectPageData {
     viewer: Viewer,
     project: ProjectView,
     clusters: Vec<ClusterView>,
     /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
     /// The executor and its recent executions. `None` unless the viewer can manage resources.
-    executing: Option<Executing>,
+    executor: Option<ExecutionSectionData>,
 }
 
 /// Shows a project's environments and executor, with forms to edit and delete the project.
 #[component]
 pub fn ProjectPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
+async fn load() -> Result<ProjectPageData, AppError> {
     let id: ProjectId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
-    let executing = executing(&system, &viewer, Place::Project(id)).await?;
-    Ok(Shown {
-        executing,
+    let executing = load_executor(&system, &viewer, Place::Project(id)).await?;
+    Ok(ProjectPageData {
+        executor: executing,
         project: projects::show(&system, &viewer.caller, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
-        waiting: waiting(&system, &viewer.caller).await?,
+        waiting: load_pending_change(&system, &viewer.caller).await?,
         viewer,
     })
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, project, clusters, waiting, executing } = shown;
+fn render(data: ProjectPageData) -> impl IntoView {
+    let ProjectPageData { viewer, project, clusters, waiting, executor: executing } = data;
     let moment = viewer.moment;
-    let may = viewer.may(Permission::ResourcesManage);
+    let can_manage = viewer.can(Permission::ResourcesManage);
     let title = project.name.clone();
-    let gates = format!("/resources/project/{}", project.id);
-    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
-    let about = if may {
+    let policies_url = format!("/resources/project/{}", project.id);
+    let actions =
+        view! { <LinkButton href=policies_url icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
+    let details = if can_manage {
         view! { <EditProject project=project.clone() /> }.into_any()
     } else {
         let slug = project.slug.clone();
         view! { <Card><Facts><Fact term=t!(settings.slug)><Code>{slug}</Code></Fact></Facts></Card> }.into_any()
     };
-    let end = may.then(|| view! { <DeleteCard project=project.clone() /> });
-    let environments = linked_environments(&project);
+    let delete_card = can_manage.then(|| view! { <DeleteCard project=project.clone() /> });
+    let environments = environment_links(&project);
     view! {
-        <SettingsFrame viewer section=Section::Projects title actions=Some(actions.into_any())>
-            {waiting.map(|request| view! { <WaitingChange request /> })}
-            <ErrorSummary title=t!(projects.not_deleted) errors={form::of::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
-            <SameNames kind=t!(environments.plural) things=environments />
-            <EnvironmentsCard project clusters may />
-            {about}
-            {executing.map(|executing| view! { <ExecutionSection executing moment /> })}
-            {end}
+        <SettingsFrame viewer section=SettingsSection::Projects title actions=Some(actions.into_any())>
+            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            <ErrorSummary title=t!(projects.not_deleted) errors={form::state_for::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
+            <DuplicateNamesNotice kind=t!(environments.plural) items=environments />
+            <EnvironmentsCard project clusters can_add=can_manage />
+            {details}
+            {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}
+            {delete_card}
         </SettingsFrame>
     }
 }
 
 #[component]
 fn EditProject(project: ProjectView) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateProject>());
+    let form = FormHandle::new(form::state_for::<UpdateProject>());
     let stored = ProjectBody { slug: project.slug, name: project.name, aliases: Some(project.aliases) };
     view! {
         <Card title=t!(projects.edit_title)>
@@ -95,10 +98,10 @@ fn EditProject(project: ProjectView) -> impl IntoView {
 
 #[component]
 fn DeleteCard(project: ProjectView) -> impl IntoView {
-    let form = Typed::new(form::of::<DeleteProject>());
+    let form = FormHandle::new(form::state_for::<DeleteProject>());
     let reason = form.value("reason", "");
     view! {
-        <Destructive
+        <DestructiveActionCard
             id="delete"
             title=t!(projects.delete_title)
             text=t!(projects.delete_text)
@@ -115,6 +118,6 @@ fn DeleteCard(project: ProjectView) -> impl IntoView {
             >
                 <TextArea rows=2 value=reason />
             </Field>
-        </Destructive>
+        </DestructiveActionCard>
     }
 }

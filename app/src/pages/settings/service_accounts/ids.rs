@@ -8,15 +8,15 @@ use leptos::prelude::*;
 use service::service_accounts::code_host_ids;
 use words::view;
 
-use super::reader;
-use crate::components::settings::{Section, SettingsFrame};
+use super::require_account_manager;
+use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{
     Button, Card, Cell, Code, Column, Dialog, EmptyState, ErrorSummary, Filters, Form, Glyph, Row, Size, Table, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::service_accounts::ResetCodeHostId;
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// The number of names listed. Users can search for the rest.
 const MAX_ROWS: usize = 50;
@@ -24,20 +24,20 @@ const MAX_ROWS: usize = 50;
 /// Lists the stored ids, each with a button to reset it.
 #[component]
 pub fn CodeHostIdsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let searched = page::query("q").unwrap_or_default();
-            let viewer = reader().await?;
+            let viewer = require_account_manager().await?;
             let mut ids = code_host_ids::list(&system()?, &viewer.caller).await?;
-            let part = lower(searched.trim());
-            ids.retain(|stored| stored.name.contains(&part));
-            Ok::<_, Refused>((viewer, ids, searched))
+            let needle = lower(searched.trim());
+            ids.retain(|stored| stored.name.contains(&needle));
+            Ok::<_, AppError>((viewer, ids, searched))
         },
-        |(viewer, ids, searched)| body(viewer, ids, searched),
+        |(viewer, ids, searched)| render(viewer, ids, searched),
     )
 }
 
-fn body(viewer: Viewer, ids: Vec<CodeHostIdView>, searched: String) -> impl IntoView {
+fn render(viewer: Viewer, ids: Vec<CodeHostIdView>, searched: String) -> impl IntoView {
     let (moment, more) = (viewer.moment, ids.len().saturating_sub(MAX_ROWS));
     let search = (more > 0 || !searched.is_empty()).then(|| {
         view! { <Filters label=t!(service_accounts.ids_search) search=t!(service_accounts.ids_search) searched>""</Filters> }
@@ -56,11 +56,11 @@ fn body(viewer: Viewer, ids: Vec<CodeHostIdView>, searched: String) -> impl Into
     view! {
         <SettingsFrame
             viewer
-            section=Section::ServiceAccounts
+            section=SettingsSection::ServiceAccounts
             title=t!(service_accounts.ids_title)
             description=t!(service_accounts.ids_description)
         >
-            <ErrorSummary title=t!(service_accounts.id_not_reset) errors={form::of::<ResetCodeHostId>().problems(&[])} />
+            <ErrorSummary title=t!(service_accounts.id_not_reset) errors={form::state_for::<ResetCodeHostId>().problems(&[])} />
             {search}
             <Card flush=true>{list}</Card>
             {(more > 0).then(|| view! { <p class="text-muted">{t!(service_accounts.ids_more, count = more)}</p> })}
@@ -71,7 +71,7 @@ fn body(viewer: Viewer, ids: Vec<CodeHostIdView>, searched: String) -> impl Into
 fn row(stored: CodeHostIdView, moment: Moment) -> impl IntoView {
     let CodeHostIdView { id, host, issuer, kind, name, host_id, first_seen_at } = stored;
     let host = if issuer == host.issuer() { host.title() } else { &issuer };
-    let part = match kind {
+    let kind_label = match kind {
         NameKind::Owner => t!(service_accounts.id_owner, host),
         NameKind::Actor => t!(service_accounts.id_actor, host),
     };
@@ -81,7 +81,7 @@ fn row(stored: CodeHostIdView, moment: Moment) -> impl IntoView {
         <Row>
             <Cell>
                 <p class="cell-title">{name}</p>
-                <p class="text-sm text-muted">{part}</p>
+                <p class="text-sm text-muted">{kind_label}</p>
             </Cell>
             <Cell label=t!(service_accounts.id)><Code>{host_id}</Code></Cell>
             <Cell label=t!(service_accounts.id_first_seen)>{moment.ago(first_seen_at)}</Cell>

@@ -5,25 +5,25 @@ use leptos::prelude::*;
 use service::service_accounts;
 use words::view;
 
-use super::reader;
-use crate::components::settings::{Chips, MemberState, Section, SettingsFrame, scopes_in_words};
+use super::require_account_manager;
+use crate::components::settings::{DeactivatedBadge, LinkChips, SettingsFrame, SettingsSection, format_scopes};
 use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
 use crate::session::{Viewer, system};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 #[component]
 pub fn ServiceAccountsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let viewer = reader().await?;
+            let viewer = require_account_manager().await?;
             let accounts = service_accounts::list(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, accounts))
+            Ok::<_, AppError>((viewer, accounts))
         },
-        |(viewer, accounts)| body(viewer, accounts),
+        |(viewer, accounts)| render(viewer, accounts),
     )
 }
 
-fn body(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
+fn render(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
     let new = || {
         view! {
             <LinkButton href="/settings/service-accounts/new" variant=Variant::Primary icon=Glyph::Plus>
@@ -59,8 +59,8 @@ fn body(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
     view! {
         <SettingsFrame
             viewer
-            section=Section::ServiceAccounts
-            description=Section::ServiceAccounts.says()
+            section=SettingsSection::ServiceAccounts
+            description=SettingsSection::ServiceAccounts.description()
             actions=actions.map(IntoAny::into_any)
         >
             <Card flush=true>{list}</Card>
@@ -75,10 +75,10 @@ fn row(account: ServiceAccountView) -> impl IntoView {
                 <a class="cell-title" href=format!("/settings/service-accounts/{}", account.id)>{account.name}</a>
             </Cell>
             <Cell label=t!(service_accounts.team)>
-                <Chips things=account.team.into_iter().collect() under="/settings/teams" />
+                <LinkChips items=account.team.into_iter().collect() base_path="/settings/teams" />
             </Cell>
-            <Cell label=t!(service_accounts.scopes)><span class="text-sm text-muted">{scopes_in_words(&account.scopes)}</span></Cell>
-            <Cell label=t!(service_accounts.state)><MemberState active=account.active /></Cell>
+            <Cell label=t!(service_accounts.scopes)><span class="text-sm text-muted">{format_scopes(&account.scopes)}</span></Cell>
+            <Cell label=t!(service_accounts.state)><DeactivatedBadge active=account.active /></Cell>
         </Row>
     }
 }

@@ -12,8 +12,8 @@ pub use show::ServiceAccountPage;
 
 use governance::Permission;
 
-use super::reader_with;
-use crate::Refused;
+use super::require_permission;
+use crate::AppError;
 use crate::session::Viewer;
 
 /// The form's field names and their labels, for the error summary.
@@ -21,7 +21,7 @@ const LABELS: [(&str, &str); 3] =
     [("name", t!(service_accounts.name)), ("team", t!(service_accounts.team)), ("scopes", t!(service_accounts.scopes))];
 
 /// Returns the viewer if they can manage both members and tokens, and fails with 403 otherwise.
-async fn reader() -> Result<Viewer, Refused> {
-    reader_with(Permission::MembersManage).await?;
-    reader_with(Permission::TokensManage).await
+async fn require_account_manager() -> Result<Viewer, AppError> {
+    require_permission(Permission::MembersManage).await?;
+    require_permission(Permission::TokensManage).await
 }

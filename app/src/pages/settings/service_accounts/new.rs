@@ -6,41 +6,41 @@ use leptos::prelude::*;
 use service::directory::teams;
 use words::view;
 
-use super::{LABELS, reader};
-use crate::components::settings::{Section, ServiceAccountFields, SettingsFrame};
-use crate::form::{Once, Typed};
+use super::{LABELS, require_account_manager};
+use crate::components::settings::{ServiceAccountFields, SettingsFrame, SettingsSection};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
 use crate::server_functions::service_accounts::CreateServiceAccount;
 use crate::session::system;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 #[component]
 pub fn NewServiceAccountPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let viewer = reader().await?;
+            let viewer = require_account_manager().await?;
             let teams = teams::choices(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, teams))
+            Ok::<_, AppError>((viewer, teams))
         },
         |(viewer, teams)| {
-            let form = Typed::new(form::of::<CreateServiceAccount>());
-            let scopes = TokenScope::USUAL.iter().map(|scope| scope.key().to_owned()).collect();
+            let form = FormHandle::new(form::state_for::<CreateServiceAccount>());
+            let scopes = TokenScope::PIPELINE_DEFAULTS.iter().map(|scope| scope.key().to_owned()).collect();
             let stored = ServiceAccountBody { scopes, ..ServiceAccountBody::default() };
             view! {
                 <SettingsFrame
                     viewer
-                    section=Section::ServiceAccounts
+                    section=SettingsSection::ServiceAccounts
                     title=t!(service_accounts.new)
                     description=t!(service_accounts.new_description)
                 >
                     <Card>
                         <Form action={form::action::<CreateServiceAccount>()}>
                             <ErrorSummary errors=form.problems(&LABELS) />
-                            <Once />
+                            <IdempotencyKeyInput />
                             <ServiceAccountFields form stored teams />
                             <div class="actions">
                                 <Button variant=Variant::Primary>{t!(service_accounts.create)}</Button>
-                                <LinkButton href=Section::ServiceAccounts.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
+                                <LinkButton href=SettingsSection::ServiceAccounts.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                             </div>
                         </Form>
                     </Card>

@@ -10,73 +10,73 @@ use service::directory::teams;
 use service::service_accounts;
 use words::view;
 
-use super::{LABELS, reader};
+use super::{LABELS, require_account_manager};
 use crate::components::settings::{
-    MemberState, ROTATE_LABELS, Section, ServiceAccountFields, SettingsFrame, TokenRow, lives,
+    DeactivatedBadge, ROTATE_LABELS, ServiceAccountFields, SettingsFrame, SettingsSection, TokenRow, lifetime_choices,
 };
-use crate::form::{Once, Typed};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{
     Button, Card, Checkbox, Choice, Column, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, Select, Table,
     TextInput, Variant,
 };
 use crate::moment::Moment;
-use crate::pages::settings::made_token::{MadeToken, MadeTokenCard};
+use crate::pages::settings::token_secret::{NewTokenSecret, TokenSecretCard};
 use crate::server_functions::service_accounts::{IssueAccountToken, TrustPipeline, UpdateServiceAccount};
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 // These prefixes keep element ids unique, because forms on this page share field names such as `name`.
-const PIPELINE: &str = "pipeline-";
-const TOKEN: &str = "token-";
+const PIPELINE_ID_PREFIX: &str = "pipeline-";
+const TOKEN_ID_PREFIX: &str = "token-";
 
-struct Shown {
+struct ServiceAccountPageData {
     viewer: Viewer,
     account: ServiceAccountView,
     teams: Vec<Ref>,
-    made: Option<MadeToken>,
+    new_secret: Option<NewTokenSecret>,
     moment: Moment,
 }
 
 /// Shows a service account's trusted pipelines, API tokens and scopes.
 #[component]
 pub fn ServiceAccountPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
+async fn load() -> Result<ServiceAccountPageData, AppError> {
     let id: MemberId = page::param("id")?;
-    let (system, viewer) = (system()?, reader().await?);
-    Ok(Shown {
+    let (system, viewer) = (system()?, require_account_manager().await?);
+    Ok(ServiceAccountPageData {
         account: service_accounts::show(&system, &viewer.caller, id).await?,
         teams: teams::choices(&system, &viewer.caller).await?,
-        made: MadeToken::load(&viewer, Some(&viewer.email)).await?,
+        new_secret: NewTokenSecret::load(&viewer, Some(&viewer.email)).await?,
         moment: Moment::load().await?,
         viewer,
     })
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, account, teams, made, moment } = shown;
+fn render(data: ServiceAccountPageData) -> impl IntoView {
+    let ServiceAccountPageData { viewer, account, teams, new_secret: made, moment } = data;
     let reader = viewer.caller.member;
-    let badges = view! { <MemberState active=account.active /> };
+    let badges = view! { <DeactivatedBadge active=account.active /> };
     let (id, active, first) = (account.id.to_string(), account.active, account.tokens.is_empty());
     let tokens = account.tokens.iter().cloned();
     let (pipelines, tokens): (Vec<_>, Vec<_>) = tokens.partition(|token| token.pipeline.is_some());
-    let pipelines = table(t!(service_accounts.pipelines_title), pipelines, &id, reader, moment);
-    let tokens = table(t!(tokens.title), tokens, &id, reader, moment);
+    let pipelines = token_table(t!(service_accounts.pipelines_title), pipelines, &id, reader, moment);
+    let tokens = token_table(t!(tokens.title), tokens, &id, reader, moment);
     let new_pipeline = active.then(|| view! { <NewPipeline account=id.clone() first /> });
     let new_token = active.then(|| view! { <NewToken account=id.clone() /> });
     view! {
         <SettingsFrame
             viewer
-            section=Section::ServiceAccounts
+            section=SettingsSection::ServiceAccounts
             title=account.name.clone()
             badges=Some(badges.into_any())
         >
-            {made.map(|made| view! { <MadeTokenCard made /> })}
-            <ErrorSummary title=t!(tokens.not_revoked) errors={form::of::<RevokeToken>().problems(&[])} />
-            <ErrorSummary title=t!(tokens.not_rotated) errors={form::of::<RotateToken>().problems(&ROTATE_LABELS)} />
+            {made.map(|made| view! { <TokenSecretCard token=made /> })}
+            <ErrorSummary title=t!(tokens.not_revoked) errors={form::state_for::<RevokeToken>().problems(&[])} />
+            <ErrorSummary title=t!(tokens.not_rotated) errors={form::state_for::<RotateToken>().problems(&ROTATE_LABELS)} />
             <Card
                 title=t!(service_accounts.pipelines_title)
                 description=t!(service_accounts.pipelines_description)
@@ -94,7 +94,7 @@ fn body(shown: Shown) -> impl IntoView {
     }
 }
 
-fn table(
+fn token_table(
     caption: &'static str,
     tokens: Vec<TokenView>,
     account: &str,
@@ -105,22 +105,22 @@ fn table(
         [t!(tokens.name), t!(tokens.scopes), t!(tokens.last_used), t!(tokens.expires)].map(Column::text).to_vec();
     columns.push(Column::actions(t!(tokens.actions)));
     let back = format!("/settings/service-accounts/{account}");
-    let row = |token: TokenView| view! { <TokenRow token reader moment back=back.clone() /> };
+    let row = |token: TokenView| view! { <TokenRow token current_user=reader moment return_to=back.clone() /> };
     let rows: Vec<_> = tokens.into_iter().map(row).collect();
     (!rows.is_empty()).then(|| view! { <Table caption columns>{rows}</Table> }.into_any())
 }
 
 /// Returns the form's errors, each linked to its field's element id, which starts with `prefix`.
-fn problems(form: Typed, prefix: &str, labels: &[(&str, &str)]) -> Vec<(String, String)> {
-    let here = |field: String| if field.is_empty() { field } else { format!("{prefix}{field}") };
-    form.problems(labels).into_iter().map(|(field, says)| (here(field), says)).collect()
+fn prefixed_errors(form: FormHandle, prefix: &str, labels: &[(&str, &str)]) -> Vec<(String, String)> {
+    let element_id = |field: String| if field.is_empty() { field } else { format!("{prefix}{field}") };
+    form.problems(labels).into_iter().map(|(field, message)| (element_id(field), message)).collect()
 }
 
 /// The form that adds a trusted pipeline. It starts expanded after an error, or if `first` says that the account has no
 /// pipelines or tokens yet.
 #[component]
 fn NewPipeline(account: String, first: bool) -> impl IntoView {
-    let form = Typed::new(form::of::<TrustPipeline>());
+    let form = FormHandle::new(form::state_for::<TrustPipeline>());
     let labels = [
         ("repository", t!(service_accounts.repository)),
         ("branch", t!(service_accounts.branch)),
@@ -129,14 +129,14 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
     ];
     let hosts = CodeHost::ALL.map(|host| Choice::new(host.word(), host.title())).to_vec();
     let host = form.value("host", CodeHost::GitHub.word());
-    let id = |field: &str| format!("{PIPELINE}{field}");
+    let id = |field: &str| format!("{PIPELINE_ID_PREFIX}{field}");
     view! {
         <div class="border-t border-line p-4">
             <Disclosure summary=t!(service_accounts.trust_title) open={first || form.is_refused()}>
                 <Form action={form::action::<TrustPipeline>()}>
-                    <ErrorSummary errors=problems(form, PIPELINE, &labels) />
+                    <ErrorSummary errors=prefixed_errors(form, PIPELINE_ID_PREFIX, &labels) />
                     <input type="hidden" name="id" value=account />
-                    <Once />
+                    <IdempotencyKeyInput />
                     <FormRow>
                         <Field name="host" id=id("host") label=t!(service_accounts.host)>
                             <Select choices=hosts selected=host />
@@ -185,7 +185,7 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                         name="allowOutsideEvents"
                         label=t!(service_accounts.outside_events)
                         hint=t!(service_accounts.outside_events_hint)
-                        checked=form.chosen("allowOutsideEvents", "true", false)
+                        checked=form.is_selected("allowOutsideEvents", "true", false)
                     />
                     <div class="actions"><Button icon=Glyph::Plus>{t!(service_accounts.trust)}</Button></div>
                 </Form>
@@ -196,22 +196,22 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
 
 #[component]
 fn NewToken(account: String) -> impl IntoView {
-    let form = Typed::new(form::of::<IssueAccountToken>());
+    let form = FormHandle::new(form::state_for::<IssueAccountToken>());
     let labels = [("name", t!(tokens.name)), ("expiresInDays", t!(tokens.expires))];
-    let id = |field: &str| format!("{TOKEN}{field}");
+    let id = |field: &str| format!("{TOKEN_ID_PREFIX}{field}");
     view! {
         <div class="border-t border-line p-4">
             <Disclosure summary=t!(tokens.new) open=form.is_refused()>
                 <Form action={form::action::<IssueAccountToken>()}>
-                    <ErrorSummary errors=problems(form, TOKEN, &labels) />
+                    <ErrorSummary errors=prefixed_errors(form, TOKEN_ID_PREFIX, &labels) />
                     <input type="hidden" name="id" value=account />
-                    <Once />
+                    <IdempotencyKeyInput />
                     <FormRow>
                         <Field name="name" id=id("name") label=t!(tokens.name) required=true error=form.error("name")>
                             <TextInput value=form.value("name", "") autocomplete="off" />
                         </Field>
                         <Field name="expiresInDays" id=id("expiresInDays") label=t!(tokens.expires) error=form.error("expiresInDays")>
-                            <Select choices=lives() selected=form.value("expiresInDays", "90") blank=t!(tokens.never_expires) />
+                            <Select choices=lifetime_choices() selected=form.value("expiresInDays", "90") blank=t!(tokens.never_expires) />
                         </Field>
                     </FormRow>
                     <div class="actions"><Button icon=Glyph::Plus>{t!(tokens.create)}</Button></div>
@@ -223,9 +223,9 @@ fn NewToken(account: String) -> impl IntoView {
 
 #[component]
 fn EditCard(account: ServiceAccountView, teams: Vec<Ref>) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateServiceAccount>());
+    let form = FormHandle::new(form::state_for::<UpdateServiceAccount>());
     let id = account.id.to_string();
-    let active = form.chosen("active", "true", account.active);
+    let active = form.is_selected("active", "true", account.active);
     let stored = ServiceAccountBody {
         name: account.name,
         team: account.team.map(|team| team.id.to_string()),

@@ -5,28 +5,28 @@ use leptos::prelude::*;
 use service::directory::teams::{self, TeamSummary};
 use words::view;
 
-use crate::components::settings::{SameNames, Section, SettingsFrame};
+use crate::components::settings::{DuplicateNamesNotice, SettingsFrame, SettingsSection};
 use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// Lists each team with its first few members.
 #[component]
 pub fn TeamsPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
             let viewer = viewer().await?;
             let teams = teams::summaries(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, teams))
+            Ok::<_, AppError>((viewer, teams))
         },
-        |(viewer, teams)| body(viewer, teams),
+        |(viewer, teams)| render(viewer, teams),
     )
 }
 
-fn body(viewer: Viewer, teams: Vec<TeamSummary>) -> impl IntoView {
-    let may = viewer.may(Permission::MembersManage);
+fn render(viewer: Viewer, teams: Vec<TeamSummary>) -> impl IntoView {
+    let can_manage = viewer.can(Permission::MembersManage);
     let new = || view! { <LinkButton href="/settings/teams/new" variant=Variant::Primary icon=Glyph::Plus>{t!(teams.new)}</LinkButton> };
-    let actions = (may && !teams.is_empty()).then(new);
+    let actions = (can_manage && !teams.is_empty()).then(new);
     let things = teams.iter().map(|team| (team.name.clone(), format!("/settings/teams/{}", team.id))).collect();
     let list = if teams.is_empty() {
         view! {
@@ -35,7 +35,7 @@ fn body(viewer: Viewer, teams: Vec<TeamSummary>) -> impl IntoView {
                 title=t!(teams.empty_title)
                 text=t!(teams.empty_text)
             >
-                {may.then(new)}
+                {can_manage.then(new)}
             </EmptyState>
         }
         .into_any()
@@ -45,8 +45,8 @@ fn body(viewer: Viewer, teams: Vec<TeamSummary>) -> impl IntoView {
         view! { <Table caption=t!(teams.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
-        <SettingsFrame viewer section=Section::Teams description=Section::Teams.says() actions=actions.map(IntoAny::into_any)>
-            <SameNames kind=t!(teams.plural) things />
+        <SettingsFrame viewer section=SettingsSection::Teams description=SettingsSection::Teams.description() actions=actions.map(IntoAny::into_any)>
+            <DuplicateNamesNotice kind=t!(teams.plural) items=things />
             <Card flush=true>{list}</Card>
         </SettingsFrame>
     }

@@ -5,35 +5,35 @@ use leptos::prelude::*;
 use words::view;
 
 use super::LABELS;
-use crate::components::settings::{Section, SettingsFrame, TeamFields};
-use crate::form::{Once, Typed};
+use crate::components::settings::{SettingsFrame, SettingsSection, TeamFields};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
-use crate::pages::people::everyone;
-use crate::pages::settings::reader_with;
+use crate::pages::people::load_all_members;
+use crate::pages::settings::require_permission;
 use crate::server_functions::teams::CreateTeam;
 use crate::session::system;
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 #[component]
 pub fn NewTeamPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let viewer = reader_with(Permission::MembersManage).await?;
-            let members = everyone(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, members))
+            let viewer = require_permission(Permission::MembersManage).await?;
+            let members = load_all_members(&system()?, &viewer.caller).await?;
+            Ok::<_, AppError>((viewer, members))
         },
         |(viewer, members)| {
-            let form = Typed::new(form::of::<CreateTeam>());
+            let form = FormHandle::new(form::state_for::<CreateTeam>());
             view! {
-                <SettingsFrame viewer section=Section::Teams title=t!(teams.new)>
+                <SettingsFrame viewer section=SettingsSection::Teams title=t!(teams.new)>
                     <Card>
                         <Form action={form::action::<CreateTeam>()}>
                             <ErrorSummary errors=form.problems(&LABELS) />
-                            <Once />
+                            <IdempotencyKeyInput />
                             <TeamFields form members />
                             <div class="actions">
                                 <Button variant=Variant::Primary>{t!(teams.create)}</Button>
-                                <LinkButton href=Section::Teams.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
+                                <LinkButton href=SettingsSection::Teams.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                             </div>
                         </Form>
                     </Card>

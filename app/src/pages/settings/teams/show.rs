@@ -4,69 +4,75 @@ use governance::Permission;
 use governance::ids::{MemberId, TeamId};
 use governance::wire::directory::{MemberView, TeamBody, TeamView};
 use leptos::prelude::*;
-use service::accounts::providers::Managed;
+use service::accounts::providers::ProviderManagedFields;
 use service::directory::teams;
 use words::view;
 
 use super::LABELS;
 use crate::components::settings::{
-    Chips, ConfirmImpact, Destructive, ManagedFields, RefusedStep, Section, SettingsFrame, TeamFields,
+    ConfirmImpact, DestructiveActionCard, ErrorOrImpactConfirmation, LinkChips, ManagedFields, SettingsFrame,
+    SettingsSection, TeamFields,
 };
-use crate::form::Typed;
+use crate::form::FormHandle;
 use crate::kit::{Button, Card, ErrorSummary, Form, Variant};
-use crate::pages::people::everyone;
+use crate::pages::people::load_all_members;
 use crate::server_functions::teams::{DeleteTeam, UpdateTeam};
 use crate::session::{Viewer, system, viewer};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 #[component]
 pub fn TeamPage() -> impl IntoView {
-    page::inside(load(), |(viewer, team, members)| {
+    page::load_in_frame(load(), |(viewer, team, members)| {
         let title = team.name.clone();
         let content = match members {
             Some((members, managed)) => view! { <EditTeam team members managed /> }.into_any(),
             None => {
-                view! { <Card title=t!(teams.members)><Chips things=team.members under="/settings/members" /></Card> }
+                view! { <Card title=t!(teams.members)><LinkChips items=team.members base_path="/settings/members" /></Card> }
                     .into_any()
             }
         };
-        view! { <SettingsFrame viewer section=Section::Teams title>{content}</SettingsFrame> }
+        view! { <SettingsFrame viewer section=SettingsSection::Teams title>{content}</SettingsFrame> }
     })
 }
 
 /// Loads the team. If the viewer can edit it, also loads all members and the memberships that identity providers
 /// control.
-async fn load() -> Result<(Viewer, TeamView, Option<(Vec<MemberView>, Managed)>), Refused> {
+async fn load() -> Result<(Viewer, TeamView, Option<(Vec<MemberView>, ProviderManagedFields)>), AppError> {
     let id: TeamId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let team = teams::show(&system, &viewer.caller, id).await?;
-    let members = match viewer.may(Permission::MembersManage) {
-        true => Some((everyone(&system, &viewer.caller).await?, Managed::show(&system, &viewer.caller).await?)),
+    let members = match viewer.can(Permission::MembersManage) {
+        true => Some((
+            load_all_members(&system, &viewer.caller).await?,
+            ProviderManagedFields::show(&system, &viewer.caller).await?,
+        )),
         false => None,
     };
     Ok((viewer, team, members))
 }
 
 #[component]
-fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: Managed) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateTeam>());
-    let decided = |id| managed.team(MemberId(id), team.id.into());
-    let provider = members.iter().find_map(|member| decided(member.id)).unwrap_or_default().to_owned();
-    let (theirs, members): (Vec<_>, Vec<_>) = members.into_iter().partition(|member| decided(member.id).is_some());
-    let what = if theirs.is_empty() { "" } else { t!(teams.managed) };
-    let theirs = theirs.into_iter().filter(|member| team.members.iter().any(|held| held.id == member.id));
-    let theirs = theirs.map(|member| (member.name, ("members[]", member.id.to_string())));
-    let (names, kept): (Vec<_>, Vec<_>) = theirs.unzip();
+fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: ProviderManagedFields) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<UpdateTeam>());
+    let managing_provider = |id| managed.team(MemberId(id), team.id.into());
+    let provider = members.iter().find_map(|member| managing_provider(member.id)).unwrap_or_default().to_owned();
+    let (managed_members, members): (Vec<_>, Vec<_>) =
+        members.into_iter().partition(|member| managing_provider(member.id).is_some());
+    let what = if managed_members.is_empty() { "" } else { t!(teams.managed) };
+    let managed_members =
+        managed_members.into_iter().filter(|member| team.members.iter().any(|held| held.id == member.id));
+    let managed_members = managed_members.map(|member| (member.name, ("members[]", member.id.to_string())));
+    let (names, kept): (Vec<_>, Vec<_>) = managed_members.unzip();
     let what = if names.is_empty() { what.to_owned() } else { format!("{what}: {}", names.join(", ")) };
     let stored = TeamBody {
         name: team.name.clone(),
         members: team.members.iter().map(|member| member.id.to_string()).collect(),
     };
     view! {
-        <RefusedStep
-            form={form::of::<DeleteTeam>()}
+        <ErrorOrImpactConfirmation
+            form={form::state_for::<DeleteTeam>()}
             title=t!(teams.not_deleted)
-            anyway=t!(teams.delete_anyway)
+            confirm_label=t!(teams.delete_anyway)
             action={form::action::<DeleteTeam>()}
             target=team.id.to_string()
         />
@@ -75,12 +81,12 @@ fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: Managed) -> impl 
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=team.id.to_string() />
                 <TeamFields form stored members />
-                <ManagedFields provider what kept />
+                <ManagedFields provider managed_names=what hidden_fields=kept />
                 <ConfirmImpact impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(teams.save)}</Button></div>
             </Form>
         </Card>
-        <Destructive
+        <DestructiveActionCard
             id="delete"
             title=t!(teams.delete_title)
             text=t!(teams.delete_text)

@@ -6,37 +6,37 @@ use leptos::prelude::*;
 use service::tokens;
 use words::view;
 
-use crate::components::settings::{ROTATE_LABELS, Section, SettingsFrame, TokenRow};
+use crate::components::settings::{ROTATE_LABELS, SettingsFrame, SettingsSection, TokenRow};
 use crate::kit::{Card, Column, EmptyState, ErrorSummary, Glyph, LinkButton, Table, Variant};
 use crate::moment::Moment;
-use crate::pages::settings::made_token::{MadeToken, MadeTokenCard};
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
+use crate::pages::settings::token_secret::{NewTokenSecret, TokenSecretCard};
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-struct Shown {
+struct TokensPageData {
     viewer: Viewer,
     tokens: Vec<TokenView>,
-    made: Option<MadeToken>,
+    new_secret: Option<NewTokenSecret>,
     moment: Moment,
 }
 
 /// Lists each token with its scopes and last use. Also shows the secret of a token that was just created or rotated.
 #[component]
 pub fn TokensPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<Shown, Refused> {
-    let (system, viewer) = (system()?, reader_with(Permission::TokensManage).await?);
+async fn load() -> Result<TokensPageData, AppError> {
+    let (system, viewer) = (system()?, require_permission(Permission::TokensManage).await?);
     let tokens = tokens::list(&system, &viewer.caller).await?;
-    let made = MadeToken::load(&viewer, None).await?;
-    Ok(Shown { viewer, tokens, made, moment: Moment::load().await? })
+    let made = NewTokenSecret::load(&viewer, None).await?;
+    Ok(TokensPageData { viewer, tokens, new_secret: made, moment: Moment::load().await? })
 }
 
-fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, tokens, made, moment } = shown;
+fn render(data: TokensPageData) -> impl IntoView {
+    let TokensPageData { viewer, tokens, new_secret: made, moment } = data;
     let new = || {
         view! { <LinkButton href="/settings/tokens/new" variant=Variant::Primary icon=Glyph::Plus>{t!(tokens.new)}</LinkButton> }
     };
@@ -57,19 +57,20 @@ fn body(shown: Shown) -> impl IntoView {
             [t!(tokens.name), t!(tokens.scopes), t!(tokens.last_used), t!(tokens.expires)].map(Column::text).to_vec();
         columns.push(Column::actions(t!(tokens.actions)));
         let reader = viewer.caller.member;
-        let rows: Vec<_> = tokens.into_iter().map(|token| view! { <TokenRow token reader moment /> }).collect();
+        let rows: Vec<_> =
+            tokens.into_iter().map(|token| view! { <TokenRow token current_user=reader moment /> }).collect();
         view! { <Table caption=t!(tokens.title) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame
             viewer
-            section=Section::Tokens
-            description=Section::Tokens.says()
+            section=SettingsSection::Tokens
+            description=SettingsSection::Tokens.description()
             actions=actions.map(IntoAny::into_any)
         >
-            {made.map(|made| view! { <MadeTokenCard made /> })}
-            <ErrorSummary title=t!(tokens.not_revoked) errors={form::of::<RevokeToken>().problems(&[])} />
-            <ErrorSummary title=t!(tokens.not_rotated) errors={form::of::<RotateToken>().problems(&ROTATE_LABELS)} />
+            {made.map(|made| view! { <TokenSecretCard token=made /> })}
+            <ErrorSummary title=t!(tokens.not_revoked) errors={form::state_for::<RevokeToken>().problems(&[])} />
+            <ErrorSummary title=t!(tokens.not_rotated) errors={form::state_for::<RotateToken>().problems(&ROTATE_LABELS)} />
             <Card flush=true>{list}</Card>
         </SettingsFrame>
     }

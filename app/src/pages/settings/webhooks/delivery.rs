@@ -7,33 +7,33 @@ use messages::webhooks::{DeliveryDetail, DeliveryState, DeliveryView, WebhookVie
 use service::webhooks;
 use words::view;
 
-use crate::components::settings::webhooks::{AttemptList, DeliveryBadge, RequestCard, event_title, look_again};
-use crate::components::settings::{Section, SettingsFrame};
+use crate::components::settings::webhooks::{AttemptList, DeliveryBadge, RequestCard, event_title, poll_delay_ms};
+use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{Button, Card, Code, Crumb, ErrorSummary, Fact, Facts, Form, Glyph};
 use crate::moment::Moment;
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::server_functions::webhooks::RetryDelivery;
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
 /// Shows a delivery's state, each attempt with its response, and the HTTP request that is sent.
 #[component]
 pub fn DeliveryPage() -> impl IntoView {
-    page::inside(load(), |(viewer, webhook, detail)| body(viewer, webhook, detail))
+    page::load_in_frame(load(), |(viewer, webhook, detail)| render(viewer, webhook, detail))
 }
 
-async fn load() -> Result<(Viewer, WebhookView, DeliveryDetail), Refused> {
+async fn load() -> Result<(Viewer, WebhookView, DeliveryDetail), AppError> {
     let (id, delivery): (WebhookId, DeliveryId) = (page::param("id")?, page::param("delivery")?);
-    let (system, viewer) = (system()?, reader_with(Permission::OrganizationManage).await?);
+    let (system, viewer) = (system()?, require_permission(Permission::OrganizationManage).await?);
     let webhook = webhooks::show(&system, &viewer.caller, id).await?;
     let detail = webhooks::delivery(&system, &viewer.caller, delivery).await?;
     if detail.delivery.webhook.id != id.0 {
-        return Err(Refused::not_found());
+        return Err(AppError::not_found());
     }
     Ok((viewer, webhook, detail))
 }
 
-fn body(viewer: Viewer, webhook: WebhookView, detail: DeliveryDetail) -> impl IntoView {
+fn render(viewer: Viewer, webhook: WebhookView, detail: DeliveryDetail) -> impl IntoView {
     let (moment, delivery) = (viewer.moment, detail.delivery.clone());
     let between = vec![Crumb::new(webhook.name.clone(), format!("/settings/webhooks/{}", webhook.id))];
     let description = delivery.event.as_ref().map(|event| event.subject.clone()).unwrap_or_default();
@@ -42,18 +42,18 @@ fn body(viewer: Viewer, webhook: WebhookView, detail: DeliveryDetail) -> impl In
         <span id="delivery-state" data-live=""><DeliveryBadge state=delivery.state failed large=true /></span>
     };
     let slack = webhook.format.is_chat();
-    let again = look_again([delivery.next_attempt_at], moment.now);
+    let refresh_ms = poll_delay_ms([delivery.next_attempt_at], moment.now);
     view! {
         <SettingsFrame
             viewer
-            section=Section::Webhooks
+            section=SettingsSection::Webhooks
             title=event_title(&delivery)
             description
-            between
+            parent_crumbs=between
             badges=Some(badges.into_any())
         >
-            <ErrorSummary title=t!(webhooks.resend_failed) errors={form::of::<RetryDelivery>().problems(&[])} />
-            <div id="delivery" class="stack" data-live="" data-live-again=again>
+            <ErrorSummary title=t!(webhooks.resend_failed) errors={form::state_for::<RetryDelivery>().problems(&[])} />
+            <div id="delivery" class="stack" data-live="" data-live-again=refresh_ms>
                 <DeliveryFacts delivery=delivery.clone() enabled=webhook.enabled moment />
                 <AttemptList delivery attempts=detail.attempts.clone() moment />
             </div>
@@ -71,10 +71,10 @@ fn DeliveryFacts(
 ) -> impl IntoView {
     let waits = delivery.state == DeliveryState::Waiting;
     let next = delivery.next_attempt_at.filter(|_| waits).map(|at| {
-        view! { <Fact term=t!(webhooks.next_attempt)>{moment.distance(at)}</Fact> }
+        view! { <Fact term=t!(webhooks.next_attempt)>{moment.relative_time(at)}</Fact> }
     });
     let delivered =
-        delivery.delivered_at.map(|at| view! { <Fact term=t!(webhooks.delivered)>{moment.distance(at)}</Fact> });
+        delivery.delivered_at.map(|at| view! { <Fact term=t!(webhooks.delivered)>{moment.relative_time(at)}</Fact> });
     let event = delivery.event.as_ref().map(|event| {
         let sequence = event.sequence;
         view! { <Fact term=t!(webhooks.event)>{t!(webhooks.event_number, sequence)}</Fact> }

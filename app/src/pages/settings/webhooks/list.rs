@@ -8,28 +8,28 @@ use service::webhooks;
 use words::view;
 
 use crate::components::settings::webhooks::WebhookRow;
-use crate::components::settings::{Section, SettingsFrame};
+use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{Card, Column, EmptyState, Glyph, LinkButton, Table, Variant};
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::session::{Viewer, system};
-use crate::{Refused, page};
+use crate::{AppError, page};
 
 /// Lists each webhook with its events, state and last delivery.
 #[component]
 pub fn WebhooksPage() -> impl IntoView {
-    page::inside(
+    page::load_in_frame(
         async {
-            let viewer = reader_with(Permission::OrganizationManage).await?;
+            let viewer = require_permission(Permission::OrganizationManage).await?;
             let mut webhooks = webhooks::list(&system()?, &viewer.caller).await?;
             // Sort here rather than in the service, so that the REST API keeps its order.
             webhooks.sort_by_cached_key(|webhook| sort_key(&webhook.name));
-            Ok::<_, Refused>((viewer, webhooks))
+            Ok::<_, AppError>((viewer, webhooks))
         },
-        |(viewer, webhooks)| body(viewer, webhooks),
+        |(viewer, webhooks)| render(viewer, webhooks),
     )
 }
 
-fn body(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
+fn render(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
     let moment = viewer.moment;
     let new = || {
         view! { <LinkButton href="/settings/webhooks/new" variant=Variant::Primary icon=Glyph::Plus>{t!(webhooks.new)}</LinkButton> }
@@ -56,8 +56,8 @@ fn body(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
     view! {
         <SettingsFrame
             viewer
-            section=Section::Webhooks
-            description=Section::Webhooks.says()
+            section=SettingsSection::Webhooks
+            description=SettingsSection::Webhooks.description()
             actions=actions.map(IntoAny::into_any)
         >
             <Card flush=true>{list}</Card>

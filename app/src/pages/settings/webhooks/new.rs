@@ -8,18 +8,18 @@ use words::view;
 
 use super::LABELS;
 use crate::components::settings::webhooks::{EventPreset, EventPresets, WebhookFields};
-use crate::components::settings::{Section, SettingsFrame};
-use crate::form::{Once, Typed};
+use crate::components::settings::{SettingsFrame, SettingsSection};
+use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::server_functions::webhooks::CreateWebhook;
 use crate::{form, page};
 
 /// The form for a new webhook. `?preset=` prefills it.
 #[component]
 pub fn NewWebhookPage() -> impl IntoView {
-    page::inside(reader_with(Permission::OrganizationManage), |viewer| {
-        let chosen = page::query("preset").and_then(|key| EventPreset::of(&key));
+    page::load_in_frame(require_permission(Permission::OrganizationManage), |viewer| {
+        let chosen = page::query("preset").and_then(|key| EventPreset::from_key(&key));
         let events = chosen.map(|preset| preset.events.iter().map(|event| (*event).to_owned()).collect());
         let format = chosen.map(|preset| preset.format).unwrap_or_default();
         let stored = WebhookBody {
@@ -36,11 +36,11 @@ pub fn NewWebhookPage() -> impl IntoView {
             Format::Standard => (t!(webhooks.new), t!(webhooks.new_description)),
             Format::Slack => (t!(webhooks.new_slack), t!(webhooks.new_slack_description)),
         };
-        let form = Typed::new(form::of::<CreateWebhook>());
+        let form = FormHandle::new(form::state_for::<CreateWebhook>());
         view! {
             <SettingsFrame
                 viewer
-                section=Section::Webhooks
+                section=SettingsSection::Webhooks
                 title
                 description
             >
@@ -48,11 +48,11 @@ pub fn NewWebhookPage() -> impl IntoView {
                 <Card>
                     <Form action={form::action::<CreateWebhook>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
-                        <Once />
+                        <IdempotencyKeyInput />
                         <WebhookFields form stored />
                         <div class="actions">
                             <Button variant=Variant::Primary>{t!(webhooks.create)}</Button>
-                            <LinkButton href=Section::Webhooks.path() variant=Variant::Ghost>{t!(webhooks.cancel)}</LinkButton>
+                            <LinkButton href=SettingsSection::Webhooks.path() variant=Variant::Ghost>{t!(webhooks.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

@@ -5,27 +5,28 @@ use governance::ids::WebhookId;
 use governance::wire::Page;
 use leptos::prelude::*;
 use messages::webhooks::{DeliveryState, DeliveryView, WebhookBody, WebhookView};
-use service::page::Seek;
+use service::page::PageRequest;
 use service::webhooks;
 use words::view;
 
 use super::LABELS;
 use crate::components::settings::webhooks::{
-    DeliveryTable, SecretCard, SecretShown, WebhookBadge, WebhookFields, WebhookStatus, delivery_state, look_again,
+    DeliveryTable, NewSigningSecret, SecretCard, WebhookBadge, WebhookFields, WebhookStatus, delivery_state_label,
+    poll_delay_ms,
 };
-use crate::components::settings::{Destructive, Section, SettingsFrame};
-use crate::form::Typed;
+use crate::components::settings::{DestructiveActionCard, SettingsFrame, SettingsSection};
+use crate::form::FormHandle;
 use crate::kit::{Button, Card, EmptyState, ErrorSummary, Form, Glyph, Pagination, Tab, Tabs, Variant};
 use crate::moment::Moment;
 use crate::pages::link::link;
-use crate::pages::settings::reader_with;
+use crate::pages::settings::require_permission;
 use crate::server_functions::webhooks::{
     DeleteWebhook, RetryDeadDeliveries, RotateWebhookSecret, TestWebhook, UpdateWebhook,
 };
 use crate::session::{Viewer, system};
-use crate::{Refused, form, page};
+use crate::{AppError, form, page};
 
-const SHOWN: u64 = 10;
+const DELIVERIES_PER_PAGE: u64 = 10;
 
 struct WebhookPageData {
     viewer: Viewer,
@@ -40,44 +41,44 @@ struct WebhookPageData {
 /// Shows a webhook's status, deliveries and settings, and its secret if that was just created or rotated.
 #[component]
 pub fn WebhookPage() -> impl IntoView {
-    page::inside(load(), body)
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<WebhookPageData, Refused> {
+async fn load() -> Result<WebhookPageData, AppError> {
     let id: WebhookId = page::param("id")?;
-    let (system, viewer) = (system()?, reader_with(Permission::OrganizationManage).await?);
+    let (system, viewer) = (system()?, require_permission(Permission::OrganizationManage).await?);
     let state = page::query("state").and_then(|text| text.parse().ok());
     let after = page::query("after");
-    let seek = Seek { after: after.clone(), limit: Some(SHOWN) };
+    let seek = PageRequest { after: after.clone(), limit: Some(DELIVERIES_PER_PAGE) };
     let webhook = webhooks::show(&system, &viewer.caller, id).await?;
     let deliveries = webhooks::deliveries(&system, &viewer.caller, id, state, &seek).await?;
     Ok(WebhookPageData { viewer, webhook, deliveries, state, after })
 }
 
-fn body(data: WebhookPageData) -> impl IntoView {
+fn render(data: WebhookPageData) -> impl IntoView {
     let WebhookPageData { viewer, webhook, deliveries, state, after } = data;
     let moment = viewer.moment;
     let badges =
         view! { <span id="webhook-state" data-live=""><WebhookBadge webhook=webhook.clone() large=true /></span> };
-    let again = look_again(deliveries.items.iter().map(|delivery| delivery.next_attempt_at), moment.now);
+    let refresh_ms = poll_delay_ms(deliveries.items.iter().map(|delivery| delivery.next_attempt_at), moment.now);
     view! {
         <SettingsFrame
             viewer
-            section=Section::Webhooks
+            section=SettingsSection::Webhooks
             title=webhook.name.clone()
             badges=Some(badges.into_any())
         >
-            {form::secret().map(|secret| view! { <SecretShown secret /> })}
-            <ErrorSummary title=t!(webhooks.test_failed) errors={form::of::<TestWebhook>().problems(&[])} />
-            <ErrorSummary title=t!(webhooks.retry_failed) errors={form::of::<RetryDeadDeliveries>().problems(&[])} />
-            <ErrorSummary title=t!(webhooks.rotate_failed) errors={form::of::<RotateWebhookSecret>().problems(&[])} />
-            <div id="webhook-status" data-live="" data-live-again=again>
+            {form::secret().map(|secret| view! { <NewSigningSecret secret /> })}
+            <ErrorSummary title=t!(webhooks.test_failed) errors={form::state_for::<TestWebhook>().problems(&[])} />
+            <ErrorSummary title=t!(webhooks.retry_failed) errors={form::state_for::<RetryDeadDeliveries>().problems(&[])} />
+            <ErrorSummary title=t!(webhooks.rotate_failed) errors={form::state_for::<RotateWebhookSecret>().problems(&[])} />
+            <div id="webhook-status" data-live="" data-live-again=refresh_ms>
                 <WebhookStatus webhook=webhook.clone() moment />
             </div>
             <Deliveries webhook=webhook.clone() deliveries state after moment />
             <EditWebhook webhook=webhook.clone() />
             {webhook.format.is_signed().then(|| view! { <SecretCard webhook=webhook.clone() moment /> })}
-            <Destructive
+            <DestructiveActionCard
                 id="delete"
                 title=t!(webhooks.delete)
                 text=t!(webhooks.delete_text)
@@ -91,7 +92,7 @@ fn body(data: WebhookPageData) -> impl IntoView {
 
 #[component]
 fn EditWebhook(webhook: WebhookView) -> impl IntoView {
-    let form = Typed::new(form::of::<UpdateWebhook>());
+    let form = FormHandle::new(form::state_for::<UpdateWebhook>());
     let id = webhook.id.to_string();
     let format = webhook.format;
     // A Slack webhook's URL is a secret, so its redacted form appears only as a hint. An empty field keeps the URL.
@@ -111,7 +112,7 @@ fn EditWebhook(webhook: WebhookView) -> impl IntoView {
             <Form action={form::action::<UpdateWebhook>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
-                <WebhookFields form stored keeps />
+                <WebhookFields form stored redacted_url=keeps />
                 <div class="actions"><Button variant=Variant::Primary>{t!(webhooks.save)}</Button></div>
             </Form>
         </Card>
@@ -128,23 +129,23 @@ fn Deliveries(
     moment: Moment,
 ) -> impl IntoView {
     let path = format!("/settings/webhooks/{}", webhook.id);
-    let at = move |state: Option<DeliveryState>, after: Option<&str>| {
+    let page_url = move |state: Option<DeliveryState>, after: Option<&str>| {
         link(&path, &[("state", state.map(DeliveryState::key)), ("after", after)])
     };
-    let mut tabs = vec![Tab::new(t!(webhooks.deliveries_all), at(None, None), state.is_none())];
+    let mut tabs = vec![Tab::new(t!(webhooks.deliveries_all), page_url(None, None), state.is_none())];
     tabs.extend(DeliveryState::ALL.into_iter().map(|each| {
-        let tab = Tab::new(delivery_state(each), at(Some(each), None), state == Some(each));
+        let tab = Tab::new(delivery_state_label(each), page_url(Some(each), None), state == Some(each));
         match each {
             DeliveryState::Waiting => tab.count(webhook.waiting),
             DeliveryState::Dead => tab.count(webhook.dead),
             DeliveryState::Delivered | DeliveryState::Cancelled => tab,
         }
     }));
-    let newest = after.map(|_| at(state, None));
-    let older = deliveries.next.as_deref().map(|next| at(state, Some(next)));
-    let (count, several) = (deliveries.items.len(), newest.is_some() || older.is_some());
+    let newest = after.map(|_| page_url(state, None));
+    let older = deliveries.next.as_deref().map(|next| page_url(state, Some(next)));
+    let (count, is_paginated) = (deliveries.items.len(), newest.is_some() || older.is_some());
     let summary = t!(webhooks.deliveries_page_summary, count);
-    let pages = several.then(|| view! { <div class="card-footer"><Pagination newest older summary /></div> });
+    let pages = is_paginated.then(|| view! { <div class="card-footer"><Pagination newest older summary /></div> });
     let list = if deliveries.items.is_empty() {
         let (title, text) = match state {
             None => (t!(webhooks.nothing_sent), t!(webhooks.deliveries_empty_text)),

@@ -1,8 +1,8 @@
 //! SCIM groups. The organization's [rules](crate::accounts::providers::rules) map them to teams and org roles.
 
-use super::{Change, Client, Lookup, Resource};
+use super::{Client, Lookup, Resource, ScimTransaction};
 use crate::accounts::providers::groups::MemberSync;
-use crate::store::scim::groups::{self, WithUsers};
+use crate::store::scim::groups::{self, GroupUserSelection};
 use crate::store::scim::{removals, users};
 use crate::store::{events, providers};
 use crate::{Error, System};
@@ -18,7 +18,7 @@ pub async fn find(
     lookup: Lookup<'_>,
     with_users: bool,
 ) -> Result<Vec<Resource<Group>>, Error> {
-    let with = if with_users { WithUsers::All } else { WithUsers::None };
+    let with = if with_users { GroupUserSelection::All } else { GroupUserSelection::None };
     groups::find(&system.store.read().await?, client.connection.id, lookup, with).await
 }
 
@@ -27,7 +27,7 @@ pub async fn find(
 /// Fails with [`Error::Conflict`] if another group has the name.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, client: &Client, group: &Group) -> Result<Resource<Group>, Error> {
-    let change = Change::begin(system, client).await?;
+    let change = ScimTransaction::begin(system, client).await?;
     let group = change.new_resource(group.clone());
     save(change, &Group::default(), group).await
 }
@@ -40,7 +40,7 @@ pub async fn update(
     id: Uuid,
     edit: &(dyn Fn(&Group) -> Result<Group, Error> + Sync),
 ) -> Result<Resource<Group>, Error> {
-    let change = Change::begin(system, client).await?;
+    let change = ScimTransaction::begin(system, client).await?;
     let before = load(&change, id).await?;
     let group = Resource { attributes: edit(&before.attributes)?, changed_at: system.now(), ..before };
     save(change, &before.attributes, group).await
@@ -49,37 +49,45 @@ pub async fn update(
 /// Deletes a group. Its members lose the teams and org roles that it granted.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
-    let change = Change::begin(system, client).await?;
+    let change = ScimTransaction::begin(system, client).await?;
     let before = load(&change, id).await?;
     groups::delete(&change.tx, id).await?;
-    finish(change, &before.attributes, &Group::default()).await
+    sync_members_and_commit(change, &before.attributes, &Group::default()).await
 }
 
-async fn load(change: &Change<'_>, id: Uuid) -> Result<Resource<Group>, Error> {
-    let mut found = groups::find(&change.tx, change.client.connection.id, Lookup::Id(id), WithUsers::All).await?;
+async fn load(change: &ScimTransaction<'_>, id: Uuid) -> Result<Resource<Group>, Error> {
+    let mut found =
+        groups::find(&change.tx, change.client.connection.id, Lookup::Id(id), GroupUserSelection::All).await?;
     found.pop().ok_or(Error::NotFound(t!(errors.group)))
 }
 
-async fn save(change: Change<'_>, before: &Group, mut group: Resource<Group>) -> Result<Resource<Group>, Error> {
+async fn save(
+    change: ScimTransaction<'_>,
+    before: &Group,
+    mut group: Resource<Group>,
+) -> Result<Resource<Group>, Error> {
     let (tx, connection) = (&change.tx, change.client.connection.id);
     group.attributes.errors().or(())?;
-    let Group { display_name: name, users: wanted, .. } = &mut group.attributes;
-    if groups::find(tx, connection, Lookup::Name(name), WithUsers::None).await?.iter().any(|other| other.id != group.id)
+    let Group { display_name: name, users: user_ids, .. } = &mut group.attributes;
+    if groups::find(tx, connection, Lookup::Name(name), GroupUserSelection::None)
+        .await?
+        .iter()
+        .any(|other| other.id != group.id)
     {
         return Err(Error::Conflict(t!(single_sign_on.group_name_taken, name)));
     }
-    let joining = users::with_ids(tx, connection, &(&*wanted - &before.users)).await?;
-    wanted.retain(|user| before.users.contains(user));
-    wanted.extend(joining.iter().map(|user| user.resource.id));
+    let joining = users::by_ids(tx, connection, &(&*user_ids - &before.users)).await?;
+    user_ids.retain(|user| before.users.contains(user));
+    user_ids.extend(joining.iter().map(|user| user.resource.id));
     groups::save(tx, connection, &group, &before.users).await?;
     rename_in_rules(&change, before.display_name.trim(), group.attributes.display_name.trim()).await?;
-    finish(change, before, &group.attributes).await?;
+    sync_members_and_commit(change, before, &group.attributes).await?;
     Ok(group)
 }
 
 /// Renames a group in the rules, so that it keeps granting the same teams and org roles.
-async fn rename_in_rules(change: &Change<'_>, from: &str, to: &str) -> Result<(), Error> {
-    let MemberSync { tx, system, organization, provider, .. } = change.members();
+async fn rename_in_rules(change: &ScimTransaction<'_>, from: &str, to: &str) -> Result<(), Error> {
+    let MemberSync { tx, system, organization, provider, .. } = change.member_sync();
     let mut rules = providers::rules(tx, organization).await?;
     if !rules.rename_group(&provider.issuer, from, to) {
         return Ok(());
@@ -87,21 +95,20 @@ async fn rename_in_rules(change: &Change<'_>, from: &str, to: &str) -> Result<()
     providers::set_rules(tx, organization, &rules).await?;
     let change = t!(single_sign_on.renamed_group, provider = provider.name, from, to);
     let (subject, happening) = (t!(subjects.single_sign_on).to_owned(), Happening::OrganizationChanged { change });
-    events::tell_of(tx, system, organization, Actor::System, subject, happening).await
+    events::record_as(tx, system, organization, Actor::System, subject, happening).await
 }
 
 /// Records which members left the group, which overrides the groups from their last login. Then syncs teams and org
 /// roles, and commits.
-async fn finish(change: Change<'_>, before: &Group, after: &Group) -> Result<(), Error> {
+async fn sync_members_and_commit(change: ScimTransaction<'_>, before: &Group, after: &Group) -> Result<(), Error> {
     let connection = &change.client.connection;
     let leaving = if before.names().eq(after.names()) { &before.users - &after.users } else { before.users.clone() };
-    for member in users::with_ids(&change.tx, connection.id, &leaving).await?.into_iter().filter_map(|user| user.member)
-    {
-        removals::edit(&change.tx, member, &connection.issuer, |theirs| theirs.left_groups.extend(before.names()))
+    for member in users::by_ids(&change.tx, connection.id, &leaving).await?.into_iter().filter_map(|user| user.member) {
+        removals::edit(&change.tx, member, &connection.issuer, |removal| removal.left_groups.extend(before.names()))
             .await?;
     }
     if before != after {
-        change.members().follow_all_groups().await?;
+        change.member_sync().sync_all_groups().await?;
     }
     change.commit().await
 }

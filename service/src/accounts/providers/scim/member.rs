@@ -10,9 +10,9 @@ use crate::accounts::providers::groups::MemberSync;
 use crate::accounts::providers::{Identity, duplicates};
 use crate::directory::grants;
 use crate::store::logins::Login;
-use crate::store::scim::connections::{self, Connection};
+use crate::store::scim::connections::{self, ScimConnection};
 use crate::store::scim::removals;
-use crate::store::scim::users::{self, StoredUser};
+use crate::store::scim::users::{self, StoredScimUser};
 use crate::store::{Tx, account_links, events, facts, invitations, logins, members};
 use crate::{Error, System};
 use governance::Member;
@@ -23,48 +23,52 @@ use governance::scim::User;
 use std::collections::BTreeSet;
 
 /// Saves a SCIM user, and creates, updates or deactivates its member to match.
-pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: &mut StoredUser) -> Result<(), Error> {
+pub(super) async fn sync_user(
+    sync: MemberSync<'_>,
+    connection: &ScimConnection,
+    user: &mut StoredScimUser,
+) -> Result<(), Error> {
     let email = user.resource.attributes.email();
     if user.active {
         correct_address(sync, user, &email).await?;
     }
     if user.member.is_none() {
-        user.member = member_for(sync, connection, user).await?;
+        user.member = find_member_for_user(sync, connection, user).await?;
     }
     if user.member.is_none() && !user.active {
         revoke_invitations(sync, &user.resource.attributes.addresses()).await?;
     } else if user.member.is_none() && logins::by_email(sync.tx, &email).await?.is_none() {
         // Join now only if no login exists. Anyone could have created an existing login, so the provider must vouch for
         // it first.
-        return join(sync, connection, user, None).await;
+        return create_member(sync, connection, user, None).await;
     }
     users::save(sync.tx, connection.id, user).await?;
     let Some(member) = user.member.and_then(|id| sync.roster.member(id)) else { return Ok(()) };
     if !user.active {
-        deactivate_person(sync, &rename(sync, member, &user.resource.attributes).await?).await?;
+        deactivate_person(sync, &sync_name(sync, member, &user.resource.attributes).await?).await?;
     }
     let roster = &Box::pin(duplicates::merge(sync, member.id, None)).await?;
     user.member = users::by_email(sync.tx, connection.id, &email).await?.and_then(|saved| saved.member);
     let Some(member) = user.member.and_then(|id| roster.member(id)).filter(|_| user.active) else { return Ok(()) };
     let sync = MemberSync { roster, ..sync };
-    let member = rename(sync, member, &user.resource.attributes).await?;
-    let before = removals::edit(sync.tx, member.id, &connection.issuer, |theirs| theirs.deactivated = false).await?;
-    let mut wanted = member.clone();
+    let member = sync_name(sync, member, &user.resource.attributes).await?;
+    let before = removals::edit(sync.tx, member.id, &connection.issuer, |removal| removal.deactivated = false).await?;
+    let mut desired = member.clone();
     if !member.active && before.deactivated && !removals::is_deactivated(sync.tx, member.id).await? {
         members::update(sync.tx, member.id, &member.name, true).await?;
         sync.log_change(&member.name, t!(single_sign_on.restored_access, name = member.name)).await?;
         sync.log(&member.name, Happening::MemberReactivated).await?;
         // Only owners can grant the owner role, so reactivation doesn't restore it.
-        if grants::owner(sync.roster).is_some_and(|owner| wanted.roles.remove(&owner)) {
-            wanted.roles.extend(sync.roster.role(connection.role).map(|role| role.id));
+        if grants::owner_role(sync.roster).is_some_and(|owner| desired.roles.remove(&owner)) {
+            desired.roles.extend(sync.roster.role(connection.role).map(|role| role.id));
         }
     }
-    sync.follow_groups(&member, &wanted).await
+    sync.sync_groups(&member, &desired).await
 }
 
 /// Syncs the SCIM user of someone who is logging in with the provider, which vouches for their address. Returns whether
 /// SCIM manages them. If so, their `member` is now up to date.
-pub(in crate::accounts::providers) async fn at_login(
+pub(in crate::accounts::providers) async fn sync_on_login(
     sync: MemberSync<'_>,
     identity: &Identity,
     login: &Login,
@@ -72,18 +76,18 @@ pub(in crate::accounts::providers) async fn at_login(
 ) -> Result<bool, Error> {
     let tx = sync.tx;
     if let Some(member) = member.filter(|_| identity.groups.is_some()) {
-        removals::edit(tx, member, &identity.issuer, |theirs| theirs.left_groups.clear()).await?;
+        removals::edit(tx, member, &identity.issuer, |removal| removal.left_groups.clear()).await?;
     }
     let Some(connection) = connections::find(tx, sync.organization, &identity.issuer).await? else { return Ok(false) };
-    let own = match member {
-        Some(member) => users::of_member(tx, connection.id, member).await?,
+    let member_user = match member {
+        Some(member) => users::for_member(tx, connection.id, member).await?,
         None => None,
     };
-    let found = match own {
+    let found = match member_user {
         None if !identity.email.is_empty() => {
-            users::with_address(tx, connection.id, &identity.email).await?.into_iter().next()
+            users::by_any_email(tx, connection.id, &identity.email).await?.into_iter().next()
         }
-        own => own,
+        member_user => member_user,
     };
     let Some(mut user) = found else { return Ok(false) };
     if user.member.is_some() && user.member != member {
@@ -92,14 +96,14 @@ pub(in crate::accounts::providers) async fn at_login(
     }
     if member.is_none() {
         let person = duplicates::identify_login(tx, sync.organization, login).await?;
-        let same = duplicates::find(tx, sync.organization, sync.roster, person).await?;
-        if user.active && same.iter().all(|other| !other.active) {
-            Box::pin(join(sync, &connection, &mut user, Some(login.clone()))).await?;
+        let matching_members = duplicates::find(tx, sync.organization, sync.roster, person).await?;
+        if user.active && matching_members.iter().all(|other| !other.active) {
+            Box::pin(create_member(sync, &connection, &mut user, Some(login.clone()))).await?;
         }
         return Ok(true);
     }
     user.member = member;
-    Box::pin(follow(sync, &connection, &mut user)).await?;
+    Box::pin(sync_user(sync, &connection, &mut user)).await?;
     Ok(true)
 }
 
@@ -116,11 +120,11 @@ pub(in crate::accounts::providers) async fn confirm_address(
     {
         return Ok(());
     }
-    for (organization, member, _) in logins::members(tx, login.id).await? {
+    for (organization, member, _) in logins::memberships(tx, login.id).await? {
         let Some(connection) = connections::find(tx, organization, &identity.issuer).await? else { continue };
         if users::by_email(tx, connection.id, &identity.email).await?.is_some_and(|user| user.member == Some(member)) {
             email::change(tx, system, login, &identity.email).await?;
-            return account_links::delete_of(tx, login.id).await;
+            return account_links::delete_for_login(tx, login.id).await;
         }
     }
     Ok(())
@@ -128,40 +132,40 @@ pub(in crate::accounts::providers) async fn confirm_address(
 
 /// Links a member who accepted an invitation to any SCIM user with their address, so that the provider manages them
 /// from now on.
-pub(in crate::accounts) async fn at_invitation(
+pub(in crate::accounts) async fn link_invited_member(
     tx: &Tx,
     organization: OrganizationId,
     member: MemberId,
     email: &str,
 ) -> Result<(), Error> {
-    for connection in connections::of_organization(tx, organization).await? {
-        let Some(user) = users::with_address(tx, connection.id, email).await?.into_iter().next() else { continue };
+    for connection in connections::for_organization(tx, organization).await? {
+        let Some(user) = users::by_any_email(tx, connection.id, email).await?.into_iter().next() else { continue };
         if !user.active {
             return Err(Error::Conflict(t!(single_sign_on.deactivated_at_provider, email)));
         }
-        users::save(tx, connection.id, &StoredUser { member: user.member.or(Some(member)), ..user }).await?;
+        users::save(tx, connection.id, &StoredScimUser { member: user.member.or(Some(member)), ..user }).await?;
     }
     Ok(())
 }
 
 /// Finds the member with the user's primary address, or else an active member known by any of the user's addresses. A
 /// deactivated member's old address might now belong to someone else.
-async fn member_for(
+async fn find_member_for_user(
     sync: MemberSync<'_>,
-    connection: &Connection,
-    user: &StoredUser,
+    connection: &ScimConnection,
+    user: &StoredScimUser,
 ) -> Result<Option<MemberId>, Error> {
     let email = user.resource.attributes.email();
     if let Some(member) = sync.roster.members().find(|member| member.email == email) {
-        if let Some(other) = users::of_member(sync.tx, connection.id, member.id).await? {
+        if let Some(other) = users::for_member(sync.tx, connection.id, member.id).await? {
             // The other user might have matched this member only by listing a colleague's address as a secondary one.
-            let theirs = &other.resource.attributes;
+            let other_attributes = &other.resource.attributes;
             let is_linked =
                 !duplicates::identify_member(sync.tx, sync.organization, member.id).await?.subjects.is_empty();
-            if is_linked || theirs.email() == email || !theirs.addresses().contains(&email) {
+            if is_linked || other_attributes.email() == email || !other_attributes.addresses().contains(&email) {
                 return Err(Error::Conflict(t!(single_sign_on.member_of_other_user, email)));
             }
-            users::save(sync.tx, connection.id, &StoredUser { member: None, ..other }).await?;
+            users::save(sync.tx, connection.id, &StoredScimUser { member: None, ..other }).await?;
         }
         return Ok(Some(member.id));
     }
@@ -171,7 +175,7 @@ async fn member_for(
         ..Identifiers::default()
     };
     for member in duplicates::find(sync.tx, sync.organization, sync.roster, person).await? {
-        if member.active && users::of_member(sync.tx, connection.id, member.id).await?.is_none() {
+        if member.active && users::for_member(sync.tx, connection.id, member.id).await?.is_none() {
             return Ok(Some(member.id));
         }
     }
@@ -180,20 +184,20 @@ async fn member_for(
 
 async fn revoke_invitations(sync: MemberSync<'_>, addresses: &BTreeSet<String>) -> Result<(), Error> {
     let MemberSync { tx, system, organization, .. } = sync;
-    let waiting = invitations::waiting(tx, organization, system.now()).await?;
+    let waiting = invitations::list_pending(tx, organization, system.now()).await?;
     for invitation in waiting.into_iter().filter(|invitation| addresses.contains(&invitation.email)) {
         invitations::revoke(tx, invitation.id, system.now()).await?;
         let subject = t!(subjects.invitation, email = invitation.email);
-        events::tell_of(tx, system, organization, Actor::System, subject, Happening::InvitationRevoked).await?;
+        events::record_as(tx, system, organization, Actor::System, subject, Happening::InvitationRevoked).await?;
     }
     Ok(())
 }
 
 /// Creates the member for a SCIM user, and a login if `login` is `None`.
-async fn join(
+async fn create_member(
     sync: MemberSync<'_>,
-    connection: &Connection,
-    user: &mut StoredUser,
+    connection: &ScimConnection,
+    user: &mut StoredScimUser,
     login: Option<Login>,
 ) -> Result<(), Error> {
     let email = user.resource.attributes.email();
@@ -206,17 +210,17 @@ async fn join(
         login
     };
     sync.log_change(&name, t!(single_sign_on.gave_access, name)).await?;
-    let new = sync.enrol(&login, name).await?;
+    let new = sync.add_member(&login, name).await?;
     user.member = Some(new.id);
     users::save(sync.tx, connection.id, user).await?;
     let roles = sync.roster.role(connection.role).map(|role| role.id).into_iter().collect();
-    sync.follow_groups(&new, &Member { roles, ..new.clone() }).await?;
+    sync.sync_groups(&new, &Member { roles, ..new.clone() }).await?;
     // A deactivated member might have had one of the addresses.
     let roster = &facts::roster(sync.tx, sync.organization).await?;
     Box::pin(duplicates::merge(MemberSync { roster, ..sync }, new.id, None)).await.map(drop)
 }
 
-async fn rename(sync: MemberSync<'_>, member: &Member, user: &User) -> Result<Member, Error> {
+async fn sync_name(sync: MemberSync<'_>, member: &Member, user: &User) -> Result<Member, Error> {
     let Some(name) = user.member_name().filter(|name| *name != member.name) else { return Ok(member.clone()) };
     members::update(sync.tx, member.id, &name, member.active).await?;
     sync.log_change(&name, t!(subjects.renamed, before = member.name, after = name)).await?;
@@ -225,14 +229,16 @@ async fn rename(sync: MemberSync<'_>, member: &Member, user: &User) -> Result<Me
 
 /// Changes the address of a member who has never logged in. If another login has the new address, the member was added
 /// by mistake and is deactivated.
-async fn correct_address(sync: MemberSync<'_>, user: &mut StoredUser, email: &str) -> Result<(), Error> {
+async fn correct_address(sync: MemberSync<'_>, user: &mut StoredScimUser, email: &str) -> Result<(), Error> {
     let tx = sync.tx;
     let Some(member) = user.member.and_then(|id| sync.roster.member(id)) else { return Ok(()) };
-    if member.email == email || grants::owner(sync.roster).is_some_and(|owner| member.roles.contains(&owner)) {
+    if member.email == email || grants::owner_role(sync.roster).is_some_and(|owner| member.roles.contains(&owner)) {
         return Ok(());
     }
-    let login = logins::of_member(tx, member.id).await?;
-    if duplicates::is_in_use(tx, member.id).await? || logins::is_elsewhere(tx, login.id, sync.organization).await? {
+    let login = logins::for_member(tx, member.id).await?;
+    if duplicates::is_in_use(tx, member.id).await?
+        || logins::has_other_organization(tx, login.id, sync.organization).await?
+    {
         return Ok(());
     }
     if logins::by_email(tx, email).await?.is_some() {

@@ -17,16 +17,16 @@ mod removal;
 pub mod users;
 
 pub use crate::store::scim::{Lookup, Resource};
-pub(super) use connect::views;
+pub(super) use connect::connection_views;
 pub use connect::{connect, disconnect};
-pub(in crate::accounts) use member::at_invitation;
-pub(super) use member::{at_login, confirm_address};
+pub(in crate::accounts) use member::link_invited_member;
+pub(super) use member::{confirm_address, sync_on_login};
 pub(super) use removal::deactivate_duplicate;
 
 use super::Provider;
 use super::groups::MemberSync;
 use crate::break_glass::ending;
-use crate::store::scim::connections::{self, Connection};
+use crate::store::scim::connections::{self, ScimConnection};
 use crate::store::{Tx, facts, organizations};
 use crate::{Error, System, secret};
 use chrono::TimeDelta;
@@ -44,7 +44,7 @@ pub fn url(system: &System) -> String {
 /// A provider that has authenticated with an organization's SCIM token.
 #[derive(Clone, Debug)]
 pub struct Client {
-    connection: Connection,
+    connection: ScimConnection,
     provider: Provider,
 }
 
@@ -57,23 +57,23 @@ pub async fn authenticate(system: &System, token: &str) -> Result<Client, Error>
     let provider = system.provider(&connection.issuer).ok_or(Error::Unauthenticated)?.clone();
     if connection.last_used_at.is_none_or(|at| at + TimeDelta::minutes(1) <= system.now()) {
         let tx = system.store.write().await?;
-        connections::used(&tx, connection.id, system.now()).await?;
+        connections::update_last_used(&tx, connection.id, system.now()).await?;
         tx.commit().await?;
     }
     Ok(Client { connection, provider })
 }
 
 /// The write transaction of a SCIM request. Holds the organization's lock.
-struct Change<'a> {
+struct ScimTransaction<'a> {
     tx: Tx,
     system: &'a System,
     client: &'a Client,
     roster: Roster,
 }
 
-impl<'a> Change<'a> {
+impl<'a> ScimTransaction<'a> {
     async fn begin(system: &'a System, client: &'a Client) -> Result<Self, Error> {
-        let Connection { organization, secret_hash, .. } = &client.connection;
+        let ScimConnection { organization, secret_hash, .. } = &client.connection;
         let tx = system.store.write().await?;
         organizations::lock(&tx, *organization).await?;
         connections::by_hash(&tx, secret_hash).await?.ok_or(Error::Unauthenticated)?;
@@ -81,7 +81,7 @@ impl<'a> Change<'a> {
         Ok(Self { tx, system, client, roster })
     }
 
-    fn members(&self) -> MemberSync<'_> {
+    fn member_sync(&self) -> MemberSync<'_> {
         let Self { tx, system, client: Client { connection, provider }, roster, .. } = self;
         MemberSync { tx, system, organization: connection.organization, provider, roster }
     }
@@ -94,7 +94,8 @@ impl<'a> Change<'a> {
 
     /// Ends the break-glass sessions of members who are no longer allowed to hold them, and commits.
     async fn commit(self) -> Result<(), Error> {
-        ending::end_lost_sessions(&self.tx, self.system, self.client.connection.organization, Actor::System).await?;
+        ending::end_unauthorized_sessions(&self.tx, self.system, self.client.connection.organization, Actor::System)
+            .await?;
         self.tx.commit().await
     }
 }

@@ -42,10 +42,11 @@ pub(in crate::accounts::providers) async fn deactivate_duplicate(
 
 /// Removes the teams and org roles that a member's groups granted.
 pub(super) async fn leave_groups(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
-    let mut known = groups::known(sync.tx, sync.organization, sync.provider, Some(member.id)).await?;
+    let mut known = groups::load(sync.tx, sync.organization, sync.provider, Some(member.id)).await?;
     let Some(left) = known.remove(&member.id) else { return Ok(()) };
-    removals::edit(sync.tx, member.id, &sync.provider.issuer, |theirs| theirs.left_groups.extend(left)).await?;
-    sync.settle(member, &groups::applied(&sync.rules().await?, sync.provider, member, &BTreeSet::new())).await
+    removals::edit(sync.tx, member.id, &sync.provider.issuer, |removal| removal.left_groups.extend(left)).await?;
+    sync.save_memberships(member, &groups::apply_rules(&sync.rules().await?, sync.provider, member, &BTreeSet::new()))
+        .await
 }
 
 /// Deactivates a member, and permanently ends their delegations, API tokens and sessions.
@@ -53,22 +54,22 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
     let MemberSync { tx, system, organization, roster, .. } = sync;
     let Member { id, name, .. } = member;
     if grants::is_last_owner(roster, *id) {
-        let says = t!(single_sign_on.last_owner, name);
-        return Err(Error::field("active", says));
+        let message = t!(single_sign_on.last_owner, name);
+        return Err(Error::field("active", message));
     }
-    removals::edit(tx, *id, &sync.provider.issuer, |theirs| theirs.deactivated = true).await?;
+    removals::edit(tx, *id, &sync.provider.issuer, |removal| removal.deactivated = true).await?;
     if member.active {
         members::update(tx, *id, name, false).await?;
         sync.log_change(name, t!(single_sign_on.removed_access, name)).await?;
         sync.log(name, Happening::MemberDeactivated).await?;
-        delegations::end_of_member(tx, system, organization, Actor::System, *id, roster).await?;
+        delegations::end_all_for_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
     revoke_tokens(sync, *id).await?;
     // A session covers all of a login's organizations and already can't open this one. Delete it only if none remain.
-    let login = logins::of_member(tx, *id).await?.id;
+    let login = logins::for_member(tx, *id).await?.id;
     if members::memberships(tx, login).await?.is_empty() {
-        sessions::delete_of(tx, login, None).await?;
-        account_links::delete_of(tx, login).await?;
+        sessions::delete_all_for_login(tx, login, None).await?;
+        account_links::delete_for_login(tx, login).await?;
     }
     Ok(())
 }
@@ -79,16 +80,16 @@ pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Re
     let change = t!(single_sign_on.logged_out_last_owner, name);
     sync.log_change(name, change).await?;
     revoke_tokens(sync, id).await?;
-    let login = logins::of_member(sync.tx, id).await?.id;
-    sessions::delete_of(sync.tx, login, None).await
+    let login = logins::for_member(sync.tx, id).await?.id;
+    sessions::delete_all_for_login(sync.tx, login, None).await
 }
 
 async fn revoke_tokens(sync: MemberSync<'_>, member: MemberId) -> Result<(), Error> {
     let MemberSync { tx, system, organization, .. } = sync;
-    for token in tokens::usable_of(tx, organization, member, system.now()).await? {
+    for token in tokens::usable_for_member(tx, organization, member, system.now()).await? {
         tokens::revoke(tx, token.id, system.now()).await?;
         let subject = t!(subjects.token, name = token.name);
-        events::tell_of(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
+        events::record_as(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
     }
     Ok(())
 }

@@ -1,8 +1,8 @@
 //! Finds, creates, updates and deletes SCIM users.
 
-use super::{Change, Client, Lookup, Resource, member, removal};
+use super::{Client, Lookup, Resource, ScimTransaction, member, removal};
 use crate::directory::grants;
-use crate::store::scim::users::{self, StoredUser};
+use crate::store::scim::users::{self, StoredScimUser};
 use crate::{Error, System, input};
 use governance::scim::User;
 use uuid::Uuid;
@@ -20,10 +20,10 @@ pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Resul
 /// owner would be deactivated.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, client: &Client, user: &User) -> Result<Resource<User>, Error> {
-    let change = Change::begin(system, client).await?;
+    let change = ScimTransaction::begin(system, client).await?;
     let active = user.active.unwrap_or(true);
     let resource = change.new_resource(User { active: Some(active), ..user.clone() });
-    save(change, None, StoredUser { resource, active, member: None }).await
+    save(change, None, StoredScimUser { resource, active, member: None }).await
 }
 
 /// Updates a user. `edit` receives the current attributes and returns the new ones. Validates like [`create`].
@@ -34,68 +34,73 @@ pub async fn update(
     id: Uuid,
     edit: &(dyn Fn(&User) -> Result<User, Error> + Sync),
 ) -> Result<Resource<User>, Error> {
-    let change = Change::begin(system, client).await?;
+    let change = ScimTransaction::begin(system, client).await?;
     let before = load(&change, id).await?;
     let attributes = edit(&before.resource.attributes)?;
     let active = attributes.active.unwrap_or(before.active);
     let resource = Resource { attributes, changed_at: system.now(), ..before.resource };
-    save(change, Some(&before), StoredUser { resource, active, member: before.member }).await
+    save(change, Some(&before), StoredScimUser { resource, active, member: before.member }).await
 }
 
 /// Deletes a user. Its member is deactivated, but kept for the history. Fails with [`Error::Invalid`] for the last
 /// owner.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
-    let change = Change::begin(system, client).await?;
-    let mut user = StoredUser { active: false, ..load(&change, id).await? };
-    let change = follow(change, &mut user).await?;
+    let change = ScimTransaction::begin(system, client).await?;
+    let mut user = StoredScimUser { active: false, ..load(&change, id).await? };
+    let change = sync_member(change, &mut user).await?;
     if let Some(member) = user.member.and_then(|id| change.roster.member(id)) {
-        removal::leave_groups(change.members(), member).await?;
+        removal::leave_groups(change.member_sync(), member).await?;
     }
     users::delete(&change.tx, id).await?;
     change.commit().await
 }
 
-async fn load(change: &Change<'_>, id: Uuid) -> Result<StoredUser, Error> {
+async fn load(change: &ScimTransaction<'_>, id: Uuid) -> Result<StoredScimUser, Error> {
     users::find(&change.tx, change.client.connection.id, Lookup::Id(id))
         .await?
         .pop()
         .ok_or(Error::NotFound(t!(errors.user)))
 }
 
-async fn save(change: Change<'_>, before: Option<&StoredUser>, mut user: StoredUser) -> Result<Resource<User>, Error> {
-    let checked = check(&change, &user).await;
+async fn save(
+    change: ScimTransaction<'_>,
+    before: Option<&StoredScimUser>,
+    mut user: StoredScimUser,
+) -> Result<Resource<User>, Error> {
+    let validation = validate_user(&change, &user).await;
     // Providers often change the names and addresses of people who left. That must not block the deactivation, or let
     // someone join who is known only by their old address.
-    let is_refused = matches!(checked, Err(Error::Invalid(_) | Error::Conflict(_)));
-    let stays = |before: &&StoredUser| if before.member.is_some() { is_refused } else { before.active };
-    match before.filter(|_| !user.active).filter(stays) {
+    let is_refused = matches!(validation, Err(Error::Invalid(_) | Error::Conflict(_)));
+    let keeps_old_attributes =
+        |before: &&StoredScimUser| if before.member.is_some() { is_refused } else { before.active };
+    match before.filter(|_| !user.active).filter(keeps_old_attributes) {
         Some(before) => user.resource.attributes = User { active: Some(false), ..before.resource.attributes.clone() },
-        None => checked?,
+        None => validation?,
     }
-    let change = follow(change, &mut user).await?;
+    let change = sync_member(change, &mut user).await?;
     change.commit().await?;
     Ok(user.resource)
 }
 
 /// Syncs a user's member. Deactivating the last owner fails, but their sessions and tokens are still ended, in a
 /// separate transaction.
-async fn follow<'a>(change: Change<'a>, user: &mut StoredUser) -> Result<Change<'a>, Error> {
+async fn sync_member<'a>(change: ScimTransaction<'a>, user: &mut StoredScimUser) -> Result<ScimTransaction<'a>, Error> {
     let (system, client) = (change.system, change.client);
-    let followed = Box::pin(member::follow(change.members(), &client.connection, user)).await;
-    let Err(error) = followed else { return Ok(change) };
+    let result = Box::pin(member::sync_user(change.member_sync(), &client.connection, user)).await;
+    let Err(error) = result else { return Ok(change) };
     let is_refused = !user.active && matches!(error, Error::Invalid(_));
     let owner = user.member.filter(|id| is_refused && grants::is_last_owner(&change.roster, *id));
     drop(change);
     if let Some(owner) = owner {
-        let change = Change::begin(system, client).await?;
-        Box::pin(removal::log_out_last_owner(change.members(), owner)).await?;
+        let change = ScimTransaction::begin(system, client).await?;
+        Box::pin(removal::log_out_last_owner(change.member_sync(), owner)).await?;
         change.commit().await?;
     }
     Err(error)
 }
 
-async fn check(change: &Change<'_>, user: &StoredUser) -> Result<(), Error> {
+async fn validate_user(change: &ScimTransaction<'_>, user: &StoredScimUser) -> Result<(), Error> {
     let Client { connection, provider } = change.client;
     let Resource { id, attributes, .. } = &user.resource;
     let (mut errors, email) = (attributes.errors(), attributes.email());
@@ -105,7 +110,7 @@ async fn check(change: &Change<'_>, user: &StoredUser) -> Result<(), Error> {
         errors.add("emails", t!(single_sign_on.email_at_other_domain, domain, provider = provider.name));
     }
     errors.or(())?;
-    let is_other = |other: StoredUser| other.resource.id != *id;
+    let is_other = |other: StoredScimUser| other.resource.id != *id;
     let name = &attributes.user_name;
     if users::find(&change.tx, connection.id, Lookup::Name(name)).await?.pop().is_some_and(is_other) {
         return Err(Error::Conflict(t!(single_sign_on.user_name_taken, name)));

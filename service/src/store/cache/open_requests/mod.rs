@@ -8,23 +8,23 @@
 //! After a failover to a lagging standby, PostgreSQL can lose the last events and reuse their sequences. A reader that
 //! can't find the cache's newest event reloads everything.
 
-mod needs;
-mod news;
+mod approvable;
+mod delta;
 
-pub use needs::{Approvable, Delegated};
+pub use approvable::{ApprovablePolicies, DelegatedPolicies};
 
 use super::{OrgCache, lock};
 use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::organizations;
 use crate::store::facts::snapshot;
-use crate::store::search::{Cursor, Order, Part};
+use crate::store::search::{Order, RequestCursor, RequestPageSpec};
+use approvable::NeedsApprovalCache;
+use delta::OpenRequestsDelta;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
-use governance::impact::Blocked;
+use governance::impact::BlockedPolicies;
 use governance::policy::{Approval, Policy};
 use governance::{Requesters, Roster, StateName, Timestamp};
-use needs::Answers;
-use news::News;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -32,17 +32,17 @@ use std::time::Instant;
 use uuid::Uuid;
 
 /// The limit for all organizations together: about 100 MB.
-const REQUESTS: usize = 200_000;
+const MAX_CACHED_REQUESTS: usize = 200_000;
 
 /// The maximum number of pending break-glass requests that are listed ahead of all other requests.
-const EMERGENCIES: usize = 50;
+const MAX_EMERGENCY_REQUESTS: usize = 50;
 
 /// The id and version of a policy, as frozen on a request.
-pub type Frozen = (TemplateId, i32);
+pub type PolicyVersionKey = (TemplateId, i32);
 
 /// The cached summary of a pending, approved or executing request.
 #[derive(Clone, Debug)]
-pub(crate) struct Unfinished {
+pub(crate) struct CachedRequest {
     pub id: Uuid,
     pub number: i64,
     pub state: StateName,
@@ -57,16 +57,16 @@ pub(crate) struct Unfinished {
     pub changes_policies: bool,
     deadline: Option<Timestamp>,
     /// The policies that a pending request must satisfy, sorted.
-    pub awaits: Vec<Frozen>,
+    pub pending_policies: Vec<PolicyVersionKey>,
     /// The reviews, sorted. A pending request has only approvals.
     reviews: Vec<Approval>,
     /// The request's index in [`NeedsApprovalCache`]. A changed request gets a new slot.
     slot: usize,
 }
 
-impl Unfinished {
+impl CachedRequest {
     /// Whether the request is in `state` at `now`. A passed deadline counts as expiry even if that isn't recorded yet.
-    pub(crate) fn is(&self, state: StateName, now: Timestamp) -> bool {
+    pub(crate) fn is_in_state(&self, state: StateName, now: Timestamp) -> bool {
         self.state == state && (state == StateName::Executing || self.deadline.is_some_and(|deadline| deadline > now))
     }
 
@@ -76,70 +76,74 @@ impl Unfinished {
     }
 
     /// Returns the request's pagination cursor for `order`.
-    fn cursor(&self, order: Order) -> Cursor {
+    fn cursor(&self, order: Order) -> RequestCursor {
         match order {
-            Order::Newest => Cursor::Newest(self.number),
-            Order::Oldest => Cursor::Oldest(self.number),
-            Order::Risk => Cursor::Risk(self.risk_rank, self.number),
+            Order::Newest => RequestCursor::Newest(self.number),
+            Order::Oldest => RequestCursor::Oldest(self.number),
+            Order::Risk => RequestCursor::Risk(self.risk_rank, self.number),
         }
     }
 }
 
 /// The cached open requests of one organization.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct All {
+pub(crate) struct OpenRequests {
     /// The newest event that the cache reflects. `None` before the first load.
-    newest: Option<Newest>,
+    newest_event: Option<NewestEvent>,
     /// The requests, sorted by number.
-    requests: Vec<Unfinished>,
+    requests: Vec<CachedRequest>,
     /// The number of slots assigned so far.
-    slots: usize,
-    answers: Answers,
+    slot_count: usize,
+    needs_approval: NeedsApprovalCache,
     /// The pending policies of all requests, plus some that are no longer referenced.
-    policies: Policies,
+    policies: PoliciesByVersion,
 }
 
-type Policies = BTreeMap<Frozen, Arc<Policy>>;
+type PoliciesByVersion = BTreeMap<PolicyVersionKey, Arc<Policy>>;
 
 /// An organization's newest event at the time of a read.
 #[derive(Clone, Copy, Debug)]
-struct Newest {
+struct NewestEvent {
     sequence: i64,
     id: Uuid,
     /// The latest timestamp of any event.
-    at: Option<Timestamp>,
-    read: Instant,
+    latest_event_at: Option<Timestamp>,
+    read_at: Instant,
 }
 
-impl All {
+impl OpenRequests {
     /// Whether the transaction sees events that the cache doesn't reflect.
-    fn lacks(&self, row: &organizations::Model, tx: &Tx) -> bool {
-        let Some(newest) = &self.newest else { return true };
+    fn is_stale(&self, row: &organizations::Model, tx: &Tx) -> bool {
+        let Some(newest) = &self.newest_event else { return true };
         match row.event_sequence.cmp(&newest.sequence) {
             Ordering::Greater => true,
-            Ordering::Equal => row.event_at != newest.at,
+            Ordering::Equal => row.event_at != newest.latest_event_at,
             // A transaction that began before the cache was read sees fewer events. For a later one, events were lost.
-            Ordering::Less => tx.began() > newest.read,
+            Ordering::Less => tx.began() > newest.read_at,
         }
     }
 
     /// Iterates over the requests in order of their numbers.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = &Unfinished> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &CachedRequest> {
         self.requests.iter()
     }
 
     /// Returns the policies that a pending request must satisfy.
-    fn awaited(&self, request: &Unfinished) -> impl Iterator<Item = &Policy> {
+    fn pending_policies_for(&self, request: &CachedRequest) -> impl Iterator<Item = &Policy> {
         let policies = &self.policies;
-        request.awaits.iter().filter_map(move |frozen| policies.get(frozen)).map(|policy| &**policy)
+        request.pending_policies.iter().filter_map(move |frozen| policies.get(frozen)).map(|policy| &**policy)
     }
 
     /// Returns the ids on one page of the requests that match `filter`, in the page's order.
-    pub(in crate::store) fn part(&self, part: &Part, fits: impl Fn(&Unfinished) -> bool) -> Vec<Uuid> {
-        let after = part.after.map(Cursor::rank);
-        let place = |request: &&Unfinished| request.cursor(part.order).rank();
-        let behind = |request: &&Unfinished| after.is_none_or(|after| place(request) > after);
-        let in_order: Box<dyn Iterator<Item = &Unfinished>> = match part.order {
+    pub(in crate::store) fn page_ids(
+        &self,
+        page: &RequestPageSpec,
+        filter: impl Fn(&CachedRequest) -> bool,
+    ) -> Vec<Uuid> {
+        let after = page.after.map(RequestCursor::sort_key);
+        let position = |request: &&CachedRequest| request.cursor(page.order).sort_key();
+        let is_after_cursor = |request: &&CachedRequest| after.is_none_or(|after| position(request) > after);
+        let in_order: Box<dyn Iterator<Item = &CachedRequest>> = match page.order {
             Order::Newest => Box::new(self.requests.iter().rev()),
             Order::Oldest => Box::new(self.iter()),
             Order::Risk => {
@@ -148,67 +152,77 @@ impl All {
                 Box::new(ranks.into_iter().flat_map(|rank| self.iter().filter(move |one| one.risk_rank == rank)))
             }
         };
-        let limit = usize::try_from(part.limit).unwrap_or(usize::MAX);
-        in_order.filter(behind).filter(|request| fits(request)).take(limit).map(|request| request.id).collect()
+        let limit = usize::try_from(page.limit).unwrap_or(usize::MAX);
+        in_order
+            .filter(is_after_cursor)
+            .filter(|request| filter(request))
+            .take(limit)
+            .map(|request| request.id)
+            .collect()
     }
 
     /// Returns the ids of pending requests that can reach their quorum with the roster `before`, but not with `after`.
     pub(crate) fn newly_blocked(&self, before: &Roster, after: &Roster, now: Timestamp) -> Vec<Uuid> {
-        let mut rosters = [before, after].map(Blocked::by);
-        let is_newly_blocked = |request: &&Unfinished| {
-            let policies = || self.awaited(request);
+        let mut rosters = [before, after].map(BlockedPolicies::new);
+        let is_newly_blocked = |request: &&CachedRequest| {
+            let policies = || self.pending_policies_for(request);
             let [before, after] = &mut rosters;
-            policies().any(|policy| after.has(policy, request.requesters()))
-                && !policies().any(|policy| before.has(policy, request.requesters()))
+            policies().any(|policy| after.is_blocked(policy, request.requesters()))
+                && !policies().any(|policy| before.is_blocked(policy, request.requesters()))
         };
-        let pending = self.iter().filter(|request| request.is(StateName::Pending, now));
+        let pending = self.iter().filter(|request| request.is_in_state(StateName::Pending, now));
         pending.filter(is_newly_blocked).map(|request| request.id).collect()
     }
 
     /// Returns the ids of pending break-glass requests.
     pub(crate) fn emergencies(&self, now: Timestamp) -> Vec<Uuid> {
-        let pending = self.iter().filter(|request| request.is_emergency && request.is(StateName::Pending, now));
-        pending.map(|request| request.id).take(EMERGENCIES).collect()
+        let pending =
+            self.iter().filter(|request| request.is_emergency && request.is_in_state(StateName::Pending, now));
+        pending.map(|request| request.id).take(MAX_EMERGENCY_REQUESTS).collect()
     }
 }
 
-pub(in crate::store) type OpenRequestsCache = OrgCache<Arc<All>>;
+pub(in crate::store) type OpenRequestsCache = OrgCache<Arc<OpenRequests>>;
 
 /// Calls `work` with an organization's open requests, as the transaction sees them or slightly newer. The transaction
 /// must be read-only, because uncommitted writes must not reach the cache.
-pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&All) -> T) -> Result<T, Error> {
+pub(crate) async fn with_open_requests<T>(
+    tx: &Tx,
+    organization: OrganizationId,
+    work: impl FnOnce(&OpenRequests) -> T,
+) -> Result<T, Error> {
     let row = snapshot(tx, organization).await?.row;
-    let kept = tx.read_caches()?.open_requests.entry(organization);
-    let all = lock(&kept).clone();
-    if !all.lacks(&row, tx) {
-        return Ok(work(&all));
+    let entry = tx.read_caches()?.open_requests.entry(organization);
+    let cached = lock(&entry).clone();
+    if !cached.is_stale(&row, tx) {
+        return Ok(work(&cached));
     }
-    let news = News::read(tx, &row, &all).await?;
+    let delta = OpenRequestsDelta::load(tx, &row, &cached).await?;
     // Release this reference, so that `Arc::make_mut` needs no copy unless another reader holds one.
-    drop(all);
-    let all = {
-        let mut all = lock(&kept);
+    drop(cached);
+    let cached = {
+        let mut cached = lock(&entry);
         // Another reader can have refreshed the cache in the meantime, with newer events.
-        if all.lacks(&row, tx) {
-            news.add_to(Arc::make_mut(&mut all));
+        if cached.is_stale(&row, tx) {
+            delta.apply_to(Arc::make_mut(&mut cached));
         }
-        all.clone()
+        cached.clone()
     };
-    tx.read_caches()?.open_requests.set_size_and_evict(organization, all.requests.len() + 1, REQUESTS);
-    Ok(work(&all))
+    tx.read_caches()?.open_requests.set_size_and_evict(organization, cached.requests.len() + 1, MAX_CACHED_REQUESTS);
+    Ok(work(&cached))
 }
 
 /// Like [`with_open_requests`], but works in any transaction. A write transaction bypasses the cache and loads all
 /// requests.
-pub(crate) async fn look_or_read<T>(
+pub(crate) async fn with_open_requests_in_any_tx<T>(
     tx: &Tx,
     organization: OrganizationId,
-    work: impl FnOnce(&All) -> T,
+    work: impl FnOnce(&OpenRequests) -> T,
 ) -> Result<T, Error> {
-    if tx.reads() {
-        return look(tx, organization, work).await;
+    if tx.is_read_only() {
+        return with_open_requests(tx, organization, work).await;
     }
-    let (row, mut all) = (snapshot(tx, organization).await?.row, All::default());
-    News::read(tx, &row, &all).await?.add_to(&mut all);
-    Ok(work(&all))
+    let (row, mut loaded) = (snapshot(tx, organization).await?.row, OpenRequests::default());
+    OpenRequestsDelta::load(tx, &row, &loaded).await?.apply_to(&mut loaded);
+    Ok(work(&loaded))
 }

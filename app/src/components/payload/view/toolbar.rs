@@ -1,0 +1,87 @@
+//! Controls to navigate a long payload: go to a line, change the part, and fold or unfold.
+
+use leptos::prelude::*;
+use words::view;
+
+use super::super::rendered::{RenderedPayload, RenderedPayloadBody};
+use super::format_thousands;
+use crate::kit::{Button, Glyph, Icon, LinkButton, Size, TextInput, Variant};
+
+/// Texts up to this length fit on a screen, and get no "go to line" or "fold all" controls.
+const MAX_SHORT_TEXT_LINES: usize = 40;
+
+/// Renders the controls above the text.
+pub fn render_toolbar(rendered: &RenderedPayload) -> impl IntoView + use<> {
+    let options = rendered.options.clone();
+    let long = rendered.part_count > 1 || rendered.lines.2 > MAX_SHORT_TEXT_LINES;
+    let folds = match &rendered.body {
+        RenderedPayloadBody::Lines(lines) => lines.iter().enumerate().any(|(index, line)| line.fold_end > index + 1),
+        _ => false,
+    };
+    let toggle = |href: String, text: &'static str| {
+        view! { <LinkButton href size=Size::Small variant=Variant::Ghost>{text}</LinkButton> }
+    };
+    let mut toggled = options.clone();
+    let fold = (folds && long).then(|| {
+        toggled.folded = !toggled.folded;
+        toggle(toggled.href(), if options.folded { t!(payload.unfold_all) } else { t!(payload.fold_all) })
+    });
+    let mut changes_only = options.clone();
+    (changes_only.show_all_lines, changes_only.part, changes_only.line) = (false, 0, None);
+    let context = options.show_all_lines.then(|| toggle(changes_only.href(), t!(payload.only_changes)));
+    let settings: Vec<_> = options
+        .query_params()
+        .into_iter()
+        .map(|(key, value)| view! { <input type="hidden" name=key value=value /> })
+        .collect();
+    let two_texts = rendered.has_before && matches!(rendered.body, RenderedPayloadBody::Rows(_));
+    let (label, example) = if two_texts {
+        (t!(payload.line_label_in_diff), "A12")
+    } else {
+        (t!(payload.line_label), t!(payload.line_placeholder))
+    };
+    let find = long.then(|| {
+        let key = options.query_key("line");
+        view! {
+            <form method="get" action=format!("{}#{}", options.page(), options.card_id()) class="reader-find">
+                {settings}
+                <TextInput name=key.clone() id=format!("{key}-sought") label placeholder=example autocomplete="off" mono=true />
+                <Button size=Size::Small>{t!(payload.go_to_line)}</Button>
+            </form>
+        }
+    });
+    let any = fold.is_some() || context.is_some() || find.is_some();
+    any.then(|| view! { <div class="reader-tools">{find} <div class="actions">{fold} {context}</div></div> })
+}
+
+/// Renders the pagination below the text, if there is more than one part.
+pub fn render_pagination(rendered: &RenderedPayload) -> impl IntoView + use<> {
+    let (options, part, parts, (first, last, all)) =
+        (rendered.options.clone(), rendered.part, rendered.part_count, rendered.lines);
+    let what = if matches!(rendered.body, RenderedPayloadBody::Rows(_)) { t!(payload.rows) } else { t!(payload.lines) };
+    let summary = t!(
+        payload.part_summary,
+        unit = what,
+        first = format_thousands(first),
+        last = format_thousands(last),
+        total = format_thousands(all),
+        part = format_thousands(part),
+        parts = format_thousands(parts)
+    );
+    let to = |part: usize| options.with_part(part).href();
+    let back = (part > 1).then(|| {
+        view! {
+            <LinkButton href=to(1) size=Size::Small>{t!(payload.first_part)}</LinkButton>
+            <LinkButton href=to(part - 1) size=Size::Small icon=Glyph::ChevronLeft>{t!(payload.previous_part)}</LinkButton>
+        }
+    });
+    let forward = (part < parts).then(|| {
+        view! {
+            <LinkButton href=to(part + 1) size=Size::Small>{t!(payload.next_part)} <Icon glyph=Glyph::ChevronRight /></LinkButton>
+            <LinkButton href=to(parts) size=Size::Small>{t!(payload.last_part)}</LinkButton>
+        }
+    });
+    (parts > 1).then(|| {
+        view! { <nav class="pagination reader-parts" aria-label=t!(payload.parts_label)><p>{summary}</p><div class="actions">{back} {forward}</div></nav> }
+    })
+}

@@ -1,0 +1,56 @@
+//! A field to select teams, roles or members.
+
+use leptos::prelude::*;
+
+use super::choices::{resolve_to_values, with_missing_choices};
+use super::form_state::FormHandle;
+use super::picker::{PickedItem, Picker, PickerKind};
+use crate::kit::{CheckboxGroup, Choice, ChoiceLayout};
+
+/// With more options than this, the field is a searchable picker instead of checkboxes.
+const MAX_CHECKBOXES: usize = 12;
+
+/// Selects teams, roles or members, with checkboxes for a few options and a search field for many.
+#[component]
+pub(super) fn RosterField(
+    form: FormHandle,
+    name: &'static str,
+    legend: &'static str,
+    kind: PickerKind,
+    available: Vec<Choice>,
+    stored: Vec<String>,
+) -> impl IntoView {
+    let selected = form.values(name, &resolve_to_values(&available, &stored));
+    if available.len() > MAX_CHECKBOXES {
+        let hint = match kind {
+            PickerKind::Members => t!(editor.pick_members_hint),
+            _ => t!(editor.pick_hint),
+        };
+        return view! { <Picker form name legend kind selected=picked_items(&available, selected, kind) hint /> }
+            .into_any();
+    }
+    let choices = with_missing_choices(&available, &selected, kind.noun());
+    if choices.is_empty() {
+        let none = t!(editor.pick_none, kinds = kind.plural());
+        return view! {
+            <div class="field">
+                <p class="field-label">{legend}</p>
+                <p class="field-hint">{none}</p>
+            </div>
+        }
+        .into_any();
+    }
+    let name_of_list = format!("{name}[]");
+    view! { <CheckboxGroup name=name_of_list legend layout=ChoiceLayout::Columns choices selected error=form.error(name) /> }
+        .into_any()
+}
+
+/// Looks up the labels of the selected values. Values that no longer exist get a hint.
+fn picked_items(available: &[Choice], selected: Vec<String>, kind: PickerKind) -> Vec<PickedItem> {
+    let available = with_missing_choices(available, &selected, kind.noun());
+    let to_item = |value: String| {
+        let choice = available.iter().find(|choice| choice.value == value).cloned().unwrap_or_default();
+        PickedItem { value, label: choice.label, hint: choice.hint }
+    };
+    selected.into_iter().map(to_item).collect()
+}

@@ -1,0 +1,62 @@
+//! A request's details, such as its action, target, expiry and executor.
+
+use governance::StateName;
+use governance::gate::Gate;
+use governance::wire::requests::RequestView;
+use leptos::prelude::*;
+use words::view;
+
+use super::executor;
+use super::hidden_chars::reveal_hidden;
+use crate::actions;
+use crate::components::policies::scope::resource_path;
+use crate::kit::{Code, Fact, Facts, Person};
+use crate::moment::Moment;
+
+/// Lists the details that approvers rarely need for a decision.
+#[component]
+pub fn RequestFacts(
+    request: RequestView,
+    /// The message to show if Countersign gave up on the execution. See [`executor::given_up_message`].
+    #[prop(default = None)]
+    given_up: Option<String>,
+    moment: Moment,
+) -> impl IntoView {
+    let action = request.action;
+    let gate = match request.gate {
+        Gate::Allowed => Some(t!(request.no_policy_applied)),
+        Gate::Bypassed => Some(t!(request.policies_skipped)),
+        Gate::Pending | Gate::Blocked => None,
+    };
+    let ends = match request.state {
+        StateName::Pending => request.expires_at.map(|at| (t!(request.expires_term), at)),
+        StateName::Approved => request.expires_at.map(|at| (t!(request.approval_expires_term), at)),
+        _ => None,
+    };
+    let description = actions::known().definition(action).map(|definition| definition.description.to_string());
+    let description = description.filter(|text| !text.is_empty());
+    let description = description.map(|text| format!("{}, ", text.trim_end_matches('.')));
+    let execution = given_up.unwrap_or_else(|| executor::describe_runner(&request));
+    view! {
+        <Facts>
+            <Fact term=t!(request.requester_term)><Person name=request.requester.name /></Fact>
+            <Fact term=t!(request.action_term)>
+                {request.action_name} " " <Code>{action.to_string()}</Code>
+                <p class="text-muted">{description} {rich!(request.action_risk, level = request.risk.word())}</p>
+            </Fact>
+            <Fact term=t!(request.target_term)>
+                {match request.target.resource {
+                    Some(resource) => view! {
+                        <a class="link" href=resource_path(resource.kind, resource.id)>{reveal_hidden(&request.target.name).0}</a>
+                    }
+                    .into_any(),
+                    None => reveal_hidden(&request.target.name).0.into_any(),
+                }}
+            </Fact>
+            {ends.map(|(term, at)| view! { <Fact term>{moment.relative_time(at)}</Fact> })}
+            {gate.map(|gate| view! { <Fact term=t!(request.policies_term)>{gate}</Fact> })}
+            <Fact term=t!(request.execution_term)>{execution}</Fact>
+            <Fact term=t!(request.digest_term)><Code>{request.payload.digest.to_string()}</Code></Fact>
+        </Facts>
+    }
+}

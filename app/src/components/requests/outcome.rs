@@ -1,0 +1,166 @@
+//! Shows the outcome of a request that is approved, running, finished or closed.
+
+use governance::gate::Gate;
+use governance::request::{Basis, Verdict};
+use governance::wire::requests::{RequestView, ReviewView};
+use governance::{Executor, StateName};
+use leptos::prelude::*;
+use words::view;
+
+use super::blocked::BlockedNotice;
+use super::executor::{self, ExecutionFacts};
+use super::hidden_chars::reveal_hidden;
+use super::run::{ReportForm, StartForm};
+use crate::components::markdown::Markdown;
+use crate::components::plain_text::PlainText;
+use crate::form;
+use crate::kit::{Button, Card, CodeBlock, Disclosure, Form, Glyph, LinkButton, Variant};
+use crate::moment::Moment;
+use crate::server_functions::requests::RunRequestNow;
+
+/// Describes the state of a request that is no longer pending, and offers the next step.
+#[component]
+pub fn OutcomeCard(
+    request: RequestView,
+    /// The name of the claimant, if the request was claimed.
+    claimed_by: Option<String>,
+    /// The message to show if Countersign gave up on the execution. See [`executor::given_up_message`].
+    #[prop(default = None)]
+    given_up: Option<String>,
+    /// Whether the user can open requests, and so can resubmit this one.
+    can_open_requests: bool,
+    /// Whether the user started the run in the browser, and must report its result.
+    #[prop(optional)]
+    is_run_by_user: bool,
+    moment: Moment,
+) -> impl IntoView {
+    let by = claimed_by.unwrap_or_else(|| "Countersign".to_owned());
+    let state = request.state;
+    let detail = request.claim.as_ref().map(|claim| claim.detail.clone()).filter(|detail| !detail.is_empty());
+    let rejection = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
+    let cancellation = request.cancellation.as_ref();
+    // Only quote what the claimant reported. If Countersign gave up, the summary already says so.
+    let detail = detail.filter(|_| given_up.is_none());
+    let executor_status = given_up.or_else(|| executor::describe_execution(&request));
+    let default_summary = || match state {
+        StateName::Pending => String::new(),
+        StateName::Approved if !request.blocked_by.is_empty() => t!(request_run.approved).to_owned(),
+        StateName::Approved => describe_approval_basis(&request).to_owned(),
+        StateName::Executing => t!(request_run.started_by, name = by),
+        StateName::Succeeded => t!(request_run.ran_by, name = by),
+        StateName::Failed => t!(request_run.failed_by, name = by),
+        StateName::Rejected => {
+            let who = rejection.map_or_else(|| t!(request_run.unknown_approver).to_owned(), ReviewView::reviewer_label);
+            t!(request_run.rejected_by, name = who)
+        }
+        StateName::Cancelled => {
+            let who = cancellation.map_or(t!(request_run.former_member), |cancellation| cancellation.by.name.as_str());
+            t!(request_run.cancelled_by, name = who)
+        }
+        StateName::Expired if request.bypass.is_some() => t!(request_run.expired_after_break_glass).to_owned(),
+        StateName::Expired if request.gate == Gate::Allowed || are_all_policies_satisfied(&request) => {
+            t!(request_run.expired_after_approval).to_owned()
+        }
+        StateName::Expired => t!(request_run.expired_undecided).to_owned(),
+    };
+    let summary = executor_status.clone().unwrap_or_else(default_summary);
+    let comment = rejection.map(|review| &review.comment).or(cancellation.map(|cancellation| &cancellation.comment));
+    let comment = comment.filter(|comment| !comment.is_empty()).cloned();
+    let quoted = match (detail, comment) {
+        (Some(text), _) => Some(view! { <PlainText text /> }.into_any()),
+        (None, comment) => comment.map(|text| view! { <Markdown text /> }.into_any()),
+    };
+    let can_resubmit =
+        matches!(state, StateName::Rejected | StateName::Cancelled | StateName::Expired | StateName::Failed)
+            && can_open_requests
+            && super::is_in_request_form(request.action);
+    let from = format!("/requests/new?from={}", request.id);
+    let since = moment.ago(request.since);
+    view! {
+        <Card title=t!(request_run.outcome_title) id="outcome">
+            <div class="grid gap-3">
+                <p>{summary} " " <span class="text-muted">{since}</span></p>
+                {quoted.map(|text| view! { <div class="quote">{text}</div> })}
+                <BlockedNotice request=request.clone() />
+                {match (executor_status, state) {
+                    (Some(_), _) => view! { <ExecutionFacts request moment /> }.into_any(),
+                    (None, StateName::Approved) => view! { <ClaimInstructions request moment /> }.into_any(),
+                    (None, StateName::Executing) if is_run_by_user => report_form(&request),
+                    (None, _) => ().into_any(),
+                }}
+                {can_resubmit.then(|| view! {
+                    <div class="actions"><LinkButton href=from icon=Glyph::RotateCcw>{t!(request.resubmit)}</LinkButton></div>
+                })}
+            </div>
+        </Card>
+    }
+}
+
+fn report_form(request: &RequestView) -> AnyView {
+    let claim = request.claim.as_ref().map(|claim| claim.claim_id);
+    claim.map(|claim| view! { <ReportForm request=request.id claim /> }).into_any()
+}
+
+fn are_all_policies_satisfied(request: &RequestView) -> bool {
+    !request.policies.is_empty() && request.policies.iter().all(|policy| policy.satisfied)
+}
+
+fn describe_approval_basis(request: &RequestView) -> &'static str {
+    match request.basis {
+        Some(Basis::NoPolicy) => t!(request_run.approved_without_policy),
+        Some(Basis::BreakGlass) => t!(request_run.approved_by_break_glass),
+        Some(Basis::Quorum) | None => t!(request_run.approved_by_reviews),
+    }
+}
+
+/// Explains how to run an approved, unclaimed request, with a button or a `curl` command if the user can claim it.
+#[component]
+fn ClaimInstructions(request: RequestView, moment: Moment) -> impl IntoView {
+    let expiry =
+        request.expires_at.map(|at| view! { <p>{rich!(request_run.ready, when = moment.relative_time(at))}</p> });
+    let instructions = if request.action.executor() == Executor::Countersign {
+        let button = request.can_cancel.then(|| {
+            view! {
+                <Form action={form::action::<RunRequestNow>()} bare=true>
+                    <input type="hidden" name="request" value=request.id.to_string() />
+                    <Button icon=Glyph::Play variant=Variant::Primary>{t!(request_run.run_now)}</Button>
+                </Form>
+            }
+        });
+        view! {
+            <p>{t!(request_run.not_run_at_once)}</p>
+            {button}
+        }
+        .into_any()
+    } else {
+        let is_manual = !request.via_token;
+        let start = (is_manual && request.can_cancel && request.blocked_by.is_empty())
+            .then(|| view! { <StartForm request=request.id action=request.action /> });
+        let runner_text = match (is_manual, start.is_some()) {
+            (true, true) => t!(request_run.you_run_it).to_owned(),
+            (true, false) => t!(request_run.requester_runs_it, name = reveal_hidden(&request.requester.name).0),
+            (false, _) => t!(request_run.pipeline_runs_it).to_owned(),
+        };
+        let summary = if is_manual { t!(request_run.use_pipeline_summary) } else { t!(request_run.claim_summary) };
+        let claim = request.can_cancel.then(|| {
+            let text = claim_curl_command(&request);
+            view! { <Disclosure summary><CodeBlock label=t!(request_run.claim_label) wrap=true text /></Disclosure> }
+        });
+        view! {
+            <p class="text-muted">{runner_text}</p>
+            {start}
+            {claim}
+        }
+        .into_any()
+    };
+    view! { {expiry} {instructions} }
+}
+
+fn claim_curl_command(request: &RequestView) -> String {
+    let base = request.url.split("/approvals/").next().unwrap_or_default();
+    let (id, digest) = (request.id, request.payload.digest);
+    format!(
+        "curl -X POST {base}/api/v1/requests/{id}/claim \\\n  -H \"Authorization: Bearer $COUNTERSIGN_TOKEN\" \\\n  \
+         -H \"Content-Type: application/json\" \\\n  -d '{{\"payloadDigest\": \"{digest}\"}}'"
+    )
+}

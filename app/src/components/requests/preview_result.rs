@@ -1,0 +1,95 @@
+//! The result of a request preview: the policies that would apply and their eligible approvers.
+
+use governance::gate::Gate;
+use leptos::prelude::*;
+use words::view;
+
+use super::hidden_chars::reveal_hidden;
+use super::policies::absence_lines;
+use super::suggested_approvers::SuggestedApproversLine;
+use crate::kit::{Badge, Disclosure, Glyph, Icon, Notice, Tone};
+use crate::server_functions::requests::{GatePreview, PreviewedPolicy};
+
+/// Further approvers are shown only as a count, such as "and 4 others".
+const MAX_LISTED_NAMES: usize = 8;
+
+/// Shows whether the request would be blocked, approved at once or need approval, and lists its policies.
+#[component]
+pub fn RequestPreviewResult(foreseen: GatePreview) -> impl IntoView {
+    let (tone, title, text) = match (foreseen.gate, foreseen.policies.iter().filter(|policy| !policy.observed).count())
+    {
+        (Gate::Blocked, _) => (Tone::Danger, t!(new_request.blocked_title).to_owned(), foreseen.violations.join(". ")),
+        (Gate::Allowed, _) => {
+            (Tone::Ok, t!(new_request.no_approval_title).to_owned(), t!(new_request.no_policy_applies).to_owned())
+        }
+        (Gate::Bypassed, policies) => {
+            (Tone::Hazard, t!(new_request.no_approval_title).to_owned(), describe_bypass(policies, &foreseen.freezes))
+        }
+        (Gate::Pending, count) => {
+            (Tone::Info, t!(new_request.approval_title).to_owned(), t!(new_request.policies_apply, count))
+        }
+    };
+    let others = (!foreseen.unmatched_policies.is_empty()).then(|| {
+        let count = foreseen.unmatched_policies.len();
+        let lines = foreseen
+            .unmatched_policies
+            .into_iter()
+            .map(|(policy, why)| view! { <li>{policy} ": " {why}</li> })
+            .collect_view();
+        let summary = t!(new_request.show_other_policies, count);
+        view! {
+            <div class="px-4">
+                <Disclosure summary><ul class="grid gap-1 text-sm text-muted">{lines}</ul></Disclosure>
+            </div>
+        }
+    });
+    let runs = (foreseen.gate != Gate::Blocked && !foreseen.executor_description.is_empty()).then(|| {
+        let runner_text = reveal_hidden(&foreseen.executor_description).0;
+        view! { <p class="flex gap-2 px-4 pb-4"><Icon glyph=Glyph::Play class="icon mt-0.5 text-muted" /> <span>{runner_text}</span></p> }
+    });
+    view! {
+        <div class="p-4">
+            <Notice tone title><p>{text}</p>{foreseen.finish.map(|finish| view! { <SuggestedApproversLine finish /> })}</Notice>
+        </div>
+        {runs}
+        {foreseen.policies.into_iter().map(policy_preview).collect_view()}
+        {others}
+    }
+}
+
+/// Describes the number of policies and the freezes that break-glass would bypass.
+fn describe_bypass(policy_count: usize, freeze_texts: &[String]) -> String {
+    let policy_count = (policy_count > 0).then(|| t!(new_request.skipped_policies, count = policy_count));
+    let freezes = (!freeze_texts.is_empty()).then(|| t!(new_request.skipped_freezes, count = freeze_texts.len()));
+    let what: Vec<String> = policy_count.into_iter().chain(freezes).collect();
+    let which: String = freeze_texts.iter().map(|freeze| format!(" {freeze}.")).collect();
+    t!(new_request.session_skips, skipped = what.join(t!(new_request.skipped_separator)), freezes = which)
+}
+
+fn policy_preview(policy: PreviewedPolicy) -> impl IntoView {
+    let count = policy.eligible.len();
+    let who = match count {
+        0 => t!(new_request.no_approvers).to_owned(),
+        1..=MAX_LISTED_NAMES => t!(new_request.approvers, names = policy.eligible.join(", ")),
+        _ => t!(
+            new_request.many_approvers,
+            names = policy.eligible[..MAX_LISTED_NAMES].join(", "),
+            count = count - MAX_LISTED_NAMES
+        ),
+    };
+    let badge = policy.observed.then(|| view! { <Badge icon=Glyph::Eye>{t!(new_request.test_mode)}</Badge> });
+    view! {
+        <div class="policy">
+            <div class="policy-head">
+                <a class="policy-name" href=format!("/approval-policies/{}", policy.policy.id)>{policy.policy.name}</a>
+                {badge}
+            </div>
+            <p class="text-sm">{policy.quorum}</p>
+            <p class="policy-why">{who}</p>
+            {absence_lines(&policy.away)}
+            {policy.infeasible.into_iter().map(|reason| view! {
+                <Notice tone=Tone::Warn title=t!(new_request.not_enough_approvers)><p>{reason}</p></Notice>
+            }).collect_view()}
+        </div>
+    }
+}

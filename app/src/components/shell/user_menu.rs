@@ -1,0 +1,37 @@
+//! The user menu in the top bar.
+
+use leptos::prelude::*;
+use words::view;
+
+use crate::kit::{Avatar, Form, Glyph, Menu, MenuItem};
+
+/// The logged-in user, as shown in the user menu.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MenuUser {
+    pub name: String,
+    pub email: String,
+}
+
+/// Links to the account page and the manual, and has a button that posts to `/logout`.
+#[component]
+pub(super) fn UserMenu(me: MenuUser) -> impl IntoView {
+    let label = t!(frame.account_label, name = me.name);
+    let button = view! { <Avatar name=me.name.clone() /> }.into_any();
+    view! {
+        <Menu id="me-menu" label class="frame-me" end=true button>
+            <div class="menu-head">
+                <p class="font-medium">{me.name}</p>
+                <p class="text-sm text-muted truncate">{me.email}</p>
+            </div>
+            <MenuItem href="/account" icon=Glyph::User>
+                {t!(frame.account)}
+            </MenuItem>
+            <MenuItem href="/docs" icon=Glyph::CircleQuestionMark>
+                {t!(frame.documentation)}
+            </MenuItem>
+            <Form action="/logout" bare=true>
+                <MenuItem icon=Glyph::LogOut>{t!(frame.log_out)}</MenuItem>
+            </Form>
+        </Menu>
+    }
+}

@@ -1,0 +1,115 @@
+//! The sidebar list on the request page, which lets reviewers move on without returning to the inbox.
+
+use governance::Action;
+use governance::ids::RequestId;
+use leptos::prelude::*;
+use service::page::PageRequest;
+use service::requests::{self, RequestLine};
+use service::{Caller, Error, System};
+use words::view;
+
+use super::filters::{InboxQuery, InboxTab};
+use crate::AppError;
+use crate::components::plain_text::one_line;
+use crate::components::requests::badges::action_glyph;
+use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::kit::{Glyph, Icon, Script, classes};
+
+/// The number of rows shown above the current one if the list can't be scrolled to it.
+const ROWS_BEFORE_CURRENT: usize = 2;
+
+/// The list's element ID. `public/live.js` uses it to update the rows in place.
+const LIVE_LIST_ID: &str = "beside-list";
+
+/// The inbox list from which a request was opened, according to the URL. Defaults to the requests that await the user's
+/// review.
+#[derive(Clone, Debug)]
+pub struct InboxSidebar {
+    pub list: InboxQuery,
+    lines: Vec<RequestLine>,
+}
+
+impl InboxSidebar {
+    /// Loads the list for the current URL. Invalid filters result in an empty list.
+    pub async fn load(system: &System, caller: &Caller) -> Result<Self, AppError> {
+        let list = InboxQuery::from_url();
+        // Use the inbox's page size, so that the list includes the current request.
+        let seek = PageRequest { after: list.after.clone(), limit: None };
+        let lines = match requests::lines(system, caller, &list.filter(), &seek).await {
+            Ok(found) => found.items,
+            Err(Error::Invalid(_)) => Vec::new(),
+            Err(error) => return Err(error.into()),
+        };
+        Ok(Self { list, lines })
+    }
+
+    /// Returns the number of the next request to review, wrapping around to the first. Only the list of requests that
+    /// await the user's review has one.
+    pub fn next_request_number(&self, current: RequestId) -> Option<u64> {
+        let index = self.lines.iter().position(|line| line.id == current);
+        let after = index.and_then(|index| self.lines.get(index + 1));
+        let next = after.or(self.lines.first()).filter(|line| line.id != current);
+        next.filter(|_| self.list.view == InboxTab::Waiting).map(|line| line.number)
+    }
+
+    /// Renders the list with the current request highlighted. Returns `None` if it has no other request.
+    pub fn view(self, current: RequestId) -> Option<AnyView> {
+        let Self { list, lines } = self;
+        if lines.iter().all(|line| line.id == current) {
+            return None;
+        }
+        let inbox_url = list.page_url(list.after.as_deref());
+        let others = (list.view == InboxTab::Waiting).then(|| {
+            let href = list.tab_url(InboxTab::Others);
+            view! { <a class="beside-more" href=href>{InboxTab::Others.title()} <Icon glyph=Glyph::ChevronRight /></a> }
+        });
+        let reloads_for = if list.view == InboxTab::Waiting { "needed" } else { "" };
+        let current_index = lines.iter().position(|line| line.id == current).unwrap_or_default();
+        let rows = lines
+            .into_iter()
+            .enumerate()
+            .map(|(at, line)| row(line, &list, current, at + ROWS_BEFORE_CURRENT < current_index));
+        let rows: Vec<_> = rows.collect();
+        Some(
+            view! {
+                <current-line>
+                    <nav class="beside" aria-label=t!(inbox.beside_label)>
+                        <a class="beside-title" href=inbox_url><Icon glyph=Glyph::ChevronLeft /> {list.view.title()}</a>
+                        <div id=LIVE_LIST_ID data-live-list=reloads_for><ul class="rows">{rows}</ul></div>
+                        {others}
+                    </nav>
+                </current-line>
+                <Script name="current-line.js" text=include_str!("../../../../public/current-line.js") />
+            }
+            .into_any(),
+        )
+    }
+}
+
+/// Renders a row. `is_far_above` marks rows that are more than [`ROWS_BEFORE_CURRENT`] rows above the current one.
+fn row(line: RequestLine, list: &InboxQuery, current: RequestId, is_far_above: bool) -> AnyView {
+    let emergency = line.bypassed || line.action == Action::BreakGlassInitiate;
+    let action_summary = format!("{} {}", line.verb, reveal_hidden(&line.target).0);
+    let reason = one_line(&line.reason);
+    let (title, action_summary) =
+        if reason.is_empty() { (action_summary, None) } else { (reason, Some(action_summary)) };
+    let is_current = (line.id == current).then_some("page");
+    let class =
+        classes(&["row", if emergency { "row-hazard" } else { "" }, if is_far_above { "beside-passed" } else { "" }]);
+    view! {
+        <li class=class id=format!("request-{}", line.id)>
+            <Icon glyph=action_glyph(line.action) />
+            <div class="row-main">
+                <p class="row-title">
+                    <a href=list.request_url(line.id) aria-current=is_current><span class="row-reason" dir="auto">{title}</span></a>
+                </p>
+                <p class="row-meta">
+                    {action_summary.map(|action_summary| view! { <span>{action_summary}</span> })}
+                    <span><bdi>{reveal_hidden(&line.requester).0}</bdi></span>
+                </p>
+                <p class="row-meta" data-live-gone=""></p>
+            </div>
+        </li>
+    }
+    .into_any()
+}

@@ -1,0 +1,49 @@
+//! The secret of an API token that was just created or rotated.
+
+use leptos::prelude::*;
+use service::directory::environments;
+use words::view;
+
+use crate::components::OneTimeSecretCard;
+use crate::components::settings::example_run_command;
+use crate::kit::CodeBlock;
+use crate::session::{Viewer, system};
+use crate::{AppError, form};
+
+/// A token's secret, which is shown only once, and an example command that uses it.
+pub(super) struct NewTokenSecret {
+    secret: String,
+    example: String,
+}
+
+impl NewTokenSecret {
+    /// Returns the secret that the last form submission created, if any. For a service account, `started_by` is the
+    /// email address that the example uses for the member who starts the job.
+    pub(super) async fn load(viewer: &Viewer, started_by: Option<&str>) -> Result<Option<Self>, AppError> {
+        let Some(secret) = form::secret() else { return Ok(None) };
+        let system = system()?;
+        let first_environment = environments::list(&system, &viewer.caller).await?.into_iter().next();
+        let example = example_run_command(system.base_url(), &secret, first_environment.as_ref(), started_by);
+        Ok(Some(Self { secret, example }))
+    }
+}
+
+/// Shows the secret and a command to try it.
+#[component]
+pub(super) fn TokenSecretCard(token: NewTokenSecret) -> impl IntoView {
+    let NewTokenSecret { secret, example } = token;
+    view! {
+        <OneTimeSecretCard
+            title=t!(tokens.secret_title)
+            text=t!(tokens.secret_text)
+            secret
+            copy=t!(tokens.copy_secret)
+        >
+            <div class="grid gap-2">
+                <p class="field-label">{t!(tokens.try_title)}</p>
+                <CodeBlock label=t!(tokens.try_example) text=example />
+                <p class="field-hint">{rich!(tokens.try_hint, link = <a class="link" href="/docs/cli">"countersign"</a>)}</p>
+            </div>
+        </OneTimeSecretCard>
+    }
+}

@@ -1,0 +1,69 @@
+//! The targets that a policy change affects, and the target of the request for that change.
+
+use crate::facts::Facts;
+use crate::policy::{Change, ChangeSet, Place};
+use crate::resources::{Directory, Target};
+use std::collections::BTreeSet;
+
+impl ChangeSet {
+    /// Returns the targets whose approval rules these changes affect.
+    ///
+    /// These are all environments within each place where a changed policy is bound, or where a binding changes. A
+    /// place without environments counts as a target itself. Saving an identical version affects nothing.
+    pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
+        let set = &facts.policies;
+        let place_of = |id| set.bindings.iter().find(|known| known.id == id).map(|known| known.place);
+        let places = |change: &Change| -> Vec<Place> {
+            match change {
+                Change::Create { .. }
+                | Change::CreateAction { .. }
+                | Change::ChangeAction { .. }
+                | Change::ArchiveAction { .. }
+                | Change::RestoreAction { .. } => Vec::new(),
+                Change::Save { policy, template, .. }
+                    if set.policy(*policy).is_some_and(|known| known.template == *template) =>
+                {
+                    Vec::new()
+                }
+                Change::Save { policy, .. } | Change::Archive { policy } => {
+                    set.bindings_of(*policy).map(|binding| binding.place).collect()
+                }
+                Change::Bind { place, .. } => vec![*place],
+                Change::SetMode { binding, .. } | Change::Unbind { binding } => {
+                    place_of(*binding).into_iter().collect()
+                }
+            }
+        };
+        let places: BTreeSet<Place> = self.changes.iter().flat_map(places).collect();
+        places.iter().flat_map(|place| targets_within(place, &facts.directory)).collect()
+    }
+}
+
+/// Returns the environments within a place, or the place itself if it has none.
+fn targets_within(place: &Place, directory: &Directory) -> Vec<Target> {
+    let environments = directory.environments().map(Target::for_environment);
+    let within: Vec<Target> = environments.filter(|target| place.contains_target(target, directory)).collect();
+    if !within.is_empty() {
+        return within;
+    }
+    vec![match *place {
+        Place::Project(id) => Target { project: Some(id), ..Target::ORGANIZATION },
+        Place::Cluster(id) => Target { cluster: Some(id), ..Target::ORGANIZATION },
+        Place::Organization | Place::Environment(_) => Target::ORGANIZATION,
+    }]
+}
+
+impl Target {
+    /// Returns the narrowest target containing all `targets`: the only one, their common project, or the organization.
+    pub fn enclosing(targets: &BTreeSet<Self>) -> Self {
+        let mut all = targets.iter();
+        let Some(first) = all.next() else { return Self::ORGANIZATION };
+        if targets.len() == 1 {
+            *first
+        } else if first.project.is_some() && all.all(|other| other.project == first.project) {
+            Self { project: first.project, ..Self::ORGANIZATION }
+        } else {
+            Self::ORGANIZATION
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! Compares the approvers of two policy versions for the same requester.
+
+use super::AffectedRequest;
+use crate::ids::{MemberId, RequestId};
+use crate::people::Roster;
+use crate::policy::Policy;
+use crate::policy::approvers::{eligibility, eligible};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Compares the replayed version's approvers with those of earlier versions.
+///
+/// The requester's identity affects only the requester's own eligibility. So each version is evaluated once for all
+/// members, and then only the requester is checked for each request.
+#[derive(Debug)]
+pub(super) struct ApproverComparison<'a> {
+    roster: &'a Roster,
+    policy: &'a Policy,
+    eligible: BTreeSet<MemberId>,
+    /// The cached comparison with each earlier version, by version number.
+    diffs: BTreeMap<u32, ApproverDiff>,
+}
+
+#[derive(Debug)]
+struct ApproverDiff {
+    gained: BTreeSet<MemberId>,
+    lost: BTreeSet<MemberId>,
+    quorum_differs: bool,
+}
+
+impl<'a> ApproverComparison<'a> {
+    pub(super) fn new(policy: &'a Policy, roster: &'a Roster) -> Self {
+        Self { roster, policy, eligible: eligible_members(policy, roster), diffs: BTreeMap::new() }
+    }
+
+    /// Returns whether the replayed version has different approvers or a different quorum than `earlier`.
+    pub(super) fn differs_from(&mut self, earlier: &Policy, requester: MemberId) -> bool {
+        let requester_differs =
+            self.can_self_approve(earlier, requester) != self.can_self_approve(self.policy, requester);
+        let diff = self.cached_diff(earlier);
+        diff.quorum_differs
+            || requester_differs
+            || diff.gained.iter().chain(&diff.lost).any(|member| *member != requester)
+    }
+
+    /// Lists the approvers that the request gains and loses compared with `earlier`.
+    pub(super) fn compare_request(&mut self, id: RequestId, earlier: &Policy, requester: MemberId) -> AffectedRequest {
+        let (before, after) =
+            (self.can_self_approve(earlier, requester), self.can_self_approve(self.policy, requester));
+        let diff = self.cached_diff(earlier);
+        let with_requester = |members: &BTreeSet<MemberId>, included: bool| -> Vec<MemberId> {
+            let mut members = members.clone();
+            if included {
+                members.insert(requester);
+            } else {
+                members.remove(&requester);
+            }
+            members.into_iter().collect()
+        };
+        AffectedRequest {
+            id,
+            gained: with_requester(&diff.gained, after && !before),
+            lost: with_requester(&diff.lost, before && !after),
+            quorum: diff.quorum_differs,
+        }
+    }
+
+    fn can_self_approve(&self, policy: &Policy, requester: MemberId) -> bool {
+        eligibility(policy, requester, Some(requester), self.roster).is_eligible()
+    }
+
+    fn cached_diff(&mut self, earlier: &Policy) -> &ApproverDiff {
+        self.diffs.entry(earlier.version).or_insert_with(|| {
+            let before = eligible_members(earlier, self.roster);
+            ApproverDiff {
+                gained: self.eligible.difference(&before).copied().collect(),
+                lost: before.difference(&self.eligible).copied().collect(),
+                quorum_differs: earlier.template.quorum != self.policy.template.quorum,
+            }
+        })
+    }
+}
+
+fn eligible_members(policy: &Policy, roster: &Roster) -> BTreeSet<MemberId> {
+    eligible(policy, None, roster).map(|(member, _)| member.id).collect()
+}

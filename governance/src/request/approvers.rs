@@ -1,0 +1,97 @@
+//! The approvers that a request waits for, and on whose behalf they can review it (docs/rules.md, sections 5 and 7).
+
+use super::{Request, Review, StateName};
+use crate::evaluation::{ApprovalNeedCheck, can_contribute, possible_contributors};
+use crate::ids::MemberId;
+use crate::people::{Requesters, Roster};
+use crate::policy::approvers::{Eligibility, IneligibilityReason};
+use crate::policy::{Approval, Policy};
+use std::collections::BTreeSet;
+
+impl Request {
+    /// Returns the members whose approval can still help to satisfy the policies, and the delegates who can approve for
+    /// them. Costs one call of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
+    pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
+        let (policies, requester) = (self.enforced_policies(), self.requesters());
+        let approved: BTreeSet<Approval> = self.approvals().collect();
+        let mut all = self.compute_cached(roster, possible_contributors);
+        let delegated =
+            roster.delegations().iter().map(|delegation| Approval { of: delegation.from, by: delegation.to });
+        let helps = |approval: &Approval| {
+            let free = all.contains(&approval.of) && self.is_undecided(*approval);
+            free && can_contribute(&policies, &approved, *approval, requester, roster)
+        };
+        let delegates: Vec<MemberId> = delegated.filter(helps).map(|approval| approval.by).collect();
+        all.extend(delegates);
+        all
+    }
+
+    /// Runs `work`, a computation that scans all members, and caches the result in the roster, because pipelines and
+    /// open pages poll the same request. The result's type identifies the computation in the cache.
+    pub(super) fn compute_cached<A: Clone + Send + 'static>(
+        &self,
+        roster: &Roster,
+        work: fn(&[&Policy], &BTreeSet<Approval>, Requesters, &Roster) -> A,
+    ) -> A {
+        let policies = self.enforced_policies();
+        let key = (self.requesters(), self.approvals().collect(), Vec::from_iter(policies.iter().copied().cloned()));
+        roster
+            .caches()
+            .recent
+            .get_or_compute(key, |(requesters, approved, _)| work(&policies, approved, *requesters, roster))
+    }
+
+    /// Returns [`Request::remaining_approvers`] while the request is pending, and no one otherwise.
+    pub fn awaited_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
+        if self.state.name() == StateName::Pending { self.remaining_approvers(roster) } else { BTreeSet::new() }
+    }
+
+    /// Returns whether the request is pending and the member's approval, in their own name or as a delegate, would
+    /// bring it closer to being approved ([`ApprovalNeedCheck`]). A member's inbox and its count are based on this check.
+    pub fn needs_member(&self, member: MemberId, roster: &Roster) -> bool {
+        let mut names = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
+        self.state.name() == StateName::Pending && names.any(|name| self.needs_approval(name, roster))
+    }
+
+    fn needs_approval(&self, approval: Approval, roster: &Roster) -> bool {
+        ApprovalNeedCheck::new(approval, roster).is_needed_by(
+            &self.enforced_policies(),
+            &self.approvals().collect(),
+            self.requesters(),
+        )
+    }
+
+    /// Checks whether a member is eligible to review, in their own name or on behalf of the member in the [`Approval`].
+    /// Being eligible for one enforced policy is enough, because an approval counts for every policy that it's eligible
+    /// for.
+    pub fn eligibility(&self, reviewer: impl Into<Approval>, roster: &Roster) -> Result<(), IneligibilityReason> {
+        let reviewer: Approval = reviewer.into();
+        let mut bar = IneligibilityReason::NotNamed;
+        for matched in self.enforced() {
+            match reviewer.eligibility(&matched.policy, self.requesters(), roster) {
+                Eligibility::Eligible(_) => return Ok(()),
+                // "Is the requester" and "is inactive" are more informative reasons than "isn't named".
+                Eligibility::NotEligible(next) if bar == IneligibilityReason::NotNamed => bar = next,
+                Eligibility::NotEligible(_) => {}
+            }
+        }
+        Err(bar)
+    }
+
+    /// Returns the names in which a member is eligible to review: their own, and those of members who delegated to them
+    /// and haven't decided yet. The first entry is the default. It's the member's own name, unless only someone else's
+    /// approval would help.
+    pub fn review_options(&self, member: MemberId, roster: &Roster) -> Vec<Approval> {
+        let free = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
+        let mut names: Vec<Approval> = free.filter(|name| self.eligibility(*name, roster).is_ok()).collect();
+        if names.len() > 1 {
+            names.sort_by_cached_key(|name| !self.needs_approval(*name, roster));
+        }
+        names
+    }
+
+    /// Returns whether someone can still decide in this name.
+    pub(super) fn is_undecided(&self, name: Approval) -> bool {
+        name.is_available(self.reviews.iter().map(Review::attribution))
+    }
+}

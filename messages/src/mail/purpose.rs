@@ -1,0 +1,66 @@
+//! The reasons for which a member gets an email.
+
+use governance::event::NotificationKind;
+use std::str::FromStr;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MailPurpose {
+    Notification(NotificationKind),
+    /// A follow-up to an approval email: the request was decided or ended without the recipient.
+    Handled,
+    Alert,
+    /// A test that checks whether email arrives.
+    Test,
+}
+
+impl MailPurpose {
+    /// Returns the stable key that the outbox stores.
+    pub const fn key(self) -> &'static str {
+        match self {
+            Self::Notification(kind) => kind.key(),
+            Self::Handled => "handled",
+            Self::Alert => "alert",
+            Self::Test => "test",
+        }
+    }
+
+    /// Returns whether the email is sent at once and on its own, even during quiet hours.
+    pub const fn is_urgent(self) -> bool {
+        matches!(self, Self::Alert | Self::Test)
+    }
+
+    /// Returns the notification kind whose preference controls this email.
+    pub const fn notification_kind(self) -> Option<NotificationKind> {
+        match self {
+            Self::Notification(kind) => Some(kind),
+            Self::Handled => Some(NotificationKind::Waiting),
+            Self::Alert | Self::Test => None,
+        }
+    }
+}
+
+impl FromStr for MailPurpose {
+    type Err = ();
+    fn from_str(text: &str) -> Result<Self, ()> {
+        match text {
+            "handled" => Ok(Self::Handled),
+            "alert" => Ok(Self::Alert),
+            "test" => Ok(Self::Test),
+            kind => kind.parse().map(Self::Notification),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_purpose_round_trips_through_its_key() {
+        let notifications = NotificationKind::ALL.into_iter().map(MailPurpose::Notification);
+        for purpose in notifications.chain([MailPurpose::Handled, MailPurpose::Alert, MailPurpose::Test]) {
+            assert_eq!(purpose.key().parse(), Ok(purpose));
+        }
+        assert_eq!("nothing".parse::<MailPurpose>(), Err(()));
+    }
+}

@@ -1,0 +1,323 @@
+//! Defines demo scenarios, and runs their steps in chronological order.
+
+use std::collections::BTreeMap;
+
+use chrono::{Days, TimeDelta};
+use governance::Timestamp;
+use governance::ids::{BreakGlassSessionId, ClaimId, EnvironmentId, RequestId};
+use governance::payload::Digest;
+use governance::request::Verdict;
+use governance::wire::break_glass::{
+    FollowUpBody, ReviewBody as SessionReview, RevokeBody, ScopeBody, StartBody, Started,
+};
+use governance::wire::policies::Gated;
+use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
+use service::clock::ManualClock;
+use service::{Caller, Error, System, break_glass, requests, tokens};
+
+/// The state of the demo organization during seeding.
+pub struct SeedContext {
+    pub system: System,
+    pub clock: ManualClock,
+    pub people: BTreeMap<&'static str, Caller>,
+    /// API tokens by actor key, for actors such as the pipeline.
+    pub tokens: BTreeMap<&'static str, String>,
+    /// Environment ids by `project/name`.
+    pub environments: BTreeMap<String, EnvironmentId>,
+}
+
+impl SeedContext {
+    pub fn new(system: System, clock: ManualClock) -> Self {
+        let (people, tokens) = (BTreeMap::new(), BTreeMap::new());
+        Self { system, clock, people, tokens, environments: BTreeMap::new() }
+    }
+
+    pub fn person(&self, key: &str) -> Result<&Caller, Error> {
+        self.people.get(key).ok_or_else(|| Error::internal(format!("unknown demo person {key}")))
+    }
+
+    /// Returns the caller for a person or token. Authenticates a token on every call, which updates its last-used time.
+    async fn caller_for(&self, key: &str) -> Result<Caller, Error> {
+        match self.tokens.get(key) {
+            Some(token) => tokens::authenticate(&self.system, token).await,
+            None => self.person(key).cloned(),
+        }
+    }
+}
+
+/// A demo request, and the steps that follow it.
+#[derive(Clone, Debug)]
+pub struct DemoScenario {
+    opened_at: Timestamp,
+    requester: &'static str,
+    kind: ScenarioKind,
+    /// Each step with its delay since the request was opened.
+    steps: Vec<(TimeDelta, ScenarioStep)>,
+}
+
+#[derive(Clone, Debug)]
+enum ScenarioKind {
+    Request { body: Box<OpenBody>, resubmits: Option<&'static str>, label: Option<&'static str> },
+    Freeze { environment: &'static str, reason: &'static str },
+    Unfreeze { environment: &'static str, reason: &'static str },
+    BreakGlass(Emergency),
+}
+
+/// The parameters of a break-glass session in a scenario.
+#[derive(Clone, Copy, Debug)]
+pub struct Emergency {
+    pub reason: &'static str,
+    pub actions: &'static [&'static str],
+    /// Environments as `project/name`.
+    pub environments: &'static [&'static str],
+    /// Cluster slugs.
+    pub clusters: &'static [&'static str],
+    pub minutes: i64,
+}
+
+/// A step in a scenario. The first field is the key of the actor.
+#[derive(Clone, Debug)]
+pub enum ScenarioStep {
+    Review(&'static str, Verdict, &'static str),
+    Retract(&'static str),
+    Comment(&'static str, &'static str),
+    Cancel(&'static str, &'static str),
+    /// Claims the request with the approved payload. Policy violations are recorded, and don't fail the scenario.
+    Claim(&'static str),
+    /// Tries to claim the request with a different payload, which must be refused.
+    ClaimWithWrongPayload(&'static str),
+    Report(&'static str, ResultStatus, &'static str),
+    /// Runs the upkeep job, which expires overdue requests and sessions.
+    Expire,
+    /// Ends the break-glass session with a reason.
+    EndSession(&'static str, &'static str),
+    /// Reviews the break-glass session with a summary, whether it was justified, and follow-ups as (task, owner, days
+    /// until due).
+    ReviewSession(&'static str, &'static str, bool, &'static [(&'static str, &'static str, u64)]),
+}
+
+pub fn approve(reviewer: &'static str, comment: &'static str) -> ScenarioStep {
+    ScenarioStep::Review(reviewer, Verdict::Approve, comment)
+}
+
+pub fn reject(reviewer: &'static str, comment: &'static str) -> ScenarioStep {
+    ScenarioStep::Review(reviewer, Verdict::Reject, comment)
+}
+
+impl DemoScenario {
+    /// Starts a scenario in which `by` requests an action at the time `at`.
+    pub fn request(
+        at: Timestamp,
+        by: &'static str,
+        action: &'static str,
+        target: TargetBody,
+        reason: &'static str,
+    ) -> Self {
+        let body = OpenBody { action: action.to_owned(), target, reason: reason.to_owned(), ..OpenBody::default() };
+        Self {
+            opened_at: at,
+            requester: by,
+            kind: ScenarioKind::Request { body: body.into(), resubmits: None, label: None },
+            steps: Vec::new(),
+        }
+    }
+
+    /// Starts a scenario that freezes an environment, given as `project/name`.
+    pub fn freeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
+        Self { opened_at: at, requester: by, kind: ScenarioKind::Freeze { environment, reason }, steps: Vec::new() }
+    }
+
+    /// Starts a scenario that unfreezes an environment.
+    pub fn unfreeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
+        Self { opened_at: at, requester: by, kind: ScenarioKind::Unfreeze { environment, reason }, steps: Vec::new() }
+    }
+
+    /// Starts a scenario with a break-glass session.
+    pub fn break_glass(at: Timestamp, by: &'static str, emergency: Emergency) -> Self {
+        Self { opened_at: at, requester: by, kind: ScenarioKind::BreakGlass(emergency), steps: Vec::new() }
+    }
+
+    pub fn with_payload(mut self, payload: PayloadBody) -> Self {
+        if let ScenarioKind::Request { body, .. } = &mut self.kind {
+            body.payload = Some(payload);
+        }
+        self
+    }
+
+    /// Names the scenario, so that a later scenario can resubmit its request.
+    pub fn named(mut self, name: &'static str) -> Self {
+        if let ScenarioKind::Request { label: named, .. } = &mut self.kind {
+            *named = Some(name);
+        }
+        self
+    }
+
+    /// Makes the request a resubmission of the request in the named scenario.
+    pub fn resubmitting(mut self, name: &'static str) -> Self {
+        if let ScenarioKind::Request { resubmits: follows, .. } = &mut self.kind {
+            *follows = Some(name);
+        }
+        self
+    }
+
+    /// Adds a step that happens `minutes` after the request was opened.
+    pub fn then(mut self, minutes: i64, step: ScenarioStep) -> Self {
+        self.steps.push((TimeDelta::minutes(minutes), step));
+        self
+    }
+}
+
+/// The request of a scenario that has started.
+struct ScenarioRequest {
+    id: RequestId,
+    digest: Digest,
+    claim: Option<ClaimId>,
+    session: Option<BreakGlassSessionId>,
+}
+
+/// Runs the steps of all scenarios in chronological order. Fails if the service refuses a step unexpectedly.
+pub async fn run_scenarios(world: &mut SeedContext, scenarios: Vec<DemoScenario>) -> Result<(), Error> {
+    let mut steps: Vec<(Timestamp, usize, Option<&ScenarioStep>)> = Vec::new();
+    for (index, story) in scenarios.iter().enumerate() {
+        steps.push((story.opened_at, index, None));
+        steps.extend(story.steps.iter().map(|(after, act)| (story.opened_at + *after, index, Some(act))));
+    }
+    steps.sort_by_key(|(at, index, _)| (*at, *index));
+
+    let mut opened: BTreeMap<usize, ScenarioRequest> = BTreeMap::new();
+    let mut ids_by_name: BTreeMap<&str, RequestId> = BTreeMap::new();
+    for (at, index, act) in steps {
+        world.clock.set(at);
+        let story = &scenarios[index];
+        let result = match (act, opened.get_mut(&index)) {
+            (Some(act), Some(request)) => run_step(world, request, act).await,
+            _ => start_scenario(world, story, &ids_by_name).await.map(|(request, name)| {
+                ids_by_name.extend(name.map(|name| (name, request.id)));
+                opened.insert(index, request);
+            }),
+        };
+        result.map_err(|error| Error::internal(format!("{story:?} at {at}, {act:?}: {error:?}")))?;
+    }
+    Ok(())
+}
+
+async fn start_scenario(
+    world: &SeedContext,
+    scenario: &DemoScenario,
+    named: &BTreeMap<&str, RequestId>,
+) -> Result<(ScenarioRequest, Option<&'static str>), Error> {
+    let system = &world.system;
+    let caller = &world.caller_for(scenario.requester).await?;
+    let environment = |name: &str| {
+        world.environments.get(name).copied().ok_or_else(|| Error::internal(format!("unknown demo environment {name}")))
+    };
+    let gated = match &scenario.kind {
+        ScenarioKind::Request { body, resubmits: follows, label: name } => {
+            let earlier = follows.map(|name| named.get(name).copied().ok_or(Error::NotFound("story"))).transpose()?;
+            let body = OpenBody { resubmission_of: earlier, ..(**body).clone() };
+            let view = requests::open(system, caller, body, None).await?.request;
+            return Ok((
+                ScenarioRequest { id: view.id, digest: view.payload.digest, claim: None, session: None },
+                *name,
+            ));
+        }
+        ScenarioKind::BreakGlass(emergency) => return Ok((start_session(world, caller, emergency).await?, None)),
+        ScenarioKind::Freeze { environment: name, reason } => {
+            requests::gated::freeze(system, caller, environment(name)?, reason).await?
+        }
+        ScenarioKind::Unfreeze { environment: name, reason } => {
+            requests::gated::unfreeze(system, caller, environment(name)?, reason).await?
+        }
+    };
+    let id = match gated {
+        Gated::Pending { request, .. } | Gated::Done { request: Some(request) } => request,
+        Gated::Done { request: None } => return Err(Error::NotFound("request")),
+    };
+    let view = requests::show(system, caller, id).await?;
+    Ok((ScenarioRequest { id, digest: view.payload.digest, claim: None, session: None }, None))
+}
+
+async fn start_session(world: &SeedContext, caller: &Caller, emergency: &Emergency) -> Result<ScenarioRequest, Error> {
+    let texts = |texts: &[&str]| texts.iter().map(ToString::to_string).collect();
+    let body = StartBody {
+        reason: emergency.reason.to_owned(),
+        actions: texts(emergency.actions),
+        scope: ScopeBody {
+            environments: texts(emergency.environments),
+            clusters: texts(emergency.clusters),
+            ..ScopeBody::default()
+        },
+        minutes: emergency.minutes,
+        tokens: Vec::new(),
+        understood: true,
+    };
+    let Started::Active { session } = break_glass::start(&world.system, caller, &body, None).await? else {
+        return Err(Error::internal("a demo break-glass session unexpectedly requires approval"));
+    };
+    let digest = requests::show(&world.system, caller, session.request).await?.payload.digest;
+    Ok(ScenarioRequest { id: session.request, digest, claim: None, session: Some(session.id) })
+}
+
+async fn run_step(world: &SeedContext, request: &mut ScenarioRequest, step: &ScenarioStep) -> Result<(), Error> {
+    let (system, id) = (&world.system, request.id);
+    match step {
+        ScenarioStep::Review(actor, verdict, comment) => {
+            let actor = &world.caller_for(actor).await?;
+            // Acknowledge any newer request, because scenarios review superseded requests on purpose.
+            let superseded_by = requests::show(system, actor, id).await?.superseded_by.map(|newer| newer.number);
+            let body = ReviewBody { superseded_by, ..ReviewBody::new(*verdict, *comment) };
+            requests::review(system, actor, id, body).await.map(drop)
+        }
+        ScenarioStep::Retract(actor) => requests::retract(system, &world.caller_for(actor).await?, id).await.map(drop),
+        ScenarioStep::Comment(actor, text) => {
+            requests::comment(system, &world.caller_for(actor).await?, id, text, None).await.map(drop)
+        }
+        ScenarioStep::Cancel(actor, comment) => {
+            requests::cancel(system, &world.caller_for(actor).await?, id, comment).await.map(drop)
+        }
+        ScenarioStep::Claim(actor) => {
+            // Scenarios also claim superseded requests on purpose.
+            let body = ClaimBody { allow_older: true, ..ClaimBody::new(request.digest) };
+            match requests::claim(system, &world.caller_for(actor).await?, id, body, None).await {
+                Ok(claim) => request.claim = Some(claim.claim_id),
+                Err(Error::Refused(governance::Refusal::Violations(_))) => {}
+                Err(error) => return Err(error),
+            }
+            Ok(())
+        }
+        ScenarioStep::ClaimWithWrongPayload(actor) => {
+            let body = ClaimBody::new(Digest::compute(b"image: api:latest"));
+            match requests::claim(system, &world.caller_for(actor).await?, id, body, None).await {
+                Err(Error::Refused(governance::Refusal::Violations(_))) => Ok(()),
+                Err(error) => Err(error),
+                Ok(_) => Err(Error::internal("a changed payload was accepted")),
+            }
+        }
+        ScenarioStep::Report(actor, status, detail) => {
+            let claim_id = request.claim.ok_or(Error::NotFound("claim"))?;
+            let body = ResultBody { claim_id, status: *status, detail: (*detail).to_owned() };
+            requests::report(system, &world.caller_for(actor).await?, id, body).await.map(drop)
+        }
+        ScenarioStep::EndSession(actor, reason) => {
+            let session = request.session.ok_or(Error::NotFound("session"))?;
+            let body = RevokeBody { reason: (*reason).to_owned() };
+            break_glass::revoke(system, &world.caller_for(actor).await?, session, &body).await.map(drop)
+        }
+        ScenarioStep::ReviewSession(actor, account, justified, follow_ups) => {
+            let session = request.session.ok_or(Error::NotFound("session"))?;
+            let mut follow_up_bodies = Vec::new();
+            for (what, owner, days) in *follow_ups {
+                let due = system.now().date_naive() + Days::new(*days);
+                follow_up_bodies.push(FollowUpBody {
+                    what: (*what).to_owned(),
+                    owner: world.person(owner)?.member.to_string(),
+                    due,
+                });
+            }
+            let body =
+                SessionReview { account: (*account).to_owned(), justified: *justified, follow_ups: follow_up_bodies };
+            break_glass::review(system, &world.caller_for(actor).await?, session, &body).await.map(drop)
+        }
+        ScenarioStep::Expire => requests::upkeep::run(system).await.map(drop),
+    }
+}

@@ -1,0 +1,290 @@
+//! Checks names that pass from one resource to another.
+//!
+//! Pipelines identify their targets by name. If policy changes are protected, reusing a freed name must not redirect a
+//! pipeline to a resource that lacks a policy of the name's previous holder.
+
+use crate::store::resources::FormerResource;
+use crate::store::{Tx, facts, policies, resources};
+use crate::{Caller, Error, System};
+use governance::ids::{EnvironmentId, ProjectId};
+use governance::resources::{Cluster, Directory, Environment, Project};
+use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp, labels};
+
+/// Checks that a project, environment or cluster that gets a previously used name is covered by the policies that
+/// protected the previous holder. `after` is the directory with the change applied.
+///
+/// Fails with [`Error::Conflict`] if one of those policies wouldn't apply.
+pub async fn check_policies_preserved(
+    tx: &Tx,
+    caller: &Caller,
+    place: Place,
+    before: &Directory,
+    after: &Directory,
+) -> Result<(), Error> {
+    let new_names: Vec<&str> = after.names(place).filter(|name| !before.is_named(place, name)).collect();
+    if new_names.is_empty() {
+        return Ok(());
+    }
+    let set = facts::policy_set(tx, caller.organization).await?;
+    if !set.policies.iter().any(|policy| policy.template.protects(Action::EnvironmentPolicyUpdate)) {
+        return Ok(());
+    }
+    let change = NameChange { tx, caller, policy_set: &set, before, after };
+    match place {
+        Place::Organization => Ok(()),
+        Place::Project(id) => change.check_project(id, &new_names).await,
+        Place::Environment(id) => change.check_environment(id, &new_names).await,
+        Place::Cluster(_) => change.check_cluster(place, &new_names).await,
+    }
+}
+
+/// Stores the names that a changed project, environment or cluster gave up, with a snapshot of the resource, for
+/// [`check_policies_preserved`].
+pub async fn store_former_names(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    place: Place,
+    before: &Directory,
+    after: &Directory,
+) -> Result<(), Error> {
+    let released = before.names(place).filter(|name| !after.is_named(place, name));
+    let names: Vec<String> = released.map(str::to_owned).collect();
+    if names.is_empty() {
+        return Ok(());
+    }
+    let (organization, row, until) = (caller.organization, system.new_id(), system.now());
+    let labels = before.all_labels(place);
+    match place {
+        Place::Organization => {}
+        Place::Project(id) => {
+            if let Some(project) = before.project(id) {
+                let former = FormerResource { resource: project.clone(), names, labels, until };
+                resources::insert_former_project(tx, organization, row, &former).await?;
+            }
+        }
+        Place::Environment(id) => {
+            if let Some(environment) = before.environment(id) {
+                let former = FormerResource { resource: environment.clone(), names, labels, until };
+                resources::insert_former_environment(tx, organization, row, &former).await?;
+            }
+        }
+        Place::Cluster(id) => {
+            if let Some(cluster) = before.cluster(id) {
+                let former = FormerResource { resource: cluster.clone(), names, labels, until };
+                resources::insert_former_cluster(tx, organization, row, &former).await?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// A directory change that gives a resource new names, with the policies to check it against.
+struct NameChange<'a> {
+    tx: &'a Tx,
+    caller: &'a Caller,
+    policy_set: &'a PolicySet,
+    before: &'a Directory,
+    after: &'a Directory,
+}
+
+/// The previous holder of a name, with a directory that contains the resource as it was then.
+struct FormerHolder {
+    place: Place,
+    directory: Directory,
+    /// The time at which the resource gave up the name.
+    until: Timestamp,
+}
+
+impl NameChange<'_> {
+    async fn check_cluster(&self, new_holder: Place, new_names: &[&str]) -> Result<(), Error> {
+        let former = resources::former_clusters(self.tx, self.caller.organization).await?;
+        for name in new_names {
+            // Checking the last holder is enough, because it was checked against the holders before it.
+            let Some(last) = former.iter().find(|former| former.had_name(name)) else { continue };
+            let place = Place::Cluster(last.resource.id);
+            let directory = self.after.clone().with_cluster(last.resource.clone());
+            let directory = directory.with_labels(place, last.labels.clone());
+            self.check_against_holder(&FormerHolder { place, directory, until: last.until }, name, new_holder).await?;
+        }
+        Ok(())
+    }
+
+    async fn check_environment(&self, id: EnvironmentId, new_names: &[&str]) -> Result<(), Error> {
+        let Some(environment) = self.after.environment(id) else { return Ok(()) };
+        let former = resources::former_environments(self.tx, environment.project).await?;
+        for name in new_names {
+            let Some(last) = former.iter().find(|former| former.had_name(name)) else { continue };
+            self.check_against_holder(&self.former_environment_holder(last), name, Place::Environment(id)).await?;
+        }
+        let projects = resources::former_projects(self.tx, self.caller.organization).await?;
+        let project_names: Vec<&str> = self.after.names(Place::Project(environment.project)).collect();
+        self.check_against_former_projects(&projects, &project_names, environment, new_names).await
+    }
+
+    /// Checks a project's new names. Also checks its environments, because pipelines address them by project name.
+    async fn check_project(&self, id: ProjectId, new_names: &[&str]) -> Result<(), Error> {
+        let projects = resources::former_projects(self.tx, self.caller.organization).await?;
+        for name in new_names {
+            let Some(last) = projects.iter().find(|former| former.had_name(name)) else { continue };
+            // Skip deleted projects, because deleting a project ends its bindings.
+            if self.after.project(last.resource.id).is_some() {
+                let place = Place::Project(last.resource.id);
+                let holder = FormerHolder { place, directory: self.after.clone(), until: last.until };
+                self.check_against_holder(&holder, name, Place::Project(id)).await?;
+            }
+        }
+        for environment in self.after.environments() {
+            if environment.project == id {
+                let names: Vec<&str> = self.after.names(Place::Environment(environment.id)).collect();
+                self.check_against_former_projects(&projects, new_names, environment, &names).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks an environment against the same-named environments of other projects that once had one of
+    /// `project_names`. Every holder is checked, not only the last: environments created after their project gave up
+    /// the name were never checked against earlier holders.
+    async fn check_against_former_projects(
+        &self,
+        projects: &[FormerResource<Project>],
+        project_names: &[&str],
+        new_holder: &Environment,
+        names: &[&str],
+    ) -> Result<(), Error> {
+        for project in projects {
+            let id = project.resource.id;
+            let Some(project_names) = project_names.iter().find(|project_names| project.had_name(project_names)) else {
+                continue;
+            };
+            if id == new_holder.project || self.after.project(id).is_none() {
+                continue;
+            }
+            let mut candidates = resources::former_environments(self.tx, id).await?;
+            for environment in self.after.environments() {
+                if environment.project == id {
+                    let place = Place::Environment(environment.id);
+                    let names = self.after.names(place).map(str::to_owned).collect();
+                    let labels = self.after.all_labels(place);
+                    candidates.push(FormerResource {
+                        resource: environment.clone(),
+                        names,
+                        labels,
+                        until: project.until,
+                    });
+                }
+            }
+            for environment in &candidates {
+                let Some(name) = names.iter().find(|name| environment.had_name(name)) else { continue };
+                let holder = self.former_environment_holder(environment);
+                self.check_against_holder(
+                    &holder,
+                    &format!("{project_names} / {name}"),
+                    Place::Environment(new_holder.id),
+                )
+                .await?;
+            }
+        }
+        Ok(())
+    }
+
+    fn former_environment_holder(&self, former: &FormerResource<Environment>) -> FormerHolder {
+        let place = Place::Environment(former.resource.id);
+        let directory = self.after.clone().with_environment(former.resource.clone());
+        FormerHolder { place, directory: directory.with_labels(place, former.labels.clone()), until: former.until }
+    }
+
+    async fn check_against_holder(
+        &self,
+        former_holder: &FormerHolder,
+        name: &str,
+        new_holder: Place,
+    ) -> Result<(), Error> {
+        let kind = new_holder.scope();
+        let labels = former_holder.directory.labels(former_holder.place);
+        if !labels.is_empty() {
+            let labelled = self.after.clone().with_labels(new_holder, labels.clone());
+            if let Some(loss) = self.policy_set.coverage_losses(&labelled, self.after).first() {
+                return Err(Error::Conflict(t!(
+                    directory.earlier_by_labels,
+                    policy = loss.policy,
+                    kind,
+                    name,
+                    labels = labels::texts(labels).join(", ")
+                )));
+            }
+        }
+        // Bindings created later never protected the resource under this name.
+        let bindings = policies::bindings_created_until(self.tx, self.caller.organization, former_holder.until).await?;
+        let former_policies = PolicySet { policies: self.policy_set.policies.clone(), bindings };
+        match former_policies.loss_from_moved_name(
+            (former_holder.place, &former_holder.directory),
+            self.policy_set,
+            (new_holder, self.after),
+        ) {
+            None => Ok(()),
+            Some(policy) => Err(Error::Conflict(t!(
+                directory.earlier_protected,
+                policy = policy.template.name,
+                kind,
+                name,
+                advice = self.advice(&former_policies, policy, former_holder, new_holder)
+            ))),
+        }
+    }
+
+    /// Returns advice on how to make `policy` apply to the name's new holder too.
+    fn advice(
+        &self,
+        former_policies: &PolicySet,
+        policy: &Policy,
+        former_holder: &FormerHolder,
+        new_holder: Place,
+    ) -> String {
+        let former_directory = &former_holder.directory;
+        if let (Place::Cluster(old), Place::Cluster(new)) = (former_holder.place, new_holder)
+            && let Some(environment) = former_directory.cluster(old).and_then(|cluster| cluster.environment.clone())
+            && let Some(cluster) = self.after.cluster(new)
+        {
+            let message = t!(directory.advice_count_as, environment);
+            let counting = Cluster { environment: Some(environment), ..cluster.clone() };
+            let counting = self.after.clone().with_cluster(counting);
+            let lost = former_policies.loss_from_moved_name(
+                (former_holder.place, former_directory),
+                self.policy_set,
+                (new_holder, &counting),
+            );
+            if lost.is_none_or(|other| other.id != policy.id) {
+                return message;
+            }
+        }
+        let target = former_holder.place.target(former_directory);
+        let enforced = |binding: &&Binding| binding.mode == Mode::Enforce;
+        let mut bindings = former_policies.bindings_of(policy.id).filter(enforced).map(|binding| binding.place);
+        let bound = bindings.find(|place| place.contains_target(&target, former_directory));
+        let other = t!(directory.advice_change_policy).to_owned();
+        let Some(bound) = bound else { return other };
+        let bound_name = bound.name(self.after);
+        let new_place = match (bound, new_holder) {
+            (Place::Cluster(cluster), Place::Environment(_)) => {
+                let hosted = self.after.cluster_of(&new_holder.target(self.after)) == Some(cluster);
+                return if hosted { other } else { t!(directory.advice_run_on, cluster = bound_name) };
+            }
+            (Place::Project(_), Place::Environment(id)) => {
+                self.after.environment(id).map(|environment| Place::Project(environment.project))
+            }
+            _ => Some(new_holder).filter(|new_holder| new_holder.scope() == bound.scope()),
+        };
+        let bound_here = |new_place: &Place| {
+            self.policy_set.bindings_of(policy.id).filter(enforced).any(|binding| binding.place == *new_place)
+        };
+        match new_place.filter(|new_place| !bound_here(new_place)) {
+            None => other,
+            Some(new_place) if self.before.names(new_place).next().is_some() => {
+                t!(directory.advice_bind, new = new_place.name(self.before), old = bound_name)
+            }
+            Some(_) => t!(directory.advice_other_name, old = bound_name),
+        }
+    }
+}

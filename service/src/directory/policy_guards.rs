@@ -1,0 +1,98 @@
+//! Checks for directory changes that could remove a target from a policy.
+//!
+//! Such changes need `policies.manage` if any binding applies, whether it enforces or observes. The policy's actions
+//! and conditions are ignored: they can change, and the result would depend on the time of day. If policy changes are
+//! protected, a change can't remove any target from a policy.
+
+use crate::store::{Tx, facts, policies};
+use crate::{Caller, Error};
+use governance::ids::ClusterId;
+use governance::resources::{Directory, Environment, Target};
+use governance::{Permission, Place};
+
+/// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound
+/// to the environment, its project, its cluster or the organization.
+pub async fn authorize_environment_change(
+    tx: &Tx,
+    caller: &Caller,
+    environment: &Environment,
+    directory: &Directory,
+) -> Result<(), Error> {
+    let target = Target::for_environment(environment);
+    require_permission_if_bound(tx, caller, |place| place.contains_target(&target, directory)).await
+}
+
+/// Authorizes deleting a cluster or changing its environment name. Requires `policies.manage` if a policy is bound to
+/// the cluster, the organization or any project, because targets of any project can name the cluster.
+pub async fn authorize_cluster_change(tx: &Tx, caller: &Caller, id: ClusterId) -> Result<(), Error> {
+    let is_affected = |place: &Place| match place {
+        Place::Organization | Place::Project(_) => true,
+        Place::Cluster(cluster) => *cluster == id,
+        Place::Environment(_) => false,
+    };
+    require_permission_if_bound(tx, caller, is_affected).await
+}
+
+/// Authorizes changing a cluster's labels. Hosted environments inherit the labels, so their bindings count too.
+pub async fn authorize_cluster_label_change(
+    tx: &Tx,
+    caller: &Caller,
+    id: ClusterId,
+    directory: &Directory,
+) -> Result<(), Error> {
+    authorize_cluster_change(tx, caller, id).await?;
+    let hosted = |environment: &Environment| environment.cluster == Some(id);
+    let is_affected = |place: &Place| match place {
+        Place::Environment(id) => directory.environment(*id).is_some_and(hosted),
+        _ => false,
+    };
+    require_permission_if_bound(tx, caller, is_affected).await
+}
+
+/// Fails with [`Error::Conflict`] if a policy is bound to an environment or cluster that is about to be deleted.
+/// Unbinding goes through the gate, so deleting and recreating the resource would otherwise bypass it.
+pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, directory: &Directory) -> Result<(), Error> {
+    let bindings = policies::bindings(tx, caller.organization).await?;
+    if bindings.iter().any(|binding| binding.place == place) {
+        return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(directory))));
+    }
+    Ok(())
+}
+
+/// Fails with [`Error::Conflict`] if a change to resources would remove a protected target from a policy.
+pub async fn check_protected_coverage(
+    tx: &Tx,
+    caller: &Caller,
+    before: &Directory,
+    after: &Directory,
+) -> Result<(), Error> {
+    let set = facts::policy_set(tx, caller.organization).await?;
+    match set.coverage_losses(before, after).first() {
+        None => Ok(()),
+        Some(loss) => Err(Error::Conflict(t!(directory.would_lose_policy, policy = loss.policy, target = loss.target))),
+    }
+}
+
+/// Checks that the organization's time zone can change. Fails with [`Error::Conflict`] if the hours of a protected
+/// policy depend on it.
+pub async fn check_time_zone_change(tx: &Tx, caller: &Caller) -> Result<(), Error> {
+    let facts = facts::load(tx, caller.organization).await?;
+    let dependent_policies = facts.policies.using_organization_zone(&facts.directory).join(", ");
+    if dependent_policies.is_empty() {
+        return Ok(());
+    }
+    let message = t!(directory.policy_uses_time_zone);
+    Err(Error::Conflict(format!("{dependent_policies} {message}")))
+}
+
+async fn require_permission_if_bound(
+    tx: &Tx,
+    caller: &Caller,
+    is_affected: impl Fn(&Place) -> bool,
+) -> Result<(), Error> {
+    let bindings = policies::bindings(tx, caller.organization).await?;
+    if bindings.iter().any(|binding| is_affected(&binding.place)) {
+        tx.authorize(caller, Permission::PoliciesManage).await?;
+    }
+    Ok(())
+}

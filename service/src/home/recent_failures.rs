@@ -1,0 +1,39 @@
+//! Requests that recently failed or expired.
+
+use crate::store::{facts, log};
+use crate::{Caller, Error, System, requests};
+use governance::event::EventKind;
+use governance::ids::RequestId;
+use governance::wire::directory::TokenScope;
+use governance::wire::requests::RequestView;
+use governance::{StateName, Timestamp};
+
+const MAX_RECENT_FAILURES: u64 = 10;
+
+/// Returns the requests that failed or expired since `since`, newest first. Reads only the newest matching events,
+/// using the index on event kind.
+#[tracing::instrument(skip_all)]
+pub async fn recent_failures(system: &System, caller: &Caller, since: Timestamp) -> Result<Vec<RequestView>, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    let mut ids: Vec<RequestId> = Vec::new();
+    {
+        let tx = system.store.read().await?;
+        tx.permissions(caller).await?;
+        let roster = facts::roster(&tx, caller.organization).await?;
+        let kinds = vec![EventKind::RequestExpired, EventKind::RequestFailed];
+        let criteria = log::EventCriteria { kinds, ..log::EventCriteria::default() };
+        let page = log::find(&tx, caller.organization, &criteria, None, MAX_RECENT_FAILURES, &roster).await?;
+        let recent = page.events.into_iter().filter(|event| event.at >= since);
+        for request in recent.filter_map(|event| event.request) {
+            if !ids.contains(&request.id) {
+                ids.push(request.id);
+            }
+        }
+    }
+    if ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut found = requests::show_all(system, caller, &ids).await?;
+    found.retain(|request| matches!(request.state, StateName::Failed | StateName::Expired));
+    Ok(found)
+}

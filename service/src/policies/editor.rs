@@ -1,0 +1,45 @@
+//! Operations for the policy editor: loading its data, previewing a draft and validating it.
+
+use crate::blocking::blocking_if_many_members;
+use crate::store::facts;
+use crate::{Caller, Error, System};
+use governance::Permission;
+use governance::policy::PolicyBody;
+use governance::preview::DraftPreview;
+use governance::wire::studio::{StudioFacts, draft};
+
+/// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
+/// `policies.manage`.
+#[tracing::instrument(skip_all)]
+pub async fn editor_facts(system: &System, caller: &Caller) -> Result<StudioFacts, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::PoliciesManage).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    Ok(StudioFacts::from_facts(&facts, system.now()).with_editor(caller.member))
+}
+
+/// Previews a draft policy as if `new_teams` had been created. Writes nothing. Needs `policies.manage`.
+#[tracing::instrument(skip_all)]
+pub async fn preview(
+    system: &System,
+    caller: &Caller,
+    body: PolicyBody,
+    new_teams: Vec<String>,
+) -> Result<DraftPreview, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::PoliciesManage).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    drop(tx);
+    let (roster, reader, now) = (facts.roster.clone(), caller.member, system.now());
+    blocking_if_many_members(&roster, move || draft(&facts, reader, &body, &new_teams, now)).await
+}
+
+/// Validates a policy without saving it. Needs `policies.manage`.
+#[tracing::instrument(skip_all)]
+pub async fn check(system: &System, caller: &Caller, body: &PolicyBody) -> Result<(), Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::PoliciesManage).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    body.check_for_save(&facts.roster, facts.directory.actions())?;
+    Ok(())
+}

@@ -1,0 +1,72 @@
+//! Lets the installation's administrator recover from a policy lockout on the command line. Bypasses all approvals, and
+//! records that in the audit log.
+
+use super::change::{ChangeAuthor, write_changes};
+use crate::store::{Tx, facts, organizations};
+use crate::{Error, System};
+use governance::Facts;
+use governance::event::{Actor, Happening};
+use governance::ids::OrganizationId;
+use governance::impact::{LockoutAudience, PolicyImpact, lockout};
+use governance::names;
+use governance::policy::{Change, ChangeSet, PolicySet};
+use governance::wire::accounts::OrganizationRef;
+
+/// Returns the policies that require an approval that no one can give, for their own removal or for break-glass.
+///
+/// Fails with [`Error::Conflict`] unless `organization` identifies exactly one organization.
+#[tracing::instrument(skip_all)]
+pub async fn find_locking_policies(system: &System, organization: Option<&str>) -> Result<Vec<PolicyImpact>, Error> {
+    let tx = system.store.read().await?;
+    let facts = facts::load(&tx, resolve_organization(&tx, organization).await?).await?;
+    let without_policies = Facts { policies: PolicySet::default().into(), ..facts.clone() };
+    Ok(lockout(&without_policies, &facts.policies, LockoutAudience::Person, system.now()).policies)
+}
+
+/// Removes every binding of a policy, and returns the names of the resources that it was bound to. The policy itself
+/// stays.
+///
+/// Fails with [`Error::Conflict`] unless the arguments identify exactly one organization and one policy.
+#[tracing::instrument(skip_all)]
+pub async fn force_unbind(system: &System, organization: Option<&str>, policy: &str) -> Result<Vec<String>, Error> {
+    let tx = system.store.write().await?;
+    let organization = resolve_organization(&tx, organization).await?;
+    let facts = facts::load_for_change(&tx, organization).await?;
+    let found = facts.policies.find(policy).ok_or_else(|| Error::Conflict(facts.policies.lookup_error(policy)))?;
+    let unbind = facts.policies.bindings_of(found.id).map(|binding| Change::Unbind { binding: binding.id });
+    let mut applied = ChangeSet { changes: unbind.collect() }.apply(&facts)?;
+    if applied.steps.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut places = Vec::new();
+    for step in &mut applied.steps {
+        if let Happening::BindingRemoved { place, by_administrator } = &mut step.happening {
+            *by_administrator = true;
+            places.push(place.clone());
+        }
+    }
+    let author = ChangeAuthor { organization, actor: Actor::System, request: None, session: None, at: system.now() };
+    write_changes(&tx, &author, &applied).await?;
+    tx.commit().await?;
+    Ok(places)
+}
+
+/// Finds an organization by slug or name. Without a name, returns the only organization.
+async fn resolve_organization(tx: &Tx, text: Option<&str>) -> Result<OrganizationId, Error> {
+    let mut all: Vec<OrganizationRef> = Vec::new();
+    for id in organizations::list_ids(tx).await? {
+        all.push(organizations::reference(tx, id).await?);
+    }
+    let found = match text {
+        Some(text) => names::find(all.iter(), text, |one| [one.slug.as_str(), one.name.as_str()]),
+        None => all.iter().collect(),
+    };
+    if let Some(one) = names::only(&found) {
+        return Ok(one.id);
+    }
+    if all.is_empty() {
+        return Err(Error::NotFound(t!(errors.organization)));
+    }
+    let slugs: Vec<&str> = all.iter().map(|one| one.slug.as_str()).collect();
+    Err(Error::Conflict(t!(policies.name_organization, organizations = slugs.join(", "))))
+}

@@ -1,0 +1,74 @@
+//! The steps shared by all operations on an existing request: load it with the facts, decide, record the outcome, run
+//! it if it's approved and Countersign is its executor, and commit.
+
+use super::execute;
+use super::view::ViewContext;
+use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
+use crate::store::requests;
+use crate::{Caller, Error, Idempotency, System};
+use governance::Facts;
+use governance::ids::{OrganizationId, RequestId};
+use governance::request::{Outcome, Request};
+use governance::wire::requests::RequestView;
+
+/// Locks and loads a request with the facts, calls `decide`, and commits the outcome.
+pub(super) async fn apply_transition(
+    system: &System,
+    caller: &Caller,
+    id: RequestId,
+    decide: impl FnOnce(Request, &Facts) -> Result<Outcome, Error>,
+) -> Result<RequestView, Error> {
+    attempt_transition(system, caller, id, None, decide).await
+}
+
+/// Like [`apply_transition`], but idempotent. If the key was used before, changes nothing and returns the request's
+/// current state.
+pub(super) async fn apply_idempotent_transition(
+    system: &System,
+    caller: &Caller,
+    id: RequestId,
+    key: Option<&Idempotency>,
+    decide: impl Fn(Request, &Facts) -> Result<Outcome, Error>,
+) -> Result<RequestView, Error> {
+    retry_on_conflict(key, || attempt_transition(system, caller, id, key, &decide)).await
+}
+
+async fn attempt_transition(
+    system: &System,
+    caller: &Caller,
+    id: RequestId,
+    key: Option<&Idempotency>,
+    decide: impl FnOnce(Request, &Facts) -> Result<Outcome, Error>,
+) -> Result<RequestView, Error> {
+    let tx = system.store.write_as(caller).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
+    if find_created(&tx, caller, key).await?.is_some() {
+        let context = ViewContext::load(&tx, system, caller, &loaded.request, loaded.attachments).await?;
+        drop(tx);
+        return context.build_view_async(loaded.request, facts).await;
+    }
+    let outcome = decide(loaded.request.clone(), &facts)?;
+    let recorded = requests::record(&tx, &loaded, &outcome, &facts).await?;
+    let done = execute::run_if_approved(&tx, system, recorded, facts).await?;
+    record_created(&tx, caller, key, id.0, system.now()).await?;
+    let context = ViewContext::load(&tx, system, caller, &done.request, done.attached).await?;
+    tx.commit().await?;
+    context.build_view_async(done.request, done.facts).await
+}
+
+/// Applies a transition without a caller, for deadlines and membership changes. Returns false if `decide` finds nothing
+/// to do.
+pub(super) async fn apply_system_transition(
+    system: &System,
+    organization: OrganizationId,
+    id: RequestId,
+    decide: impl FnOnce(Request, &Facts) -> Option<Outcome>,
+) -> Result<bool, Error> {
+    let tx = system.store.write().await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, organization, id, system.now()).await?;
+    let Some(outcome) = decide(loaded.request.clone(), &facts) else { return Ok(false) };
+    let recorded = requests::record(&tx, &loaded, &outcome, &facts).await?;
+    execute::run_if_approved(&tx, system, recorded, facts).await?;
+    tx.commit().await?;
+    Ok(true)
+}

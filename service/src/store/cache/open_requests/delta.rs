@@ -1,0 +1,228 @@
+//! Loads the changes to open requests and applies them to the cache.
+
+use super::{CachedRequest, NeedsApprovalCache, NewestEvent, OpenRequests, PoliciesByVersion, PolicyVersionKey};
+use crate::store::entities::{events, organizations, pending_policies, policy_versions, requests, reviews};
+use crate::store::search::likely;
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, facts, json};
+use crate::{Error, OrInternal};
+use governance::ids::{MemberId, OrganizationId, RequestId, TemplateId};
+use governance::policy::{Approval, Policy};
+use governance::{Action, StateName, Timestamp};
+use sea_orm::{ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Instant;
+use uuid::Uuid;
+
+/// The states that aren't final.
+const OPEN_STATES: [StateName; 3] = [StateName::Pending, StateName::Approved, StateName::Executing];
+
+/// If the cache is more events behind than this, all requests are reloaded.
+const MAX_EVENTS_BEHIND: i64 = 1_000;
+
+/// The number of requests per query. With many more, PostgreSQL scans all reviews instead of using the index.
+const LOAD_BATCH_SIZE: usize = 128;
+
+/// The changes to open requests since the cache's newest event.
+pub(super) struct OpenRequestsDelta {
+    newest_event: NewestEvent,
+    /// The ids of the changed requests. `None` means a full reload.
+    changed: Option<BTreeSet<RequestId>>,
+    /// The changed requests that are still open.
+    requests: Vec<CachedRequest>,
+    /// The pending policies of `requests`.
+    policies: PoliciesByVersion,
+}
+
+impl OpenRequestsDelta {
+    /// Loads the changes that the transaction sees and `current_cache` lacks.
+    pub(super) async fn load(tx: &Tx, row: &organizations::Model, current_cache: &OpenRequests) -> Result<Self, Error> {
+        let (organization, latest_sequence) = (OrganizationId(row.id), row.event_sequence);
+        let since = current_cache.newest_event;
+        let from = since
+            .map_or(latest_sequence, |since| since.sequence)
+            .clamp(latest_sequence - MAX_EVENTS_BEHIND, latest_sequence);
+        let events = events_between(tx, organization, from, latest_sequence).await?;
+        let is_contiguous = since.is_some_and(|since| events.first().is_some_and(|(id, _)| *id == since.id));
+        let changed =
+            is_contiguous.then(|| events.iter().skip(1).filter_map(|(_, request)| request.map(RequestId)).collect());
+        let id = events.last().map(|(id, _)| *id).unwrap_or_default();
+        let newest =
+            NewestEvent { sequence: latest_sequence, id, latest_event_at: row.event_at, read_at: Instant::now() };
+        let mut delta =
+            Self { newest_event: newest, changed, requests: Vec::new(), policies: PoliciesByVersion::new() };
+        if delta.changed.as_ref().is_some_and(BTreeSet::is_empty) {
+            return Ok(delta);
+        }
+        let ids: Vec<Uuid> = match &delta.changed {
+            Some(changed) => changed.iter().map(|id| id.0).collect(),
+            None => open_request_ids(tx, organization).await?,
+        };
+        for ids in ids.chunks(LOAD_BATCH_SIZE) {
+            delta.requests.extend(load_open_requests(tx, organization, ids).await?);
+        }
+        let awaited: BTreeSet<PolicyVersionKey> =
+            delta.requests.iter().flat_map(|request| &request.pending_policies).copied().collect();
+        let current = facts::policy_set(tx, organization).await?;
+        let mut missing = Vec::new();
+        for key in awaited {
+            let has_same_version = |policy: &&Policy| i64::from(policy.version) == i64::from(key.1);
+            let from_facts = || current.policy(key.0).filter(has_same_version).cloned().map(Arc::new);
+            // After events were lost, the same id and version can refer to a different policy.
+            let cached = current_cache.policies.get(&key).filter(|_| is_contiguous).cloned();
+            if let Some(policy) = cached.or_else(from_facts) {
+                delta.policies.insert(key, policy);
+            } else {
+                missing.push(key);
+            }
+        }
+        delta.policies.extend(load_policy_versions(tx, missing).await?);
+        Ok(delta)
+    }
+
+    pub(super) fn apply_to(mut self, cache: &mut OpenRequests) {
+        match self.changed {
+            Some(changed) => cache.requests.retain(|request| !changed.contains(&RequestId(request.id))),
+            None => {
+                cache.requests.clear();
+                cache.policies.clear();
+            }
+        }
+        self.requests.sort_unstable_by_key(|request| request.number);
+        for request in self.requests {
+            let index = cache.requests.partition_point(|other| other.number < request.number);
+            cache.requests.insert(index, CachedRequest { slot: cache.slot_count, ..request });
+            cache.slot_count += 1;
+        }
+        // Most slots are unused, so renumber them.
+        if cache.slot_count > 2 * cache.requests.len() {
+            cache.requests.iter_mut().enumerate().for_each(|(slot, request)| request.slot = slot);
+            (cache.slot_count, cache.needs_approval) = (cache.requests.len(), NeedsApprovalCache::default());
+        }
+        cache.policies.extend(self.policies);
+        if cache.policies.len() > cache.requests.len() {
+            let awaited: BTreeSet<PolicyVersionKey> =
+                cache.iter().flat_map(|one| &one.pending_policies).copied().collect();
+            cache.policies.retain(|key, _| awaited.contains(key));
+        }
+        cache.newest_event = Some(self.newest_event);
+    }
+}
+
+/// Returns the id and request id of each event with a sequence in `from..=to`, in order.
+async fn events_between(
+    tx: &Tx,
+    organization: OrganizationId,
+    from: i64,
+    to: i64,
+) -> Result<Vec<(Uuid, Option<Uuid>)>, Error> {
+    let events = events::Entity::find()
+        .select_only()
+        .columns([events::Column::Id, events::Column::RequestId])
+        .filter(events::Column::OrganizationId.eq(organization.0))
+        .filter(events::Column::Sequence.between(from, to))
+        .order_by_asc(events::Column::Sequence);
+    Ok(events.into_tuple().all(&**tx).await?)
+}
+
+fn is_open_in(organization: OrganizationId) -> Condition {
+    Condition::all()
+        .add(requests::Column::OrganizationId.eq(organization.0))
+        .add(requests::Column::State.is_in(OPEN_STATES.map(StateName::word)))
+}
+
+async fn open_request_ids(tx: &Tx, organization: OrganizationId) -> Result<Vec<Uuid>, Error> {
+    let ids = requests::Entity::find().select_only().column(requests::Column::Id).filter(is_open_in(organization));
+    Ok(ids.into_tuple().all(&**tx).await?)
+}
+
+/// A request, left-joined with one of its pending policies and one of its reviews.
+#[derive(FromQueryResult)]
+struct JoinedRow {
+    id: Uuid,
+    number: i64,
+    state: String,
+    requester_id: Uuid,
+    opened_by_id: Option<Uuid>,
+    opened_at: Timestamp,
+    kind: String,
+    risk_rank: i32,
+    action: String,
+    deadline: Option<Timestamp>,
+    policy_id: Option<Uuid>,
+    version: Option<i32>,
+    member_id: Option<Uuid>,
+    on_behalf_of: Option<Uuid>,
+}
+
+/// Loads the open requests among `ids` with a single query.
+async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Result<Vec<CachedRequest>, Error> {
+    use pending_policies::Column as P;
+    use requests::Column as C;
+    use reviews::Column as R;
+    let awaited = requests::Entity::belongs_to(pending_policies::Entity).from(C::Id).to(P::RequestId);
+    let reviewed = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(R::RequestId);
+    let mut rows = requests::Entity::find()
+        .select_only()
+        .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
+        .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline])
+        .columns([P::PolicyId, P::Version])
+        .columns([R::MemberId, R::OnBehalfOf])
+        .join(JoinType::LeftJoin, awaited.into())
+        .join(JoinType::LeftJoin, reviewed.into())
+        // Make the database look up the ids instead of scanning all open requests.
+        .filter(C::Id.is_in(ids.iter().copied()))
+        .filter(likely(is_open_in(organization)))
+        .into_model::<JoinedRow>()
+        .all(&**tx)
+        .await?;
+    rows.sort_unstable_by_key(|row| row.number);
+    rows.chunk_by(|one, next| one.id == next.id).map(from_rows).collect()
+}
+
+/// Builds a request from its joined rows. `rows` must not be empty.
+fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
+    let frozen = |row: &JoinedRow| row.policy_id.map(TemplateId).zip(row.version);
+    let review = |row: &JoinedRow| {
+        row.member_id.map(|by| Approval { of: MemberId(row.on_behalf_of.unwrap_or(by)), by: MemberId(by) })
+    };
+    let awaits: BTreeSet<PolicyVersionKey> = rows.iter().filter_map(frozen).collect();
+    let reviews: BTreeSet<Approval> = rows.iter().filter_map(review).collect();
+    let row = &rows[0];
+    Ok(CachedRequest {
+        id: row.id,
+        number: row.number,
+        state: json::parse_variant(&row.state)?,
+        requester: MemberId(row.requester_id),
+        opened_by: row.opened_by_id.map(MemberId),
+        opened_at: row.opened_at,
+        kind: row.kind.clone(),
+        risk_rank: row.risk_rank,
+        is_emergency: row.action == Action::BreakGlassInitiate.key(),
+        changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
+        deadline: row.deadline,
+        pending_policies: awaits.into_iter().collect(),
+        reviews: reviews.into_iter().collect(),
+        slot: 0,
+    })
+}
+
+/// Loads the given policy versions.
+async fn load_policy_versions(
+    tx: &Tx,
+    keys: Vec<PolicyVersionKey>,
+) -> Result<Vec<(PolicyVersionKey, Arc<Policy>)>, Error> {
+    let mut found = Vec::with_capacity(keys.len());
+    for keys in keys.chunks(MAX_ROWS_PER_STATEMENT / 4) {
+        let any = keys.iter().fold(Condition::any(), |any, (policy, version)| {
+            let of_policy = Condition::all().add(policy_versions::Column::PolicyId.eq(policy.0));
+            any.add(of_policy.add(policy_versions::Column::Version.eq(*version)))
+        });
+        for row in policy_versions::Entity::find().filter(any).all(&**tx).await? {
+            let (id, version) = (TemplateId(row.policy_id), u32::try_from(row.version).or_internal()?);
+            let policy = Policy { id, version, template: json::deserialize(&row.template)? };
+            found.push(((id, row.version), Arc::new(policy)));
+        }
+    }
+    Ok(found)
+}

@@ -1,0 +1,98 @@
+//! Maintains the lookup tables for request searches: a request's resources, the policies that matched it and, while
+//! it's stored as pending, its enforced policies. They are written in the request's transaction.
+
+use crate::store::Tx;
+use crate::store::entities::{pending_policies, request_places, request_policies};
+use crate::{Error, OrInternal};
+use governance::ids::{OrganizationId, TemplateId};
+use governance::policy::Place;
+use governance::request::{Request, StateName};
+use governance::resources::Directory;
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
+use std::collections::BTreeSet;
+use uuid::Uuid;
+
+/// Inserts the lookup rows of a new request.
+pub async fn insert(
+    tx: &Tx,
+    organization: OrganizationId,
+    request: &Request,
+    directory: &Directory,
+) -> Result<(), Error> {
+    let number = i64::try_from(request.number).or_internal()?;
+    let places = request.places(directory).into_iter().filter_map(resource_id).map(|id| request_places::ActiveModel {
+        request_id: Set(request.id.0),
+        resource_id: Set(id),
+        number: Set(number),
+    });
+    let places: Vec<_> = places.collect();
+    if !places.is_empty() {
+        request_places::Entity::insert_many(places).exec_without_returning(&**tx).await?;
+    }
+    insert_matched(tx, request).await?;
+    insert_pending(tx, organization, request).await
+}
+
+/// Updates the lookup rows of a changed request.
+pub async fn update(tx: &Tx, organization: OrganizationId, before: &Request, after: &Request) -> Result<(), Error> {
+    if matched_policy_ids(before) != matched_policy_ids(after) {
+        let old = request_policies::Entity::delete_many();
+        old.filter(request_policies::Column::RequestId.eq(after.id.0)).exec(&**tx).await?;
+        insert_matched(tx, after).await?;
+    }
+    if pending_policy_versions(before)? != pending_policy_versions(after)? {
+        let old = pending_policies::Entity::delete_many();
+        old.filter(pending_policies::Column::RequestId.eq(after.id.0)).exec(&**tx).await?;
+        insert_pending(tx, organization, after).await?;
+    }
+    Ok(())
+}
+
+fn resource_id(place: Place) -> Option<Uuid> {
+    match place {
+        Place::Organization => None,
+        Place::Project(id) => Some(id.0),
+        Place::Environment(id) => Some(id.0),
+        Place::Cluster(id) => Some(id.0),
+    }
+}
+
+fn matched_policy_ids(request: &Request) -> BTreeSet<TemplateId> {
+    request.matched.iter().map(|matched| matched.policy.id).collect()
+}
+
+fn pending_policy_versions(request: &Request) -> Result<BTreeSet<(TemplateId, i32)>, Error> {
+    if request.state.name() != StateName::Pending {
+        return Ok(BTreeSet::new());
+    }
+    let id_and_version = |policy: &governance::Policy| Ok((policy.id, i32::try_from(policy.version).or_internal()?));
+    request.enforced().map(|matched| id_and_version(&matched.policy)).collect()
+}
+
+async fn insert_matched(tx: &Tx, request: &Request) -> Result<(), Error> {
+    let number = i64::try_from(request.number).or_internal()?;
+    let rows = matched_policy_ids(request).into_iter().map(|policy| request_policies::ActiveModel {
+        request_id: Set(request.id.0),
+        policy_id: Set(policy.0),
+        number: Set(number),
+    });
+    let rows: Vec<_> = rows.collect();
+    if !rows.is_empty() {
+        request_policies::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    }
+    Ok(())
+}
+
+async fn insert_pending(tx: &Tx, organization: OrganizationId, request: &Request) -> Result<(), Error> {
+    let rows = pending_policy_versions(request)?.into_iter().map(|(policy, version)| pending_policies::ActiveModel {
+        request_id: Set(request.id.0),
+        policy_id: Set(policy.0),
+        version: Set(version),
+        organization_id: Set(organization.0),
+    });
+    let rows: Vec<_> = rows.collect();
+    if !rows.is_empty() {
+        pending_policies::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
+    }
+    Ok(())
+}

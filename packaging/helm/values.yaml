@@ -23,7 +23,7 @@ image:
   pullSecrets: []     # such as [{ name: registry }]
 
 resources:
-  requests: { cpu: 100m, memory: 128Mi }
+  requests: { cpu: 100m, memory: 512Mi }
 
 service:
   type: ClusterIP

@@ -62,7 +62,7 @@ async fn export_verification_does_not_block_writers() {
     let export = tokio::spawn(async move {
         export::begin(&system, &auditor, &AuditFilter::default(), Format::Jsonl).await.map(drop)
     });
-    tokio::time::sleep(Duration::from_millis(300)).await;
+    world.database.wait_for_sessions(1, "wait_event_type = 'Lock'").await;
     assert!(!export.is_finished(), "it waits for the checkpoints");
     let appended = tokio::time::timeout(Duration::from_secs(5), world.create_team(&cast.di, "data", &[])).await;
     assert!(appended.is_ok(), "the export makes others wait");

@@ -22,7 +22,6 @@ use service::page::PageRequest;
 use service::policies::files::{self, ApplyOptions};
 use service::requests::gated;
 use service::{Caller, Error, actions, bindings, break_glass, executors, policies, replay, requests, store, webhooks};
-use std::time::Duration;
 
 /// Builds the custom action that most tests use, with default settings.
 fn terraform_action() -> ActionBody {
@@ -198,9 +197,12 @@ async fn payload_is_validated_again_if_the_schema_changes_concurrently() {
     let body = OpenBody { payload: Some(payload), ..open_body("staging", "terraform.apply") };
     let tx = world.system.store.write().await.unwrap();
     store::organizations::lock(&tx, cast.organization).await.unwrap();
+    let statements = world.system.store.statement_count();
     let change = async {
-        // Give the first validation time to finish.
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        // From its first statement on, the request's read transaction sees the old schema.
+        while world.system.store.statement_count() == statements {
+            tokio::task::yield_now().await;
+        }
         let other = requiring("workspace").check().unwrap();
         store::actions::update(&tx, cast.organization, &other).await.unwrap();
         tx.commit().await.unwrap();

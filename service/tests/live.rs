@@ -154,8 +154,8 @@ async fn postgresql_relays_events_from_other_processes_immediately() {
         [world.system.clone(), other.clone()].map(|system| tokio::spawn(async move { live::relay(&system).await }));
     let mut follow = LiveSubscription::since(world.system.clone(), cast.ana.clone(), None).await.unwrap();
     next_update(&mut follow).await;
-    // Give the relays time to start listening. Otherwise only the poll would find the event, too late for this test.
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    // Wait until both relays listen. Otherwise only the poll would find the event, too late for this test.
+    world.database.wait_for_sessions(2, "state = 'idle' AND query LIKE 'LISTEN%'").await;
     deploy(&other, &cast.el).await;
     assert_eq!(event_kinds(&next_update(&mut follow).await), [EventKind::RequestOpened]);
     for relay in relays {

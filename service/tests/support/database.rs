@@ -18,6 +18,16 @@ enum DatabaseLocation {
 }
 
 impl Database {
+    /// Waits until `count` sessions of this PostgreSQL database meet a condition on `pg_stat_activity`.
+    #[allow(dead_code, reason = "not every test program needs it")]
+    pub async fn wait_for_sessions(&self, count: usize, condition: &str) {
+        let connection = sea_orm::Database::connect(&self.url).await.unwrap();
+        let sql = format!("SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND {condition}");
+        let query = sea_orm::Statement::from_string(connection.get_database_backend(), sql);
+        let wait = async { while connection.query_all_raw(query.clone()).await.unwrap().len() < count {} };
+        tokio::time::timeout(std::time::Duration::from_secs(30), wait).await.expect(condition);
+    }
+
     /// Creates a fully migrated database.
     ///
     /// Migrating takes longer than most tests, so this copies `TEST_DATABASE_TEMPLATE` if it's set. The template is a

@@ -110,10 +110,10 @@ fn parse_period(text: Option<&str>) -> Result<Period, Problem> {
 async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(wanted): Query<InsightsQuery>,
+    Query(query): Query<InsightsQuery>,
 ) -> Result<Json<InsightsView>, Problem> {
-    let period = parse_period(wanted.period.as_deref())?;
-    Ok(Json(insights::show(&system, &caller, period, wanted.until).await?))
+    let period = parse_period(query.period.as_deref())?;
+    Ok(Json(insights::show(&system, &caller, period, query.until).await?))
 }
 
 /// Export insights
@@ -125,16 +125,16 @@ async fn show(
 async fn download(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
-    Query(wanted): Query<InsightsExportQuery>,
+    Query(query): Query<InsightsExportQuery>,
 ) -> Result<Response, Problem> {
-    let period = parse_period(wanted.period.as_deref())?;
-    let table = insights::export_csv(&system, &caller, period, wanted.until).await?;
+    let period = parse_period(query.period.as_deref())?;
+    let table = insights::export_csv(&system, &caller, period, query.until).await?;
     let headers = [
         (CONTENT_TYPE, Format::Csv.media_type().to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", table.file_name)),
         (CACHE_CONTROL, "no-store".to_owned()),
     ];
-    let mut bytes = if wanted.bom { "\u{feff}".as_bytes().to_vec() } else { Vec::new() };
+    let mut bytes = if query.bom { "\u{feff}".as_bytes().to_vec() } else { Vec::new() };
     bytes.extend(table.bytes);
     Ok((headers, Bytes::from(bytes)).into_response())
 }

@@ -16,14 +16,17 @@ const MISSING_NODE_MESSAGE: &str = "The server's styles need Node.js 20 or newer
                           again, or set COUNTERSIGN_SITE to an empty text to build a server without styles.";
 
 const MISSING_SETTINGS_MESSAGE: &str = "Countersign's pages need two settings that `cargo install` doesn't read from the repository. \
-                              Put them before the command:\n\n  \
-                              SERVER_FN_PREFIX=/forms RUSTFLAGS='--cfg erase_components' cargo install …\n";
+                              Put them before the command:\n  \
+                              SERVER_FN_PREFIX=/forms RUSTFLAGS='--cfg erase_components' cargo install …";
 
 fn main() -> io::Result<()> {
     // Both settings come from .cargo/config.toml.
     let are_set =
         ["CARGO_CFG_ERASE_COMPONENTS", "SERVER_FN_PREFIX"].into_iter().all(|name| env::var_os(name).is_some());
-    assert!(are_set, "{MISSING_SETTINGS_MESSAGE}");
+    if !are_set {
+        MISSING_SETTINGS_MESSAGE.lines().for_each(|line| println!("cargo::error={line}"));
+        return Ok(());
+    }
     println!("cargo::rerun-if-env-changed=COUNTERSIGN_SITE");
     let out = path_from_env("OUT_DIR");
     // Pairs of a path in the site and the file on disk.

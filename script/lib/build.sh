@@ -1,6 +1,6 @@
 # Builds the site and its server. Sourced after common.sh and tools.sh.
 
-# What a release is made of.
+# The files that the server and its site are built from.
 SOURCES=(.cargo CHANGELOG.md Cargo.lock Cargo.toml app docs frontend governance messages migration package-lock.json public rust-toolchain.toml server service style words)
 
 # npm_packages FOLDER COMMAND: installs by the lock file, and only when that has changed.
@@ -12,51 +12,94 @@ npm_packages() {
   fi
 }
 
+# ensure_site_tools: installs what `cargo leptos build` needs.
 ensure_site_tools() {
-  ensure_build_tools
-  # Not `npm ci`: Tailwind's lock names optional packages of other systems, which npm drops from it.
-  npm_packages . install
+  ensure_rust
+  ensure_wasm_bindgen
+  ensure_cargo_leptos
+  ensure_tailwind
 }
 
-# first_server: leaves in $FIRST a server that compiles in a fraction of the release's time. It isn't optimized, and its
-# pages have no wasm, which they can do without.
-first_server() {
-  FIRST="$CARGO_TARGET_DIR/debug/server"
-  npm_packages . install
-  # A folder for this start alone: another one can build meanwhile, from this checkout or another.
-  SITE="$(mktemp -d "$CACHE/site.XXXXXX")"
-  trap 'rm -rf "$SITE"' EXIT
-  mkdir "$SITE/pkg"
-  cp -r "$ROOT/public/." "$SITE/"
-  step "Building the styles" in_root node_modules/.bin/tailwindcss --minify --input style/tailwind.css --output "$SITE/pkg/countersign.css"
-  step "Building a first server" in_root env COUNTERSIGN_SITE="$SITE" cargo build --package server
-  rm -rf "$SITE"
-}
-
-# has_release: whether this checkout was ever built as a release.
-has_release() { [ -x "$CACHE/release/$(checkout_id)/server" ]; }
+# Not `npm ci`: Tailwind's lock names optional packages of other systems, which npm drops from it.
+ensure_tailwind() { npm_packages . install; }
 
 # macOS has shasum instead.
-checkout_id() { printf '%s' "$ROOT" | { sha256sum 2>/dev/null || shasum -a 256; } | cut -c1-16; }
+CHECKOUT_ID="$(printf '%s' "$ROOT" | { sha256sum 2>/dev/null || shasum -a 256; } | cut -c1-16)"
+# Each of these folders holds the last `server` of its kind that was built from this checkout.
+RELEASE="$CACHE/release/$CHECKOUT_ID"
+OPTIMIZED="$CACHE/serve/$CHECKOUT_ID"
+FIRST="$CARGO_TARGET_DIR/first-start"
 
-# release: leaves the release server in $RELEASE, with its site inside, building only what changed.
+# is_current FOLDER: whether its server is newer than all sources.
+is_current() { [ -x "$1/server" ] && [ -z "$(in_root find "${SOURCES[@]}" -newer "$1/server" -print -quit)" ]; }
+
+# keep_server PROFILE FOLDER STARTED: copies the server of that profile into FOLDER. It gets the time of the file STARTED, so that
+# edits made during the build are newer.
+keep_server() {
+  mkdir -p "$2"
+  cp "$CARGO_TARGET_DIR/$1/server" "$2/server.$$"
+  touch -r "$3" "$2/server.$$"
+  mv "$2/server.$$" "$2/server"
+}
+
+# release: builds the release server into $RELEASE, with its site inside.
 release() {
-  RELEASE="$CACHE/release/$(checkout_id)"
-  if [ -x "$RELEASE/server" ] && [ -z "$(cd "$ROOT" && find "${SOURCES[@]}" -newer "$RELEASE/server" -print -quit)" ]; then
-    return 0
-  fi
+  ! is_current "$RELEASE" || return 0
   local started
   started="$(mktemp)"
   [ -x "$RELEASE/server" ] || say "  The first release build takes about 20 minutes on two cores."
   # It builds the site first, and server/build.rs then puts that into the server.
   step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --precompress
-  rm -rf "$RELEASE.new"
-  mkdir -p "$RELEASE.new"
-  cp "$CARGO_TARGET_DIR/release/server" "$RELEASE.new/"
-  # What was edited while it was being built is newer than it.
-  touch -r "$started" "$RELEASE.new/server"
-  rm -rf "$RELEASE" "$started"
-  mv "$RELEASE.new" "$RELEASE"
+  keep_server release "$RELEASE" "$started"
+  rm "$started"
+}
+
+# The rest serves from source. It needs neither cargo-leptos nor LTO, which take longer to compile than the server itself.
+
+# build_first_server: builds an unoptimized server into $FIRST. It reads its site from a folder.
+build_first_server() {
+  step "Building a first server" in_root env COUNTERSIGN_SITE= cargo build --profile first-start --package server
+}
+
+# start_site: creates the temporary folder $BUILD, with the public files and the styles in $BUILD/site. Each start has its own folder,
+# because another one can build meanwhile.
+start_site() {
+  ensure_tailwind
+  BUILD="$(mktemp -d "$CACHE/site.XXXXXX")"
+  trap 'rm -rf "$BUILD"' EXIT
+  touch "$BUILD/started"
+  mkdir -p "$BUILD/site/pkg"
+  cp -r "$ROOT/public/." "$BUILD/site/"
+  step "Building the styles" in_root node_modules/.bin/tailwindcss --minify --input style/tailwind.css --output "$BUILD/site/pkg/countersign.css"
+}
+
+# add_wasm: builds the wasm into $BUILD/site.
+add_wasm() {
+  local target=wasm32-unknown-unknown
+  ensure_wasm_bindgen
+  step "Building the wasm" in_root cargo build --profile wasm-serve --package frontend --target "$target" --target-dir "$CARGO_TARGET_DIR/front"
+  step "Binding the wasm" wasm-bindgen --target web --no-typescript --remove-name-section --remove-producers-section \
+    --out-name countersign --out-dir "$BUILD/wasm" "$CARGO_TARGET_DIR/front/$target/wasm-serve/frontend.wasm"
+  mv "$BUILD/wasm/countersign_bg.wasm" "$BUILD/countersign.wasm"
+  cp -r "$BUILD/wasm/." "$BUILD/site/pkg/"
+  # Last, because a running server links to all these files as soon as this one exists.
+  mv "$BUILD/countersign.wasm" "$BUILD/site/pkg/"
+}
+
+# build_optimized_server: builds an optimized server into $OPTIMIZED, with $BUILD/site inside.
+build_optimized_server() {
+  step "Building the optimized server" in_root env COUNTERSIGN_SITE="$BUILD/site" cargo build --profile serve --package server
+  keep_server serve "$OPTIMIZED" "$BUILD/started"
+}
+
+# update_optimized_server: rebuilds the server in $OPTIMIZED if a source has changed.
+update_optimized_server() {
+  ! is_current "$OPTIMIZED" || return 0
+  ensure_rust
+  start_site
+  add_wasm
+  build_optimized_server
+  rm -rf "$BUILD"
 }
 
 in_root() { (cd "$ROOT" && "$@"); }

@@ -38,18 +38,26 @@ forget_other_checkout() {
   printf '%s' "$ROOT" >"$mark"
 }
 
-ensure_build_tools() {
-  ensure_rust
-  if [ ! -x "$TOOLS/bin/wasm-bindgen" ]; then
-    say "  wasm-bindgen $WASM_BINDGEN_VERSION is built once, about 4 minutes on two cores."
-    # Without --locked: its lock file names a withdrawn version.
-    step "Installing wasm-bindgen-cli" cargo_install 1 wasm-bindgen-cli --version "=$WASM_BINDGEN_VERSION"
+# has_version TOOL VERSION: whether that version of the tool is on the PATH.
+has_version() { [ "$("$1" --version 2>/dev/null | awk '{ print $2; exit }')" = "$2" ]; }
+
+# ensure_tool TOOL CRATE VERSION OPTIMIZATION [FLAG…]: uses the tool if it's installed. If not, downloads it with cargo-binstall, and
+# compiles it only if that fails. FLAGS go to cargo install.
+ensure_tool() {
+  ! has_version "$1" "$3" || return 0
+  if command -v cargo-binstall >/dev/null; then
+    (step "Downloading $1" cargo binstall --no-confirm --force --strategies crate-meta-data --root "$TOOLS" "$2@$3") || true
+    hash -r
+    ! has_version "$1" "$3" || return 0
   fi
-  if [ ! -x "$TOOLS/bin/cargo-leptos" ]; then
-    say "  cargo-leptos $CARGO_LEPTOS_VERSION is built once, about 6 minutes on two cores."
-    step "Installing cargo-leptos" cargo_install 0 cargo-leptos --locked --version "=$CARGO_LEPTOS_VERSION" --features no_downloads
-  fi
+  step "Compiling $1, once" cargo_install "$4" "$2" --force --version "=$3" "${@:5}"
+  hash -r
 }
+
+# Not --locked, because its lock file names a withdrawn version. Only its test runner needs the default features.
+ensure_wasm_bindgen() { ensure_tool wasm-bindgen wasm-bindgen-cli "$WASM_BINDGEN_VERSION" 1 --bin wasm-bindgen --no-default-features; }
+
+ensure_cargo_leptos() { ensure_tool cargo-leptos cargo-leptos "$CARGO_LEPTOS_VERSION" 0 --locked --features no_downloads; }
 
 # python_tool NAME FOLDER PACKAGE…: installs packages from PyPI into a virtual environment, once.
 python_tool() {

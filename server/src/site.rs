@@ -39,16 +39,22 @@ pub fn is_embedded(options: &LeptosOptions) -> bool {
     options.site_root.is_empty()
 }
 
-/// Returns whether pages can load wasm. A binary built by `cargo install` has no wasm.
-pub fn has_wasm() -> bool {
-    embedded::HAS_WASM || embedded::FILES.is_empty()
+/// Returns whether pages can load wasm. A binary built by `cargo install` has none. `script/serve` adds it to the site
+/// folder while the server runs, so the folder is checked on each call.
+pub fn has_wasm(options: &LeptosOptions) -> bool {
+    if is_embedded(options) {
+        return embedded::HAS_WASM;
+    }
+    let files = Path::new(&*options.site_root).join(&*options.site_pkg_dir).join(OUTPUT_NAME);
+    let has_only_styles = files.with_extension("css").exists() && !files.with_extension("wasm").exists();
+    !has_only_styles
 }
 
 /// Returns a warning for the administrator if the site folder or the wasm is missing.
 pub fn startup_warning(config: &Config) -> Option<String> {
     match site_folder(config) {
         Some(folder) if !folder.is_dir() => Some(t!(settings.site_missing, folder = folder.display())),
-        None if !has_wasm() => Some(t!(settings.no_wasm).to_owned()),
+        None if !embedded::HAS_WASM => Some(t!(settings.no_wasm).to_owned()),
         _ => None,
     }
 }

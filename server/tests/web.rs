@@ -73,7 +73,7 @@ async fn form_site() -> (TestServer, crate::site::Site) {
     // Building the full router also starts the async executor that rendering needs.
     let (_, site) = visitor().await;
     async fn with_form(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
-        pages::render(&session, &cookies, request, || {}, || view! { <Document><Form/></Document> }).await
+        pages::render(&session, &cookies, request, true, || {}, || view! { <Document><Form/></Document> }).await
     }
     async fn missing(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
         let nothing = || {
@@ -85,11 +85,12 @@ async fn form_site() -> (TestServer, crate::site::Site) {
                 |_| "never",
             )
         };
-        pages::render(&session, &cookies, request, || {}, move || view! { <Document>{nothing()}</Document> }).await
+        pages::render(&session, &cookies, request, true, || {}, move || view! { <Document>{nothing()}</Document> })
+            .await
     }
     async fn island(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
         let view = || view! { <Document><Reacting/></Document> };
-        pages::render(&session, &cookies, request, || {}, view).await
+        pages::render(&session, &cookies, request, true, || {}, view).await
     }
     let app = Router::new()
         .route("/things/1", get(with_form))
@@ -212,6 +213,23 @@ async fn script_is_cached_as_immutable_only_if_its_version_matches() {
     ] {
         browser.get(address).await.assert_header("cache-control", kept);
     }
+}
+
+#[tokio::test]
+async fn pages_load_wasm_once_it_appears_in_the_site_folder() {
+    let folder = tempfile::tempdir().unwrap();
+    let assets = folder.path().join("pkg");
+    std::fs::create_dir(&assets).unwrap();
+    std::fs::write(assets.join("countersign.css"), "").unwrap();
+    let site = crate::site::site_with(&["--site-root", folder.path().to_str().unwrap()]).await;
+    site.owner().await;
+    let browser = site.signed_in("di@example.com").await;
+
+    let editor = browser.get("/approval-policies/new").await.text();
+    assert!(editor.contains("<leptos-island") && !editor.contains("/pkg/countersign.wasm"), "{editor}");
+
+    std::fs::write(assets.join("countersign.wasm"), "").unwrap();
+    browser.get("/approval-policies/new").await.assert_text_contains("/pkg/countersign.wasm");
 }
 
 #[tokio::test]

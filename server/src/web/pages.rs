@@ -37,11 +37,12 @@ pub async fn serve_page(
     let visit = visit.for_one_page();
     unsent::remember_user(&visit, &cookies, &state.config).await;
     let options = state.options.clone();
+    let has_wasm = site::has_wasm(&options);
     let provide = move || {
         provide_context(visit.clone());
         provide_context::<DemoLogins>((*state.demo).clone());
     };
-    render(&session, &cookies, request, provide, move || app::shell::shell(options.clone())).await
+    render(&session, &cookies, request, has_wasm, provide, move || app::shell::shell(options.clone())).await
 }
 
 /// Pages with filters in the query string. Other pages keep empty parameters, because their position can matter.
@@ -65,6 +66,7 @@ pub async fn render<V: IntoView + 'static>(
     session: &Session,
     cookies: &Cookies,
     request: Request<Body>,
+    has_wasm: bool,
     provide: impl Fn() + Clone + Send + Sync + 'static,
     document: impl Fn() -> V + Clone + Send + Sync + 'static,
 ) -> Response {
@@ -83,7 +85,7 @@ pub async fn render<V: IntoView + 'static>(
         provide();
     };
     let render = leptos_axum::render_app_async_with_context(context, document);
-    let mut response = remove_unneeded_scripts(render(request).await).await;
+    let mut response = remove_unneeded_scripts(render(request).await, has_wasm).await;
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-cache"));
     response
 }
@@ -100,14 +102,14 @@ pub fn panic_response(panic: Box<dyn Any + Send>) -> Response {
 }
 
 /// Removes the hydration scripts if the page has no islands or the build has no wasm. Such a page works without them.
-async fn remove_unneeded_scripts(response: Response) -> Response {
+async fn remove_unneeded_scripts(response: Response, has_wasm: bool) -> Response {
     let (mut parts, body) = response.into_parts();
     let Ok(bytes) = to_bytes(body, usize::MAX).await else {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
     let Ok(html) = str::from_utf8(&bytes) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
-    let needs_hydration = site::has_wasm() && html.contains("<leptos-island");
-    let prefetches = site::has_wasm() && html.contains(PREFETCH_WASM_SCRIPT);
+    let needs_hydration = has_wasm && html.contains("<leptos-island");
+    let prefetches = has_wasm && html.contains(PREFETCH_WASM_SCRIPT);
     let html = if needs_hydration { with_hydration_timeout(html) } else { strip_scripts(html, prefetches) };
     parts.headers.remove(header::CONTENT_LENGTH);
     Response::from_parts(parts, Body::from(html))

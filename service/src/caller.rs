@@ -25,12 +25,11 @@ pub struct Caller {
 pub struct TokenCaller {
     pub id: TokenId,
     pub scopes: Vec<TokenScope>,
-    /// The names of the member who started the CI job, if an ID token proved them.
+    /// The names that identify the person who started the CI job, if the job's ID token proved them.
     pub started_by: Option<Vec<String>>,
 }
 
 impl Caller {
-    /// Returns the actor to record in events.
     pub fn actor(&self) -> Actor {
         Actor::Member { id: self.member, token: self.token.as_ref().map(|token| token.id) }
     }

@@ -9,7 +9,6 @@ use thiserror::Error;
 use tracing::{Metadata, Span};
 use uuid::Uuid;
 
-/// The error of a failed operation.
 #[derive(Debug, Error)]
 pub enum Error {
     /// The governance rules refuse the operation.
@@ -48,7 +47,7 @@ pub enum Error {
     /// The operation conflicts with the current state or with a concurrent change.
     #[error("{0}")]
     Conflict(String),
-    /// Never returned, because writers wait for each other. Kept for programs that match on it.
+    /// Never returned, because writers wait for each other. Kept so that code that matches on this variant compiles.
     #[error("{}", t!(errors.busy))]
     Busy,
     /// The change would make policies or requests impossible to satisfy, or affect memberships that it doesn't name.

@@ -20,12 +20,10 @@ impl PageRequest {
         Self { after: None, limit: Some(MAX_PAGE_SIZE) }
     }
 
-    /// Returns the effective page size.
     pub fn limit(&self) -> u64 {
         self.limit.unwrap_or(50).clamp(1, MAX_PAGE_SIZE)
     }
 
-    /// Parses the `after` cursor.
     pub fn parse_cursor<T: FromStr>(&self) -> Result<Option<T>, Error> {
         let parse = |text: &str| text.parse().map_err(|_| Error::field("after", t!(errors.not_a_page)));
         self.after.as_deref().map(parse).transpose()

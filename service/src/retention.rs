@@ -17,7 +17,6 @@ use sha2::{Digest, Sha256};
 
 const PURGE_BATCH_SIZE: u64 = 500;
 
-/// Returns the retention setting of the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -86,7 +85,6 @@ impl ExpiredPayloads {
         format!("countersign-payloads-{}-{first}-{last}.jsonl", self.organization.slug)
     }
 
-    /// Starts an export of these payloads.
     pub fn export(&self) -> PayloadExport<'_> {
         PayloadExport { payloads: self, next_index: 0, hash: Sha256::new() }
     }

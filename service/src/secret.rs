@@ -8,7 +8,6 @@ pub fn random() -> String {
     Alphanumeric.sample_string(&mut rand::rng(), 32)
 }
 
-/// Generates a random 32-byte key.
 pub fn key() -> [u8; 32] {
     rand::random()
 }

@@ -54,8 +54,7 @@ pub async fn create(
             return Ok(Invited { invitation: to_view(&invitation, &roster), url: invitation_url(system, &secret) });
         }
         let id: InvitationId = system.new_id();
-        // Store the key before looking up pending invitations, so that this call waits for an earlier one with the same
-        // key.
+        // Store the idempotency key first, so that this call waits for an earlier one with the same key.
         record_created(&tx, caller, key, id.0, now).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
         let pending = invitations::list_pending(&tx, caller.organization, now).await?;
@@ -151,7 +150,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView
     Ok(waiting.iter().map(|invitation| to_view(invitation, &roster)).collect())
 }
 
-/// Revokes a pending invitation.
 #[tracing::instrument(skip_all)]
 pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;

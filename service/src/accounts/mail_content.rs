@@ -22,14 +22,14 @@ pub(crate) async fn compose(
         None => String::new(),
     };
     let is_late = system.now() - mail.created_at > MAX_LINK_MAIL_DELAY;
-    let news = match &mail.kind {
+    let content = match &mail.kind {
         AccountMailKind::PasswordReset | AccountMailKind::VerifyAddress if is_late => return Ok(None),
         AccountMailKind::PasswordReset => {
-            let Some((login, news)) = recovery::build_reset_mail(tx, system, &mail.address).await? else {
+            let Some((login, content)) = recovery::build_reset_mail(tx, system, &mail.address).await? else {
                 return Ok(None);
             };
             name = login.name;
-            news
+            content
         }
         AccountMailKind::PasswordChanged => AccountEmail::PasswordChanged,
         AccountMailKind::VerifyAddress => {
@@ -47,15 +47,15 @@ pub(crate) async fn compose(
             AccountEmail::ProviderLinked { provider: provider.clone(), at: mail.created_at }
         }
         AccountMailKind::Invitation { organization, id } => {
-            let Some(news) = invitations::build_invitation_mail(tx, system, *organization, *id).await? else {
+            let Some(content) = invitations::build_invitation_mail(tx, system, *organization, *id).await? else {
                 return Ok(None);
             };
-            news
+            content
         }
     };
-    if news == AccountEmail::AddressTaken {
-        // The recipient isn't the user who requested the email, so leave out that user's name.
+    if content == AccountEmail::AddressTaken {
+        // The address belongs to someone other than the user who entered it, so don't reveal that user's name.
         name.clear();
     }
-    Ok(Some((name, render_account_email(&news, system.base_url()))))
+    Ok(Some((name, render_account_email(&content, system.base_url()))))
 }

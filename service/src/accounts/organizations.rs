@@ -21,7 +21,7 @@ pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<St
     let tx = system.store.write().await?;
     let CreatedOrganization { id, owner_role: owner } = create_organization(&tx, system, &name, Tz::UTC).await?;
     let existing = logins::by_email(&tx, &email).await?;
-    // An unverified login can belong to someone else, who joined another organization with this address.
+    // Don't trust an unverified login: someone else could have joined another organization with this address.
     let verified = match &existing {
         Some(login) => is_verified(&tx, login.id).await?,
         None => false,

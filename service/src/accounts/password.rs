@@ -51,7 +51,7 @@ impl Hashing {
     }
 
     /// Returns whether the password matches `hash`. If the hash is missing or empty, the password is hashed anyway, so
-    /// that timing doesn't reveal it.
+    /// that timing doesn't reveal whether a hash exists.
     pub(crate) async fn verify(&self, password: &SecretString, hash: Option<&str>) -> Result<bool, Error> {
         let Some(hash) = hash.filter(|hash| !hash.is_empty()).map(str::to_owned) else {
             self.hash(password).await?;

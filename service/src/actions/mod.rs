@@ -29,7 +29,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Actions, Error> {
     Ok(facts::directory(&tx, caller.organization).await?.actions().clone())
 }
 
-/// Returns the details of one action.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, action: Action) -> Result<ActionView, Error> {
     ActionView::for_action(action, &list(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))

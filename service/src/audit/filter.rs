@@ -25,7 +25,6 @@ pub struct AuditFilter {
     pub cluster: Option<String>,
     /// A request by number, with or without `#`, or by id.
     pub request: Option<String>,
-    /// A break-glass session.
     pub session: Option<BreakGlassSessionId>,
     /// Start of the time range, inclusive.
     pub from: Option<Timestamp>,
@@ -138,7 +137,6 @@ fn display_value(text: &Option<String>, name: impl FnOnce(&str) -> Option<String
     Some(name(text).unwrap_or_else(|| text.to_owned()))
 }
 
-/// Trims the text, and returns `None` if it's empty.
 fn non_blank(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }

@@ -21,8 +21,9 @@ use governance::wire::events::EventView;
 /// Lists the matching events, newest first: by timestamp if the filter has a time range, and otherwise by sequence.
 /// Needs `audit.read`.
 ///
-/// The cost of a page doesn't depend on the log's length. A text filter scans at most [`log::search::MAX_SCANNED_EVENTS`] events
-/// that match the other criteria, so a page can be short or empty and still have a next page.
+/// The cost of a page doesn't depend on the log's length. A text filter scans at most
+/// [`log::search::MAX_SCANNED_EVENTS`] events that match the other criteria, so a page can be short or empty and still
+/// have a next page.
 ///
 /// Fails with [`Error::Invalid`] if the cursor is malformed or belongs to the other sort order.
 #[tracing::instrument(skip_all)]

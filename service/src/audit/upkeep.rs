@@ -5,7 +5,7 @@ use super::verification::run_round;
 use crate::store::organizations;
 use crate::{Error, System};
 
-/// Number of events per log that the sweep verifies in one round.
+/// Number of old events per log that one round verifies again, as part of a sweep over the whole log.
 const SWEEP_BATCH_SIZE: u64 = 1_000;
 
 /// Runs one verification round for every organization. A failure in one organization is logged and doesn't affect the

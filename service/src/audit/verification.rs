@@ -133,7 +133,6 @@ async fn record_fault(tx: &Tx, system: &System, organization: OrganizationId, fa
     record_as(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), happening).await
 }
 
-/// The findings of one verification round.
 struct RoundFindings {
     check: VerificationProgress,
     /// The chain at the newest event, if the events since the last checkpoint are intact.
@@ -150,9 +149,9 @@ async fn inspect_log(
 ) -> Result<RoundFindings, Error> {
     let keys = audit::known_keys(tx).await?;
     let mut check = VerificationProgress { checked_at: Some(now), ..previous.clone() };
-    let (head, ahead) = split_fault(verify_new_events(tx, organization, &mut check, &keys).await)?;
+    let (head, new_fault) = split_fault(verify_new_events(tx, organization, &mut check, &keys).await)?;
     let (sweep_end, sweep_fault) = split_fault(sweep(tx, organization, &mut check, &keys, max_events, now).await)?;
-    let fault = [ahead, sweep_fault].into_iter().flatten().min_by_key(|fault| fault.sequence);
+    let fault = [new_fault, sweep_fault].into_iter().flatten().min_by_key(|fault| fault.sequence);
     if fault.is_some() {
         // Restart the sweep, because only a full clean sweep can clear the fault.
         (check.sweep_sequence, check.sweep_hash) = (0, Hash::GENESIS);
@@ -197,7 +196,7 @@ async fn sweep(
     } else {
         Chain::resume(organization, check.sweep_sequence, check.sweep_hash)
     };
-    // A walk that stops exactly at the last event doesn't detect the end, so don't limit a whole-log walk.
+    // Verification that stops exactly at the last event doesn't detect the end, so set no limit for a whole log.
     let end = audit::verify_events(tx, &mut chain, keys, if is_whole_log { u64::MAX } else { max_events }).await?;
     match end {
         VerificationStop::EndOfLog => {

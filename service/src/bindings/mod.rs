@@ -43,7 +43,6 @@ pub async fn list(system: &System, caller: &Caller, filter: &BindingFilter) -> R
         .collect())
 }
 
-/// Returns the details of one binding.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<BindingView, Error> {
     let all = list(system, caller, &BindingFilter::default()).await?;

@@ -35,7 +35,6 @@ const COLUMNS: [&str; 20] = [
     "url",
 ];
 
-/// A session export in progress.
 #[derive(Debug)]
 pub struct Export {
     /// A suggested file name, such as "countersign-break-glass-acme-2026-01-07.csv".

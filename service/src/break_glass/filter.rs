@@ -121,7 +121,7 @@ impl BreakGlassFilter {
 pub(super) struct SessionSearch {
     /// The criteria that the database can evaluate.
     pub criteria: SessionCriteria,
-    /// A session's scope must contain at least one place from each of these sets.
+    /// One set of resources per filter. A session matches if its scope contains a resource from every set.
     scopes: Vec<BTreeSet<Place>>,
     /// The search text, normalized the same way as names.
     pub text: Option<String>,
@@ -141,7 +141,7 @@ impl SessionSearch {
     }
 }
 
-/// Returns the places that overlap `place`. A session covers something in `place` if its scope contains one of them.
+/// Returns the resources that overlap `place`. A session covers part of `place` if its scope contains one of them.
 fn overlapping_places(place: Place, directory: &Directory) -> BTreeSet<Place> {
     let within =
         directory.environments().map(Target::for_environment).filter(|target| place.contains_target(target, directory));

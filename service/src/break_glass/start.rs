@@ -139,7 +139,7 @@ pub(super) async fn check_limits(tx: &Tx, system: &System, caller: &Caller, fact
 }
 
 /// Starts the session of an approved request. Everything is checked again, because the request might have waited. The
-/// inner result is a message that describes the success or the refusal.
+/// inner result holds the success message or the reason for refusing.
 pub(crate) async fn activate_session(
     tx: &Tx,
     system: &System,
@@ -177,8 +177,8 @@ pub(crate) async fn activate_session(
         break_glass::end_if_due(tx, organization, over, facts, at).await?;
     }
     if facts.sessions.active(now).next().is_none() {
-        // Reset the session clock, so that an event from a clock that ran ahead can't freeze this session's time. No
-        // session is active, so this can't revive an ended one.
+        // Session time never runs behind the newest event, so an event dated in the future would stall it. Reset that
+        // time now: no session is active, so the reset can't revive an ended one.
         events::reset_event_time(tx, organization, now).await?;
     }
     let minutes = new_session.length.num_minutes();

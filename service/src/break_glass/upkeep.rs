@@ -25,7 +25,7 @@ pub async fn run(system: &System) -> Result<(), Error> {
         let ids = break_glass::due_for_review_notice(&tx, organization, now, UPKEEP_BATCH_SIZE).await?;
         unreviewed.extend(ids.into_iter().map(|id| (organization, id)));
     }
-    // Take yesterday in the earliest time zone. Each organization's own zone is checked below.
+    // Use yesterday's date in the time zone that is furthest ahead. Each organization's own zone is checked later.
     let latest_past_day = (now + MAX_UTC_OFFSET).date_naive().pred_opt().unwrap_or_default();
     let late = break_glass::follow_ups_due_by(&tx, latest_past_day, UPKEEP_BATCH_SIZE).await?;
     drop(tx);
@@ -93,9 +93,9 @@ async fn report_overdue_follow_up(system: &System, organization: OrganizationId,
     Ok(())
 }
 
-fn log_failure(what: &str, id: &(dyn std::fmt::Display + Sync), result: Result<(), Error>) {
+fn log_failure(item_kind: &str, id: &(dyn std::fmt::Display + Sync), result: Result<(), Error>) {
     if let Err(error) = result {
         let error = &error as &dyn std::error::Error;
-        tracing::error!(%id, error, "failed to run maintenance for a {what}");
+        tracing::error!(%id, error, "failed to run maintenance for a {item_kind}");
     }
 }

@@ -13,7 +13,6 @@ use governance::zone::Tz;
 /// The maximum number of delegations to check in one round.
 const UPKEEP_BATCH_SIZE: u64 = 1_000;
 
-/// A state change that is due for a delegation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum DueTransition {
     Begin,
@@ -60,7 +59,7 @@ async fn apply_due_transition(
     let now = system.now();
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, *organization).await?;
-    // Reload, because another process or a member can have changed the delegation meanwhile.
+    // Reload, because another process or a member might have changed the delegation meanwhile.
     let current = delegations::list_unended(&tx, *organization).await?;
     let Some(current) = current.into_iter().find(|current| current.delegation.id == delegation.id) else {
         return Ok(());

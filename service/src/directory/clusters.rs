@@ -80,7 +80,7 @@ pub async fn create(
 
 /// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it.
 ///
-/// Fails with [`Error::Conflict`] if a target would leave a protected policy.
+/// Fails with [`Error::Conflict`] if a target would leave a policy whose changes require approval.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
     update_with_consent(system, caller, id, body, Consent::Implied).await

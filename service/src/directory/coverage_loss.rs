@@ -9,8 +9,8 @@ use governance::{Digest, Directory};
 /// The maximum number of targets per policy that the confirmation prompt lists.
 const MAX_NAMED_TARGETS: usize = 3;
 
-/// Rejects a change in which merely omitting `field` removes a target from a policy. `with_current_value` is the result
-/// of the same change if the field keeps its value.
+/// Rejects a change that removes a target from a policy only because the request body omits `field`. `changed` is the
+/// directory after the change, and `with_current_value` is the same but with the field's current value kept.
 pub(super) async fn check_omitted_field(
     tx: &Tx,
     caller: &Caller,

@@ -76,7 +76,7 @@ pub async fn create(
 
 /// Updates an environment's name, aliases, labels and hosting cluster. A body without a cluster clears the cluster.
 ///
-/// Fails with [`Error::Conflict`] if the environment would leave a protected policy.
+/// Fails with [`Error::Conflict`] if the environment would leave a policy whose changes require approval.
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,

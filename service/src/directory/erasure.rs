@@ -108,7 +108,7 @@ async fn scrub_database_file(system: &System) -> Result<(), Error> {
     if members.is_empty() {
         return Ok(());
     }
-    // A failure is logged and not retried, because each attempt makes all writers wait.
+    // A failed rebuild is logged and not retried, because each attempt makes all writers wait.
     system.store.rebuild_file().await;
     let tx = system.store.write().await?;
     for member in members {

@@ -31,7 +31,6 @@ pub fn is_owner(roster: &Roster, member: MemberId) -> bool {
     held.is_some_and(|(member, owner)| member.roles.contains(&owner))
 }
 
-/// Returns whether a member is the only active owner.
 pub fn is_last_owner(roster: &Roster, member: MemberId) -> bool {
     is_owner(roster, member) && !roster.members().any(|other| other.id != member && is_owner(roster, other.id))
 }

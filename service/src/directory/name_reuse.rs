@@ -1,7 +1,7 @@
 //! Checks names that pass from one resource to another.
 //!
-//! Pipelines identify their targets by name. If policy changes are protected, reusing a freed name must not redirect a
-//! pipeline to a resource that lacks a policy of the name's previous holder.
+//! Pipelines identify their targets by name. Where policy changes require approval, reusing a freed name must not
+//! redirect a pipeline to a resource that lacks a policy of the name's previous holder.
 
 use crate::store::resources::FormerResource;
 use crate::store::{Tx, facts, policies, resources};
@@ -215,7 +215,7 @@ impl NameChange<'_> {
                 )));
             }
         }
-        // Bindings created later never protected the resource under this name.
+        // Ignore bindings created after the former holder gave up the name, because they never applied under it.
         let bindings = policies::bindings_created_until(self.tx, self.caller.organization, former_holder.until).await?;
         let former_policies = PolicySet { policies: self.policy_set.policies.clone(), bindings };
         match former_policies.loss_from_moved_name(

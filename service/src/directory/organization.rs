@@ -9,7 +9,6 @@ use governance::event::Happening;
 use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
-/// Returns the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, Error> {
     let tx = begin_read(system, caller).await?;
@@ -18,7 +17,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, 
 
 /// Updates the name and settings. The slug never changes, because links can contain it.
 ///
-/// Fails with [`Error::Conflict`] if a new time zone would change a protected policy.
+/// Fails with [`Error::Conflict`] if a new time zone would shift the hours of a policy whose changes require approval.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) -> Result<OrganizationView, Error> {
     let mut errors = FieldErrors::default();
@@ -27,9 +26,9 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
         timezone: input::zone(&mut errors, "timezone", &body.timezone),
         request_ttl: validate_ttl_hours(&mut errors, "requestTtlHours", body.request_ttl_hours),
         approval_ttl: validate_ttl_hours(&mut errors, "approvalTtlHours", body.approval_ttl_hours),
-        // A placeholder. It's set below, from the body or the current value.
+        // The real value is set below, from the body or the current settings.
         superseding: Superseding::default(),
-        // A placeholder. A separate operation updates the break-glass limits.
+        // Unused: `organizations::update` doesn't write the break-glass limits.
         break_glass: Limits::default(),
     };
 

@@ -1,8 +1,8 @@
 //! Checks for directory changes that could remove a target from a policy.
 //!
 //! Such changes need `policies.manage` if any binding applies, whether it enforces or observes. The policy's actions
-//! and conditions are ignored: they can change, and the result would depend on the time of day. If policy changes are
-//! protected, a change can't remove any target from a policy.
+//! and conditions are ignored: they can change, and the result would depend on the time of day. A target is protected
+//! if changes to its policies require approval. No directory change can remove a protected target from a policy.
 
 use crate::store::{Tx, facts, policies};
 use crate::{Caller, Error};
@@ -73,8 +73,8 @@ pub async fn check_protected_coverage(
     }
 }
 
-/// Checks that the organization's time zone can change. Fails with [`Error::Conflict`] if the hours of a protected
-/// policy depend on it.
+/// Fails with [`Error::Conflict`] if a policy's hours depend on the organization's time zone, and changes to that
+/// policy require approval.
 pub async fn check_time_zone_change(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     let facts = facts::load(tx, caller.organization).await?;
     let dependent_policies = facts.policies.using_organization_zone(&facts.directory).join(", ");

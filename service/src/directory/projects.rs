@@ -33,7 +33,7 @@ pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<Pro
 }
 
 /// Creates a project without environments. Fails with [`Error::Conflict`] if it reuses a name in a way that would
-/// bypass a protected policy.
+/// bypass a policy whose changes require approval.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -66,7 +66,7 @@ pub async fn create(
 
 /// Updates a project's slug, name and aliases. Pipelines that use a removed slug or alias no longer find the project.
 ///
-/// Fails with [`Error::Conflict`] if it reuses a name in a way that would bypass a protected policy.
+/// Fails with [`Error::Conflict`] if reusing a name would bypass a policy whose changes require approval.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
     let tx = system.store.write_as(caller).await?;

@@ -25,7 +25,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     Ok(teams)
 }
 
-/// The maximum number of member names in a [`TeamSummary`].
 const MAX_SUMMARY_MEMBERS: usize = 4;
 
 /// A row of the team list page.
@@ -115,7 +114,7 @@ pub(crate) async fn create_missing(
             continue;
         }
         tx.authorize(caller, Permission::MembersManage).await?;
-        // A service account can't be in a team.
+        // The team starts empty if the caller is a service account, which can't be in a team.
         let members = roster.member(caller.member).map(|member| member.id.to_string()).into_iter().collect();
         let body = TeamBody { name: name.clone(), members };
         insert_team(tx, system, caller, body, &roster).await.map_err(|error| match error {

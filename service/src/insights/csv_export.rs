@@ -7,7 +7,6 @@ use chrono::NaiveDate;
 use governance::insights::Period;
 use governance::wire::insights::{LengthView, WaitsView};
 
-/// The column headers, in order.
 const COLUMNS: [&str; 10] = [
     "by",
     "id",
@@ -21,7 +20,6 @@ const COLUMNS: [&str; 10] = [
     "decisionP90Seconds",
 ];
 
-/// A CSV file of wait times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InsightsCsv {
     /// The download name, such as "countersign-insights-acme-2026-01-07.csv".

@@ -9,7 +9,6 @@ use governance::insights::{Histogram, Period, Span};
 use governance::time::start_of_day;
 use governance::{Permission, StateName, Timestamp};
 
-/// A figure for the current period and for the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PeriodComparison<T> {
     pub now: T,

@@ -1,7 +1,7 @@
 //! Composes the emails for one member from their queued mails.
 
 use crate::requests::load_brief;
-use crate::store::entities::notifications::Model as Told;
+use crate::store::entities::notifications::Model as NotificationRow;
 use crate::store::mails::Mail;
 use crate::store::{Tx, break_glass, facts, log, notifications, organizations, requests};
 use crate::{Caller, Error, System};
@@ -26,7 +26,7 @@ pub(crate) struct RecipientContext {
     /// The notification kinds that the member has muted or turned off for email.
     disabled_kinds: BTreeSet<NotificationKind>,
     /// The member's notifications for the requests that the due mails are about.
-    notifications: Vec<Told>,
+    notifications: Vec<NotificationRow>,
 }
 
 impl RecipientContext {
@@ -67,8 +67,8 @@ impl RecipientContext {
         self.facts.roster.active(self.member).map(|member| (member.name.as_str(), member.email.as_str()))
     }
 
-    /// Determines whether a mail is stale. A mail about a notification is worth sending while the notification is
-    /// unread and unhandled. A "handled" mail is worth sending only if the notification is handled.
+    /// Determines whether a mail is stale. A mail about a notification is stale once that is read or handled. A
+    /// follow-up mail that says the request was handled is stale unless the notification is marked as handled.
     pub(crate) fn check_staleness(&self, mail: Mail) -> DueMail<Mail> {
         let occasion = mail.occasion;
         let notification = self.find_notification(&mail);
@@ -82,7 +82,7 @@ impl RecipientContext {
         DueMail { queued_at: mail.created_at, mail, purpose: occasion, stale: stale || is_disabled }
     }
 
-    fn find_notification(&self, mail: &Mail) -> Option<&Told> {
+    fn find_notification(&self, mail: &Mail) -> Option<&NotificationRow> {
         let (request, kind) = (mail.request?, mail.occasion.notification_kind()?);
         let find_by_kind = |kind: NotificationKind| {
             self.notifications
@@ -162,7 +162,7 @@ impl RecipientContext {
         system: &System,
         mails: &[Mail],
     ) -> Result<Vec<NotificationEmail>, Error> {
-        let to_send: Vec<Told> = mails.iter().filter_map(|mail| self.notification_for_mail(mail)).collect();
+        let to_send: Vec<NotificationRow> = mails.iter().filter_map(|mail| self.notification_for_mail(mail)).collect();
         let ids: Vec<RequestId> = to_send.iter().map(|to_send| RequestId(to_send.request_id)).collect();
         let caller = Self::recipient_as_caller(self.organization.id, self.member, &self.facts);
         let views = notifications::build_views_with_outcomes(tx, system, &caller, to_send).await?;
@@ -185,12 +185,12 @@ impl RecipientContext {
         Ok(updates)
     }
 
-    /// Returns a mail's notification. For a "handled" mail, `handled_by` is set to the mail's event.
-    fn notification_for_mail(&self, mail: &Mail) -> Option<Told> {
+    /// Returns a mail's notification. For a [`MailPurpose::Handled`] mail, `handled_by` is set to the mail's event.
+    fn notification_for_mail(&self, mail: &Mail) -> Option<NotificationRow> {
         let mut notification = self.find_notification(mail)?.clone();
         if let (MailPurpose::Handled, Some(event)) = (mail.occasion, mail.event) {
-            // A review that decided nothing can have handled the notification. The mail must name the deciding event
-            // instead.
+            // The stored `handled_by` can be a review that didn't decide the request. The mail must name the event that
+            // did.
             notification.handled_by = Some(event.0);
         }
         Some(notification)

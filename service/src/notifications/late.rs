@@ -37,7 +37,7 @@ async fn notify_approvers(system: &System, about: RequestKey) -> Result<(), Erro
         let roster = facts::load_for_change(&tx, about.organization).await?.roster;
         let request = requests::load_for_update(&tx, about.organization, about.request, system.now()).await?.request;
         let Some(late) = find_deferred(&tx, about.request).await? else { return Ok(()) };
-        // The request can have returned to pending since it ended.
+        // Correct `ended` if the request has returned to pending since its notifications were deferred.
         let late = DeferredNotifications { ended: late.ended && request.state.name() != StateName::Pending, ..late };
         let approvers = blocking(move || request.awaited_approvers(&roster)).await?;
         let is_complete = write_deferred_batch(&tx, about, &late, approvers, MEMBER_BATCH_SIZE).await?;

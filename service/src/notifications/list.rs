@@ -25,7 +25,6 @@ pub async fn list(
     Ok(Page { items: store::build_views(&tx, system, caller, rows).await?, next })
 }
 
-/// Returns the number of the caller's unread notifications.
 #[tracing::instrument(skip_all)]
 pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     reject_tokens(caller)?;

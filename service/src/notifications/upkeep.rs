@@ -125,7 +125,7 @@ async fn sweep_pending_requests(system: &System, organization: OrganizationId) -
     let mut all_succeeded = true;
     for id in stale {
         match ok_or_log(id, sync_approver_notifications(system, organization, id).await) {
-            Some(told) => changed += usize::from(told),
+            Some(is_updated) => changed += usize::from(is_updated),
             None => all_succeeded = false,
         }
     }

@@ -48,7 +48,7 @@ impl Outbox for AccountMails {
             is_urgent: false,
             to_name,
             to_address: mail.address,
-            // Each attempt has a new link, so it must not look like a duplicate.
+            // Use a new Message-ID, because each attempt has a new link and mail clients drop duplicates.
             id: system.new_id(),
             letter,
             leased_until,

@@ -12,13 +12,12 @@ use messages::mail::{RecipientState, RenderedEmail, SmtpOutcome, plan_mails};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// The time limit for sending one mail.
 pub const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The lease is long enough for several mails, because one member's mails are sent one after another.
+/// Long enough to send several mails, because one member's mails are sent one after another.
 pub(super) const LEASE_DURATION: TimeDelta = TimeDelta::minutes(10);
 
-/// A mail that stays due this long is given up, for example because no mail server is configured any more.
+/// An overdue mail is abandoned after this long, for example because no mail server is configured any more.
 pub(super) const UNSENT_TTL: TimeDelta = TimeDelta::days(1);
 
 const MAX_MEMBERS_PER_POLL: u64 = 25;

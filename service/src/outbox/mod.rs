@@ -1,8 +1,8 @@
 //! Outgoing work: mails, webhook deliveries and executions.
 //!
-//! Each kind has a table, whose rows are written in the transaction that causes them (`store/reactions.rs`). Workers of any process
-//! lease due rows, send them, and settle the result (`store/lease.rs`). If a process dies, its leases expire, so everything is sent
-//! at least once. One loop drives every [`Outbox`]: `server/src/workers/outbox.rs`.
+//! Each kind has a table, whose rows are written in the transaction that causes them (`store/reactions.rs`). Workers of
+//! any process lease due rows, send them, and settle the result (`store/lease.rs`). If a process dies, its leases
+//! expire, so everything is sent at least once. One loop drives every [`Outbox`]: `server/src/workers/outbox.rs`.
 
 mod account_mail;
 mod execution;
@@ -125,11 +125,10 @@ pub type DueList<O> = Vec<(<O as Outbox>::Receiver, <O as Outbox>::Due)>;
 pub struct Limits {
     pub poll_interval: Duration,
     pub max_per_receiver: usize,
-    /// Once this many calls are in flight, only idle receivers get a new call, so that hanging receivers can't starve
-    /// others.
+    /// Once this many sends are in flight, only idle receivers get another, so hanging receivers can't starve others.
     pub max_shared: usize,
-    /// The limit for calls that began in the last few seconds. Protects a server that handles all calls, such as a mail
-    /// server.
+    /// The limit on in-flight sends that began in the last few seconds. Protects a server that handles all sends, such
+    /// as a mail server.
     pub max_active: usize,
     pub max_in_flight: usize,
 }

@@ -30,6 +30,7 @@ pub struct Webhooks;
 pub struct DueDelivery {
     id: DeliveryId,
     webhook: WebhookId,
+    /// Whether the webhook gets its deliveries one at a time, oldest first.
     in_order: bool,
 }
 
@@ -46,7 +47,7 @@ pub struct OutgoingDelivery {
     pub body: String,
     /// The signing secrets, the current one first. Empty if the URL is the secret.
     pub secrets: Vec<WebhookSecret>,
-    /// The attempts since the delivery was last resent by hand, this one included.
+    /// The attempts that count toward the retry limit: those since the last manual resend, this one included.
     counted_attempts: u32,
 }
 
@@ -92,7 +93,7 @@ impl Outbox for Webhooks {
         };
         let Some(delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
         if due.in_order {
-            // No process can send the next delivery while this one is leased.
+            // Pause the webhook for the length of the lease, so that no process sends the next delivery first.
             webhooks::pause(&tx, webhook.id, Some(until)).await?;
         }
         let outgoing = prepare(&tx, system, delivery, webhook).await?;

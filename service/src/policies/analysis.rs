@@ -19,7 +19,7 @@ pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFind
     analyze_cached(system, caller.organization, facts).await
 }
 
-/// Returns the findings that a new policy would have, except that it's unbound. Writes nothing. Needs
+/// Returns the findings that a new policy would have, leaving out the finding that it's unbound. Writes nothing. Needs
 /// `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn findings_for_new_policy(
@@ -51,7 +51,7 @@ pub(super) async fn analyze_cached(
         return Ok(found);
     }
     let work = move || {
-        // Check the cache again, because another analysis can have filled it while this one waited for a permit.
+        // Check the cache again, because another analysis might have filled it while this one waited for a permit.
         let recalled = analyses.cached_findings(organization, &facts, now);
         recalled.unwrap_or_else(|| {
             let found = analysis::findings(&facts, now);

@@ -41,8 +41,8 @@ pub(crate) async fn change(
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     if find_created(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
-        // A concurrent call with this key committed while this one waited for the lock. `once` retries, and returns
-        // that call's result.
+        // A concurrent call with this idempotency key committed first. This error makes the idempotency wrapper
+        // (`once`) retry and return that call's result.
         return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
     }
     let facts = facts::load(&tx, caller.organization).await?;
@@ -86,8 +86,8 @@ pub(super) async fn change_in_transaction(
     Ok(Some(Gated::from_request(&request)))
 }
 
-/// Checks that policies can still be changed and break-glass can still be started after the changes, or that the caller
-/// has confirmed the lockout.
+/// Checks for a lockout: after the changes, no one could approve a policy change or a break-glass session. A lockout is
+/// allowed only if the caller has confirmed it.
 fn check_no_lockout(
     caller: &Caller,
     facts: &Facts,

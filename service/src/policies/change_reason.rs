@@ -2,7 +2,8 @@
 
 use governance::payload::Digest;
 
-/// The reason for a policy change, with an optional lockout confirmation. Converting from a string confirms nothing.
+/// The reason for a policy change. If no one could approve policy changes or break-glass afterwards (a lockout), the
+/// change also needs `confirmed`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChangeReason {
     /// The reason that approvers see. Policies can require one.

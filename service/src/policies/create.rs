@@ -38,7 +38,6 @@ pub async fn create(
     .await
 }
 
-/// Loads the current view of a policy.
 pub(super) async fn load_policy_view(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
     let read = system.store.read().await?;
     let facts = facts::load(&read, caller.organization).await?;

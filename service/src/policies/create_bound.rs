@@ -12,7 +12,6 @@ use governance::ids::TemplateId;
 use governance::policy::{Change, Mode, PolicyBody};
 use governance::wire::policies::{Gated, PlaceBody, PolicyView};
 
-/// The input for creating a policy with its binding and teams.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewPolicy {
     pub body: PolicyBody,

@@ -16,7 +16,6 @@ use governance::wire::policies::Gated;
 use governance::{Digest, Facts, FieldErrors, Permission, Refusal};
 use uuid::Uuid;
 
-/// Options for applying a policy file.
 #[derive(Clone, Debug, Default)]
 pub struct ApplyOptions {
     /// Whether to archive the policies that the file omits, and the omitted actions if it lists any. If false, applying
@@ -26,7 +25,8 @@ pub struct ApplyOptions {
     pub base: Option<Digest>,
     /// The reason that approvers see.
     pub reason: String,
-    /// The digest of the lockout that the caller has confirmed, if any.
+    /// The digest from [`Error::Unconfirmed`], if the caller accepts that no one could approve a policy change or
+    /// break-glass afterwards (a lockout).
     pub confirmed: Option<Digest>,
 }
 

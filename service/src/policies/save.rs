@@ -10,10 +10,8 @@ use governance::ids::TemplateId;
 use governance::policy::{Change, ChangeSet, Mode};
 use governance::wire::policies::{Gated, PlaceBody, PolicyView, VersionBody};
 
-/// The result of saving a policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PolicySaveResult {
-    /// The policy's current state.
     pub policy: PolicyView,
     /// Whether the change took effect or is waiting for approval. `None` if nothing changed.
     pub outcome: Option<Gated>,

@@ -27,7 +27,7 @@ pub async fn versions(
     let before = seek.parse_cursor::<u32>()?;
     let (tx, _) = begin_read(system, caller, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    // The extra version beyond the page is also the base for the last item's changes.
+    // Load one extra version. It shows whether there is a next page, and the last item is compared with it.
     let all = policies::versions(&tx, id, before, seek.limit() + 1).await?;
     let views = all.iter().enumerate().map(|(index, version)| version_view(version, all.get(index + 1), &facts));
     let mut items = views.collect();

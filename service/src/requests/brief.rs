@@ -9,7 +9,7 @@ use governance::request::Request;
 use messages::brief::{PayloadBrief, RequestBrief};
 
 /// The largest payload whose changes are summarized. The limit is low because a summary is built for each recipient
-/// while other writers wait.
+/// inside a write transaction, which blocks other writers.
 const MAX_DIFFED_PAYLOAD_BYTES: i64 = 128 * 1024;
 
 /// Builds the current summary of a request that was loaded in this transaction.

@@ -96,8 +96,8 @@ impl ActionRunner<'_> {
                 Ok(Err(t!(requests.result_unfrozen).to_owned()))
             }
             (Action::EnvironmentFreeze, Some(environment)) => {
-                // Even if the clock went back, the freeze must not predate earlier requests, because a bypass reports
-                // later freezes.
+                // Never date the freeze before earlier requests, even if the clock went back. A break-glass bypass
+                // reports only the freezes that began after its request.
                 let at = self.facts.sessions.effective_now(self.system.now());
                 effects::freeze(tx, environment.id, request.requester, &request.reason, at).await?;
                 let happening = Happening::EnvironmentFrozen { reason: request.reason.clone() };

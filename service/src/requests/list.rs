@@ -166,7 +166,7 @@ async fn apply_needs_me(
     if expected {
         criteria.states = RequestStateFilter::Pending;
         if criteria.can_approve.is_none() {
-            // A request that needs the caller is one that they can approve, which the database can filter on.
+            // Narrow the query to requests that the caller can approve, because no others can need their approval.
             let approvable =
                 ApprovablePolicies::for_member(tx, caller.organization, caller.member, &facts.roster).await?;
             criteria.can_approve = Some((true, approvable));

@@ -162,7 +162,7 @@ async fn validate(
         collect_errors(Err(FieldErrors::one("action", t!(requests.break_glass_not_direct))));
     }
     if action == Ok(Action::EnvironmentPolicyUpdate) {
-        // Countersign applies this action's payload, so only the policy operations can create it.
+        // Countersign applies this action's payload as policy changes, so only the policy operations can build it.
         collect_errors(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
     }
     let resubmission_of = match body.resubmission_of {

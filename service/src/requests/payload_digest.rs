@@ -10,15 +10,15 @@ use governance::{Digest, Payload, Refusal, Request};
 
 /// The payload digest that a caller presents with a claim.
 pub(super) struct PresentedDigest {
-    /// The request's stored digest if the presented one denotes the same content, and otherwise the presented one.
+    /// The digest for the claim to check: the stored one if both describe the same payload, else the presented one.
     pub digest: Digest,
     /// Whether the presented digest is the approved payload's rounded digest, which other payloads can share.
     is_rounded: bool,
 }
 
 impl PresentedDigest {
-    /// Compares the presented digest with the payload if it differs from the stored digest. That can be slow, so it
-    /// runs before anything is locked. It's safe because the payload and the stored digest never change.
+    /// Compares the presented digest with the payload if it differs from the stored digest. Hashing can be slow, so
+    /// call this before taking a lock. No lock is needed, because the payload and the stored digest never change.
     pub(super) async fn resolve(
         system: &System,
         caller: &Caller,

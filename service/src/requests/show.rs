@@ -62,7 +62,6 @@ pub struct ResubmittedRequest {
     pub since: ResubmissionChanges,
 }
 
-/// Returns the caller's view of a request.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     require_read_or_open_scope(caller)?;

@@ -66,7 +66,8 @@ async fn find_quorum_mismatches(
             for request in quorums::load_reviewed(tx, ids, now).await? {
                 let is_approved = request.state.name() == StateName::Approved;
                 if request.session.is_none() && request.quorum_holds(&roster) != is_approved {
-                    // Check again in the next round, because the update can fail, and a superseding request can end.
+                    // Check this organization again next round: the update can fail, and a superseded request is
+                    // skipped only until the newer request ends.
                     all_agree = false;
                     found.extend(request.superseded_by.is_none().then_some((mark.organization, request.id)));
                 }

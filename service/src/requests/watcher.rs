@@ -72,7 +72,8 @@ impl LongPollWatcher {
             };
             positions = match self.wake_changed_polls(&system, &organizations, &positions).await {
                 Ok(positions) => positions,
-                // Wake all polls. Each then reads for itself, and returns the error if it persists.
+                // After an error, wake all polls. Each then reads its own request, and returns the error if it
+                // persists.
                 Err(_) => {
                     organizations.iter().for_each(|organization| self.wake(*organization, |_| true));
                     BTreeMap::new()
@@ -91,7 +92,7 @@ impl LongPollWatcher {
         let tx = system.store.read_autocommit().await?;
         let positions = watch::positions(&tx, organizations).await?;
         for &(organization, position) in &positions {
-            // The sequence number decreases when a backup is restored.
+            // Wake all polls if the position is unknown or went back, which happens when a backup is restored.
             let Some(known) = known.get(&organization).filter(|known| known.sequence <= position.sequence) else {
                 self.wake(organization, |_| true);
                 continue;

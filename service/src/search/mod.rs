@@ -17,7 +17,6 @@ use governance::{Facts, Place};
 
 pub use terms::SearchTerms;
 
-/// The maximum number of results of each kind, such as requests or members.
 pub const MAX_RESULTS_PER_KIND: usize = 8;
 
 /// The results of a search, grouped by kind. All but the requests are sorted by name.
@@ -32,7 +31,6 @@ pub struct SearchResults {
     pub places: Vec<(Place, String)>,
 }
 
-/// A member who matches a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FoundMember {
     pub id: MemberId,
@@ -117,8 +115,7 @@ fn search_places(directory: &Directory, words: &SearchTerms) -> Vec<(Place, Stri
     named.collect()
 }
 
-/// Sorts the matches and keeps the first [`MAX_RESULTS_PER_KIND`]. `key` returns whether a match sorts last, and its
-/// name.
+/// Sorts the matches and keeps the first [`MAX_RESULTS_PER_KIND`]. `key` returns `(sorts_last, name)`.
 fn top_results<T>(results: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, String)) -> Vec<T> {
     let mut results: Vec<T> = results.collect();
     results.sort_by_cached_key(|result| {

@@ -1,5 +1,5 @@
-//! Pins GitHub and GitLab names to their ids. A stranger can take over a name, so each name stays tied to the id in its
-//! first ID token.
+//! Pins GitHub and GitLab account names to their account ids. A stranger can register a name that was given up, so each
+//! name stays tied to the id from the first CI ID token that contained it.
 
 use super::{authorize, begin_authorized_write};
 use crate::store::{Tx, code_host_ids as store, events, organizations};
@@ -26,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView
 pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHostIdView, Error> {
     let (tx, roster) = begin_authorized_write(system, caller).await?;
     let old = store::delete(&tx, caller.organization, id).await?;
-    // Record a member's name as a member event, so that an erasure finds it.
+    // Record a member's username as a member event, so that erasing the member's personal data finds it.
     let (subject, happening) = match roster.member_at(old.host, &old.name).filter(|_| old.kind == NameKind::Actor) {
         Some(member) => {
             let change = t!(tokens.reset_member_id, host = old.host.title(), name = member.name);

@@ -89,7 +89,8 @@ pub async fn sign_in(
     })
 }
 
-/// Finds the token that trusts a job. Also returns its service account's name and the names of the job's starter.
+/// Finds the API token that trusts a job. Also returns its service account's name, and the names that identify the
+/// person who started the job.
 async fn find_trusting_token(
     tx: &Tx,
     claims: &JobClaims,
@@ -111,7 +112,7 @@ async fn find_trusting_token(
             matching.push((token, name, started_by));
         }
     }
-    // Check this before filtering by service account, because another organization can have one with the same name.
+    // Check for several organizations before filtering by service account, whose name is unique only within one.
     let organizations: BTreeSet<_> = matching.iter().map(|(token, ..)| token.organization).collect();
     if organizations.len() > 1 {
         let message = t!(tokens.several_organizations);

@@ -28,7 +28,6 @@ impl LinkPurpose {
     }
 }
 
-/// A stored one-time link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccountLink {
     pub login: LoginId,

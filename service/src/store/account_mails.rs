@@ -36,7 +36,7 @@ pub enum AccountMailKind {
     SecondFactor {
         /// A short headline for the event.
         title: String,
-        /// The action, in the audit log's wording.
+        /// What the user did, in the audit log's wording.
         did: String,
     },
     /// Someone linked an account at this provider to the login.
@@ -49,7 +49,6 @@ pub enum AccountMailKind {
     },
 }
 
-/// A queued account mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccountMail {
     pub id: Uuid,
@@ -107,7 +106,7 @@ pub async fn due(tx: &Tx, now: Timestamp, busy: &[String], limit: u64) -> Result
         .await?)
 }
 
-/// Locks a due mail. Returns `None` if another process was first.
+/// Locks a due mail. Returns `None` if another process leased it first.
 pub async fn lock_due(tx: &Tx, id: Uuid, now: Timestamp) -> Result<Option<AccountMail>, Error> {
     let row = lease::lock_due(tx, account_mails::Entity::find_by_id(id), now).await?.pop();
     row.map(|row| {
@@ -141,7 +140,6 @@ pub async fn settle(tx: &Tx, id: Uuid, number: u32, attempted: Attempted) -> Res
     Ok(())
 }
 
-/// Deletes a mail that is no longer needed.
 pub async fn discard(tx: &Tx, id: Uuid) -> Result<(), Error> {
     account_mails::Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())

@@ -109,9 +109,8 @@ pub async fn unread_for_session(tx: &Tx, caller: &Caller, session: BreakGlassSes
     Ok(ids.into_iter().map(EventId).collect())
 }
 
-/// Marks the selected alerts of the caller as read.
 pub async fn mark_read(tx: &Tx, caller: &Caller, selection: AlertSelection<'_>, now: Timestamp) -> Result<(), Error> {
-    // Lets the caller's other tabs refresh their unread count.
+    // Signal a change, so that the caller's other browser tabs refresh their unread count.
     tx.mark_changed(caller.organization);
     let update = alerts::Entity::update_many()
         .col_expr(C::ReadAt, Expr::value(now))
@@ -126,7 +125,6 @@ pub async fn mark_read(tx: &Tx, caller: &Caller, selection: AlertSelection<'_>, 
     Ok(())
 }
 
-/// The alerts to mark as read.
 #[derive(Clone, Copy, Debug)]
 pub enum AlertSelection<'a> {
     Events(&'a [EventId]),

@@ -7,7 +7,7 @@ use governance::ids::RequestId;
 use governance::payload::BoundInputs;
 use sea_orm::{EntityTrait, Set};
 
-/// Stores nothing for empty inputs.
+/// Stores a request's bound inputs, unless they are empty.
 pub async fn insert(tx: &Tx, request: RequestId, bound: &BoundInputs) -> Result<(), Error> {
     if !bound.is_empty() {
         let row = rows::ActiveModel { request_id: Set(request.0), inputs: Set(json::serialize(bound)?) };

@@ -23,7 +23,7 @@ const BROADCAST_CAPACITY: usize = 256;
 /// Broadcasts change notifications within one process. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct ChangeNotifier {
-    /// Changes from all processes. `None` means that any organization can have changed.
+    /// Changes from all processes. `None` means that any organization might have changed.
     all_changes: Sender<Option<OrganizationId>>,
     /// Commits of this process, to be relayed to other processes.
     local_commits: Sender<OrganizationId>,
@@ -83,7 +83,7 @@ pub struct ChangeSubscription {
 }
 
 impl ChangeSubscription {
-    /// Waits until something can have changed since the last call.
+    /// Waits until something might have changed since the last call.
     pub async fn changed(&mut self) {
         loop {
             match self.receiver.recv().await {
@@ -102,7 +102,6 @@ impl ChangeSubscription {
 }
 
 impl Store {
-    /// Returns this process's change notifier.
     pub fn changes(&self) -> &ChangeNotifier {
         &self.changes
     }
@@ -123,7 +122,7 @@ impl Store {
         let pool = self.database.get_postgres_connection_pool();
         let mut listener = PgListener::connect_with(pool).await.or_internal()?;
         listener.listen(CHANNEL).await.or_internal()?;
-        // Notifications can have been missed before listening began, and during each reconnect.
+        // Notifications might have been missed before listening began, and during each reconnect.
         let _ = self.changes.all_changes.send(None);
         loop {
             match listener.try_recv().await.or_internal()? {

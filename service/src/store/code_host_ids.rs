@@ -1,4 +1,4 @@
-//! Stores the id that each GitHub or GitLab name had in its first ID token.
+//! Stores the account id that each GitHub or GitLab account name had in the first CI ID token that contained it.
 
 use super::entities::code_host_ids::{Column as C, Entity, Model};
 use super::{Tx, json};
@@ -74,7 +74,7 @@ pub async fn delete(tx: &Tx, organization: OrganizationId, id: Uuid) -> Result<C
     view_from_row(row)
 }
 
-/// Deletes the ids pinned to a person's names as the starter of jobs.
+/// Deletes the ids that were pinned to a person's usernames when they started CI jobs.
 pub(super) async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     for row in select(organization).filter(C::Kind.eq(kind_to_str(NameKind::Actor))).all(&**tx).await? {
         if person.is_job_starter(&format!("{}:{}", row.host, row.name)) {

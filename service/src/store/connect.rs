@@ -46,7 +46,7 @@ impl Store {
         let sqlite = url.starts_with("sqlite:");
         let acquire_timeout = if sqlite { SQLITE_ACQUIRE_TIMEOUT } else { POSTGRES_ACQUIRE_TIMEOUT };
         options.sqlx_logging(false).acquire_timeout(acquire_timeout).max_connections(MAX_CONNECTIONS);
-        // A connection to a file doesn't break while it's idle.
+        // Skip the liveness check on SQLite, because a connection to a file doesn't break while it's idle.
         options.test_before_acquire(!sqlite);
         options.map_sqlx_sqlite_opts(|sqlite| {
             sqlite
@@ -57,9 +57,9 @@ impl Store {
                 .pragma("synchronous", "FULL")
                 // Overwrites deleted content, such as payloads that retention removes.
                 .pragma("secure_delete", "ON")
-                // Otherwise each writer's savepoint goes to a temporary file.
+                // Keeps each writer's savepoint in memory instead of a temporary file.
                 .pragma("temp_store", "MEMORY")
-                // In KiB. Each connection has its own cache, and drops it whenever another connection writes.
+                // 1024 KiB is enough: each connection has its own cache, and drops it whenever another one writes.
                 .pragma("cache_size", "-1024")
         });
         // A failed commit or statement, such as on a full or failing disk, can end a transaction without the driver
@@ -70,7 +70,7 @@ impl Store {
             .map_sqlx_postgres_before_acquire(|connection, _| Box::pin(async { Ok(!connection.is_in_transaction()) }));
         let in_memory = url.contains(":memory:");
         if in_memory {
-            // Each in-memory connection would get a separate database.
+            // Use one connection, because each in-memory connection would get a separate database.
             options.max_connections(1).min_connections(1);
         }
         let mut database = open_with_retry(&options).await.or_internal()?;
@@ -218,11 +218,10 @@ impl Store {
         Ok(())
     }
 
-    /// Closes all connections.
     pub async fn close(self) -> Result<(), Error> {
         if self.is_sqlite() {
-            // The last connection to close removes the write-ahead log. A connection that is still returning to the
-            // pool would close at the same time as another, and then neither would be the last.
+            // Wait until all connections are idle. Only the last one to close removes the write-ahead log, and if two
+            // close at the same time, neither counts as the last.
             let pool = self.database.get_sqlite_connection_pool();
             let all_idle = async {
                 while pool.num_idle() < pool.size() as usize {

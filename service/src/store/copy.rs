@@ -11,7 +11,7 @@ use sea_orm::{
     ModelTrait, PaginatorTrait, PrimaryKeyToColumn, QueryFilter, QueryOrder, QuerySelect,
 };
 
-/// Slightly below SQLite's limit on bound values.
+/// Slightly below SQLite's limit on bind parameters.
 const MAX_VALUES_PER_STATEMENT: usize = 32_000;
 
 /// The tables whose rows can hold whole payloads, and the smaller batch size for them.
@@ -172,18 +172,17 @@ where
     Ok(now)
 }
 
-/// Enables or disables PostgreSQL's triggers that update the version of the [`facts`](super::facts). `turn` is `ENABLE`
-/// or `DISABLE`.
+/// Runs `ENABLE` or `DISABLE` on PostgreSQL's triggers that update the version of the [`facts`](super::facts).
 ///
-/// Each trigger run leaves a dead version of the organization's row until the transaction ends, and every later foreign
-/// key check has to scan all of them.
-async fn toggle_facts_triggers(to: &Tx, turn: &str) -> Result<(), Error> {
+/// The triggers slow a copy down: each run leaves a dead version of the organization's row until the transaction ends,
+/// and every later foreign key check has to scan all of them.
+async fn toggle_facts_triggers(to: &Tx, keyword: &str) -> Result<(), Error> {
     if to.get_database_backend() == DatabaseBackend::Postgres {
         let statement = format!(
             "DO $$ DECLARE t record; BEGIN \
              FOR t IN SELECT tgrelid::regclass AS name, tgname FROM pg_trigger \
              WHERE tgname LIKE '%\\_renew\\_facts' AND pg_table_is_visible(tgrelid) \
-             LOOP EXECUTE format('ALTER TABLE %s {turn} TRIGGER %I', t.name, t.tgname); END LOOP; END $$"
+             LOOP EXECUTE format('ALTER TABLE %s {keyword} TRIGGER %I', t.name, t.tgname); END LOOP; END $$"
         );
         to.execute_unprepared(&statement).await?;
     }

@@ -55,8 +55,8 @@ async fn load_credential_ids(system: &System, login: LoginId) -> Result<Vec<Stri
     Ok(own.into_iter().filter_map(|own| own.credential).collect())
 }
 
-/// Confirms an action by a logged-in user. A passkey must verify its user, because anyone at the computer can touch a
-/// security key.
+/// Confirms an action by a logged-in user. A passkey must verify its user by PIN or biometrics, because anyone at the
+/// computer can touch a security key.
 #[tracing::instrument(skip_all)]
 pub async fn confirm(system: &System, login: LoginId, answer: FactorResponse<'_>) -> Result<Confirmation, Error> {
     let confirmation = verify_factor(system, login, answer).await?;
@@ -94,9 +94,9 @@ async fn verify_factor(
     Ok(by.map(|by| Confirmation { by, at: system.now() }))
 }
 
-/// Verifies the second step of a login. A recovery code or a security key without a PIN is enough, but returns `None`
-/// because neither can confirm an action. A recovery code also allows changing second factors, while such a key
-/// doesn't.
+/// Verifies the second step of a login. A recovery code or a security key without a PIN completes the login, but the
+/// result is then `None`, because neither can confirm an action. Of the two, only a recovery code allows changing
+/// second factors.
 #[tracing::instrument(skip_all)]
 pub async fn verify_second_step(
     system: &System,
@@ -185,7 +185,7 @@ async fn check_passkey(
         .ok_or_else(invalid_passkey_error)?;
     // If a passkey has a signature counter that doesn't increase, the passkey was cloned.
     let is_counter_valid = signed.counter > stored.counter || (signed.counter == 0 && stored.counter == 0);
-    // Keep the flag once it's set. A laptop can't verify its user while the lid is closed, but can again later.
+    // Never reset `verifies_user`. A laptop can't verify its user while the lid is closed, but can again later.
     let stored =
         &StoredFactor { verifies_user: Some(signed.verified || stored.verifies_user == Some(true)), ..stored.clone() };
     if is_counter_valid && factors::record_use(tx, stored, signed.counter, system.now()).await? {

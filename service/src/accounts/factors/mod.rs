@@ -108,7 +108,6 @@ fn require_recent_proof(proof: Option<Proof>, has_factors: bool, now: Timestamp)
     Err(Error::field("password", t!(second_factor.password_again)))
 }
 
-/// Lists a login's second factors.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     let tx = system.store.read().await?;
@@ -132,7 +131,7 @@ pub fn has_passkeys(system: &System) -> bool {
     passkey::RelyingParty::for_system(system).is_some()
 }
 
-/// Returns whether a login has a second factor.
+/// Returns whether a login has any second factor.
 #[tracing::instrument(skip_all)]
 pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
     factors::has_any(&system.store.read().await?, login).await
@@ -193,10 +192,9 @@ async fn record_and_notify(
     Ok(())
 }
 
-/// The actor who changed a login's second factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum FactorActor {
-    /// The user who owns the login.
+    /// The user who owns the login, not an organization's owner.
     Owner,
     /// The server administrator.
     Administrator,

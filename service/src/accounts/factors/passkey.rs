@@ -3,8 +3,8 @@
 //! The browser signs a single-use challenge. We don't request attestation, because it only identifies the
 //! authenticator's vendor and all vendors are accepted.
 //!
-//! `ring` checks the signatures, and `ciborium` reads the CBOR. We don't use `webauthn-rs`: versions 0.6.2 and 0.6.3 can't verify
-//! Ed25519 signatures, so stored passkeys of that kind would stop working. Earlier versions need OpenSSL.
+//! `ring` checks the signatures, and `ciborium` reads the CBOR. We don't use `webauthn-rs`: versions 0.6.2 and 0.6.3
+//! can't verify Ed25519 signatures, so stored passkeys of that kind would stop working. Earlier versions need OpenSSL.
 
 use super::public_key::{ALGORITHMS, PublicKey, read_map};
 use crate::store::logins::Login;
@@ -17,7 +17,6 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use url::Url;
 
-/// Time limit for the browser's passkey prompt.
 const PROMPT_TIMEOUT_MS: u64 = 5 * 60 * 1000;
 
 const MAX_CREDENTIAL_ID_BYTES: usize = 1023;
@@ -82,7 +81,6 @@ impl RelyingParty {
         })
     }
 
-    /// Verifies the registration of a new passkey.
     pub(super) fn verify_registration(&self, challenge: &str, answer: &PasskeyResponse) -> Option<NewPasskey> {
         self.check_client_data(answer, "webauthn.create", challenge)?;
         let data = answer.attested_data()?;
@@ -123,7 +121,7 @@ impl RelyingParty {
         let client: ClientData = serde_json::from_slice(&answer.client_data).ok()?;
         let is_expected = client.kind == kind && client.challenge == challenge && client.origin == self.origin;
         let is_framed = client.cross_origin || client.top_origin.is_some_and(|top| top != self.origin);
-        // With an empty challenge, a signature could be replayed.
+        // Refuse an empty challenge, because its signature could be replayed.
         (is_expected && !challenge.is_empty() && !is_framed).then_some(())
     }
 
@@ -230,7 +228,6 @@ const BACKED_UP: u8 = 1 << 4;
 /// The authenticator data includes a credential id and a public key.
 const HAS_CREDENTIAL_DATA: u8 = 1 << 6;
 
-/// The parsed authenticator data of a WebAuthn response.
 struct AuthenticatorData<'a> {
     /// The SHA-256 of the relying party's domain.
     rp_id_hash: &'a [u8],

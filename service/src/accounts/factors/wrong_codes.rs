@@ -10,7 +10,6 @@ use governance::ids::LoginId;
 /// The period in which a wrong code counts toward the limit. At most one email is sent per period.
 const WRONG_CODE_TTL: TimeDelta = TimeDelta::days(1);
 
-/// After this many wrong codes, all codes are refused.
 const MAX_WRONG_CODES: usize = 20;
 
 /// Fails if the login has reached the limit of wrong codes. Locks the login until the transaction ends, so that

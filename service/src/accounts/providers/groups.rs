@@ -100,7 +100,6 @@ pub(super) struct MemberSync<'a> {
 }
 
 impl MemberSync<'_> {
-    /// Loads the organization's single sign-on rules.
     pub(super) async fn rules(self) -> Result<SignOnRules, Error> {
         Ok(providers::rules(self.tx, self.organization).await?.without_deleted(self.roster))
     }

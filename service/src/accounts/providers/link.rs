@@ -32,7 +32,7 @@ pub async fn link(
     proof: Option<Proof>,
 ) -> Result<(), Error> {
     let (provider, identity) = identity.validate(system)?;
-    // Anyone can create an account at such a provider and enter an unverified address in an allowed domain.
+    // A domain restriction needs a verified address, because anyone can enter an unverified one in an allowed domain.
     if identity.email.is_empty() && !provider.domains.is_empty() {
         return Err(Error::Conflict(t!(single_sign_on.link_unverified, provider = provider.name)));
     }
@@ -95,8 +95,8 @@ async fn mark_as_duplicates(
     Ok(())
 }
 
-/// Returns whether `old` is deactivated everywhere and `new` is a member of all its organizations. Otherwise, moving
-/// the account could let a deactivated person rejoin.
+/// Returns whether a provider account can move from login `old` to `new`: `old` is deactivated everywhere, and `new` is
+/// a member of all its organizations. Any other move could let a deactivated person rejoin.
 async fn is_replaced_by(tx: &Tx, old: LoginId, new: LoginId) -> Result<bool, Error> {
     let (old_members, new_members) = (logins::memberships(tx, old).await?, logins::memberships(tx, new).await?);
     let is_covered = old_members

@@ -11,7 +11,7 @@ use governance::people::{Member, Roster};
 use governance::single_sign_on::Memberships;
 use std::collections::BTreeMap;
 
-/// The member fields that providers control in an organization, each with the provider's name.
+/// The member fields that providers control in an organization. Each `String` is the controlling provider's name.
 #[derive(Clone, Debug, Default)]
 pub struct ProviderManagedFields {
     memberships: BTreeMap<MemberId, Vec<(String, Memberships)>>,

@@ -268,7 +268,6 @@ pub(super) fn provider_name<'a>(system: &'a System, issuer: &'a str) -> &'a str 
     system.provider(issuer).map_or(issuer, |provider| &provider.name)
 }
 
-/// Converts the rules to a request body.
 fn to_body(rules: &SignOnRules) -> SignOnBody {
     let joining = rules.joining.iter().map(|rule| {
         let (domain, group) = domain_and_group(&rule.people);

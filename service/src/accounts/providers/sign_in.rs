@@ -32,7 +32,6 @@ pub struct Identity {
     /// The provider's id for the account.
     pub subject: String,
     pub email: String,
-    /// Whether the email address is verified.
     pub is_verified: bool,
     pub name: String,
     /// The user's groups, or `None` if the provider doesn't send groups.
@@ -242,7 +241,7 @@ async fn link_by_address(
             (login, LinkChange::None)
         }
     };
-    // Both logins most likely belong to the same person, who would end up as two members.
+    // Refuse if the browser is logged in to another login. Both are probably one person, who would become two members.
     if let Some(holder) = holder.filter(|holder| *holder != login.id) {
         let own = logins::find(tx, holder).await?.ok_or(Error::Unauthenticated)?.email;
         return Err(Error::Conflict(t!(single_sign_on.logged_in_as_other, own, email)));
@@ -251,7 +250,6 @@ async fn link_by_address(
         return Err(Error::Conflict(t!(single_sign_on.other_account_linked, provider = provider.name, email)));
     }
     providers::link(tx, &identity.link_to(login.id, now)).await?;
-    // The provider has verified the address.
     logins::mark_verified(tx, login.id, now).await?;
     Ok((login, change))
 }

@@ -24,7 +24,7 @@ pub(super) const BYTES_PER_STEP: u64 = 64;
 const MAX_ERROR_BYTES: u64 = 16 * 1024 * 1024;
 const ERROR_OVERHEAD_BYTES: u64 = 8 * 1024;
 
-/// A quarter of the thread's stack.
+/// Stack limit for a validator run.
 const MAX_STACK_BYTES: usize = super::STACK_BYTES / 4;
 
 #[derive(Clone, Copy)]
@@ -37,7 +37,7 @@ pub(super) struct Budget {
     stack_start: usize,
 }
 
-/// The error and unwind payload for a run that exceeded its budget.
+/// The error for a run that exceeded its budget. Also the value that the thread unwinds with.
 #[derive(Debug)]
 pub(super) struct OverBudget;
 

@@ -46,7 +46,7 @@ fn validate(schema: &CompiledSchema, schema_bytes: usize, field: &str, json: &Ex
     let faults = faults.or_else(|_| budget.run(|| validator.validate(root).err().into_iter().collect()));
     let mut errors = FieldErrors::default();
     for fault in faults.unwrap_or_default() {
-        // The value can be a secret, and pipelines log their errors.
+        // Mask the payload's value in the message, because it can be a secret and pipelines log their errors.
         let message = fault.masked_with(t!(actions.masked_value)).to_string();
         let field = one_line(&format!("{field}{}", error_path(&fault)), MAX_MESSAGE_CHARS);
         errors.add(field, one_line(&message, MAX_MESSAGE_CHARS));

@@ -90,7 +90,6 @@ impl ExportWriter for CsvExportWriter {
     }
 }
 
-/// Encodes rows as CSV lines.
 pub(crate) fn encode_rows<R: IntoIterator<Item: AsRef<[u8]>>>(
     rows: impl IntoIterator<Item = R>,
 ) -> Result<Vec<u8>, Error> {

@@ -33,7 +33,7 @@ impl JsonlExportWriter {
         context: AuditContext,
         criteria: Option<EventCriteria>,
         (name, description): (String, String),
-        SignedExportEnd { key, head, trailing_fault: beyond }: SignedExportEnd,
+        SignedExportEnd { key, head, trailing_fault }: SignedExportEnd,
     ) -> Self {
         let filter =
             if description.is_empty() { serde_json::Value::Null } else { serde_json::json!({ "says": description }) };
@@ -54,7 +54,7 @@ impl JsonlExportWriter {
             context,
             criteria,
             key,
-            trailing_fault: beyond.map(|description| (head.sequence + 1, description)),
+            trailing_fault: trailing_fault.map(|description| (head.sequence + 1, description)),
         }
     }
 }

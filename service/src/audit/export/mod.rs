@@ -42,7 +42,6 @@ impl Format {
         }
     }
 
-    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Csv => "CSV",
@@ -79,13 +78,12 @@ trait ExportWriter: Send {
     async fn header(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
 
     /// Returns the bytes for one range of events. Successive calls cover adjacent ranges.
-    async fn lines(&mut self, tx: &Tx, span: SequenceRange) -> Result<Vec<u8>, Error>;
+    async fn lines(&mut self, tx: &Tx, range: SequenceRange) -> Result<Vec<u8>, Error>;
 
     /// Returns the bytes that follow the last event.
     async fn footer(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
 }
 
-/// An audit export in progress.
 pub struct Export {
     /// A suggested file name, such as "countersign-audit-acme-2026-01-07.csv".
     pub file_name: String,

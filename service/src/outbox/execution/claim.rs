@@ -31,7 +31,7 @@ pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Er
         match loaded.request.clone().claim_for_executor(&facts, &executor_label, system.new_id(), digest, now) {
             Ok(decision) => decision,
             Err(refusal) => {
-                // The request has expired. The worker that handles deadlines records that.
+                // The request has expired. Only fail the execution: the deadline worker records the expiry.
                 fail_unclaimed(&mut execution, &refusal, system);
                 executions::update(&tx, &execution).await?;
                 tx.commit().await?;

@@ -6,7 +6,7 @@ use crate::{Error, System};
 use governance::Timestamp;
 use governance::execution::GiveUpReason;
 
-/// Fails an unfinished execution if `reason` still returns one once the row is locked. That reason becomes the result.
+/// Locks an unfinished execution, and fails it if `reason` returns `Some`. That reason becomes the execution's result.
 /// The executor's last response is left unchanged.
 pub(super) async fn fail(
     system: &System,

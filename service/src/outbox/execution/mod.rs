@@ -1,7 +1,7 @@
-//! The outbox of executions: claims approved requests, sends them to their executors, and fails those that take too long.
+//! The outbox of executions: claims approved requests, sends them to their executors, and fails those that time out.
 //!
-//! Claiming and sending are separate transactions, so any process can send what another one claimed. Once the executor has
-//! acknowledged a request, it's never sent again.
+//! Claiming and sending are separate transactions, so any process can send what another one claimed. Once the executor
+//! has acknowledged a request, it's never sent again.
 
 mod claim;
 mod fail;
@@ -30,7 +30,6 @@ pub struct Executions;
 /// A leased execution.
 #[derive(Clone, Debug)]
 pub struct OutgoingExecution {
-    /// The due row that was leased.
     due: DueExecution,
     /// The number of this attempt, from 1.
     pub number: u32,

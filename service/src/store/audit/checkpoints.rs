@@ -89,7 +89,7 @@ pub async fn sign(tx: &Tx, chain: &Chain, key: &SigningKey, now: Timestamp) -> R
     Ok(signed)
 }
 
-/// Databases store microseconds, and a signed time must read back unchanged.
+/// Truncates a time to the databases' precision, because a signed time must read back unchanged.
 fn truncate_to_micros(at: Timestamp) -> Timestamp {
     chrono::SubsecRound::trunc_subsecs(at, 6)
 }

@@ -7,7 +7,6 @@ use governance::Timestamp;
 use governance::audit::{PublicKey, SigningKey, TrustedKeys};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 
-/// The location of a signing key's secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SecretLocation {
     /// In the key's database row.

@@ -1,7 +1,7 @@
 //! Stores how far each organization's audit log has been verified.
 //!
-//! Anyone with write access to the database can change this too. Only the signed checkpoints, and a sweep that verifies
-//! the log from its first event, are authoritative.
+//! Anyone with write access to the database can change the stored progress. Only the signed checkpoints, and a sweep
+//! that verifies the log from its first event, are authoritative.
 
 use crate::store::entities::audit_checks as table;
 use crate::store::{Tx, json};

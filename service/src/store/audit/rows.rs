@@ -1,5 +1,5 @@
-//! Reads the audit log in order. Rows can have been tampered with, so each is parsed separately, and an unreadable row
-//! becomes a fault.
+//! Reads the audit log in order. Rows might have been tampered with, so each is parsed separately, and an unreadable
+//! row becomes a fault.
 
 use super::parse_entry_with_hash;
 use crate::store::Tx;

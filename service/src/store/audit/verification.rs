@@ -11,7 +11,6 @@ use governance::ids::OrganizationId;
 
 const READ_BATCH_SIZE: u64 = 1000;
 
-/// The reason why a verification failed.
 #[derive(Debug)]
 pub enum ChainVerificationError {
     /// The log differs from what was recorded.
@@ -114,7 +113,7 @@ fn split_at_first_fault(rows: Vec<Result<Row, Fault>>) -> (Vec<Row>, Option<Faul
 async fn diagnose_fault(tx: &Tx, chain: &mut Chain, fault: Fault) -> Result<Fault, Error> {
     let rows = rows_after(tx, chain.organization(), chain.sequence(), LOOK_AHEAD as u64).await?;
     let (parsed, _) = split_at_first_fault(rows);
-    // If these rows verify, the fault was in a checkpoint.
+    // If these rows verify, the fault was in a checkpoint, so keep the original one.
     Ok(chain.clone().check(&parsed).err().unwrap_or(fault))
 }
 
@@ -201,8 +200,8 @@ pub async fn fault_free_head(tx: &Tx, organization: OrganizationId) -> Result<Ch
 /// Verifies the events after `chain`, then signs the newest one. A broken log is never signed, so this fails on any
 /// fault, including one recorded in the meantime.
 ///
-/// `chain` should be recent. If the transaction has locked the organization to keep the head fixed, all appends wait
-/// for it.
+/// `chain` should be recent: if the transaction has locked the organization, no event can be appended until the
+/// remaining events are verified.
 pub async fn checkpoint_head(
     tx: &Tx,
     mut chain: Chain,

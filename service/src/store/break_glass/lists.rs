@@ -31,14 +31,14 @@ pub async fn organizations_with_pending_reviews(tx: &Tx) -> Result<Vec<Organizat
     Ok(ids.into_iter().map(OrganizationId).collect())
 }
 
-/// Returns the sessions whose review can need a reminder or an overdue report, earliest deadline first.
+/// Returns the sessions whose review might need a reminder or an overdue report, earliest deadline first.
 pub async fn due_for_review_notice(
     tx: &Tx,
     organization: OrganizationId,
     now: Timestamp,
     limit: u64,
 ) -> Result<Vec<BreakGlassSessionId>, Error> {
-    // This includes some reviews that aren't due soon yet. The caller checks each one.
+    // This bound uses the earliest possible reminder, so it matches extra sessions. The caller checks each one.
     let due_soon = C::ReviewDueAt.lte(now + OwedReview::EARLIEST_REMINDER);
     let needs_notice = Condition::any().add(Condition::all().add(C::RemindedAt.is_null()).add(due_soon));
     let needs_notice = needs_notice.add(C::ReviewDueAt.lte(now));

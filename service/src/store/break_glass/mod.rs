@@ -38,7 +38,6 @@ pub struct StoredSession {
     pub overdue_at: Option<Timestamp>,
 }
 
-/// The stored review of a break-glass session.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoredSessionReview {
     pub reviewed_at: Timestamp,

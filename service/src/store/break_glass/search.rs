@@ -81,7 +81,7 @@ pub fn select(
     limit: u64,
 ) -> Select<rows::Entity> {
     let oldest_first = criteria.is_oldest_first();
-    // SQLite seeks its index with only one bound. Use the cursor, unless the time range is narrower.
+    // SQLite seeks an index with only one bound per side, so drop the time bound unless it's tighter than the cursor.
     let (from, until) = match after {
         Some((at, _)) if oldest_first => (criteria.from.filter(|from| *from > at), criteria.until),
         Some((at, _)) => (criteria.from, criteria.until.filter(|until| *until <= at)),
@@ -158,8 +158,8 @@ pub async fn load_skipped(
     Ok(skipped)
 }
 
-/// Builds the query for [`load_skipped`]. A pipeline can skip the same policies for hundreds of requests. Those events
-/// differ only in their trailing number, the seconds left, so the query returns one per group.
+/// Builds the query for [`load_skipped`]. A pipeline can skip the same policies for hundreds of requests. Those events'
+/// JSON differs only in its last number, the session's remaining seconds, so the query returns one event per group.
 pub fn select_bypass_events(
     organization: OrganizationId,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,

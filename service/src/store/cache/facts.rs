@@ -7,7 +7,7 @@ use governance::ids::OrganizationId;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The limit for all organizations together: about 100 MB.
+/// The limit on cached members across all organizations, which takes about 100 MB.
 const MAX_CACHED_MEMBERS: usize = 100_000;
 
 /// The facts of each organization, with the `facts_version` at which they were read.
@@ -15,7 +15,7 @@ const MAX_CACHED_MEMBERS: usize = 100_000;
 pub(in crate::store) struct FactsCache(OrgCache<Option<(Uuid, Arc<CachedFacts>)>>);
 
 impl FactsCache {
-    /// Returns the cached facts if they have the row's version.
+    /// Returns the cached facts if they were read at the `facts_version` of this organization row.
     pub(in crate::store) fn get(&self, row: &Model) -> Option<Arc<CachedFacts>> {
         let (version, facts) = lock(&self.0.entry(OrganizationId(row.id))).clone()?;
         (version == row.facts_version).then_some(facts)

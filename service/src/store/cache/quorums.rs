@@ -1,4 +1,4 @@
-//! Tracks which requests can have reached or lost their quorum since this process last checked.
+//! Tracks which requests might have reached or lost their quorum since this process last checked.
 //!
 //! A quorum depends on the facts and the request, and every change to a request records an event. So while the facts
 //! are unchanged, only requests with new events need a check.
@@ -36,7 +36,7 @@ impl QuorumCheckCache {
         lock(&self.0).insert(mark.organization, mark);
     }
 
-    /// Returns the ids of the requests whose quorum can have changed between the last check and `current`.
+    /// Returns the ids of the requests whose quorum might have changed between the last check and `current`.
     pub(crate) async fn requests_to_check(&self, tx: &Tx, current: OrgWatermark) -> Result<Vec<Uuid>, Error> {
         let before = lock(&self.0).get(&current.organization).copied();
         match before {

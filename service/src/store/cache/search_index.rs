@@ -27,7 +27,7 @@ const REQUESTS_PER_BLOCK: usize = 128;
 
 const MAX_INDEXED_REASON_CHARS: usize = 300;
 
-/// The limit for all organizations together: about 25 MB, or 100 MB with long reasons.
+/// The limit on indexed requests across all organizations, which takes about 25 MB, or 100 MB with long reasons.
 const MAX_CACHED_REQUESTS: usize = 250_000;
 
 /// The searchable texts of one organization's requests, oldest first.
@@ -100,7 +100,7 @@ async fn with_index<T>(
     if let Some((number, id)) = last
         && find_by_number(tx, organization, number).await? != Some(RequestId(id))
     {
-        // A failover lost this request, and its number was reused.
+        // A failover lost the newest indexed request and its number was reused, so rebuild the index.
         *lock(&entry) = RequestSearchIndex { erased_people: erased, ..RequestSearchIndex::default() };
     }
     loop {

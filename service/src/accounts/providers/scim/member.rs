@@ -38,8 +38,8 @@ pub(super) async fn sync_user(
     if user.member.is_none() && !user.active {
         revoke_invitations(sync, &user.resource.attributes.addresses()).await?;
     } else if user.member.is_none() && logins::by_email(sync.tx, &email).await?.is_none() {
-        // Join now only if no login exists. Anyone could have created an existing login, so the provider must vouch for
-        // it first.
+        // Create the member now only if no login has the address. Anyone could have created an existing login, so its
+        // user must first log in with the provider.
         return create_member(sync, connection, user, None).await;
     }
     users::save(sync.tx, connection.id, user).await?;
@@ -158,7 +158,8 @@ async fn find_member_for_user(
     let email = user.resource.attributes.email();
     if let Some(member) = sync.roster.members().find(|member| member.email == email) {
         if let Some(other) = users::for_member(sync.tx, connection.id, member.id).await? {
-            // The other user might have matched this member only by listing a colleague's address as a secondary one.
+            // Another SCIM user is linked to this member. Unlink it if it matched only by listing a colleague's address
+            // as a secondary one.
             let other_attributes = &other.resource.attributes;
             let is_linked =
                 !duplicates::identify_member(sync.tx, sync.organization, member.id).await?.subjects.is_empty();
@@ -215,7 +216,7 @@ async fn create_member(
     users::save(sync.tx, connection.id, user).await?;
     let roles = sync.roster.role(connection.role).map(|role| role.id).into_iter().collect();
     sync.sync_groups(&new, &Member { roles, ..new.clone() }).await?;
-    // A deactivated member might have had one of the addresses.
+    // Check for duplicates, because a deactivated member might have had one of the user's addresses.
     let roster = &facts::roster(sync.tx, sync.organization).await?;
     Box::pin(duplicates::merge(MemberSync { roster, ..sync }, new.id, None)).await.map(drop)
 }

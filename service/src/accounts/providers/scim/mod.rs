@@ -86,7 +86,6 @@ impl<'a> ScimTransaction<'a> {
         MemberSync { tx, system, organization: connection.organization, provider, roster }
     }
 
-    /// Builds a resource with a new id and the current time.
     fn new_resource<T>(&self, attributes: T) -> Resource<T> {
         let now = self.system.now();
         Resource { id: self.system.new_id(), attributes, created_at: now, changed_at: now }

@@ -24,8 +24,8 @@ pub(super) async fn deactivate_person(sync: MemberSync<'_>, member: &Member) -> 
     Ok(())
 }
 
-/// Deactivates a member who is the same person as another member. The last owner is only logged out, so that the change
-/// doesn't fail.
+/// Deactivates a member who is the same person as another member. The last owner is only logged out, because an
+/// organization needs an active owner and the provider's update must not fail.
 pub(in crate::accounts::providers) async fn deactivate_duplicate(
     sync: MemberSync<'_>,
     id: MemberId,
@@ -65,7 +65,8 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
         delegations::end_all_for_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
     revoke_tokens(sync, *id).await?;
-    // A session covers all of a login's organizations and already can't open this one. Delete it only if none remain.
+    // A browser session serves all of a login's organizations, and can no longer open this one. So delete sessions only
+    // if the login has no active membership left.
     let login = logins::for_member(tx, *id).await?.id;
     if members::memberships(tx, login).await?.is_empty() {
         sessions::delete_all_for_login(tx, login, None).await?;

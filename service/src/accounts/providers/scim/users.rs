@@ -69,8 +69,8 @@ async fn save(
     mut user: StoredScimUser,
 ) -> Result<Resource<User>, Error> {
     let validation = validate_user(&change, &user).await;
-    // Providers often change the names and addresses of people who left. That must not block the deactivation, or let
-    // someone join who is known only by their old address.
+    // Providers often change names and addresses when they deactivate a user. Keep the old attributes if the new ones
+    // would block the deactivation, or would let someone join who is known only by their old address.
     let is_refused = matches!(validation, Err(Error::Invalid(_) | Error::Conflict(_)));
     let keeps_old_attributes =
         |before: &&StoredScimUser| if before.member.is_some() { is_refused } else { before.active };

@@ -13,10 +13,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use uuid::Uuid;
 
-/// The limit for one organization. Each answer takes one byte.
+/// The size limit of one organization's [`NeedsApprovalCache`]. Each member and request takes one byte.
 const MAX_CACHED_ANSWERS: usize = 8_000_000;
 
-/// Caches, per member and request slot, whether the request needs that member's approval. Valid for one roster only.
+/// Caches whether a request needs a member's approval, by member and request slot (the request's index in the cache).
+/// Valid for one roster only.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NeedsApprovalCache(Arc<Mutex<(Roster, BTreeMap<MemberId, AnswersBySlot>)>>);
 
@@ -63,7 +64,8 @@ impl OpenRequests {
         let mut had_cache_miss = false;
         for request in self.iter().filter(|request| request.is_in_state(StateName::Pending, now)) {
             if answers.get(request.slot).is_none_or(Option::is_none) {
-                // The requester only matters if they are involved in one of the approvals.
+                // The requester only affects the answer if they are part of an approval, so leave others out of the
+                // key.
                 let involved =
                     |id: MemberId| approvals.iter().chain(&request.reviews).any(|one| [one.of, one.by].contains(&id));
                 let requesters = roster.counted_requesters(request.requesters());

@@ -68,7 +68,7 @@ impl OpenRequestsDelta {
         for key in awaited {
             let has_same_version = |policy: &&Policy| i64::from(policy.version) == i64::from(key.1);
             let from_facts = || current.policy(key.0).filter(has_same_version).cloned().map(Arc::new);
-            // After events were lost, the same id and version can refer to a different policy.
+            // If a failover lost events, ignore cached policies: an id and version might now mean another policy.
             let cached = current_cache.policies.get(&key).filter(|_| is_contiguous).cloned();
             if let Some(policy) = cached.or_else(from_facts) {
                 delta.policies.insert(key, policy);
@@ -94,7 +94,7 @@ impl OpenRequestsDelta {
             cache.requests.insert(index, CachedRequest { slot: cache.slot_count, ..request });
             cache.slot_count += 1;
         }
-        // Most slots are unused, so renumber them.
+        // Renumber the slots once more than half are unused.
         if cache.slot_count > 2 * cache.requests.len() {
             cache.requests.iter_mut().enumerate().for_each(|(slot, request)| request.slot = slot);
             (cache.slot_count, cache.needs_approval) = (cache.requests.len(), NeedsApprovalCache::default());
@@ -182,11 +182,11 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
 
 /// Builds a request from its joined rows. `rows` must not be empty.
 fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
-    let frozen = |row: &JoinedRow| row.policy_id.map(TemplateId).zip(row.version);
+    let policy_key = |row: &JoinedRow| row.policy_id.map(TemplateId).zip(row.version);
     let review = |row: &JoinedRow| {
         row.member_id.map(|by| Approval { of: MemberId(row.on_behalf_of.unwrap_or(by)), by: MemberId(by) })
     };
-    let awaits: BTreeSet<PolicyVersionKey> = rows.iter().filter_map(frozen).collect();
+    let awaits: BTreeSet<PolicyVersionKey> = rows.iter().filter_map(policy_key).collect();
     let reviews: BTreeSet<Approval> = rows.iter().filter_map(review).collect();
     let row = &rows[0];
     Ok(CachedRequest {

@@ -31,13 +31,13 @@ use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
 
-/// The limit for all organizations together: about 100 MB.
+/// The limit on cached requests across all organizations, which takes about 100 MB.
 const MAX_CACHED_REQUESTS: usize = 200_000;
 
 /// The maximum number of pending break-glass requests that are listed ahead of all other requests.
 const MAX_EMERGENCY_REQUESTS: usize = 50;
 
-/// The id and version of a policy, as frozen on a request.
+/// The id of a policy, and the version of it that a request uses.
 pub type PolicyVersionKey = (TemplateId, i32);
 
 /// The cached summary of a pending, approved or executing request.
@@ -118,12 +118,12 @@ impl OpenRequests {
         match row.event_sequence.cmp(&newest.sequence) {
             Ordering::Greater => true,
             Ordering::Equal => row.event_at != newest.latest_event_at,
-            // A transaction that began before the cache was read sees fewer events. For a later one, events were lost.
+            // Seeing fewer events is normal for a transaction that began before the cache was loaded. For a later
+            // transaction, it means that a failover lost events.
             Ordering::Less => tx.began() > newest.read_at,
         }
     }
 
-    /// Iterates over the requests in order of their numbers.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &CachedRequest> {
         self.requests.iter()
     }
@@ -202,7 +202,7 @@ pub(crate) async fn with_open_requests<T>(
     drop(cached);
     let cached = {
         let mut cached = lock(&entry);
-        // Another reader can have refreshed the cache in the meantime, with newer events.
+        // Another reader might have refreshed the cache in the meantime, with newer events.
         if cached.is_stale(&row, tx) {
             delta.apply_to(Arc::make_mut(&mut cached));
         }

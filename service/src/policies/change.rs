@@ -41,8 +41,8 @@ pub(crate) async fn change(
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     if find_created(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
-        // A concurrent call with this idempotency key committed first. This error makes the idempotency wrapper
-        // (`once`) retry and return that call's result.
+        // A concurrent call with this idempotency key committed first. This error makes `retry_on_conflict` retry and
+        // return that call's result.
         return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
     }
     let facts = facts::load(&tx, caller.organization).await?;

@@ -7,7 +7,7 @@
 //     a dialog, with its own [role=status], asks for the reason for a rejection. The comment moves there while it's open
 //   </review-form>
 
-/** Re-enables the form if no page has loaded by then, for example because the user pressed Escape. */
+/** How long until the form is re-enabled if no page loads, for example because the user pressed Escape. */
 const SUBMIT_TIMEOUT_MS = 15_000;
 
 class ReviewForm extends HTMLElement {
@@ -48,7 +48,7 @@ class ReviewForm extends HTMLElement {
 
   /** @param {SubmitEvent} event */
   #submit(event) {
-    // Enter activates a button that has no verdict.
+    // Pressing Enter in a field activates an invisible button without a verdict, which decides nothing.
     if (event.submitter?.getAttribute("name") !== "verdict") return;
     if (this.#isSubmitting) return event.preventDefault();
     this.#isSubmitting = true;

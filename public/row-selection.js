@@ -1,8 +1,8 @@
 // Selects rows for a bulk decision. Counts them, and disables rows that can't be decided together with the first one.
 //
 //   <row-selection list="the id of the list" most="50" other-action="Different action" other-payload="…">
-//     data-says-selected, data-says-select-alike: texts with {count}
-//     a form with a [role=status], a visible line, and the buttons "all alike" and "none"
+//     most: the selection limit. data-says-selected, data-says-select-alike: the summary and button text, with {count}
+//     a form with a [role=status], the visible summary, and two buttons: select all compatible rows, and clear
 //   </row-selection>
 //   in each row: a checkbox [data-action] [data-digest], and a .row-unlike that says why it's disabled
 //
@@ -77,7 +77,7 @@ class RowSelection extends HTMLElement {
     this.#selectedValues = new Set(selected.map(({ value }) => value));
     for (const box of this.#boxes()) {
       const mismatch = selected[0] ? this.#describeMismatch(selected[0], box) : "";
-      // A box that the browser restored stays enabled even if it mismatches, so that it can be unchecked.
+      // A checkbox that the browser restored stays enabled even if incompatible, so that it can be unchecked.
       box.disabled = mismatch !== "" && !box.checked;
       const note = /** @type {HTMLElement | null} */ (box.closest(".row")?.querySelector(".row-unlike"));
       if (note) note.hidden = mismatch === "";

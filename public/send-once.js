@@ -1,6 +1,6 @@
 // Prevents double submits: ignores further submits of a form until the next page loads.
 
-/** Re-enables the form if no page has loaded by then, for example because the user pressed Escape. */
+/** How long until a form is re-enabled if no page loads, for example because the user pressed Escape. */
 const SUBMIT_TIMEOUT_MS = 15_000;
 
 /** The submitter of each pending form. @type {Map<HTMLFormElement, HTMLElement | null>} */

@@ -1,19 +1,19 @@
 // Renders the policy editor's preview on the server until the wasm island takes over. The wasm can be slow or missing.
 //
 //   <server-preview form="the id of the form" action="/forms/…">
-//     <leptos-island>        takes over once it contains [data-drawn]. Hidden but never changed, because of hydration
+//     <leptos-island>        takes over once it contains [data-drawn]. Only hidden: edits would break its hydration
 //     <template>             the message for a failed request
 //     <div hidden>           the container for the server's preview
 //   </server-preview>
 //
 // In a preview:
-//   .week                    missing if the form can't be parsed
+//   .week                    the weekly schedule, missing if the form can't be parsed
 //   .preview-remarks         the form's errors, then a <p> if the preview is outdated
 
 const EVENTS = ["input", "change", "submit", "pageshow"];
 /** Longer than the island's debounce delay, so that a ready island renders first. */
 const DEBOUNCE_MS = 200;
-/** No other request starts while one is in flight. */
+/** The time limit for a preview request. A hanging request would block all later previews. */
 const REQUEST_TIMEOUT_MS = 15_000;
 
 class ServerPreview extends HTMLElement {
@@ -23,7 +23,7 @@ class ServerPreview extends HTMLElement {
   #timer;
   /** Whether a request is in flight. */
   #busy = false;
-  /** Whether the form changed during that request, so another one must follow. */
+  /** Whether the form changed while a request was in flight, so another request must follow. */
   #isRefreshPending = false;
   /** The message that the preview is out of date. @type {Element | undefined} */
   #failure;
@@ -53,7 +53,8 @@ class ServerPreview extends HTMLElement {
     if (type !== "pageshow" && !(target instanceof Node && this.#form.contains(target))) return;
     clearTimeout(this.#timer);
     this.#isRefreshPending = false;
-    // The next page shows the result. For a logged-out user, a request now would end the session that holds their unsent text.
+    // Skip the preview on submit, because the next page shows the result. For a logged-out user, a preview request
+    // would also end the session that holds their unsent text.
     if (type !== "submit") this.#timer = setTimeout(() => this.#refresh(), DEBOUNCE_MS);
   }
 
@@ -68,7 +69,7 @@ class ServerPreview extends HTMLElement {
     this.#busy = true;
     const html = await post(this.getAttribute("action") ?? "", sent);
     this.#busy = false;
-    // The island has taken over.
+    // Discard the response if the island took over in the meantime.
     if (sent !== this.#sent) return;
     if (html === undefined) this.#showFailure();
     else this.#keepFocus(this.#output, () => this.#render(html));
@@ -98,7 +99,7 @@ class ServerPreview extends HTMLElement {
     const [old, next] = [this.#output, /** @type {HTMLElement} */ (this.#output.cloneNode())];
     next.innerHTML = html;
     if (next.querySelector(".week")) return patchNode(old, next);
-    // A half-typed form keeps the last preview. If there is none, nothing is outdated.
+    // An unparsable form keeps the last preview. Without a last preview, drop the note that it's outdated.
     if (!old.querySelector(".week")) next.querySelector(".preview-remarks > p")?.remove();
     const [oldRemarks, nextRemarks] = [old, next].map((preview) => preview.querySelector(".preview-remarks"));
     if (oldRemarks && nextRemarks) patchNode(oldRemarks, nextRemarks);

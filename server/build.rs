@@ -20,7 +20,7 @@ const MISSING_SETTINGS_MESSAGE: &str = "Countersign's pages need two settings th
                               SERVER_FN_PREFIX=/forms RUSTFLAGS='--cfg erase_components' cargo install …";
 
 fn main() -> io::Result<()> {
-    // Both settings come from .cargo/config.toml.
+    // In a checkout, .cargo/config.toml sets `erase_components` and `SERVER_FN_PREFIX`.
     let are_set =
         ["CARGO_CFG_ERASE_COMPONENTS", "SERVER_FN_PREFIX"].into_iter().all(|name| env::var_os(name).is_some());
     if !are_set {

@@ -1,4 +1,4 @@
-// Reads cargo's messages, and prints one line for each test program: package, its folder, the program.
+// Reads cargo's JSON messages, and prints the package name, package folder and path of each test binary.
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
 

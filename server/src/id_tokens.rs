@@ -23,8 +23,7 @@ impl JobTokenVerifier {
         Self(issuers)
     }
 
-    /// Verifies an ID token's issuer, audience, signature and expiry. Returns the job's claims and the time when the
-    /// token expires.
+    /// Verifies an ID token's issuer, audience, signature and expiry. Returns the job's claims and the expiry time.
     pub async fn verify(&self, system: &System, text: &str) -> Result<(JobClaims, Timestamp), Problem> {
         let unreadable = || rejection(t!(problems.not_an_id_token).to_owned());
         let invalid = |why: InvalidToken| rejection(t!(problems.id_token_invalid, why));

@@ -31,8 +31,7 @@ const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
 pub struct IssuerCache {
     connections: EgressClient,
     entries: Arc<Mutex<HashMap<String, IssuerCacheEntry>>>,
-    /// The fetch in flight for each issuer. Unauthenticated requests can trigger a fetch, so concurrent callers share
-    /// one.
+    /// The fetch in flight for each issuer. Callers share it, because unauthenticated requests can trigger fetches.
     fetches: Arc<Mutex<HashMap<String, Arc<SharedFetch>>>>,
 }
 
@@ -60,7 +59,6 @@ struct DiscoveryFields {
     jwks_uri: String,
 }
 
-/// A failure to fetch an issuer's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IssuerFetchError {
     /// The connection failed, or the issuer returned a server error.

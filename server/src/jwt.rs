@@ -1,8 +1,7 @@
 //! Parses and validates the ID tokens of users and pipeline jobs (RFC 7519, OpenID Connect Core 3.1.3.7).
 //!
-//! `openidconnect` only verifies the signatures. Its parser rejects a token if any standard claim has an unusual
-//! format, even a claim that we never use, and real providers send such claims. So this module keeps the claims as
-//! JSON.
+//! `openidconnect` only verifies the signatures, and this module keeps the claims as JSON. That crate's parser rejects
+//! a token if any standard claim has an unusual format, even an unused claim, and real providers send such claims.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -35,7 +34,7 @@ struct JwtHeader {
     crit: Option<Value>,
 }
 
-/// The reason why a token is rejected. Each message is written to follow a colon.
+/// The reason why a token is rejected. Each message is a fragment that callers append after a colon.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidToken {
     #[error("{}", t!(problems.id_token_unreadable))]

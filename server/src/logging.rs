@@ -6,8 +6,7 @@ use tracing_subscriber::EnvFilter;
 
 use crate::config::LogFormat;
 
-/// Starts logging for the process. `RUST_LOG` overrides the default filter: info for our crates, and warnings for
-/// others.
+/// Starts logging. `RUST_LOG` overrides the default filter: info for our crates, and warnings for others.
 pub fn start(format: LogFormat) {
     let filter =
         EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("warn,server=info,service=info,app=info"));

@@ -8,7 +8,7 @@ use clap::Parser;
 use server::commands;
 use server::config::Cli;
 
-/// Rendering pages makes many small allocations, which take a fifth of the CPU time with the system allocator.
+/// Replaces the system allocator, with which the many small allocations of page rendering take a fifth of the CPU time.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -27,7 +27,7 @@ async fn main() -> ExitCode {
     }
 }
 
-/// The allocator only returns memory while it's busy, so an idle server would stay at its peak usage.
+/// Returns freed memory to the OS. The allocator only does so while busy, so an idle server would stay at its peak.
 fn release_freed_memory() {
     loop {
         thread::sleep(MEMORY_RELEASE_INTERVAL);

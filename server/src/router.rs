@@ -24,8 +24,8 @@ use crate::web::{
 };
 use crate::{auth, metrics, rest, scim, sessions};
 
-/// The size limit for HTTP bodies that carry a payload. It fits a payload and a `before` of the maximum size, plus 1
-/// MiB for other fields. Form and JSON encoding can each triple the size of a character.
+/// The size limit for HTTP bodies that carry a payload. Fits a maximum-size payload and its previous version
+/// (`before`), plus 1 MiB for other fields. Form and JSON encoding can each triple the size of a character.
 pub const MAX_PAYLOAD_BODY_BYTES: usize = 2 * 3 * MAX_PAYLOAD_BYTES + 1024 * 1024;
 
 pub fn router(state: AppState) -> Router {

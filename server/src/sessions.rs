@@ -12,7 +12,7 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use serde_json::Value;
 use service::System;
-use service::accounts::sessions as kept;
+use service::accounts::sessions;
 use service::store::Outage;
 use tower_sessions::cookie::SameSite;
 use tower_sessions::cookie::time::{Duration, OffsetDateTime};
@@ -55,7 +55,7 @@ pub struct DatabaseSessionStore {
 impl SessionStore for DatabaseSessionStore {
     async fn create(&self, record: &mut Record) -> Result<()> {
         let now = self.system.now();
-        while !kept::create(&self.system, &self.build_row(record, now, now)?).await.map_err(to_store_error)? {
+        while !sessions::create(&self.system, &self.build_row(record, now, now)?).await.map_err(to_store_error)? {
             record.id = Id::default();
         }
         Ok(())
@@ -64,7 +64,7 @@ impl SessionStore for DatabaseSessionStore {
     async fn save(&self, record: &Record) -> Result<()> {
         // Don't recreate a session that was deleted in the meantime.
         let Some(before) = self.find(&record.id).await? else { return Ok(()) };
-        match kept::save(&self.system, &self.build_row(record, before.created_at, self.system.now())?).await {
+        match sessions::save(&self.system, &self.build_row(record, before.created_at, self.system.now())?).await {
             // If the database can't be written and only last-use data would be lost, let the user keep reading.
             Err(service::Error::Unavailable(_)) if is_already_stored(&before, record) => Ok(()),
             done => done.map_err(to_store_error),
@@ -80,30 +80,30 @@ impl SessionStore for DatabaseSessionStore {
     }
 
     async fn delete(&self, id: &Id) -> Result<()> {
-        kept::delete(&self.system, &id.to_string()).await.map_err(to_store_error)
+        sessions::delete(&self.system, &id.to_string()).await.map_err(to_store_error)
     }
 }
 
 impl DatabaseSessionStore {
-    async fn find(&self, id: &Id) -> Result<Option<kept::Record>> {
-        kept::load(&self.system, &id.to_string()).await.map_err(to_store_error)
+    async fn find(&self, id: &Id) -> Result<Option<sessions::Record>> {
+        sessions::load(&self.system, &id.to_string()).await.map_err(to_store_error)
     }
 
     /// Builds the database row for a session that was created at `created_at` and last used at `now`.
-    fn build_row(&self, record: &Record, created_at: Timestamp, now: Timestamp) -> Result<kept::Record> {
+    fn build_row(&self, record: &Record, created_at: Timestamp, now: Timestamp) -> Result<sessions::Record> {
         let who =
             record.data.get(SessionUser::KEY).map(|who| serde_json::from_value::<SessionUser>(who.clone())).transpose();
         let signed_in = who.map_err(|error| Error::Encode(error.to_string()))?.map(|who| who.login);
         let idle = if signed_in.is_some() { IDLE_TIMEOUT } else { ANONYMOUS_IDLE_TIMEOUT };
-        // Count from the provider login, because a later second factor starts a new session without the provider.
+        // Count the lifetime from the provider login, because passing a second factor later starts a new session.
         let provider_login_time =
             |provider: &Value| serde_json::from_value::<Timestamp>(provider["at"].clone()).unwrap_or(created_at);
         let end = record
             .data
             .get(Visit::PROVIDER_KEY)
             .map_or(created_at + MAX_SESSION_LIFETIME, |provider| provider_login_time(provider) + self.sso_lifetime);
-        Ok(kept::Record {
-            key: kept::key(&record.id.to_string()),
+        Ok(sessions::Record {
+            key: sessions::key(&record.id.to_string()),
             // Link a pending second-factor session to its login, so that it ends with the login's other sessions.
             login: signed_in.or_else(|| record.data.get(Visit::SECOND_STEP_KEY).and_then(Visit::parse_pending_login)),
             data: serde_json::to_vec(&record.data).map_err(|error| Error::Encode(error.to_string()))?,
@@ -114,8 +114,8 @@ impl DatabaseSessionStore {
 }
 
 /// Returns whether the stored session has all the data in `record`, ignoring the time and browser of its last use.
-fn is_already_stored(kept: &kept::Record, record: &Record) -> bool {
-    let kept: HashMap<String, Value> = serde_json::from_slice(&kept.data).unwrap_or_default();
+fn is_already_stored(stored: &sessions::Record, record: &Record) -> bool {
+    let stored: HashMap<String, Value> = serde_json::from_slice(&stored.data).unwrap_or_default();
     let without_last_seen = |value: &Value| {
         let mut value = value.clone();
         if let Some(fields) = value.as_object_mut() {
@@ -124,7 +124,7 @@ fn is_already_stored(kept: &kept::Record, record: &Record) -> bool {
         value
     };
     let mut entries = record.data.iter().filter(|(name, _)| *name != Visit::BROWSER_KEY);
-    entries.all(|(name, value)| kept.get(name).map(without_last_seen) == Some(without_last_seen(value)))
+    entries.all(|(name, value)| stored.get(name).map(without_last_seen) == Some(without_last_seen(value)))
 }
 
 tokio::task_local! {

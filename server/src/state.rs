@@ -28,7 +28,6 @@ pub struct AppState {
     /// Cancelled when the server starts to shut down, so that handlers end their long-running responses.
     pub shutdown: CancellationToken,
     pub metrics: Metrics,
-    /// The single sign-on providers.
     pub sign_on: SignOnProviders,
     /// Verifies the ID tokens of pipeline jobs.
     pub id_tokens: JobTokenVerifier,
@@ -39,7 +38,8 @@ pub struct AppState {
 
 impl AppState {
     pub fn new(config: Config, system: System) -> Self {
-        // Organization admins enter the job issuers' URLs, so plain HTTP needs an allowed network here too.
+        // Organization admins enter the URLs of ID token issuers, so guard against SSRF as for webhooks. Plain HTTP to
+        // a host that only the proxy can resolve requires that the operator has allowed a private network.
         let unresolved =
             if system.egress().is_empty() { UnresolvedHostPolicy::AllowHttps } else { UnresolvedHostPolicy::Allow };
         let code_hosts = EgressClient::new(system.egress(), Proxies::from_env(), unresolved);

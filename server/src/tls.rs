@@ -25,7 +25,7 @@ pub fn describe_error(error: &rustls::Error) -> String {
         Bad::Other(other) if format!("{other:?}").contains("CaUsedAsEndEntity") => {
             t!(email.certificate_of_authority)
         }
-        // The remaining errors already say what was expected.
+        // For the remaining errors, rustls's own message already says what it expected.
         other => return other.to_string(),
     };
     message.to_owned()

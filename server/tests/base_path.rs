@@ -10,8 +10,7 @@ use server::public_url::RESERVED_PATH_SEGMENTS;
 
 const PUBLIC_URL_FLAGS: [&str; 2] = ["--public-url", "https://tools.example.com/sign/"];
 
-/// Returns the name and value of each attribute whose value starts with a slash. Skips `value` attributes, which aren't
-/// links.
+/// Returns the name and value of each attribute whose value starts with a slash, except `value`, which isn't a link.
 fn path_attributes(html: &str) -> Vec<(&str, &str)> {
     let ends = html.match_indices("=\"/").map(|(at, _)| (&html[..at], &html[at + 2..]));
     let found = ends.map(|(before, value)| (before.rsplit(' ').next().unwrap(), value.split('"').next().unwrap()));

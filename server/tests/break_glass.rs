@@ -54,7 +54,7 @@ async fn last_month_filter_and_its_export_list_the_same_sessions() {
     let site = site().await;
     let owner = site.owner().await;
     start_and_end_session(&site.system, &owner).await;
-    // From 7 January to 1 February.
+    // Advance from 7 January to 1 February, so that the first session falls in the previous month.
     site.clock.advance(chrono::TimeDelta::days(25));
     start_and_end_session(&site.system, &owner).await;
     let browser = site.signed_in("di@example.com").await;

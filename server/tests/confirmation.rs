@@ -1,5 +1,4 @@
-//! Plain forms for changes that make a policy impossible to satisfy. The form shows the impact, and the change needs
-//! confirmation.
+//! Plain forms for changes that make a policy impossible to satisfy. They show the impact and ask for confirmation.
 
 use crate::site::{site, value};
 use axum::http::{StatusCode, header};

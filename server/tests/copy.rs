@@ -71,7 +71,7 @@ async fn round_trip_through_another_database_preserves_every_row() {
 }
 
 #[tokio::test]
-async fn member_change_updates_facts_version_in_the_copied_database() {
+async fn member_change_still_invalidates_the_cache_in_the_copied_database() {
     let (folder, there) = (first_release_folder(), Database::empty().await);
     copy(&sqlite_url(folder.path(), "data/countersign.db"), &there.url).await.unwrap();
     let connection = sea_orm::Database::connect(&there.url).await.unwrap();

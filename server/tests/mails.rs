@@ -28,26 +28,26 @@ async fn site_with_smtp_url(url: &str) -> (Site, Caller) {
     (site, owner)
 }
 
-async fn run_mail_outboxes(system: System, mailing: Mailer, closing: CancellationToken) {
+async fn run_mail_outboxes(system: System, mailer: Mailer, shutdown: CancellationToken) {
     tokio::join!(
-        outbox::run(AccountMails, mailing.clone(), system.clone(), closing.clone()),
-        outbox::run(Mails::Urgent, mailing.clone(), system.clone(), closing.clone()),
-        outbox::run(Mails::Ordinary, mailing, system, closing),
+        outbox::run(AccountMails, mailer.clone(), system.clone(), shutdown.clone()),
+        outbox::run(Mails::Urgent, mailer.clone(), system.clone(), shutdown.clone()),
+        outbox::run(Mails::Ordinary, mailer, system, shutdown),
     );
 }
 
 /// Runs the mail workers until `done` returns true.
 async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
-    let mailing = Mailer::from_config(&site.state.config).unwrap().unwrap();
-    let closing = CancellationToken::new();
-    let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailing, closing.clone()));
+    let mailer = Mailer::from_config(&site.state.config).unwrap().unwrap();
+    let shutdown = CancellationToken::new();
+    let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailer, shutdown.clone()));
     let wait = async {
         while !done().await {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
     timeout(Duration::from_secs(30), wait).await.expect("the condition wasn't met in time");
-    closing.cancel();
+    shutdown.cancel();
     timeout(Duration::from_secs(30), worker).await.expect("the worker didn't stop in time").unwrap();
 }
 
@@ -210,8 +210,8 @@ async fn permanent_smtp_error_is_final_but_connection_error_is_retried() {
 async fn a_stalled_recipient_delays_no_other_mail() {
     let (url, heard) = start_smtp_server(0).await;
     let (site, owner) = site_with_smtp_url(&url).await;
-    let mailing = Mailer::from_config(&site.state.config).unwrap().unwrap();
-    let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailing, CancellationToken::new()));
+    let mailer = Mailer::from_config(&site.state.config).unwrap().unwrap();
+    let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailer, CancellationToken::new()));
     let until = async |done: &dyn Fn() -> bool| {
         while !done() {
             tokio::time::sleep(Duration::from_millis(50)).await;
@@ -250,8 +250,8 @@ async fn invalid_smtp_settings_are_reported_without_the_password() {
     assert!(Mailer::from_config(&config(&[])).unwrap().is_none());
     let fine = ["smtps://me%40example.com:hunter2@mail.example.com", "smtp://mail.example.com:587?tls=required"];
     for url in fine {
-        let mailing = Mailer::from_config(&config(&["--smtp-url", url, "--mail-from", MAIL_FROM])).unwrap().unwrap();
-        assert!(!format!("{mailing:?}").contains("hunter2"));
+        let mailer = Mailer::from_config(&config(&["--smtp-url", url, "--mail-from", MAIL_FROM])).unwrap().unwrap();
+        assert!(!format!("{mailer:?}").contains("hunter2"));
     }
 }
 

@@ -98,13 +98,13 @@ async fn can_change_factors(browser: &TestServer) -> bool {
 
 #[tokio::test]
 async fn a_passkey_confirms_only_if_it_verifies_the_user() {
-    let (scene, mut passkey) = (passkey_fixture().await, Passkey::new());
-    scene.add_passkey(&mut passkey).await.unwrap();
-    let browser = scene.log_in_with_password(&mut passkey).await;
-    let request = scene.open_step_up_request(&browser).await;
-    scene.site.clock.advance(TimeDelta::minutes(6));
+    let (fixture, mut passkey) = (passkey_fixture().await, Passkey::new());
+    fixture.add_passkey(&mut passkey).await.unwrap();
+    let browser = fixture.log_in_with_password(&mut passkey).await;
+    let request = fixture.open_step_up_request(&browser).await;
+    fixture.site.clock.advance(TimeDelta::minutes(6));
 
-    // A laptop with its lid closed signs after one click.
+    // A laptop with its lid closed can't read a fingerprint, so it signs without verifying the user.
     passkey.verifies_user = false;
     let approval = [("request", request.as_str()), ("verdict", "approve")];
     let asked = submit_signed(&browser, "requests/review", &mut passkey, &approval).await;
@@ -119,10 +119,10 @@ async fn a_passkey_confirms_only_if_it_verifies_the_user() {
 
 #[tokio::test]
 async fn key_without_pin_works_as_second_factor_but_cannot_confirm_approvals() {
-    let (scene, mut key) = (passkey_fixture().await, Passkey::new());
-    (key.verifies_user, key.owner) = (false, Some(scene.login));
-    let adding = scene.site.signed_in("di@example.com").await;
-    let request = scene.open_step_up_request(&adding).await;
+    let (fixture, mut key) = (passkey_fixture().await, Passkey::new());
+    (key.verifies_user, key.owner) = (false, Some(fixture.login));
+    let adding = fixture.site.signed_in("di@example.com").await;
+    let request = fixture.open_step_up_request(&adding).await;
     let options: Value = submit(&adding, "factors/passkey-to-create", &[]).await.json();
     submit(
         &adding,
@@ -131,7 +131,7 @@ async fn key_without_pin_works_as_second_factor_but_cannot_confirm_approvals() {
     )
     .await;
 
-    for browser in [adding, scene.log_in_with_password(&mut key).await] {
+    for browser in [adding, fixture.log_in_with_password(&mut key).await] {
         submit(&browser, "requests/review", &[("request", &request), ("verdict", "approve")]).await;
         assert_eq!(request_state(&browser, &request).await, "pending");
         assert!(can_change_factors(&browser).await, "the password was just typed");
@@ -141,19 +141,19 @@ async fn key_without_pin_works_as_second_factor_but_cannot_confirm_approvals() {
 
 #[tokio::test]
 async fn a_passkey_is_added_from_its_attestation_object() {
-    let (scene, mut passkey) = (passkey_fixture().await, Passkey::new());
-    let browser = scene.site.signed_in("di@example.com").await;
+    let (fixture, mut passkey) = (passkey_fixture().await, Passkey::new());
+    let browser = fixture.site.signed_in("di@example.com").await;
     let options: Value = submit(&browser, "factors/passkey-to-create", &[]).await.json();
     let attested = passkey.registration_response(options["challenge"].as_str().unwrap());
     submit(&browser, "factors/add-passkey", &[("passkey", &attested)]).await;
-    passkey.owner = Some(scene.login);
-    assert!(scene.can_log_in(&mut passkey).await);
+    passkey.owner = Some(fixture.login);
+    assert!(fixture.can_log_in(&mut passkey).await);
     assert!(!browser.get("/account").await.text().contains("This key can't confirm approvals"));
 }
 
 #[tokio::test]
 async fn assertion_that_fails_a_webauthn_check_is_refused() {
-    let scene = passkey_fixture().await;
+    let fixture = passkey_fixture().await;
     let faults: [(&str, PasskeyMutation); 4] = [
         ("a lower count than when it was added", |passkey| passkey.counter = 2),
         ("no user handle", |passkey| passkey.owner = None),
@@ -164,18 +164,18 @@ async fn assertion_that_fails_a_webauthn_check_is_refused() {
     for (fault, apply) in faults {
         let mut passkey = Passkey::new();
         passkey.counter = 500;
-        scene.add_passkey(&mut passkey).await.unwrap();
+        fixture.add_passkey(&mut passkey).await.unwrap();
         apply(&mut passkey);
-        accepted.extend(scene.can_log_in(&mut passkey).await.then_some(fault));
-        (passkey.counter, passkey.owner, passkey.flags, passkey.top_origin) = (600, Some(scene.login), 0, None);
-        assert!(scene.can_log_in(&mut passkey).await, "{fault}");
+        accepted.extend(fixture.can_log_in(&mut passkey).await.then_some(fault));
+        (passkey.counter, passkey.owner, passkey.flags, passkey.top_origin) = (600, Some(fixture.login), 0, None);
+        assert!(fixture.can_log_in(&mut passkey).await, "{fault}");
     }
     assert_eq!(accepted, [""; 0]);
 }
 
 #[tokio::test]
 async fn malformed_public_key_is_refused() {
-    let scene = passkey_fixture().await;
+    let fixture = passkey_fixture().await;
     let (modulus, exponent) = ([0xff; 256], [1, 0, 1]);
     for (fault, key) in [
         ("a zero before the modulus", rs256_key(&[&[0][..], &modulus].concat(), &exponent)),
@@ -187,13 +187,13 @@ async fn malformed_public_key_is_refused() {
     ] {
         let mut passkey = Passkey::new();
         passkey.public_key = key;
-        assert!(matches!(scene.add_passkey(&mut passkey).await, Err(Error::Invalid(_))), "{fault}");
+        assert!(matches!(fixture.add_passkey(&mut passkey).await, Err(Error::Invalid(_))), "{fault}");
     }
 }
 
 #[tokio::test]
 async fn authenticator_app_label_includes_the_server_host() {
-    let scene = passkey_fixture().await;
-    let address = factors::new_app(&scene.site.system, scene.login, None).await.unwrap().address;
+    let fixture = passkey_fixture().await;
+    let address = factors::new_app(&fixture.site.system, fixture.login, None).await.unwrap().address;
     assert!(address.starts_with("otpauth://totp/Countersign:di@example.com%20%28countersign.example%29?"), "{address}");
 }

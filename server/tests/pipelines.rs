@@ -112,7 +112,7 @@ async fn exchange_id_token(job: &TestServer, id_token: &str) -> TestResponse {
 }
 
 #[tokio::test]
-async fn job_gets_an_api_token_and_opens_requests_for_its_starter() {
+async fn job_gets_an_api_token_and_opens_requests_for_the_member_who_started_it() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
     let job = site.browser();
@@ -137,7 +137,7 @@ async fn job_gets_an_api_token_and_opens_requests_for_its_starter() {
     };
     let opened = open(None).await;
     assert_eq!((&opened["requester"]["name"], &opened["openedBy"]["name"]), (&json!("Bo"), &json!("Deployments")));
-    // A job can't name a different person as its starter.
+    // A job can't claim that someone else started it.
     assert_eq!(open(Some("di@example.com")).await["errors"][0]["field"], "triggeredBy");
 }
 
@@ -246,7 +246,7 @@ async fn error_names_the_unavailable_issuer() {
 }
 
 #[tokio::test]
-async fn a_rerun_by_someone_else_has_no_known_starter() {
+async fn job_rerun_by_someone_else_has_no_triggered_by() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
     for (id, told, starter) in [("1", "github:octocat", Some("Bo")), ("2", "github:hubot", None)] {
@@ -285,7 +285,7 @@ async fn pull_request_job_does_not_match_a_branch_restriction() {
 }
 
 #[tokio::test]
-async fn outside_events_are_trusted_unless_the_pipeline_disallows_them() {
+async fn events_that_outsiders_can_trigger_are_trusted_unless_the_pipeline_disallows_them() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
     trust_pipeline(&site, &issuer, json!({ "host": "github", "repository": "acme/old" })).await;

@@ -1,5 +1,4 @@
-//! Form input submitted after the session ended. It's restored once the same user logs in again, and never for anyone
-//! else.
+//! Form input submitted after the session ended is restored once the same user logs in again, never for anyone else.
 
 use crate::site::{PASSWORD, Site, current_organization, session_cookie, sign_in, site, value};
 use axum::http::{StatusCode, header};

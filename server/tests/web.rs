@@ -62,9 +62,9 @@ fn Document(children: Children) -> impl IntoView {
     }
 }
 
-/// A sample island. A page that contains an island must load its scripts.
+/// A page that contains an island must load its scripts.
 #[island]
-pub fn Reacting() -> impl IntoView {
+pub fn SampleIsland() -> impl IntoView {
     view! { <p>"It reacts."</p> }
 }
 
@@ -89,7 +89,7 @@ async fn form_site() -> (TestServer, crate::site::Site) {
             .await
     }
     async fn island(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
-        let view = || view! { <Document><Reacting/></Document> };
+        let view = || view! { <Document><SampleIsland/></Document> };
         pages::render(&session, &cookies, request, true, || {}, view).await
     }
     let app = Router::new()

@@ -257,7 +257,7 @@ async fn worker_delivers_new_events_and_stops_on_shutdown() {
 
 #[tokio::test]
 async fn hanging_receivers_do_not_delay_other_webhooks() {
-    const HANGING: usize = 20;
+    const HANGING_RECEIVERS: usize = 20;
     let (site, owner) = site_allowing_loopback().await;
     let receiver = start_mock_receiver().await;
     for number in 0..HANGING {

@@ -28,7 +28,6 @@ const EVENT_COUNTS: [i64; 2] = [10_000, 1_000_000];
 /// Number of timed runs per query.
 const ROUNDS: usize = 300;
 
-/// An audit log query to measure.
 struct AuditBenchCase {
     name: &'static str,
     filter: fn(&Cast) -> AuditFilter,

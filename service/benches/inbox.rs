@@ -143,7 +143,7 @@ async fn seed_organization(count: u32) -> (World, Cast) {
     .write(&world.system.store)
     .await;
     let tx = world.system.store.write().await.unwrap();
-    // Seeded requests are numbered from 1,000, and a search uses the sequence to decide how many to read.
+    // Seeded requests are numbered from 1,000. Update the counter, because search uses it to decide how many to read.
     organizations::Entity::update_many()
         .col_expr(organizations::Column::RequestSequence, Expr::value(i64::from(count) + 1_000))
         .filter(organizations::Column::Id.eq(cast.organization.0))

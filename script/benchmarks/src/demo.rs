@@ -119,7 +119,6 @@ impl Demo {
     }
 }
 
-/// Returns the `id` field of a JSON response.
 pub fn id_of(response: &HttpResponse) -> Result<String> {
     Ok(json_of(response)?["id"].as_str().context("an answer has no id")?.to_owned())
 }

@@ -31,7 +31,8 @@ const REQUEST_TABLES: [(&str, &str); 6] = [
     ("reviews", "request_id"),
 ];
 
-/// Columns that refer to another request or to a point in time. They are NULL in copies.
+/// Columns that are NULL in copies: the key by which requests supersede each other (`aim`), the next reminder, and the
+/// link to a resubmitted request.
 const CLEARED_COLUMNS: [&str; 4] = ["aim", "next_reminder_at", "resubmission_number", "resubmission_of"];
 
 /// SQL conditions for the requests to copy: decided without break-glass, or pending for at least three more days.
@@ -90,7 +91,7 @@ fn indexes(connection: &Connection) -> Result<Vec<(String, String)>> {
     Ok(rows.collect::<rusqlite::Result<_>>()?)
 }
 
-/// Returns the SQL expression for the id of row `number`. Ids of one kind ascend, like those that the server generates.
+/// Returns the SQL expression for the id of row `number`. Ids with the same `kind` byte ascend, like the server's ids.
 fn id(kind: u8, number: &str) -> String {
     format!("unhex(printf('01a00000000070{kind:02x}8%015x', {number}))")
 }
@@ -145,7 +146,7 @@ fn add_members(connection: &Connection, organization: Uuid, count: i64) -> Resul
     Ok(())
 }
 
-/// Adds `count` rows to the table `copies`, cycling through the requests that match `condition`.
+/// Plans `count` copies in the table `copies`, cycling through the requests that match `condition`.
 fn plan_copies(connection: &Connection, organization: Uuid, condition: &str, count: i64) -> Result<()> {
     let first: i64 = connection.query_row(
         "SELECT max(request_sequence, coalesce((SELECT max(number) FROM copies), 0)) FROM organizations WHERE id = ?1",
@@ -203,8 +204,9 @@ struct EventTemplate {
     actor: Option<Uuid>,
     token: Option<Uuid>,
     kind: String,
-    /// The subject without the leading request number.
+    /// The event's subject line, without the leading request number.
     subject: String,
+    /// The event's data as JSON text. `detail` is the parsed field of that name.
     happening: String,
     detail: Value,
     project: Option<Uuid>,
@@ -230,9 +232,8 @@ impl EventTemplate {
     }
 }
 
-/// Spreads `count` events over the copies, cycling through each source request's events. They continue the hash chain,
-/// or the server would show a warning on every page. Events are one second apart and end at the time of the newest
-/// event.
+/// Adds `count` events to the copied requests, cycling through each source request's events. Continues the hash chain,
+/// or the server would warn on every page. Events are one second apart, and end at the newest event's time.
 fn add_events(connection: &Connection, organization: Uuid, count: i64) -> Result<()> {
     let mut templates_by_request: HashMap<Uuid, Vec<EventTemplate>> = HashMap::new();
     let mut statement = connection.prepare(

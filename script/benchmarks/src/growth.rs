@@ -23,7 +23,7 @@ const ROUNDS: usize = 60;
 /// The time limit for the server to aggregate the large organization's events for insights.
 const INSIGHTS_TIMEOUT_SECONDS: u32 = 1_200;
 
-/// The duration of the load before the memory is measured.
+/// How long the server runs under load before its memory is measured.
 const LOAD_MINUTES: u64 = 10;
 
 enum Call {
@@ -32,7 +32,7 @@ enum Call {
         path: String,
     },
     Open,
-    /// The first of two approvals.
+    /// Gives the first of two approvals.
     Review,
 }
 
@@ -79,7 +79,7 @@ async fn compare(demo: &Demo, database: &str, mut instances: [Instance; 2]) -> R
     let mut rows = Vec::new();
     for ((name, _), samples) in calls.iter().zip(samples) {
         let [small, large] = samples.map(median);
-        rows.push(row(name, small, large));
+        rows.push(comparison_row(name, small, large));
     }
     let title = format!(
         "Growth on {database}: milliseconds for a call, median of {ROUNDS}. {} members, {} pending and {} decided \
@@ -112,7 +112,7 @@ pub async fn memory(demo: &Demo, folder: &Path) -> Result<()> {
     Ok(())
 }
 
-fn row(name: &str, small: f64, large: f64) -> Vec<String> {
+fn comparison_row(name: &str, small: f64, large: f64) -> Vec<String> {
     let ratio = large / small;
     let goal = if ratio > MAX_RATIO { "missed" } else { "met" };
     vec![name.to_owned(), format!("{small:.1}"), format!("{large:.1}"), format!("{ratio:.2}"), goal.to_owned()]

@@ -8,16 +8,16 @@ use std::process::Command;
 pub fn copy(program: &Path, file: &Path, postgres: &str) -> Result<String> {
     let name = file.file_stem().context("the database has no name")?.to_string_lossy();
     let address = format!("{postgres}/{name}");
-    sql(&format!("{postgres}/postgres"), &format!("CREATE DATABASE {name}"))?;
+    execute_sql(&format!("{postgres}/postgres"), &format!("CREATE DATABASE {name}"))?;
     let from = format!("sqlite://{}", file.display());
     run(Command::new(program).env_clear().args(["copy", "--database-url", &from, "--to", &address]))?;
-    // Otherwise PostgreSQL would do both during the measurement.
-    sql(&address, "VACUUM ANALYZE")?;
-    sql(&address, "CHECKPOINT")?;
+    // Vacuum and checkpoint now, or PostgreSQL would do so during the measurement.
+    execute_sql(&address, "VACUUM ANALYZE")?;
+    execute_sql(&address, "CHECKPOINT")?;
     Ok(address)
 }
 
-fn sql(address: &str, statement: &str) -> Result<()> {
+fn execute_sql(address: &str, statement: &str) -> Result<()> {
     run(Command::new("psql").args(["--no-psqlrc", "--command", statement, address]))
 }
 

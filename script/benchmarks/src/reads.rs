@@ -34,7 +34,7 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Res
     let mut costs = vec![Vec::new(); calls.len()];
     for round in 0..=ROUNDS {
         for (call, costs) in calls.iter().zip(&mut costs) {
-            let cost = cost(call).await?;
+            let cost = cpu_micros_per_call(call).await?;
             if round > 0 {
                 costs.push(cost);
             }
@@ -70,8 +70,8 @@ fn reads<'a>(demo: &'a Demo, server: &'a Server) -> [Call<'a>; 8] {
     ]
 }
 
-/// Returns the server's mean CPU time per call over one round, in microseconds.
-async fn cost(call: &Call<'_>) -> Result<f64> {
+/// Returns the server's mean CPU time per call over one round.
+async fn cpu_micros_per_call(call: &Call<'_>) -> Result<f64> {
     let mut client = Client::connect(call.server.address).await?;
     let (start, before, mut calls) = (Instant::now(), call.server.cpu()?, 0_u32);
     while start.elapsed() < ROUND_DURATION {

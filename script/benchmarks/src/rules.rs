@@ -28,6 +28,7 @@ const PROJECTS: [(&str, &str); 3] = [("api", "eu-1"), ("checkout", "eu-1"), ("da
 const ENVIRONMENTS: [&str; 3] = ["development", "staging", "production"];
 const CLUSTERS: [&str; 2] = ["eu-1", "us-1"];
 
+// The names of the demo's policies.
 const OFF_HOURS: &str = "Off-Hours Change Gate";
 const DEPLOY: &str = "Production Deploy Gate";
 const RELEASE: &str = "Production Release Approval";
@@ -98,7 +99,7 @@ pub fn measure() -> Result<()> {
     let mut ask_rego = || {
         for input in &inputs {
             rego.set_input(input.clone());
-            // The result was checked above.
+            // Ignore the result, because `check` has already verified Rego's answers.
             let _ = black_box(rego.eval_rule(applies.to_owned()));
         }
     };
@@ -106,8 +107,8 @@ pub fn measure() -> Result<()> {
         [("Countersign", &mut ask_countersign), ("cedar-policy", &mut ask_cedar), ("regorus", &mut ask_rego)];
     let mut costs = [Vec::new(), Vec::new(), Vec::new()];
     for round in 0..=ROUNDS {
-        for ((_, ask), costs) in engines.iter_mut().zip(&mut costs) {
-            let cost = cost(*ask);
+        for ((_, run_all_cases), costs) in engines.iter_mut().zip(&mut costs) {
+            let cost = micros_per_case(*run_all_cases);
             if round > 0 {
                 costs.push(cost);
             }
@@ -134,11 +135,10 @@ fn check(engine: &str, case: &Case, found: impl IntoIterator<Item = String>) -> 
     Ok(())
 }
 
-/// Returns the mean time per case, in microseconds.
-fn cost(ask: &mut dyn FnMut()) -> f64 {
+fn micros_per_case(run_all_cases: &mut dyn FnMut()) -> f64 {
     let (start, mut times) = (Instant::now(), 0_u32);
     while start.elapsed() < ROUND_DURATION {
-        ask();
+        run_all_cases();
         times += 1;
     }
     start.elapsed().as_secs_f64() * 1e6 / f64::from(times) / CASES.len() as f64

@@ -53,8 +53,7 @@ impl Server {
     /// Returns the process's user and system CPU time so far.
     pub fn cpu(&self) -> Result<Duration> {
         let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id()))?;
-        // The process name is in parentheses and can contain anything. `utime` and `stime` are fields 12 and 13 after
-        // it.
+        // Split after the process name, which can contain anything. `utime` and `stime` are then fields 12 and 13.
         let (_, fields) = stat.rsplit_once(')').context("/proc/PID/stat has another format")?;
         let ticks: Result<u64, ParseIntError> = fields.split_whitespace().skip(11).take(2).map(str::parse::<u64>).sum();
         // Linux reports 100 ticks per second, regardless of the kernel's timer frequency.
@@ -86,7 +85,7 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // Both calls fail if the process has already exited.
+        // Ignore errors, which only mean that the process has already exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

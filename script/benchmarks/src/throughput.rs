@@ -21,27 +21,27 @@ const ROUNDS: usize = 7;
 
 const WRITES_PER_LIFECYCLE: usize = 5;
 
-struct Contender {
+struct MeasuredServer {
     name: &'static str,
     server: Server,
-    /// `None` for the bare server.
+    /// `None` for the baseline server, `bare`.
     demo: Option<Arc<Demo>>,
 }
 
 pub async fn measure(demo: &Arc<Demo>, previous: Option<&Arc<Demo>>, folder: &Path) -> Result<()> {
     let mut contenders = vec![
         countersign("Countersign", demo, &folder.join("throughput.db"))?,
-        Contender { name: "bare server", server: start_bare(&folder.join("throughput-bare.db"))?, demo: None },
+        MeasuredServer { name: "bare server", server: start_bare(&folder.join("throughput-bare.db"))?, demo: None },
     ];
     if let Some(previous) = previous {
         contenders.push(countersign("previous release", previous, &folder.join("throughput-previous.db"))?);
     }
-    let contenders: Vec<Arc<Contender>> = contenders.into_iter().map(Arc::new).collect();
+    let contenders: Vec<Arc<MeasuredServer>> = contenders.into_iter().map(Arc::new).collect();
     let mut rates = vec![[Vec::new(), Vec::new()]; contenders.len()];
     for round in 0..=ROUNDS {
         for (place, clients) in CLIENTS.into_iter().enumerate() {
             for (contender, rates) in contenders.iter().zip(&mut rates) {
-                let rate = rate(contender, clients).await?;
+                let rate = lifecycles_per_second(contender, clients).await?;
                 if round > 0 {
                     rates[place].push(rate);
                 }
@@ -69,9 +69,9 @@ pub async fn measure(demo: &Arc<Demo>, previous: Option<&Arc<Demo>>, folder: &Pa
     Ok(())
 }
 
-fn countersign(name: &'static str, demo: &Arc<Demo>, database: &Path) -> Result<Contender> {
+fn countersign(name: &'static str, demo: &Arc<Demo>, database: &Path) -> Result<MeasuredServer> {
     demo.copy(database)?;
-    Ok(Contender { name, server: demo.serve(database)?, demo: Some(demo.clone()) })
+    Ok(MeasuredServer { name, server: demo.serve(database)?, demo: Some(demo.clone()) })
 }
 
 /// Starts the `bare` binary, which is built next to this one, with a new database.
@@ -80,8 +80,7 @@ pub fn start_bare(database: &Path) -> Result<Server> {
     Server::start(command.arg(database), &database.with_extension("log"))
 }
 
-/// Returns the lifecycles per second that `clients` concurrent clients complete.
-async fn rate(contender: &Arc<Contender>, clients: usize) -> Result<f64> {
+async fn lifecycles_per_second(contender: &Arc<MeasuredServer>, clients: usize) -> Result<f64> {
     let start = Instant::now();
     let mut tasks = JoinSet::new();
     for number in 0..clients {

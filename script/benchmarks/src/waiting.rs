@@ -29,29 +29,29 @@ const MAX_JITTER: Duration = Duration::from_millis(1_500);
 const ROUNDS: usize = 15;
 
 pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
-    let mut rows = vec![row("SQLite", demo, folder, None).await?];
+    let mut rows = vec![measure_table_row("SQLite", demo, folder, None).await?];
     if postgres.is_some() {
-        rows.push(row("PostgreSQL", demo, folder, postgres).await?);
+        rows.push(measure_table_row("PostgreSQL", demo, folder, postgres).await?);
     }
     let title = format!("Waiting: {PIPELINES} pipelines and {PAGES} pages");
     print_table(&title, &["database", "alone, ms", "among them, ms", "ratio", "idle CPU, % of a core"], &rows);
     Ok(())
 }
 
-async fn row(name: &str, demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<Vec<String>> {
+async fn measure_table_row(name: &str, demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<Vec<String>> {
     let (alone, _) = serve(demo, &folder.join(format!("alone_{}.db", name.to_lowercase())), postgres).await?;
     let (crowded, pending) = serve(demo, &folder.join(format!("crowded_{}.db", name.to_lowercase())), postgres).await?;
     let mut crowd = JoinSet::new();
     for (number, id) in (0..).zip(pending) {
-        crowd.spawn(pipeline(crowded.address, demo.token.clone(), id, POLL_TIMEOUT * number / PIPELINES));
+        crowd.spawn(simulate_pipeline(crowded.address, demo.token.clone(), id, POLL_TIMEOUT * number / PIPELINES));
     }
     for (number, (person, is_needed)) in (0..PAGES).zip(READERS.into_iter().cycle()) {
         let reader = demo.person(person).context("the reader is missing")?.clone();
-        crowd.spawn(page(crowded.address, reader, is_needed.then_some(MAX_JITTER * number / PAGES)));
+        crowd.spawn(simulate_page(crowded.address, reader, is_needed.then_some(MAX_JITTER * number / PAGES)));
     }
     sleep(POLL_TIMEOUT).await;
 
-    // Each pipeline renews its long poll twice in this time.
+    // Measure idle CPU time over two poll timeouts, so that each pipeline renews its long poll twice.
     let (before, start) = (crowded.cpu()?, Instant::now());
     sleep(2 * POLL_TIMEOUT).await;
     let idle = (crowded.cpu()? - before).as_secs_f64() / start.elapsed().as_secs_f64();
@@ -92,20 +92,20 @@ async fn serve(demo: &Demo, database: &Path, postgres: Option<&str>) -> Result<(
     Ok((server, pending))
 }
 
-fn long_poll(id: &str) -> String {
+fn long_poll_path(id: &str) -> String {
     format!("/api/v1/requests/{id}?wait={}&while=pending", POLL_TIMEOUT.as_secs())
 }
 
-async fn pipeline(address: SocketAddr, token: Caller, id: String, start: Duration) -> Result<()> {
+async fn simulate_pipeline(address: SocketAddr, token: Caller, id: String, start: Duration) -> Result<()> {
     sleep(start).await;
     let mut client = Client::connect(address).await?;
     loop {
-        client.get(&long_poll(&id), Some(&token)).await?;
+        client.get(&long_poll_path(&id), Some(&token)).await?;
     }
 }
 
-/// Simulates an open page that listens to `/live`. With `reload`, it loads the inbox that long after each event.
-async fn page(address: SocketAddr, reader: Caller, reload: Option<Duration>) -> Result<()> {
+/// Listens to `/live` like an open page. If `reload` is set, reloads the inbox with that delay after each event.
+async fn simulate_page(address: SocketAddr, reader: Caller, reload: Option<Duration>) -> Result<()> {
     let mut listener = Client::connect(address).await?;
     let mut updates = listener.events("/live", &reader).await?;
     loop {
@@ -130,7 +130,7 @@ async fn start_delay(demo: &Demo, address: SocketAddr) -> Result<Duration> {
         demo.review(&mut approver, &id, "sofia", "approve").await.map(|_| start)
     };
     let claimed = async {
-        let request = json_of(&pipeline.get(&long_poll(&id), Some(&demo.token)).await?)?;
+        let request = json_of(&pipeline.get(&long_poll_path(&id), Some(&demo.token)).await?)?;
         ensure!(request["state"] == "approved", "the request is {}", request["state"]);
         let claim = json!({ "payloadDigest": request["payload"]["digest"] });
         pipeline.post(&format!("/api/v1/requests/{id}/claim"), Some(&demo.token), &claim).await?;

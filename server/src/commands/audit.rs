@@ -1,4 +1,4 @@
-//! `server audit …`: prints the data that auditors need from the operator.
+//! `server audit …`: prints the public key that auditors need from the operator.
 
 use service::audit::installation_key;
 

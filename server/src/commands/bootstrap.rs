@@ -10,7 +10,7 @@ use super::{CommandError, to_command_error};
 use crate::config::BootstrapConfig;
 
 /// Creates the first organization and its owner from the configuration, unless the installation is already set up.
-/// Returns a one-time setup link if the configuration names neither, and fails if it names only one.
+/// Returns a one-time setup link if neither organization nor owner is configured, and fails if only one of them is.
 pub async fn bootstrap(system: &System, config: &BootstrapConfig) -> Result<Option<String>, CommandError> {
     if !setup::needed(system).await.map_err(to_command_error)? {
         return Ok(None);

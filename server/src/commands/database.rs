@@ -23,8 +23,7 @@ pub fn sqlite_path(url: &str) -> Option<PathBuf> {
     if path.is_empty() || path == ":memory:" {
         return None;
     }
-    // Parse the URL like the driver does, which decodes %20 as a space. The driver rejects an invalid URL when it
-    // connects.
+    // Parse the URL like the driver does, which decodes %20 as a space. An invalid URL fails later, on connecting.
     let options: SqliteConnectOptions = url.parse().ok()?;
     Some(options.get_filename().to_owned())
 }

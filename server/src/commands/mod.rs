@@ -19,7 +19,6 @@ pub use bootstrap::bootstrap;
 /// A subcommand's error, with a message for the operator.
 pub type CommandError = Box<dyn std::error::Error + Send + Sync>;
 
-/// Runs the selected subcommand to completion.
 pub async fn run(cli: Cli) -> Result<(), CommandError> {
     let config = cli.config;
     logging::start(config.log);

@@ -27,8 +27,7 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
     if to.exists() && !force {
         return Err(t!(commands.database_exists, path = to.display()).into());
     }
-    // Files with these names are removed as leftovers of an interrupted restore, so no real backup should have such a
-    // name.
+    // Leftover files with these suffixes are deleted, so the suffixes must be unlikely names for a real backup.
     let copy = append_suffix(&to, ".restore-read");
     let validated = append_suffix(&to, ".restore-checked");
     database::remove(&copy)?;
@@ -46,8 +45,7 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Comman
     Ok(())
 }
 
-/// Copies `from` to `copy`, checks that it's a fully readable Countersign database, and writes the result to
-/// `validated`.
+/// Copies `from` to `copy`, checks that it's a fully readable Countersign database, and saves it as `validated`.
 async fn validate_backup(from: &Path, copy: &Path, validated: &Path) -> Result<(), CommandError> {
     let invalid_backup = |why: &dyn std::fmt::Display| t!(commands.not_a_backup, path = from.display(), why);
     let mut backup = File::open(from).map_err(|error| t!(commands.cannot_read, path = from.display(), error))?;

@@ -20,7 +20,7 @@ use crate::{metrics, site, workers};
 
 /// How long requests in flight can take after the shutdown signal.
 const REQUEST_DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long shutdown then waits for the workers to stop, and again for the database to close.
+/// How long shutdown waits for the workers to stop, and then again for the database to close.
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Serves until SIGTERM or Ctrl-C.
@@ -45,10 +45,10 @@ pub async fn listen(config: &mut Config) -> Result<TcpListener, CommandError> {
 
 /// Serves on `listener` until shutdown. Prints `note` before the line with the server's URL.
 pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<String>) -> Result<(), CommandError> {
-    let mailing = Mailer::from_config(&state.config).map_err(|error| error.to_string())?;
+    let mailer = Mailer::from_config(&state.config).map_err(|error| error.to_string())?;
     let sender = HttpSender::with_proxies(state.system.egress(), state.config.webhook_proxies()?);
-    if let Some(mailing) = &mailing {
-        state.system = state.system.with_mail(&mailing.from.to_string());
+    if let Some(mailer) = &mailer {
+        state.system = state.system.with_mail(&mailer.from.to_string());
     }
     if let Some(warning) = state.config.public_url.as_ref().and_then(PublicUrl::warning) {
         tracing::warn!("{warning}");
@@ -56,15 +56,15 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
     if let Some(warning) = site::startup_warning(&state.config) {
         tracing::warn!("{warning}");
     }
-    let closing = state.shutdown.clone();
+    let shutdown = state.shutdown.clone();
     let store = state.system.store.clone();
-    shut_down_on_signal(closing.clone())?;
+    shut_down_on_signal(shutdown.clone())?;
     let address = state.config.public_url();
     start_metrics_server(&state).await?;
-    let workers = workers::start(&state.system, sender, mailing, state.config.payload_exports.clone(), &closing);
+    let workers = workers::start(&state.system, sender, mailer, state.config.payload_exports.clone(), &shutdown);
 
     let service = router(state).into_make_service_with_connect_info::<SocketAddr>();
-    let server = axum::serve(listener, service).with_graceful_shutdown(closing.clone().cancelled_owned());
+    let server = axum::serve(listener, service).with_graceful_shutdown(shutdown.clone().cancelled_owned());
     if let Some(note) = note {
         println!("{note}\n");
     }
@@ -73,7 +73,7 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
 
     tokio::select! {
         result = server.into_future() => result?,
-        () = wait_for_drain_timeout(closing) => tracing::warn!("aborted requests that were still in flight at shutdown"),
+        () = drain_timeout(shutdown) => tracing::warn!("aborted requests that were still in flight at shutdown"),
     }
     // Each worker stops after its current round. A worker that hangs is abandoned.
     let _ = tokio::time::timeout(CLEANUP_TIMEOUT, workers.join_all()).await;
@@ -99,12 +99,12 @@ async fn start_metrics_server(state: &AppState) -> Result<(), CommandError> {
     Ok(())
 }
 
-async fn wait_for_drain_timeout(closing: CancellationToken) {
-    closing.cancelled().await;
+async fn drain_timeout(shutdown: CancellationToken) {
+    shutdown.cancelled().await;
     tokio::time::sleep(REQUEST_DRAIN_TIMEOUT).await;
 }
 
-fn shut_down_on_signal(closing: CancellationToken) -> std::io::Result<()> {
+fn shut_down_on_signal(shutdown: CancellationToken) -> std::io::Result<()> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     tokio::spawn(async move {
@@ -112,7 +112,7 @@ fn shut_down_on_signal(closing: CancellationToken) -> std::io::Result<()> {
             _ = terminate.recv() => {}
             _ = interrupt.recv() => {}
         }
-        closing.cancel();
+        shutdown.cancel();
     });
     Ok(())
 }

@@ -37,7 +37,6 @@ pub struct DemoCredentials {
 }
 
 impl DemoCredentials {
-    /// Formats the credentials for the terminal.
     pub fn banner(&self) -> String {
         let widest = self.logins.0.iter().map(|login| login.email.len()).max().unwrap_or_default();
         let lines = self.logins.0.iter().map(|login| {

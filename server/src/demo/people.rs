@@ -11,7 +11,6 @@ use service::{Error, tokens};
 
 use super::scenario::SeedContext;
 
-/// The domain of all demo email addresses.
 pub const DOMAIN: &str = "northwind.example";
 
 const PASSWORD: &str = "northwind-demo";

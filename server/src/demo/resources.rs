@@ -8,14 +8,13 @@ use service::directory::{clusters, environments, projects};
 
 use super::scenario::SeedContext;
 
-/// The slug, name and environment of each cluster.
+/// The slug and name of each cluster, and the environment name that policy conditions see for it.
 const CLUSTERS: [(&str, &str, &str); 2] = [("eu-1", "Frankfurt", "production"), ("us-1", "Virginia", "production")];
 
 /// The slug and name of each project, and the cluster that hosts its production environment.
 const PROJECTS: [(&str, &str, &str); 3] =
     [("api", "Public API", "eu-1"), ("checkout", "Checkout", "eu-1"), ("data-pipeline", "Data pipeline", "us-1")];
 
-/// Creates clusters, projects and their environments.
 pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
     let marcus = world.person("marcus")?.clone();
     for (slug, name, environment) in CLUSTERS {

@@ -75,7 +75,7 @@ pub struct Emergency {
     pub minutes: i64,
 }
 
-/// A step in a scenario. The first field is the key of the actor.
+/// A step in a scenario. The first field is the key of the actor, and a later string is their comment or explanation.
 #[derive(Clone, Debug)]
 pub enum ScenarioStep {
     Review(&'static str, Verdict, &'static str),
@@ -127,12 +127,10 @@ impl DemoScenario {
         Self { opened_at: at, requester: by, kind: ScenarioKind::Freeze { environment, reason }, steps: Vec::new() }
     }
 
-    /// Starts a scenario that unfreezes an environment.
     pub fn unfreeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
         Self { opened_at: at, requester: by, kind: ScenarioKind::Unfreeze { environment, reason }, steps: Vec::new() }
     }
 
-    /// Starts a scenario with a break-glass session.
     pub fn break_glass(at: Timestamp, by: &'static str, emergency: Emergency) -> Self {
         Self { opened_at: at, requester: by, kind: ScenarioKind::BreakGlass(emergency), steps: Vec::new() }
     }
@@ -178,29 +176,30 @@ struct ScenarioRequest {
 /// Runs the steps of all scenarios in chronological order. Fails if the service refuses a step unexpectedly.
 pub async fn run_scenarios(world: &mut SeedContext, scenarios: Vec<DemoScenario>) -> Result<(), Error> {
     let mut steps: Vec<(Timestamp, usize, Option<&ScenarioStep>)> = Vec::new();
-    for (index, story) in scenarios.iter().enumerate() {
-        steps.push((story.opened_at, index, None));
-        steps.extend(story.steps.iter().map(|(after, act)| (story.opened_at + *after, index, Some(act))));
+    for (index, scenario) in scenarios.iter().enumerate() {
+        steps.push((scenario.opened_at, index, None));
+        steps.extend(scenario.steps.iter().map(|(after, step)| (scenario.opened_at + *after, index, Some(step))));
     }
     steps.sort_by_key(|(at, index, _)| (*at, *index));
 
     let mut opened: BTreeMap<usize, ScenarioRequest> = BTreeMap::new();
     let mut ids_by_name: BTreeMap<&str, RequestId> = BTreeMap::new();
-    for (at, index, act) in steps {
+    for (at, index, step) in steps {
         world.clock.set(at);
-        let story = &scenarios[index];
-        let result = match (act, opened.get_mut(&index)) {
-            (Some(act), Some(request)) => run_step(world, request, act).await,
-            _ => start_scenario(world, story, &ids_by_name).await.map(|(request, name)| {
+        let scenario = &scenarios[index];
+        let result = match (step, opened.get_mut(&index)) {
+            (Some(step), Some(request)) => run_step(world, request, step).await,
+            _ => start_scenario(world, scenario, &ids_by_name).await.map(|(request, name)| {
                 ids_by_name.extend(name.map(|name| (name, request.id)));
                 opened.insert(index, request);
             }),
         };
-        result.map_err(|error| Error::internal(format!("{story:?} at {at}, {act:?}: {error:?}")))?;
+        result.map_err(|error| Error::internal(format!("{scenario:?} at {at}, {step:?}: {error:?}")))?;
     }
     Ok(())
 }
 
+/// Opens the scenario's request. Returns it with the scenario's name, if it has one.
 async fn start_scenario(
     world: &SeedContext,
     scenario: &DemoScenario,

@@ -58,8 +58,7 @@ fn single_sample(value: u64) -> Vec<(Labels, u64)> {
     vec![(Labels::new(), value)]
 }
 
-/// Returns the wait times of each group. Groups that share a name also get an `id` label, so that they don't overwrite
-/// each other.
+/// Returns the wait times of each group. Groups that share a name also get an `id` label, to keep their samples apart.
 fn wait_samples_by_group(label: &'static str, groups: &[GroupView]) -> Vec<(Labels, u64)> {
     let mut values = Vec::new();
     for group in groups {
@@ -72,12 +71,12 @@ fn wait_samples_by_group(label: &'static str, groups: &[GroupView]) -> Vec<(Labe
     values
 }
 
-fn wait_samples(waits: &WaitsView, of: &[(&'static str, String)]) -> Vec<(Labels, u64)> {
+fn wait_samples(waits: &WaitsView, group: &[(&'static str, String)]) -> Vec<(Labels, u64)> {
     let mut values = Vec::new();
     for (until, length) in [("first_review", waits.first_review), ("decision", waits.decision)] {
         let Some(LengthView { median_seconds, p90_seconds }) = length else { continue };
         for (quantile, seconds) in [("0.5", median_seconds), ("0.9", p90_seconds)] {
-            values.push(([of, &[("until", until.to_owned()), ("quantile", quantile.to_owned())]].concat(), seconds));
+            values.push(([group, &[("until", until.to_owned()), ("quantile", quantile.to_owned())]].concat(), seconds));
         }
     }
     values

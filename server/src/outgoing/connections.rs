@@ -30,8 +30,7 @@ pub struct EgressClient {
     unresolved_policy: UnresolvedHostPolicy,
 }
 
-/// Whether a request can go to the proxy when its host doesn't resolve locally, so that its IP addresses can't be
-/// checked.
+/// Whether to send a request to the proxy if its host doesn't resolve locally, which leaves its IP addresses unchecked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UnresolvedHostPolicy {
     Refuse,
@@ -106,9 +105,8 @@ impl EgressClient {
         }
         let client = self.proxied.get(&endpoint)?;
         match self.check_host_addresses(&endpoint).await? {
-            // The proxy resolves the host again, and could get a different IP address. With TLS, that address needs a
-            // certificate for the host before it receives the request. Without TLS, give the proxy the address that was
-            // checked.
+            // The proxy resolves the host again, and could get another IP address. With TLS, that address gets the
+            // request only with a certificate for the host. Without TLS, give the proxy the checked address.
             Some(address) if !endpoint.is_https() => {
                 let mut url = Url::parse(url).map_err(|error| TransportError::Connection(error.to_string()))?;
                 let host = url.authority().to_owned();

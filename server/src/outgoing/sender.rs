@@ -17,8 +17,7 @@ use crate::workers::outbox::Transport;
 /// The time limit for an attempt, from the DNS lookup until the response headers arrive.
 const SEND_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// The time limit for reading the response body. The status is already known by then, and counts even if the body never
-/// arrives.
+/// The time limit for reading the response body. The status decides the result even if the body never arrives.
 const BODY_READ_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Returns the request's content type: CloudEvents in structured mode, or plain JSON for Slack.
@@ -43,8 +42,7 @@ impl HttpSender {
         Self(EgressClient::new(allow, proxies, UnresolvedHostPolicy::Refuse))
     }
 
-    /// Sends the request, and returns the response with its body unread. Signs the standard format with the Unix time
-    /// `at`.
+    /// Sends the request, and returns the response with its body unread. `at` is the Unix time for the signature.
     async fn post(&self, outgoing: HttpPost<'_>, at: i64) -> Result<Response, TransportError> {
         let request = self.0.request(Method::POST, outgoing.url).await?;
         let id = outgoing.id.to_string();

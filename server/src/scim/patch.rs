@@ -27,8 +27,8 @@ enum PatchOpKind {
     Remove,
 }
 
-/// The maximum number of list items that one patch can process, such as 500 operations on a group of 10,000. Other
-/// writes are blocked while a patch runs.
+/// Limits the work of one patch, because other writes are blocked while it runs. The cost is the number of list items
+/// processed, weighted by `cost_per_item`. The limit fits 500 simple operations on a group of 10,000.
 const MAX_PATCH_COST: usize = 5_000_000;
 
 impl ScimPatch {
@@ -41,17 +41,17 @@ impl ScimPatch {
         {
             let operation = operation.as_object().ok_or_else(|| syntax(t!(scim.operations_not_a_list)))?;
             let text = |name| get_ignore_case(operation, name).and_then(Value::as_str).unwrap_or_default().trim();
-            let verb = match text("op").to_ascii_lowercase().as_str() {
+            let op = match text("op").to_ascii_lowercase().as_str() {
                 "add" => PatchOpKind::Add,
                 "replace" => PatchOpKind::Replace,
                 "remove" => PatchOpKind::Remove,
                 _ => return Err(syntax(t!(scim.unknown_op))),
             };
-            if verb != PatchOpKind::Remove && !operation.keys().any(|key| key.eq_ignore_ascii_case("value")) {
+            if op != PatchOpKind::Remove && !operation.keys().any(|key| key.eq_ignore_ascii_case("value")) {
                 return Err(Error::field("value", t!(scim.value_required)).into());
             }
             patch.parse_operation(
-                verb,
+                op,
                 text("path"),
                 get_ignore_case(operation, "value").unwrap_or(&Value::Null),
                 schema,
@@ -63,7 +63,7 @@ impl ScimPatch {
     /// Parses `path` and adds the operation. Without a path, each key of `value` is treated as a path.
     fn parse_operation(
         &mut self,
-        verb: PatchOpKind,
+        op: PatchOpKind,
         path: &str,
         value: &Value,
         schema: &ResourceSchema,
@@ -71,26 +71,26 @@ impl ScimPatch {
         if !path.is_empty() && !path.eq_ignore_ascii_case(schema.id) {
             let path = AttributePath::parse(path, schema)
                 .map_err(|message| ScimError::bad_request("invalidPath", t!(scim.invalid_path, problem = message)))?;
-            return path.map_or(Ok(()), |path| self.push_operation(verb, path, value));
+            return path.map_or(Ok(()), |path| self.push_operation(op, path, value));
         }
-        if verb == PatchOpKind::Remove {
+        if op == PatchOpKind::Remove {
             return Err(Error::field("path", t!(scim.path_required)).into());
         }
         let values = value.as_object().ok_or_else(|| Error::field("value", t!(scim.value_not_an_object)))?;
-        values.iter().try_for_each(|(path, value)| self.parse_operation(verb, path, value, schema))
+        values.iter().try_for_each(|(path, value)| self.parse_operation(op, path, value, schema))
     }
 
-    fn push_operation(&mut self, verb: PatchOpKind, path: AttributePath, raw_value: &Value) -> Result<(), ScimError> {
+    fn push_operation(&mut self, op: PatchOpKind, path: AttributePath, raw_value: &Value) -> Result<(), ScimError> {
         let AttributePath { attribute, filter, part } = &path;
         let is_whole_attribute = filter.is_none() && part.is_none();
-        if verb == PatchOpKind::Remove && is_whole_attribute && attribute.required && raw_value.is_null() {
+        if op == PatchOpKind::Remove && is_whole_attribute && attribute.required && raw_value.is_null() {
             return Err(ScimError::bad_request("mutability", t!(scim.cannot_remove, attribute = attribute.name)));
         }
         // Sub-attributes that the object omits keep their values.
         if let (AttributeKind::Object(parts), None, Value::Object(values)) = (attribute.kind, part, raw_value) {
             for (name, value) in values {
                 if let Some(part) = parts.iter().find(|part| part.name.eq_ignore_ascii_case(name)) {
-                    self.push_operation(verb, AttributePath { part: Some(part), ..path.clone() }, value)?;
+                    self.push_operation(op, AttributePath { part: Some(part), ..path.clone() }, value)?;
                 }
             }
             return Ok(());
@@ -99,7 +99,7 @@ impl ScimPatch {
         // Keep an empty list distinct from `null`, because removing `[]` must not remove every item.
         let is_list = is_whole_attribute && matches!(attribute.kind, AttributeKind::List(_));
         let value = value.unwrap_or_else(|| if is_list && !raw_value.is_null() { json!([]) } else { Value::Null });
-        self.0.push(PatchOperation { op: verb, path, value });
+        self.0.push(PatchOperation { op, path, value });
         Ok(())
     }
 
@@ -139,10 +139,10 @@ impl PatchOperation {
     }
 
     fn apply_to_list(&self, mut list: Vec<Value>) -> Result<Vec<Value>, Error> {
-        let Self { op: verb, path, value } = self;
+        let Self { op, path, value } = self;
         let is_primary = |item: &Value| item["primary"] == true;
         let primary_before = list.iter().position(is_primary);
-        match (verb, &path.filter, path.part) {
+        match (op, &path.filter, path.part) {
             // Entra ID lists the items to remove in `value`, not in a filter.
             (PatchOpKind::Remove, None, None) if !value.is_null() => {
                 let key = |item: &Value| item["value"].as_str().map(|text| text.trim().to_lowercase());

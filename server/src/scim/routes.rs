@@ -88,7 +88,7 @@ impl ResultPage {
     }
 }
 
-/// Returns an indexed lookup for the filter, if possible. Providers look up each resource before they send it.
+/// Returns an indexed lookup for the filter, if possible. Providers search before each write, so a scan would be slow.
 fn index_lookup<'a>(filter: &'a ScimFilter, schema: &ResourceSchema) -> Option<Lookup<'a>> {
     filter.required_equalities().into_iter().find_map(|(name, value)| match (name, value.as_str()?) {
         ("id", text) => Some(Lookup::Id(parse_id(text))),

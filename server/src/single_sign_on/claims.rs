@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use super::SignOnError;
 
-/// Google is a special case, because it reports an email address as verified even after the address changes owners.
+/// Google's issuer URL. Google reports an email address as verified even after the address changes owners.
 pub(super) const GOOGLE_ISSUER: &str = "https://accounts.google.com";
 
 /// The fields that can hold a group's name, if the provider sends groups as objects.

@@ -33,7 +33,6 @@ pub struct ProviderSettings {
     pub scopes: Vec<Scope>,
 }
 
-/// An error in the single sign-on settings.
 #[derive(Debug, thiserror::Error)]
 pub enum SignOnConfigError {
     /// An issuer is set, but the named setting is missing.
@@ -42,16 +41,11 @@ pub enum SignOnConfigError {
     /// The named setting is set, but the issuer is missing.
     #[error("{}", t!(settings.needs_issuer, setting = .0))]
     NoIssuer(&'static str),
-    /// The issuer isn't a valid URL.
     #[error("{}", t!(settings.issuer_not_a_url, error = .0))]
     InvalidIssuerUrl(String),
     /// The providers file or the client secret file can't be read or parsed.
     #[error("{}", t!(settings.provider_file_unusable, file = .file.display(), why = .why))]
-    UnusableFile {
-        file: PathBuf,
-        /// The read or parse error.
-        why: String,
-    },
+    UnusableFile { file: PathBuf, why: String },
     /// Two providers have the same name or issuer.
     #[error("{}", t!(settings.provider_twice, name = .0))]
     DuplicateProvider(String),

@@ -26,7 +26,6 @@ pub async fn log_out(State(state): State<AppState>, visit: Visit, session: Sessi
     Redirect::to("/login")
 }
 
-/// The form in the organization menu.
 #[derive(Deserialize)]
 pub struct SwitchOrganizationForm {
     organization: OrganizationId,

@@ -29,7 +29,7 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
         return StatusCode::NOT_FOUND.into_response();
     }
     let form = parts.uri.path().to_owned();
-    let back = referer_path(&parts);
+    let page = referer_path(&parts);
     let is_anonymous = visit.login().await.is_err();
     let is_plain_form = accepts_html(&parts.headers);
     let Ok(body) =
@@ -37,9 +37,9 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
     else {
         return match (is_anonymous, is_plain_form) {
             // A form this large was probably written before the user's session expired, so redirect to the login page.
-            (true, true) => Redirect::to(&page::login_url(&back)).into_response(),
+            (true, true) => Redirect::to(&page::login_url(&page)).into_response(),
             (true, false) => json_error_response(&logged_out_error()),
-            (false, _) => too_large_response(&session, is_plain_form, form, &back).await,
+            (false, _) => too_large_response(&session, is_plain_form, form, &page).await,
         };
     };
     if is_plain_form {
@@ -47,11 +47,11 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
         parts.headers.insert(header::ACCEPT, HeaderValue::from_static("application/json"));
     }
 
-    let done = FlashSlot::default();
+    let flash_slot = FlashSlot::default();
     let context = {
-        let (done, visit) = (done.clone(), visit.clone());
+        let (flash_slot, visit) = (flash_slot.clone(), visit.clone());
         move || {
-            provide_context(done.clone());
+            provide_context(flash_slot.clone());
             provide_context(visit.clone());
         }
     };
@@ -59,25 +59,24 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
     let response = leptos_axum::handle_server_fns_with_context(context, request).await.into_response();
 
     let (response, refused) = extract_error(response).await;
-    if let Some(pending_flash) = done.take() {
+    if let Some(pending_flash) = flash_slot.take() {
         flash::put(&session, &pending_flash).await;
     }
     match (is_plain_form, refused) {
-        // Don't save a script's post as an unsent form. Scripts only post previews, which could overwrite the real
-        // form.
+        // Don't save a script's post for restoring after login. It's only a preview, and could overwrite the real form.
         (false, Some(refused)) if refused.status == 401 => json_error_response(&logged_out_error()),
         (false, _) => response,
-        (true, None) => success_redirect(response, &back),
+        (true, None) => success_redirect(response, &page),
         (true, Some(refused)) if refused.status == 401 => {
-            unsent::save_form(&visit, &session, &cookies, &back, &form, storable_fields(&body, unsent::MAX_FORM_BYTES))
+            unsent::save_form(&visit, &session, &cookies, &page, &form, storable_fields(&body, unsent::MAX_FORM_BYTES))
                 .await;
-            Redirect::to(&page::login_url(&back)).into_response()
+            Redirect::to(&page::login_url(&page)).into_response()
         }
         (true, Some(refused)) => {
             let max_bytes = if is_anonymous { MAX_ANONYMOUS_FORM_BYTES } else { MAX_PAYLOAD_BODY_BYTES };
             let refusal = RefusedForm { form, values: storable_fields(&body, max_bytes), refused };
             flash::put(&session, &SessionFlash { refusal: Some(refusal), ..SessionFlash::default() }).await;
-            Redirect::to(&back).into_response()
+            Redirect::to(&page).into_response()
         }
     }
 }

@@ -76,8 +76,8 @@ async fn poll_response(system: &System, visit: &Visit, query: LiveQuery) -> Resu
         Some(since) => since,
         None => sequence(system, &caller).await?,
     };
-    let news = load_update(system, &caller, since).await?;
-    Ok(([(header::CACHE_CONTROL, "no-store")], Json(news)).into_response())
+    let update = load_update(system, &caller, since).await?;
+    Ok(([(header::CACHE_CONTROL, "no-store")], Json(update)).into_response())
 }
 
 async fn stream_response(
@@ -86,8 +86,8 @@ async fn stream_response(
     visit: Visit,
     query: LiveQuery,
 ) -> Result<Response, Error> {
-    let follow = LiveSubscription::since(system, query.caller(&visit).await?, query.since).await?;
-    let stream = Sse::new(event_stream(follow, visit, shutdown));
+    let subscription = LiveSubscription::since(system, query.caller(&visit).await?, query.since).await?;
+    let stream = Sse::new(event_stream(subscription, visit, shutdown));
     // Disable proxy buffering, which would hold back events.
     let unbuffered = (HeaderName::from_static("x-accel-buffering"), HeaderValue::from_static("no"));
     Ok(([unbuffered, (header::CACHE_CONTROL, HeaderValue::from_static("no-store"))], stream).into_response())
@@ -95,17 +95,17 @@ async fn stream_response(
 
 /// Streams one user's updates until the user is logged out or the server shuts down.
 fn event_stream(
-    follow: LiveSubscription,
+    subscription: LiveSubscription,
     visit: Visit,
     shutdown: CancellationToken,
 ) -> impl Stream<Item = Result<Event, Infallible>> + Send {
-    unfold((follow, visit, shutdown), async |(mut follow, visit, shutdown)| {
-        let news = shutdown.run_until_cancelled(follow.next(HEARTBEAT_INTERVAL)).await?;
+    unfold((subscription, visit, shutdown), async |(mut subscription, visit, shutdown)| {
+        let update = shutdown.run_until_cancelled(subscription.next(HEARTBEAT_INTERVAL)).await?;
         if !visit.is_still_signed_in().await {
             return None;
         }
-        let event = match news {
-            Ok(Some(news)) => to_sse_event(&news),
+        let event = match update {
+            Ok(Some(update)) => to_sse_event(&update),
             Ok(None) => Event::default().comment("nothing new"),
             Err(Error::Unauthenticated) => return None,
             // End the stream. The browser reconnects and resumes after its last event.
@@ -114,11 +114,11 @@ fn event_stream(
                 return None;
             }
         };
-        Some((Ok(event), (follow, visit, shutdown)))
+        Some((Ok(event), (subscription, visit, shutdown)))
     })
 }
 
-fn to_sse_event(news: &LiveUpdate) -> Event {
-    let event = Event::default().id(news.last.to_string()).retry(RECONNECT_DELAY);
-    event.json_data(news).unwrap_or_else(|_| Event::default().comment("unwritable"))
+fn to_sse_event(update: &LiveUpdate) -> Event {
+    let event = Event::default().id(update.last.to_string()).retry(RECONNECT_DELAY);
+    event.json_data(update).unwrap_or_else(|_| Event::default().comment("unwritable"))
 }

@@ -45,7 +45,7 @@ pub async fn serve_page(
     render(&session, &cookies, request, has_wasm, provide, move || app::shell::shell(options.clone())).await
 }
 
-/// Pages with filters in the query string. Other pages keep empty parameters, because their position can matter.
+/// The pages whose empty query parameters are stripped. On other pages, an empty parameter's position can matter.
 const PAGES_WITH_FILTERS: [&str; 4] = ["/approvals", "/audit", "/break-glass", "/settings/members"];
 
 /// Returns the URL of a filtered page without its empty parameters, or `None` if it has none. Filter forms submit their

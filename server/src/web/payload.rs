@@ -11,7 +11,6 @@ use governance::ids::RequestId;
 use serde::Deserialize;
 use service::{Error, requests};
 
-/// Query parameters that select the version of the payload to download.
 #[derive(Deserialize)]
 pub struct PayloadDownloadQuery {
     /// Set to `before` to download the previous version that the payload replaces.

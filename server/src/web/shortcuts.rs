@@ -11,7 +11,6 @@ use tower_cookies::{Cookie, Cookies};
 
 const COOKIE_NAME: &str = "shortcuts";
 
-/// The keyboard shortcuts form on the account page.
 #[derive(Deserialize)]
 pub struct ShortcutsForm {
     shortcuts: String,

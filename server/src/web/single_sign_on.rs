@@ -56,7 +56,7 @@ pub struct AfterLogin {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct PendingLogin {
     issuer: String,
-    /// The values that are needed to verify the callback.
+    /// The `state`, nonce and PKCE verifier that were generated for this login, to verify its callback.
     question: AuthorizationRequest,
     /// The page to open, and any invitation to accept, after the login.
     aim: AfterLogin,

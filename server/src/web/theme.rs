@@ -11,7 +11,6 @@ use tower_cookies::{Cookie, Cookies};
 
 const COOKIE_NAME: &str = "theme";
 
-/// The form of the theme switcher.
 #[derive(Deserialize)]
 pub struct ThemeForm {
     theme: String,

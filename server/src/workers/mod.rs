@@ -30,42 +30,42 @@ const RELAY_RETRY_DELAY: Duration = Duration::from_secs(2);
 pub fn start(
     system: &System,
     sender: HttpSender,
-    mailing: Option<Mailer>,
+    mailer: Option<Mailer>,
     exports: Option<PathBuf>,
     shutdown: &CancellationToken,
 ) -> JoinSet<()> {
-    let mut jobs = Jobs { tasks: JoinSet::new(), system: system.clone(), shutdown: shutdown.clone() };
+    let mut workers = WorkerSet { tasks: JoinSet::new(), system: system.clone(), shutdown: shutdown.clone() };
 
-    jobs.spawn_timer("upkeep", 5 * SECOND, async |system| requests::upkeep::run(&system).await);
-    jobs.spawn_timer("notifications", SECOND, async |system| notifications::late::run(&system).await);
-    jobs.spawn_timer("audit", MINUTE, async |system| audit::upkeep::run(&system).await);
-    jobs.spawn_timer("insights", 5 * SECOND, async |system| insights::upkeep::run(&system).await);
-    jobs.spawn_timer("sessions", HOUR, async |system| sessions::delete_expired(&system).await);
-    jobs.spawn_timer("erasure", MINUTE, async |system| erasure::run(&system).await);
-    jobs.spawn_timer("connections", 10 * SECOND, async |system| system.store.close_spare_connections().await);
-    jobs.spawn_timer("retention", HOUR, move |system| {
+    workers.spawn_timer("upkeep", 5 * SECOND, async |system| requests::upkeep::run(&system).await);
+    workers.spawn_timer("notifications", SECOND, async |system| notifications::late::run(&system).await);
+    workers.spawn_timer("audit", MINUTE, async |system| audit::upkeep::run(&system).await);
+    workers.spawn_timer("insights", 5 * SECOND, async |system| insights::upkeep::run(&system).await);
+    workers.spawn_timer("sessions", HOUR, async |system| sessions::delete_expired(&system).await);
+    workers.spawn_timer("erasure", MINUTE, async |system| erasure::run(&system).await);
+    workers.spawn_timer("connections", 10 * SECOND, async |system| system.store.close_spare_connections().await);
+    workers.spawn_timer("retention", HOUR, move |system| {
         let exports = exports.clone();
         async move { retention::run(&system, exports.as_deref()).await }
     });
 
-    jobs.spawn_outbox(Webhooks, Some(&sender));
-    jobs.spawn_outbox(Executions, Some(&sender));
-    jobs.spawn_outbox(AccountMails, mailing.as_ref());
-    jobs.spawn_outbox(Mails::Urgent, mailing.as_ref());
-    jobs.spawn_outbox(Mails::Ordinary, mailing.as_ref());
+    workers.spawn_outbox(Webhooks, Some(&sender));
+    workers.spawn_outbox(Executions, Some(&sender));
+    workers.spawn_outbox(AccountMails, mailer.as_ref());
+    workers.spawn_outbox(Mails::Urgent, mailer.as_ref());
+    workers.spawn_outbox(Mails::Ordinary, mailer.as_ref());
 
-    let Jobs { mut tasks, system, shutdown } = jobs;
+    let WorkerSet { mut tasks, system, shutdown } = workers;
     tasks.spawn(async move { shutdown.run_until_cancelled(run_relay(&system)).await.unwrap_or_default() });
     tasks
 }
 
-struct Jobs {
+struct WorkerSet {
     tasks: JoinSet<()>,
     system: System,
     shutdown: CancellationToken,
 }
 
-impl Jobs {
+impl WorkerSet {
     fn spawn_timer<T, F>(
         &mut self,
         name: &'static str,
@@ -103,7 +103,7 @@ impl Jobs {
     }
 }
 
-/// Listens for the changes that other processes make in the same database.
+/// Relays the changes that other server processes make in the same database to the open pages of this process.
 #[tracing::instrument(name = "job", level = "error", skip_all, fields(name = "relay"))]
 async fn run_relay(system: &System) {
     loop {

@@ -1,4 +1,4 @@
-//! The loop that drives every outbox: poll, lease, send, settle.
+//! The loop that drives every outbox: polls for due messages, leases and sends them, and stores the result ("settles").
 
 use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
@@ -15,6 +15,7 @@ const STALL_THRESHOLD: Duration = Duration::from_secs(3);
 
 /// Sends messages of type `M` over some protocol.
 pub trait Transport<M>: Clone + Send + Sync + 'static {
+    /// The outcome of one attempt to send a message.
     type Attempt;
 
     /// Makes one attempt to send the message. The attempt must finish before the message's lease expires.

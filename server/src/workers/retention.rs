@@ -10,22 +10,22 @@ use service::{Error, System};
 /// The file in the export folder that a server locks while it writes exports.
 const LOCK_FILE_NAME: &str = ".countersign-payloads.lock";
 
-/// Removes all outdated payloads. With an export folder, a batch is removed only after its export is on disk. Fails if
+/// Removes all expired payloads. With an export folder, a batch is removed only after its export is on disk. Fails if
 /// the export can't be written, or if there is no key to sign it.
 pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
     if retention::next_expired_batch(system).await?.is_none() {
         return Ok(());
     }
-    // Another server that shares the folder could otherwise overwrite an export whose payloads are already removed.
+    // Lock the folder, or another server could overwrite an export whose payloads are already removed.
     let _lock = match exports.map(try_lock_folder).transpose()? {
         Some(None) => return Ok(()),
         lock => lock,
     };
-    while let Some(outdated) = retention::next_expired_batch(system).await? {
+    while let Some(expired) = retention::next_expired_batch(system).await? {
         if let Some(folder) = exports {
-            write_export(system, &outdated, folder).await?;
+            write_export(system, &expired, folder).await?;
         }
-        retention::remove(system, &outdated).await?;
+        retention::remove(system, &expired).await?;
     }
     Ok(())
 }
@@ -42,12 +42,12 @@ fn try_lock_folder(folder: &Path) -> Result<Option<File>, Error> {
 }
 
 /// Writes an export to a temporary file, and renames the file once it's complete.
-async fn write_export(system: &System, outdated: &ExpiredPayloads, folder: &Path) -> Result<(), Error> {
-    let file = folder.join(outdated.file_name());
+async fn write_export(system: &System, expired: &ExpiredPayloads, folder: &Path) -> Result<(), Error> {
+    let file = folder.join(expired.file_name());
     let part = file.with_extension("part");
     let failed = |error: io::Error| Error::internal(format!("{}: {error}", file.display()));
     let mut out = create_private_file(&part).map_err(failed)?;
-    let mut lines = outdated.export();
+    let mut lines = expired.export();
     while let Some(line) = lines.next(system).await? {
         out.write_all(line.as_bytes()).map_err(failed)?;
     }

@@ -93,7 +93,8 @@ async fn member_path(owner: &TestServer, name: &str) -> String {
 #[tokio::test]
 async fn duplicate_members_are_listed_and_count_once() {
     let (site, owner) = open_release_2_with_accounts().await;
-    // Lena's first member was deactivated manually, so her second one counts. Daniel left, so his second one doesn't.
+    // Aiko, Daniel and Lena each have two members. Lena's first was deactivated manually, so her second isn't a
+    // duplicate. Daniel left the company, so his second stays a duplicate.
     assert_eq!(duplicate_emails(&owner).await, ["aiko.new@northwind.example", "daniel.new@northwind.example"]);
     owner.get("/settings/members").await.assert_text_contains("2 members are the same person as another");
 

@@ -119,7 +119,6 @@ fn is_sqlite(site: &Site) -> bool {
     site.state.config.database_url.starts_with("sqlite")
 }
 
-/// Sends a `GET`, asserts that it succeeds, and returns the body.
 async fn get(browser: &TestServer, path: &str) -> Value {
     let answer = browser.get(&format!("/api/v1{path}")).await;
     assert_eq!(answer.status_code(), StatusCode::OK, "{path}: {}", answer.text());
@@ -252,8 +251,7 @@ async fn assert_log_verifies_after_erasure(release: &ReleaseFixture) {
     assert!(!export.contains(&format!("member {name}")));
     let export = keep("export.jsonl", &export);
     let key = keep("key.pem", &browser.get("/api/v1/audit-events/key.pem").await.text());
-    // Use the release's checkpoints, except the one for the export's own event, which came after the database was
-    // saved.
+    // Use the release's checkpoints, except the one for its export event, which isn't in the saved database.
     let (old, later) = (release.read_file("export.jsonl"), format!("\"sequence\":{},", contents.events + 1));
     let signed = old.lines().filter(|line| line.starts_with("{\"checkpoint\"") && !line.contains(&later));
     let signed: Vec<_> = signed.collect();

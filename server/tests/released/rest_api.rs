@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 const RELEASED_DOCUMENTS: [&str; 2] = [include_str!("1/openapi.json"), include_str!("2/openapi.json")];
 
-/// The direction in which a value travels between a client and the server.
 #[derive(Clone, Copy, PartialEq)]
 enum DataDirection {
     /// Request data: everything that clients could send must still be accepted.

@@ -66,7 +66,7 @@ impl Api {
         TestAuth::Token(tokens::issue(&self.world.system, owner, body, None).await.unwrap().secret)
     }
 
-    /// Issues an API token for a pipeline that El owns.
+    /// Issues an API token with the scopes of a pipeline, owned by the member El.
     pub async fn pipeline(&self) -> TestAuth {
         let role = json!({ "name": "pipelines", "permissions": ["tokens.manage"] });
         let di = self.person("di").await;
@@ -173,7 +173,6 @@ fn redact_ids(text: &str) -> String {
     text
 }
 
-/// Returns the `id` field of a JSON object.
 #[track_caller]
 pub fn id(value: &Value) -> String {
     value["id"].as_str().unwrap_or_else(|| panic!("no id in {value:#}")).to_owned()

@@ -41,12 +41,13 @@ impl Pipeline {
         fs::write(self.path(name), content).unwrap();
     }
 
-    /// Starts `countersign run`, with a command that copies the plan to `target`.
-    fn run(&self, options: &[&str], target: &str) -> JoinHandle<CliRunOutput> {
-        let [text, plan, migrations, target] = ["plan.txt", "plan", "migrations", target].map(|name| self.path(name));
+    /// Starts `countersign run`, with a command that copies the plan to the file `destination`.
+    fn run(&self, options: &[&str], destination: &str) -> JoinHandle<CliRunOutput> {
+        let [text, plan, migrations, destination] =
+            ["plan.txt", "plan", "migrations", destination].map(|name| self.path(name));
         let ask = ["run", "--action", "release.deploy", "--project", "api", "--environment", "production"];
         let bind = ["--payload", &text, "--bind", &plan, "--bind", &migrations, "--bind-command"];
-        countersign(&self.url, &self.token, &[&ask, &bind[..], options, &["--", "cp", &plan, &target]].concat())
+        countersign(&self.url, &self.token, &[&ask, &bind[..], options, &["--", "cp", &plan, &destination]].concat())
     }
 
     async fn wait_for_pending_request(&self) -> Value {

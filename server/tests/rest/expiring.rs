@@ -88,34 +88,34 @@ const MINUTE: TimeDelta = TimeDelta::minutes(1);
 
 #[tokio::test]
 async fn run_reports_expiry_and_does_not_run_the_command() {
-    let shell = ExpiryFixture::new().await;
+    let fixture = ExpiryFixture::new().await;
     let options = ["--reason", "Fix checkout", "--idempotency-key", "pipeline-7"];
-    let run = shell.run(&options);
-    assert_eq!(shell.deploy_request().await["state"], "pending");
-    shell.advance_clock(REQUEST_TTL - MINUTE);
+    let run = fixture.run(&options);
+    assert_eq!(fixture.deploy_request().await["state"], "pending");
+    fixture.advance_clock(REQUEST_TTL - MINUTE);
     // Sleep longer than the interval at which the server rechecks the clock.
     sleep(Duration::from_millis(1500)).await;
     assert!(!run.is_finished(), "its time has not come");
-    shell.advance_clock(MINUTE);
+    fixture.advance_clock(MINUTE);
     let done = run.await.unwrap();
     assert!(done.err.contains("countersign: #2 expired\n"), "{}", done.err);
-    assert_eq!((done.expect(11).as_str(), shell.marker_file().exists()), ("", false));
+    assert_eq!((done.expect(11).as_str(), fixture.marker_file().exists()), ("", false));
     // The CLI saw the expiry before the worker ran. The worker then records the same state.
-    assert_eq!(shell.upkeep().await, 1);
-    assert_eq!(shell.deploy_request().await["state"], "expired");
-    let again = shell.run(&options).await.unwrap();
+    assert_eq!(fixture.upkeep().await, 1);
+    assert_eq!(fixture.deploy_request().await["state"], "expired");
+    let again = fixture.run(&options).await.unwrap();
     assert!(again.err.contains("#2 expired"), "{}", again.err);
-    assert_eq!((again.status, shell.marker_file().exists()), (11, false), "{}", again.err);
+    assert_eq!((again.status, fixture.marker_file().exists()), (11, false), "{}", again.err);
 }
 
 #[tokio::test]
 async fn request_wait_reports_expiry() {
-    let shell = ExpiryFixture::new().await;
-    shell.run(&["--no-wait"]).await.unwrap().expect(20);
-    let wait = shell.wait(&["--output", "json"]).await;
+    let fixture = ExpiryFixture::new().await;
+    fixture.run(&["--no-wait"]).await.unwrap().expect(20);
+    let wait = fixture.wait(&["--output", "json"]).await;
     sleep(Duration::from_millis(500)).await;
-    shell.advance_clock(REQUEST_TTL);
-    assert_eq!(shell.upkeep().await, 1);
+    fixture.advance_clock(REQUEST_TTL);
+    assert_eq!(fixture.upkeep().await, 1);
     let done = wait.await.unwrap();
     assert!(done.err.contains("countersign: #2 expired\n"), "{}", done.err);
     assert_eq!(done.json(11)["state"], "expired");
@@ -123,13 +123,13 @@ async fn request_wait_reports_expiry() {
 
 #[tokio::test]
 async fn unclaimed_approval_expires() {
-    let shell = ExpiryFixture::new().await;
-    shell.run(&["--no-wait", "--idempotency-key", "pipeline-7"]).await.unwrap().expect(20);
-    let ana = shell.api.person("ana").await;
-    shell.api.approve(&ana, &id(&shell.deploy_request().await)).await;
-    let wait = shell.wait(&["--executed"]).await;
+    let fixture = ExpiryFixture::new().await;
+    fixture.run(&["--no-wait", "--idempotency-key", "pipeline-7"]).await.unwrap().expect(20);
+    let ana = fixture.api.person("ana").await;
+    fixture.api.approve(&ana, &id(&fixture.deploy_request().await)).await;
+    let wait = fixture.wait(&["--executed"]).await;
     sleep(Duration::from_millis(500)).await;
-    shell.advance_clock(APPROVAL_TTL);
+    fixture.advance_clock(APPROVAL_TTL);
     let done = wait.await.unwrap();
     assert!(done.err.contains("countersign: #2 expired\n"), "{}", done.err);
     done.expect(11);

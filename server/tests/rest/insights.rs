@@ -19,7 +19,7 @@ async fn requests_are_filtered_by_expiry_or_by_requester_and_approver() {
     requests::upkeep::run(&api.world.system).await.unwrap();
     insights::upkeep::run(&api.world.system).await.unwrap();
 
-    // Di's session has expired, too.
+    // Log in again, because advancing the clock also expired Di's browser session.
     let di = api.person("di").await;
     let get = async |query: &str| api.get(&di, &format!("/insights/requests?{query}")).await;
     let listed = async |query: &str| {

@@ -87,8 +87,8 @@ async fn waiting_pipelines_do_not_each_read_the_database() {
     let store = &api.world.system.store;
     let polls = futures::future::join_all((0..POLLS).map(|_| api.get(&pipeline, &path)));
     let (answers, statements) = tokio::join!(polls, async {
-        // Each poll reads its request when the poll starts and when the watcher starts, so only a later period is
-        // quiet.
+        // Each poll reads its request at its own start and when the shared watcher starts, so retry until a period
+        // without those reads is measured.
         let mut statements = u64::MAX;
         for _ in 0..10 {
             let before = store.statement_count();

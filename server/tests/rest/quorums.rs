@@ -24,7 +24,7 @@ async fn superseded_request_with_quorum_is_approved_when_the_newer_one_ends() {
     api.patch(&di, &format!("/members/{}", api.cast.cy.member), json!({ "teams": ["SRE"] })).await.expect(200);
     assert_eq!(upkeep::run(system).await.unwrap(), 0);
 
-    // The cancellation records no event about the older request.
+    // The cancellation records no event about the older request, but must still invalidate its cached quorum.
     api.post(&el, &format!("/requests/{newer}/cancellation"), json!({})).await.expect(200);
     assert_eq!(upkeep::run(system).await.unwrap(), 1);
     assert_eq!(api.get(&el, &format!("/requests/{older}")).await.expect(200)["state"], "approved");

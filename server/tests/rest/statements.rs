@@ -38,7 +38,7 @@ async fn inbox_runs_few_sql_statements_right_after_a_change() {
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
     api.bind_policy(&di, simple_policy("Light")).await;
     let store = &api.world.system.store;
-    // Covers the first request under a policy, and an admin, whose inbox also loads alerts.
+    // Ana's first round measures the first request under a policy. Di is an admin, whose inbox also loads alerts.
     for (name, who) in [("Ana", &ana), ("Di", &di), ("Ana again", &ana)] {
         let TestAuth::Person(cookie) = who else { panic!("{name} is a person") };
         api.server.get("/approvals").add_header("cookie", cookie).await.assert_status_ok();

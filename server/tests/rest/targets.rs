@@ -170,7 +170,7 @@ async fn triggered_by_is_recognized_in_all_common_formats() {
 }
 
 #[tokio::test]
-async fn request_from_before_the_target_migration_is_still_superseded() {
+async fn request_with_a_supersede_key_from_an_earlier_release_is_still_superseded() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
     api.bind_policy(&di, simple_policy("Gate")).await;

@@ -39,7 +39,7 @@ async fn extra_audiences_are_accepted_if_azp_is_this_client() {
 }
 
 #[tokio::test]
-async fn a_known_account_needs_no_verified_address() {
+async fn already_linked_account_needs_no_verified_email() {
     let (site, provider) = site_with_okta(&[]).await;
     provider.set_user_info(json!({ "sub": "di" }));
     let thin = [json!({ "email_verified": false }), json!({ "email": null, "email_verified": null })];
@@ -62,8 +62,7 @@ async fn addresses_in_configured_domains_count_as_verified() {
     for (subject, claims, is_accepted) in [
         ("a", json!({ "email": "Al@example.com" }), true),
         ("b", json!({ "email": "bo@other.example" }), false),
-        // Entra ID sends no address for people without a mailbox. At other providers, people choose their own user
-        // names.
+        // Entra ID sends no email for people without a mailbox. Other providers let people choose any username.
         ("c", json!({ "email": null, "preferred_username": "cy@example.com", "tid": "9188040d" }), true),
         ("e", json!({ "email": null, "preferred_username": "el@example.com" }), false),
     ] {
@@ -147,7 +146,7 @@ async fn a_token_that_is_not_valid_yet_is_refused() {
 }
 
 #[tokio::test]
-async fn a_new_key_with_the_old_id_is_fetched() {
+async fn new_signing_key_is_fetched_even_if_it_reuses_the_old_key_id() {
     let (site, provider) = site_with_okta(&[]).await;
     assert!(can_log_in(&site, &provider, &json!({})).await);
     provider.replace_key();

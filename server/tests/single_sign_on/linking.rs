@@ -110,7 +110,7 @@ async fn fresh_login_as_a_second_member_marks_a_duplicate_until_separated() {
     let lopez = || as_account("di", "di.lopez@example.com");
     log_in(&site, &provider, &site.browser(), lopez()).await;
     let duplicates = async || di.get("/api/v1/duplicate-members").await.json::<Value>()["items"].take();
-    // Without a fresh login, the provider's session can be a colleague's.
+    // Without a fresh login, the provider's session could belong to a colleague, so no duplicate is marked.
     log_in(&site, &provider, &di, lopez()).await;
     assert_eq!(duplicates().await, json!([]));
 

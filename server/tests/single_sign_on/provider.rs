@@ -31,7 +31,7 @@ struct MockProviderState {
     /// The ID token and PKCE challenge of each unused authorization code.
     codes: BTreeMap<String, (String, String)>,
     user_info: Value,
-    /// The `expires_in` of its token responses.
+    /// The `expires_in` field of the provider's token responses.
     expires_in: Value,
     is_down: bool,
     /// Whether the discovery document advertises the `iss` response parameter.
@@ -122,12 +122,10 @@ impl Provider {
         self.state.lock().unwrap().is_down = is_down;
     }
 
-    /// Advertises support for the `iss` response parameter in the discovery document.
     pub fn advertise_iss_parameter(&self) {
         self.state.lock().unwrap().advertises_iss_parameter = true;
     }
 
-    /// Returns how often an endpoint was called.
     pub fn call_count(&self, endpoint: &str) -> usize {
         self.state.lock().unwrap().called_endpoints.iter().filter(|seen| **seen == endpoint).count()
     }

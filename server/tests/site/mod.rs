@@ -1,5 +1,4 @@
-//! A per-test installation with an in-process router. It runs on SQLite, or on PostgreSQL if `TEST_DATABASE_URL` is
-//! set.
+//! A per-test installation with an in-process router. Runs on SQLite, or on PostgreSQL if `TEST_DATABASE_URL` is set.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 #[path = "../../../service/tests/support/codes.rs"]
@@ -44,7 +43,6 @@ pub struct Site {
     _database: Database,
 }
 
-/// Parses command-line flags into a server configuration.
 pub fn config(flags: &[&str]) -> Config {
     Cli::parse_from(["server"].iter().chain(flags)).config
 }

@@ -37,7 +37,7 @@ const SIGN_ON_LIMIT_MULTIPLIER: NonZeroU32 = NonZeroU32::new(10).expect("the mul
 pub struct Attempts {
     accounts: KeyedRateLimiter<String>,
     addresses: KeyedRateLimiter<IpAddr>,
-    /// Single sign-on starts. They can't be used to guess a secret, but each one stores a session.
+    /// Single sign-on starts. They can't guess a secret, but are limited because each one stores a session.
     sign_ons: KeyedRateLimiter<IpAddr>,
     /// Rejected ID tokens from CI jobs.
     jobs: KeyedRateLimiter<IpAddr>,

@@ -13,7 +13,6 @@ use secrecy::{ExposeSecret, SecretString};
 /// The configured first organization and its owner.
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
-    /// The organization's name.
     pub organization: String,
     /// The owner's email address. The part before the `@` becomes the owner's name.
     pub email: String,
@@ -23,8 +22,8 @@ pub struct Bootstrap {
     pub token: Option<SecretString>,
 }
 
-/// Creates the organization, its owner and the token. Returns `false`, without validating anything, if an organization
-/// already exists.
+/// Creates the organization, its owner and the token, and returns `true`. If an organization already exists, returns
+/// `false` without validating anything.
 #[tracing::instrument(skip_all)]
 pub async fn bootstrap(system: &System, config: Bootstrap) -> Result<bool, Error> {
     if !setup::needed(system).await? {

@@ -10,8 +10,8 @@ use governance::visible::one_line;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
-/// Retention period for a browser after its last login. Users who haven't logged in since then keep their known
-/// browsers.
+/// How long a browser stays known after its last login. A user with no login in that time keeps all their browsers, or
+/// their next login would look like their first.
 pub const KNOWN_BROWSER_TTL: TimeDelta = TimeDelta::days(365);
 
 const MAX_USER_AGENT_CHARS: usize = 300;

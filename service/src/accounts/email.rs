@@ -62,7 +62,7 @@ pub async fn request_verification(system: &System, login: LoginId) -> Result<Str
 }
 
 /// Emails a verification link to a new address, and returns that address. The login switches to it when the link is
-/// opened. A user without a password needs a recent `proof` instead.
+/// opened. Requires the current `password`, or a recent `proof` if the user has no password.
 ///
 /// Fails with [`Error::Conflict`] if no mail server is configured, or if that proof is missing.
 #[tracing::instrument(skip_all)]

@@ -32,7 +32,7 @@ struct AppState {
 async fn main() -> Result<()> {
     let file = std::env::args_os().nth(1).context("usage: bare FILE")?;
     let connection = Connection::open(&file)?;
-    // The same settings as Countersign.
+    // Use the same durability settings as Countersign.
     connection.execute_batch("PRAGMA journal_mode = WAL")?;
     connection.execute_batch(&format!(
         "PRAGMA synchronous = FULL;
@@ -79,7 +79,7 @@ fn write_all(mut connection: Connection, mut waiting: mpsc::UnboundedReceiver<Pe
         }
         transaction.commit()?;
         for written in done {
-            // Fails if the client has disconnected.
+            // Ignore the error, which only means that the client has disconnected.
             let _ = written.send(());
         }
     }

@@ -8,7 +8,6 @@ use crate::demo::payloads::{command, image, manifest, promotion, replicas, setti
 use crate::demo::scenario::ScenarioStep::{Claim, Comment, Report};
 use crate::demo::scenario::approve;
 
-/// The age of the running request.
 const RUNNING_AGE_MINUTES: i64 = 16;
 
 pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {

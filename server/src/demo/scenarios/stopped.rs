@@ -8,9 +8,8 @@ use crate::demo::payloads::{command, image, promotion, replicas, settings};
 use crate::demo::scenario::ScenarioStep::{Cancel, Claim, Comment, Expire, Report};
 use crate::demo::scenario::{approve, reject};
 
-/// A pending request expires after a week, and an approval after a day.
-const MINUTES_PER_WEEK: i64 = 7 * 24 * 60;
-const MINUTES_PER_DAY: i64 = 24 * 60;
+const REQUEST_TTL_MINUTES: i64 = 7 * 24 * 60;
+const APPROVAL_TTL_MINUTES: i64 = 24 * 60;
 
 pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
     let deploy = |at, by, target, reason| DemoScenario::request(at, by, "release.deploy", target, reason);
@@ -67,7 +66,7 @@ pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
         )
         .with_payload(replicas("checkout", "5.11.3", 8, 6))
         .then(45, approve("tomas", "Fine from the load's side."))
-        .then(MINUTES_PER_WEEK + 1, Expire),
+        .then(REQUEST_TTL_MINUTES + 1, Expire),
         deploy(
             calendar.workday(10, 11, 10),
             "grace",
@@ -75,7 +74,7 @@ pub fn scenarios(calendar: &DemoCalendar) -> Vec<DemoScenario> {
             "Candidate for the card data review",
         )
         .with_payload(image("checkout", "5.12.0-rc.7", "5.12.1-rc.1"))
-        .then(MINUTES_PER_DAY + 1, Expire),
+        .then(APPROVAL_TTL_MINUTES + 1, Expire),
         // Approved during working hours but claimed after them. The claim is refused, because the approval didn't cover
         // the off-hours policy.
         deploy(calendar.workday(5, 17, 10), "daniel", production("api"), "Index for the search in orders")

@@ -41,8 +41,7 @@ fn render_field_rows(schema: &Value) -> Vec<AnyView> {
     fields.collect()
 }
 
-/// Renders a schema's type on one line: a link to a named schema, alternatives, enum values, an array or a primitive
-/// type.
+/// Renders a schema's type on one line: a link to a named schema, alternatives, enum values, an array or a primitive.
 pub fn render_type(schema: &Value) -> AnyView {
     if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
         return view! { <a href=format!("#{}", anchor(name))><code>{name.to_owned()}</code></a> }.into_any();

@@ -1,5 +1,4 @@
-//! Extracts query strings strictly. Unknown parameters are rejected, so that a mistyped filter can't return too many
-//! results.
+//! Extracts query strings strictly. Unknown parameters are rejected, so that a mistyped filter can't widen the results.
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
@@ -8,7 +7,6 @@ use serde::de::DeserializeOwned;
 use super::serde_errors::field_error;
 use crate::rest::problem::Problem;
 
-/// The parsed query string.
 pub struct Query<T>(pub T);
 
 impl<S: Send + Sync, T: DeserializeOwned> FromRequestParts<S> for Query<T> {

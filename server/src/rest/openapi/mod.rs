@@ -14,7 +14,6 @@ use utoipa::{PartialSchema, ToSchema};
 use super::common::BASE_PATH;
 use super::problem::Details;
 
-/// The names of the two security schemes.
 const BEARER_SCHEME: &str = "bearer";
 const COOKIE_SCHEME: &str = "session";
 

@@ -18,7 +18,6 @@ macro_rules! kinds {
         $(#[doc = $says] pub static $name: ProblemKind =
             ProblemKind { code: $code, status: StatusCode::$status, title: $title, help: $says };)+
 
-        /// All problem kinds.
         pub static ALL: &[&ProblemKind] = &[$(&$name),+];
     };
 }

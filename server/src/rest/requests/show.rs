@@ -47,7 +47,7 @@ struct WaitParams {
     responses((status = 200, description = "The request", body = RequestView)))]
 async fn show(
     State(system): State<System>,
-    State(closing): State<CancellationToken>,
+    State(shutdown): State<CancellationToken>,
     Authenticated(caller): Authenticated,
     Id(id): Id<RequestId>,
     Query(params): Query<WaitParams>,
@@ -60,7 +60,7 @@ async fn show(
             if timeout > MAX_WAIT {
                 return Err(Problem::invalid_field("wait", t!(problems.wait_range, most = MAX_WAIT.as_secs())));
             }
-            requests::wait(&system, &caller, id, known, timeout, closing.cancelled()).await?
+            requests::wait(&system, &caller, id, known, timeout, shutdown.cancelled()).await?
         }
     };
     Ok(Json(request))

@@ -126,7 +126,7 @@ async fn last_owner_stays_active_when_a_duplicate_is_found() {
 }
 
 #[tokio::test]
-async fn login_with_an_owners_address_is_refused_and_deactivates_the_duplicate() {
+async fn provider_login_with_an_owners_email_is_refused_and_deactivates_the_duplicate() {
     let scim = scim().await;
     scim.api.world.verify_email(OLD_EMAIL).await;
     scim.log_in("bo", OLD_EMAIL, &[]).await.unwrap();

@@ -84,7 +84,7 @@ async fn an_old_login_does_not_bring_back_the_groups_of_a_deleted_user() {
 }
 
 #[tokio::test]
-async fn a_joining_rule_follows_its_renamed_group() {
+async fn rule_that_lets_a_group_join_still_applies_after_the_group_is_renamed() {
     let scim = scim().await;
     let group = scim.create_group("sre", &[]).await;
     scim.put_sso_rules("", &json!({ "joining": [{ "group": "sre", "orgRole": "member" }] })).await.expect(200);

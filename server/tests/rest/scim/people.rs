@@ -144,7 +144,7 @@ async fn member_cannot_be_erased_while_active_at_the_provider() {
 }
 
 #[tokio::test]
-async fn no_rule_lets_an_inactive_user_join() {
+async fn inactive_user_cannot_join_through_an_email_domain_rule() {
     let scim = scim().await;
     scim.put_sso_rules("", &json!({ "joining": [{ "domain": "example.com", "orgRole": "member" }] })).await.expect(200);
     let user = id(&scim.send("POST", "/Users", json!({ "userName": FI_EMAIL, "active": false })).await.expect(201));
@@ -155,7 +155,7 @@ async fn no_rule_lets_an_inactive_user_join() {
 }
 
 #[tokio::test]
-async fn address_of_a_used_login_changes_only_after_a_provider_login() {
+async fn after_the_first_login_an_email_change_waits_for_the_next_provider_login() {
     let scim = scim().await;
     let user = scim.create_user("typo@example.com").await;
     scim.set(&user, "userName", FI_EMAIL).await.expect(200);

@@ -12,19 +12,17 @@ use serde_json::Value;
 
 const MAX_FACTORS_PER_LOGIN: usize = 20;
 
-/// The result of adding a second factor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AddedFactor {
-    /// The use of the factor during registration. Valid as a confirmation only if `can_confirm` is true.
+    /// The use of the factor during registration, which confirms the user's identity only if `can_confirm` is true.
     pub confirmation: Confirmation,
-    /// False for a passkey that didn't verify its user.
+    /// False for a passkey that didn't verify its user with a PIN or biometrics.
     pub can_confirm: bool,
     /// New recovery codes, to be shown once. Empty unless this is the login's first factor.
     pub recovery_codes: Vec<String>,
 }
 
-/// Returns the options for `navigator.credentials.create`, or `None` if browsers don't support passkeys at the base
-/// URL.
+/// Returns the options for `navigator.credentials.create`, or `None` if passkeys can't work at the server's URL.
 #[tracing::instrument(skip_all)]
 pub async fn creation_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let Some(site) = RelyingParty::for_system(system) else { return Ok(None) };

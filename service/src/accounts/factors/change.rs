@@ -9,7 +9,6 @@ use governance::event::Happening;
 use governance::ids::LoginId;
 use uuid::Uuid;
 
-/// Renames a second factor.
 #[tracing::instrument(skip_all)]
 pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
     let name = validate_factor_name(name, "")?;
@@ -56,8 +55,8 @@ pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     Ok(count)
 }
 
-/// Removes all second factors when the real owner of an email address takes over its login. Otherwise they would be
-/// asked for the previous holder's factors.
+/// Removes all second factors when the verified owner of an email address takes over an unverified login. Otherwise the
+/// owner would be asked for the previous holder's factors.
 pub(in crate::accounts) async fn remove_all_on_takeover(tx: &Tx, system: &System, login: LoginId) -> Result<(), Error> {
     delete_all_and_record(tx, system, login, FactorActor::Owner).await.map(drop)
 }

@@ -7,7 +7,7 @@ if (process.getuid?.() === 0) args.push("--no-sandbox");
 // Pages are too short-lived for JIT optimization to pay off.
 args.push("--js-flags=--no-turbofan --no-maglev");
 
-// This switch replaces Playwright's, so compare the list with `disabledFeatures` in playwright-core when you update it.
+// Our `--disable-features` replaces Playwright's, so keep this list in sync with playwright-core's `disabledFeatures`.
 const DISABLED_BY_PLAYWRIGHT = [
   "AvoidUnnecessaryBeforeUnloadCheckSync",
   "DestroyProfileOnBrowserClose",
@@ -23,7 +23,7 @@ const DISABLED_BY_PLAYWRIGHT = [
   "AimEnabled",
   "PreconnectToSearch",
 ];
-// Avoids creating a new frame for each navigation and a spare process for each context.
+// Disabling the last two features avoids a new frame for each navigation and a spare process for each context.
 args.push(`--disable-features=${[...DISABLED_BY_PLAYWRIGHT, "RenderDocument", "SpareRendererForSitePerProcess"].join(",")}`);
 
 export default defineConfig({

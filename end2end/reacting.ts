@@ -21,7 +21,7 @@ const NOT_HYDRATED = 'leptos-island:not(:has([data-hydrated="true"])), :not(:def
 type StopCondition = "awake" | "listening" | "edited";
 
 /** A page to measure: the page that links to it, and a selector for the link. */
-interface Target {
+interface MeasuredPage {
   name: string;
   from: string;
   link: string;
@@ -30,7 +30,7 @@ interface Target {
 
 const EDITOR = { from: "/approval-policies", link: 'a[href="/approval-policies/new"]' };
 
-const TARGETS: Target[] = [
+const MEASURED_PAGES: MeasuredPage[] = [
   { name: "inbox", from: "/", link: 'a[href="/approvals"]', until: "awake" },
   { name: "request", from: "/approvals", link: 'main a[href^="/approvals/"]', until: "awake" },
   { name: "new request", from: "/approvals", link: 'a[href="/requests/new"]', until: "awake" },
@@ -47,10 +47,10 @@ declare global {
 }
 
 /** Runs in each page before its own scripts. Stops the clock at the first frame after parsing in which `until` is met. */
-function startClock({ asleep, until }: { asleep: string; until: StopCondition }) {
+function startClock({ notHydratedSelector, until }: { notHydratedSelector: string; until: StopCondition }) {
   const showsEdit = (sentence: Element) => sentence.textContent.includes("7 approvals") && sentence.checkVisibility();
   const isConditionMet = {
-    awake: () => !document.querySelector(asleep),
+    awake: () => !document.querySelector(notHydratedSelector),
     listening: () => document.querySelector("server-preview:defined") !== null,
     edited: () => [...document.querySelectorAll("#preview .sentence")].some(showsEdit),
   }[until];
@@ -61,7 +61,7 @@ function startClock({ asleep, until }: { asleep: string; until: StopCondition })
     approvals.dispatchEvent(new Event("input", { bubbles: true }));
   };
   window.reacting = new Promise((resolve) => {
-    // No polling: Leptos waits for an idle moment, and polling would delay that.
+    // Don't poll, because Leptos hydrates when the browser is idle and polling would delay that.
     const check = () => {
       if (isConditionMet()) requestAnimationFrame(() => resolve(performance.now()));
     };
@@ -78,7 +78,7 @@ function startClock({ asleep, until }: { asleep: string; until: StopCondition })
 /** Opens a page with an empty cache, no cookies and a throttled network. `time` measures a navigation with a throttled CPU. */
 async function newPage(browser: Browser, baseURL: string, until: StopCondition) {
   const page = await browser.newPage({ baseURL });
-  await page.addInitScript(startClock, { asleep: NOT_HYDRATED, until });
+  await page.addInitScript(startClock, { notHydratedSelector: NOT_HYDRATED, until });
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Network.enable");
   await devtools.send("Network.emulateNetworkConditions", NETWORK);
@@ -101,8 +101,8 @@ async function logIn(page: Page) {
   await page.waitForURL(({ pathname }) => pathname !== "/login");
 }
 
-/** Measures a target once by link and once with an empty cache, each in a new browser context. */
-async function measure(browser: Browser, url: string, target: Target) {
+/** Measures a page once by link and once with an empty cache, each in a new browser context. */
+async function measure(browser: Browser, url: string, target: MeasuredPage) {
   const user = await newPage(browser, url, target.until);
   await logIn(user.page);
   await user.page.goto(target.from);
@@ -130,8 +130,8 @@ function printRow(name: string, emptyCache: string, byLink: string) {
 }
 
 async function run(browser: Browser, url: string) {
-  const results = TARGETS.map((target) => ({ target, runs: [] as { emptyCache: number; byLink: number }[] }));
-  // Interleave the targets, so that a load spike doesn't affect all runs of one target.
+  const results = MEASURED_PAGES.map((target) => ({ target, runs: [] as { emptyCache: number; byLink: number }[] }));
+  // Interleave the pages, so that a load spike doesn't affect all runs of one page.
   for (let round = 0; round < RUNS; round++) {
     for (const { target, runs } of results) runs.push(await measure(browser, url, target));
   }

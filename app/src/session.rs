@@ -62,7 +62,7 @@ pub async fn login() -> Result<LoginId, AppError> {
     Ok(visit()?.login().await?)
 }
 
-/// Returns the data that the page frame needs about the user. Loaded once per request.
+/// Returns the user's data for the navigation and banners around every page. Loaded once per request.
 pub async fn viewer() -> Result<Viewer, AppError> {
     Ok(visit()?.viewer().await?)
 }

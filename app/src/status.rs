@@ -52,7 +52,7 @@ impl From<Error> for AppError {
     fn from(error: Error) -> Self {
         let code = status(&error);
         match error {
-            // Show a wrong password on the login form. A 401 would redirect away from it.
+            // Report a wrong password as 422, so that the login form shows the error. A 401 would cause a redirect.
             Error::BadCredentials => Self::new(422, to_sentence(&error.to_string())),
             // The login page also handles a missing second factor.
             Error::Unauthenticated | Error::SecondFactorMissing => Self::unauthenticated(),
@@ -100,7 +100,6 @@ impl From<Error> for AppError {
     }
 }
 
-/// Formats a violation for a page.
 pub(crate) fn violation_text(violation: &Violation) -> String {
     backticks_to_quotes(&violation.message)
 }
@@ -159,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn specified_errors_keep_their_message_and_status() {
+    fn documented_errors_keep_their_message_and_status() {
         let status_and_message = |refusal: Refusal| {
             let refused = AppError::from(Error::Refused(refusal));
             format!("{} {}", refused.status, refused.message)

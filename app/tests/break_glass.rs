@@ -223,7 +223,7 @@ fn start_refusal_is_explained_in_full_sentences_and_local_time() {
     assert!(owes.contains("30 Dec 2025, 13:00 CET") && owes.contains("Someone else must review it first."), "{owes}");
 }
 
-/// Returns El's pending request for production.
+/// Returns a pending request for production, opened by the sample member El.
 fn pending_request() -> RequestView {
     let facts = facts();
     let request = Request::open(request_input(), &facts, noon()).unwrap().request;

@@ -99,7 +99,7 @@ fn executor_report_is_shown_as_escaped_text() {
 }
 
 #[test]
-fn last_executor_report_is_still_shown_after_giving_up() {
+fn last_executor_report_is_still_shown_after_a_timeout() {
     let ended = |given_up: Option<&str>| ExecutionView {
         detail: "2 of 3 pods".into(),
         given_up: given_up.map(str::to_owned),
@@ -198,7 +198,7 @@ fn event(happening: &Happening) -> EventView {
 }
 
 #[test]
-fn giving_up_is_not_shown_as_a_report_from_the_executor() {
+fn executor_timeout_is_not_shown_as_a_report_from_the_executor() {
     let why = GiveUpReason::Unreported { minutes: 30 };
     let executor = Some("project api".to_owned());
     let failed =

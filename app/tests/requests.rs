@@ -34,7 +34,7 @@ fn moment() -> Moment {
     Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::UTC }
 }
 
-/// Returns El's request for production, as `member` sees it after `approvals`.
+/// Returns the sample member El's request for production, as `member` sees it after `approvals`.
 fn request_view_for(member: MemberId, approvals: &[MemberId]) -> RequestView {
     let facts = facts();
     let mut request = Request::open(request_input(), &facts, noon()).unwrap().request;
@@ -46,7 +46,7 @@ fn request_view_for(member: MemberId, approvals: &[MemberId]) -> RequestView {
 }
 
 #[test]
-fn earlier_change_request_is_shown_once_the_later_reviewer_approves() {
+fn earlier_request_for_changes_is_shown_once_the_author_of_a_later_one_approves() {
     let change_request = |sequence, by: MemberId| EventView {
         id: Uuid::nil(),
         sequence,
@@ -182,7 +182,7 @@ fn upcoming_reminder_or_escalation_is_shown_with_its_time() {
 
 #[test]
 fn enough_approvals_without_a_required_role_are_not_shown_as_done() {
-    // Bo and Di give two approvals from two teams, including SRE. A tech-lead is still missing.
+    // Bo and Di give two approvals from two teams, including SRE. The required org role tech-lead is still missing.
     let request = request_view_for(ANA, &[BO, DI]);
     let standing = ApprovalProgress::from_request(&request).unwrap();
     assert_eq!((standing.done, standing.total), (2, 3));
@@ -268,7 +268,7 @@ fn step_up_approval_offers_the_methods_the_viewer_has_set_up() {
 #[test]
 fn approved_request_shows_how_to_claim_it() {
     let request = request_view_for(EL, &[BO, ANA]);
-    // Bo counts for platform, and Ana for SRE.
+    // Bo's approval counts for the team platform, and Ana's for the team SRE.
     let card = html(|| view! { <OutcomeCard request claimed_by=None can_open_requests=true moment=moment() /> });
     insta::assert_snapshot!(card);
 }
@@ -417,7 +417,7 @@ fn patch_payload_is_rendered_as_a_diff() {
 }
 
 #[test]
-fn line_link_works_in_later_parts_folds_and_omitted_context() {
+fn link_to_a_line_reveals_it_on_a_later_page_or_in_folded_or_omitted_lines() {
     let long: String = (1..=5_000).map(|line| format!("line {line}\n")).collect();
     let part = render_payload_card(&text_payload("text/plain", &long, None), "line=4321");
     assert!(part.contains(r##"class="line line-sought""##) && part.contains(r#"id="L4321""#), "{}", &part[..2_000]);

@@ -37,11 +37,9 @@ fn production_environment(freeze: Option<Freeze>) -> EnvironmentView {
     }
 }
 
-fn render_freeze_card(freeze: Option<Freeze>, form: FormState, may: bool) -> String {
+fn render_freeze_card(freeze: Option<Freeze>, form: FormState, can_change: bool) -> String {
     let environment = production_environment(freeze);
-    html(
-        || view! { <FreezeCard environment frozen_by="Bo" form=FormHandle::new(form) can_change=may moment=moment() /> },
-    )
+    html(|| view! { <FreezeCard environment frozen_by="Bo" form=FormHandle::new(form) can_change moment=moment() /> })
 }
 
 #[test]

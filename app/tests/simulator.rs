@@ -23,7 +23,7 @@ fn moment() -> Moment {
     Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::Europe__Istanbul }
 }
 
-/// Simulates El's deployment to production with the given reviews.
+/// Simulates a deployment to production by the sample member El, with the given reviews.
 fn simulate_deployment(facts: &Facts, reviews: &[(&str, Verdict)]) -> SimulationView {
     let review = |(by, verdict): &(&str, Verdict)| SimulatedReview { by: (*by).to_owned(), verdict: *verdict };
     let body = SimulationBody {

@@ -21,7 +21,6 @@ pub struct Args {
     server: ServerArgs,
 }
 
-/// Writes the completions to stdout.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut command = command();
     if args.own_actions {

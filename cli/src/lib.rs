@@ -111,8 +111,8 @@ fn run_with_streams(args: impl IntoIterator<Item = impl Into<OsString> + Clone>,
     })
 }
 
-/// Parses the arguments. If a required one is missing, parses again without environment variables, because clap's usage
-/// line would show their options as required.
+/// Parses the arguments. If a required one is missing, parses again without environment variables. Otherwise clap's
+/// usage line would list options that are set in the environment as required.
 fn parse_args(args: impl IntoIterator<Item = impl Into<OsString> + Clone>) -> Result<clap::ArgMatches, clap::Error> {
     let args: Vec<OsString> = args.into_iter().map(Into::into).collect();
     command().try_get_matches_from(&args).map_err(|error| match error.kind() {

@@ -10,7 +10,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-const NORTHWIND: &str = "0198a000-0000-7000-8000-000000000001";
+const ORGANIZATION_ID: &str = "0198a000-0000-7000-8000-000000000001";
 const VERIFIED_WITH_KEY_LINE: &str = "  Verified with the given key 56475aa75463474c\n";
 
 fn signing_key() -> SigningKey {
@@ -20,7 +20,7 @@ fn signing_key() -> SigningKey {
 fn entry(sequence: u64) -> SealedEntry {
     SealedEntry {
         id: format!("0198a000-0000-7000-8000-{sequence:012}").parse().unwrap(),
-        organization: NORTHWIND.parse().unwrap(),
+        organization: ORGANIZATION_ID.parse().unwrap(),
         sequence,
         at: noon(),
         actor: Some(ANA),
@@ -39,13 +39,13 @@ fn entry(sequence: u64) -> SealedEntry {
 
 fn checkpoint_at(sequence: u64, key: &SigningKey) -> Checkpoint {
     let hash = (1..=sequence).fold(Hash::GENESIS, |last, sequence| link(last, entry(sequence).digest()));
-    Checkpoint::sign(NORTHWIND.parse().unwrap(), sequence, hash, noon(), key)
+    Checkpoint::sign(ORGANIZATION_ID.parse().unwrap(), sequence, hash, noon(), key)
 }
 
 fn header(last: u64, key: &SigningKey) -> Header {
     Header {
         format: Format::V2,
-        organization: NORTHWIND.parse().unwrap(),
+        organization: ORGANIZATION_ID.parse().unwrap(),
         organization_name: "North\u{1b}wind".to_owned(),
         public_key: key.public(),
         exported_at: noon(),
@@ -91,7 +91,7 @@ fn verify_command() -> Command {
     command
 }
 
-/// Verifies an export with the server's key and an optional witness file. Returns the exit code and stdout.
+/// Verifies an export, and compares it with any saved checkpoints in `witness`. Returns the exit code and stdout.
 fn verify(text: &str, witness: Option<&str>) -> (Option<i32>, String) {
     let folder = tempfile::tempdir().unwrap();
     let mut command = verify_command();
@@ -217,7 +217,7 @@ fn each_kind_of_tampering_is_identified() {
     assert_eq!(tampered(&|lines| lines.swap(50, 51)), "reordered at #50");
     assert_eq!(tampered(&|lines| lines.truncate(901)), "cut at #893");
     assert_eq!(tampered(&|lines| lines[50] = "{}".to_owned()), "unreadable at #50");
-    let other = full_export().replace(NORTHWIND, "0198a000-0000-7000-8000-000000000002");
+    let other = full_export().replace(ORGANIZATION_ID, "0198a000-0000-7000-8000-000000000002");
     let other = other.lines().nth(50).unwrap().to_owned();
     assert_eq!(tampered(&|lines| lines[50].clone_from(&other)), "foreign at #50");
     let cut = &text[..text.len() / 2];
@@ -250,7 +250,7 @@ fn verify_with_keys(keys: &[&SigningKey], witness: &str) -> (Option<i32>, String
 }
 
 #[test]
-fn export_signed_with_a_former_key_is_a_witness_if_that_key_is_given() {
+fn witness_file_signed_with_a_former_key_is_accepted_if_that_key_is_given() {
     let former = SigningKey::from_bytes(&[8; 32]);
     let earlier = export(350, &former, |_| true);
     let (code, stdout) = verify_with_keys(&[&signing_key(), &former], &earlier);
@@ -376,7 +376,7 @@ fn json_output_is_a_single_complete_document() {
         serde_json::from_slice(&output.stdout).unwrap()
     };
     let verified = json!({
-        "organization": NORTHWIND, "first": 1, "last": 1200, "shown": 1200, "omitted": 0, "erased": 0,
+        "organization": ORGANIZATION_ID, "first": 1, "last": 1200, "shown": 1200, "omitted": 0, "erased": 0,
         "checkpoints": 12, "witnesses": 0, "outOfSight": 0,
     });
     let expected = json!({

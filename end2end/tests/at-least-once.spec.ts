@@ -25,7 +25,7 @@ test("every event is delivered or marked as failed, despite failing receivers an
   receiverFor("failing").respond = (number) => ({ status: number <= 3 ? 500 : 200 });
   receiverFor("gone").respond = () => ({ status: 410 });
   receiverFor("moved").respond = () => ({ status: 307, headers: { location: redirectTarget.url } });
-  // Leave the attempts before the crash hanging.
+  // This receiver doesn't respond, so that its deliveries are still in flight when the server crashes.
   receiverFor("silent").respond = () => undefined;
   await receiverFor("down").close();
 

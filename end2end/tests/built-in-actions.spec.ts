@@ -7,7 +7,7 @@ import { openDialog, card, expectError, expectNotice, field, main } from "../sup
 
 /** Requires one approval to freeze or unfreeze an environment, or to change its policies. */
 const GUARD_POLICY = { name: "Guard", scope: "environment", actions: ["environment.freeze", "environment.unfreeze", "environment.policy_update"], quorum: { minApprovals: 1 } };
-/** Covers its own removal and break-glass, so it would lock out a lone owner. */
+/** A policy for every action, including its own removal and break-glass. It would lock out a lone owner. */
 const ALL_ACTIONS_POLICY = { name: "Everything", scope: "organization", quorum: { minApprovals: 1 } };
 const DEPLOY_POLICY = { name: "Deploys", scope: "environment", actions: ["release.deploy"], quorum: { minApprovals: 1 } };
 

@@ -71,7 +71,7 @@ test("a confirmation stays while others act, until the user dismisses it", async
   await waitForLiveConnection(ana);
   expect((await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
   await expect(card(ana, "Activity")).toContainText("Bo approved");
-  // The outdated part is removed, and the record of Ana's action stays.
+  // The confirmation drops the outdated "1 more approval needed", but still says that Ana approved.
   await expect(confirmation).toHaveText(`You approved #${number}.`);
   await ana.getByRole("button", { name: "Dismiss" }).click();
   await expect(confirmation).toHaveCount(0);

@@ -35,7 +35,7 @@ test("pages, forms, islands and live updates work under a path prefix", { tag: "
 
 test("the server renders the editor's preview under a path prefix", async ({ server, owner }) => {
   await server.killAndRestart();
-  // The wasm never arrives.
+  // Keep the wasm from loading, so that only the server can render the preview.
   await owner.route("**/*.wasm", () => {});
   await owner.goto("/sign/approval-policies/new", { waitUntil: "domcontentloaded" });
   await Promise.all([owner.waitForResponse(`${server.url}/sign/forms/policies/draw`), field(owner, "Approvals").fill("2")]);

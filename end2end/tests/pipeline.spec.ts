@@ -43,7 +43,7 @@ async function decide(page: Page, address: string, verdict: "Approve" | "Reject"
   } else {
     await reject(page, comment);
   }
-  // The pipeline's next step removes the notice, so check the timeline instead.
+  // Check the timeline, because the notice about the decision disappears as soon as the pipeline continues.
   await expect(main(page)).toContainText(verdict === "Approve" ? "Ana approved" : "Ana rejected");
 }
 

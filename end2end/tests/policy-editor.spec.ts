@@ -10,7 +10,7 @@ const picker = (page: Page, legend: string) => choices(page, legend).getByRole("
 /** The visible summary sentence. A hidden island also contains one. */
 const sentence = (page: Page) => aside(page).locator(".sentence").filter({ visible: true });
 const previewButton = (page: Page) => page.getByRole("button", { name: "Preview" });
-/** The island, once it has taken over from the server. */
+/** The preview island, once it renders in the browser and the server no longer does. */
 const activeIsland = (page: Page) => page.locator("[data-drawn]");
 
 const WASM_URL = "**/*.wasm";
@@ -236,7 +236,7 @@ test("without the wasm the preview still updates, and its button works when requ
   await createApiProject(rest);
   const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   await owner.route(WASM_URL, (route) => route.abort());
-  // Leptos doesn't catch that failure. Other errors still fail the test.
+  // Leptos doesn't catch the failed wasm download, so suppress that error. Other errors still fail the test.
   await owner.addInitScript(() =>
     addEventListener("unhandledrejection", (event) => /Failed to fetch/.test(String(event.reason)) && event.preventDefault()),
   );
@@ -270,7 +270,7 @@ test("the policy list prefetches the editor, except for read-only members and in
     page.on("request", (request) => paths.push(new URL(request.url()).pathname));
     await visit(page, "/approval-policies");
     await page.clock.fastForward(60_000);
-    // Requests are reported in order, so all earlier ones are known after this one.
+    // Playwright reports requests in order, so once it reports the health check, it has reported every prefetch.
     await Promise.all([page.waitForRequest("**/healthz"), page.evaluate(() => void fetch("/healthz"))]);
     return paths.filter((path) => /^\/pkg\/.*\.(js|wasm)$/.test(path));
   };

@@ -6,7 +6,7 @@ import { OWNER } from "../support/server";
 
 test("a user switches between organizations, and each shows only its own data", async ({ server, rest, owner, newPage, visit }) => {
   await createApiProject(rest);
-  // The owner's address isn't verified, so they're invited.
+  // The owner's email address isn't verified, so the new organization invites them instead of adding them directly.
   const invited = await server.run("admin", "organization", "Globex", "--owner", OWNER.email);
   const secret = invited.match(/\/invitations\/(\S+)/)?.[1];
   const elsewhere = await newPage();

@@ -7,7 +7,7 @@ import { expectError, field } from "../support/locators";
 test("the policy preview uses current time zone rules", { tag: "@also-without-script" }, async ({ owner, visit, hydrated }) => {
   const loaded: Response[] = [];
   owner.on("response", (response) => {
-    // Without JavaScript, the next navigation discards the response bodies.
+    // Collect responses only with JavaScript. Without it, the next navigation discards their bodies.
     if (hydrated && new URL(response.url()).pathname.endsWith(".wasm")) loaded.push(response);
   });
   await visit(owner, "/approval-policies/new");
@@ -27,7 +27,7 @@ test("the policy preview uses current time zone rules", { tag: "@also-without-sc
   else await zone.blur();
   await expectError(zone, /Did you mean Europe\/Istanbul\?/);
 
-  // Every file of the zone database starts with these magic bytes.
+  // The wasm must not contain "TZif", the magic bytes that start every file of the zone database.
   for (const response of loaded) expect((await response.body()).includes("TZif"), response.url()).toBe(false);
   if (hydrated) expect(loaded).not.toEqual([]);
 });

@@ -118,7 +118,7 @@ test("webhooks and policies are sorted ignoring case and accents", async ({ rest
   }
   for (const path of ["/settings/webhooks", "/approval-policies"]) {
     await visit(owner, path);
-    // The list comes last. Findings above it name policies, too.
+    // Compare only the last three links, because the warnings above the list also link to policies.
     const names = await main(owner).getByRole("link", { name: /^(alerts|Équipe|Zoo)$/ }).allTextContents();
     expect(names.slice(-3).map((name) => name.trim())).toEqual(sorted);
   }

@@ -3,7 +3,6 @@
 use crate::ids::{MemberId, TokenId};
 use serde::{Deserialize, Serialize};
 
-/// The member or system that performed an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Actor {

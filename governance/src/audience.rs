@@ -26,10 +26,10 @@ const fn renotifies_approvers(happening: &Happening) -> bool {
     }
 }
 
-/// The notifications to send for an outcome.
+/// The notifications to send for an [`Outcome`], which is one change to a request together with its events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Audience {
-    /// At most one notification per kind, except for escalations, which have one per team.
+    /// The notifications about events: at most one per kind, except for escalations, which have one per team.
     pub news: Vec<PlannedNotification>,
     /// The members that the request now waits for. `None` if the outcome doesn't change them.
     pub waiting: Option<AwaitedApprovers>,
@@ -58,7 +58,7 @@ pub struct AwaitedApprovers {
 /// Computes the notifications for an outcome. `before` is the request's previous state, or `None` for a new request.
 ///
 /// `acting` holds the members who caused the outcome. `participants` holds those who commented on or reviewed the
-/// request earlier. Costs as much as [`Request::remaining_approvers`].
+/// request earlier. Runs the same search as [`Request::remaining_approvers`], so it can be slow.
 pub fn audience(
     before: Option<&Request>,
     outcome: &Outcome,
@@ -101,7 +101,7 @@ pub fn audience(
         if kind == NotificationKind::Commented {
             to.extend(participants.iter().copied().filter(should_notify));
         }
-        // If several events have the same kind, the last one wins.
+        // If several events lead to the same kind of notification, keep only the last.
         news.insert(kind, PlannedNotification { kind, event, to });
     }
     Audience { news: news.into_values().chain(escalated).filter(|news| !news.to.is_empty()).collect(), waiting }

@@ -29,8 +29,8 @@ pub async fn create_cluster(
 
 /// Updates a cluster. `labels` and `aliases` have one entry per line.
 ///
-/// If a binding applies to the cluster, changing its labels or environment needs `policies.manage`. Fails with 409 if
-/// the change would take a resource out of a guarded policy.
+/// If a binding applies to the cluster, changing its labels or environment needs `policies.manage`. If a target would
+/// leave a policy, fails unless `confirmed` is that warning's digest and policy changes aren't protected there.
 #[server(endpoint = "clusters/update")]
 pub async fn update_cluster(
     id: ClusterId,

@@ -32,8 +32,8 @@ pub async fn create_environment(
 /// Updates an environment. `labels` and `aliases` have one entry per line. An empty `cluster` detaches it from its
 /// cluster.
 ///
-/// Needs `policies.manage` if a binding applies to the environment. Fails with 409 if the change would take it out of a
-/// guarded policy.
+/// Needs `policies.manage` if a binding applies to the environment. If it would leave a policy, fails unless
+/// `confirmed` is that warning's digest and policy changes aren't protected there.
 #[server(endpoint = "environments/update")]
 pub async fn update_environment(
     id: EnvironmentId,
@@ -53,7 +53,7 @@ pub async fn update_environment(
     Ok(())
 }
 
-/// Returns a warning for each production policy that doesn't cover an environment with this name.
+/// Returns a warning for each policy that is meant for production but doesn't cover an environment with this name.
 async fn coverage_warnings(name: &str) -> Result<String, AppError> {
     let policies = service::policies::production_policies_not_covering(&system()?, &caller().await?, name).await?;
     let warning = |policy: String| t!(environments.not_covered, policy, name);

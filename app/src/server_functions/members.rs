@@ -1,4 +1,4 @@
-//! Server functions that update, deactivate and erase members, resolve duplicates and create password reset links.
+//! Server functions that manage members, including duplicates: two members who turn out to be the same person.
 
 use governance::ids::MemberId;
 use governance::payload::Digest;
@@ -43,8 +43,7 @@ pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Optio
     Ok(())
 }
 
-/// Reactivates a member with their teams and org roles. The viewer must have every permission that the member gets
-/// back.
+/// Reactivates a member with their teams and org roles. The viewer must have every permission that this restores.
 #[server(endpoint = "members/reactivate")]
 pub async fn reactivate_member(id: MemberId) -> Result<(), AppError> {
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
@@ -53,7 +52,7 @@ pub async fn reactivate_member(id: MemberId) -> Result<(), AppError> {
     Ok(())
 }
 
-/// Keeps the duplicate `id`, and deactivates the member that it duplicates. Fails with 409 if the identity provider
+/// Keeps member `id` and deactivates the other member of the same person. Fails with 409 if the identity provider
 /// deactivated the person.
 #[server(endpoint = "members/keep")]
 pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), AppError> {
@@ -82,8 +81,8 @@ pub async fn create_password_link(id: MemberId) -> Result<(), AppError> {
     Ok(())
 }
 
-/// Permanently erases a deactivated member's personal data. With `texts`, also erases the reasons and comments that
-/// they wrote. Only owners can do this. Fails with 409 if the audit log can't be signed.
+/// Permanently erases a deactivated member's personal data, and with `texts` also their reasons and comments. Only
+/// owners can do this, and they confirm by typing `member_name`. Fails with 409 if the audit log can't be signed.
 #[server(endpoint = "members/erase")]
 pub async fn erase_member(
     id: MemberId,

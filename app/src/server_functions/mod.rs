@@ -1,6 +1,6 @@
-//! The server functions that forms and scripts post to, grouped by resource. All are `POST /forms/<noun>/<verb>`,
-//! return `Result<_, AppError>`, and end with [`crate::form::redirect_with_notice`]. Each sets its `endpoint`, so renaming a function
-//! or module doesn't change its URL.
+//! The server functions that forms and scripts post to, grouped by resource. All are `POST /forms/<noun>/<verb>` and
+//! return `Result<_, AppError>`. Most end with [`crate::form::redirect_with_notice`]. Each sets its `endpoint`, so
+//! renaming a function or module doesn't change its URL.
 
 #[cfg(feature = "ssr")]
 pub mod accounts;

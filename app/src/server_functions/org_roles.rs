@@ -26,8 +26,8 @@ pub async fn create_org_role(
 
 /// Updates an org role's name and replaces its permissions.
 ///
-/// Fails with 409 for the fixed parts of a built-in role, or if the change would block approvals and its impact isn't
-/// `confirmed`.
+/// Fails with 409 for a change to the fixed parts of a built-in role. Also fails if the change would block approvals,
+/// unless `confirmed` is the digest of that warning.
 #[server(endpoint = "org-roles/update")]
 pub async fn update_org_role(
     id: OrgRoleId,

@@ -78,7 +78,7 @@ pub async fn trust_pipeline(
     Ok(())
 }
 
-/// Resets the id that is stored for a GitHub or GitLab name.
+/// Deletes the id that a GitHub or GitLab name is pinned to against takeovers. The next job with that name pins its id.
 #[server(endpoint = "service-accounts/reset-id")]
 pub async fn reset_code_host_id(id: Uuid) -> Result<(), AppError> {
     let old = code_host_ids::reset(&system()?, &caller().await?, id).await?;

@@ -52,7 +52,7 @@ pub async fn disallow_joining(
 /// Maps a provider's group to teams and org roles, replacing any earlier mapping. The viewer must have every permission
 /// of the org roles.
 ///
-/// Fails with 409 and the impact on members and approvals, unless that is `confirmed`.
+/// Fails with 409 and lists the impact on members and approvals, unless `confirmed` is that impact's digest.
 #[server(endpoint = "single-sign-on/map")]
 pub async fn map_group(
     #[server(default)] provider: String,
@@ -77,7 +77,7 @@ pub async fn map_group(
 
 /// Removes a group mapping. The group's members keep their teams and org roles, which can then be edited manually.
 ///
-/// Fails with 409 and the impact on members and approvals, unless that is `confirmed`.
+/// Fails with 409 and lists the impact on members and approvals, unless `confirmed` is that impact's digest.
 #[server(endpoint = "single-sign-on/unmap")]
 pub async fn unmap_group(
     #[server(default)] id: String,

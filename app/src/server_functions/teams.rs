@@ -24,8 +24,8 @@ pub async fn create_team(
     Ok(())
 }
 
-/// Updates a team's name and replaces its members. Fails with 409 if the change would block approvals and its impact
-/// isn't `confirmed`.
+/// Updates a team's name and replaces its members. If the change would block approvals, fails with 409 and the impact,
+/// unless `confirmed` is that impact's digest.
 #[server(endpoint = "teams/update")]
 pub async fn update_team(
     id: TeamId,
@@ -38,8 +38,7 @@ pub async fn update_team(
     Ok(())
 }
 
-/// Deletes a team, but not its members. Fails with 409 if the change would block approvals and its impact isn't
-/// `confirmed`.
+/// Deletes a team, but not its members. Needs the same confirmation as [`update_team`].
 #[server(endpoint = "teams/delete")]
 pub async fn delete_team(id: TeamId, #[server(default)] confirmed: Option<Digest>) -> Result<(), AppError> {
     service::directory::teams::delete(&system()?, &caller().await?, id, confirmed).await?;

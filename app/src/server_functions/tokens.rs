@@ -10,7 +10,7 @@ use crate::{AppError, form, page};
 
 const TOKENS_URL: &str = "/settings/tokens";
 
-/// Returns `back`, which a service account's page sets to its own path, or else the token list.
+/// Returns the path to redirect to: `back`, which a service account's page sets to itself, or else the token list.
 fn return_path(back: &str) -> &str {
     if back.is_empty() { TOKENS_URL } else { page::safe_redirect_path(back) }
 }
@@ -74,7 +74,6 @@ pub async fn rotate_token(
     Ok(())
 }
 
-/// Revokes a token permanently.
 #[server(endpoint = "tokens/revoke")]
 pub async fn revoke_token(id: TokenId, #[server(default)] back: String) -> Result<(), AppError> {
     service::tokens::revoke(&system()?, &caller().await?, id).await?;

@@ -1,4 +1,4 @@
-//! Tracks how a session's user proved their identity: the second login step, and step-up confirmations.
+//! Tracks the second login step, step-up, and a session's proof: when and how its user last authenticated.
 
 use chrono::TimeDelta;
 use governance::ids::{LoginId, OrganizationId};
@@ -13,7 +13,6 @@ use service::{Caller, Error, OrInternal};
 
 use super::{SessionUser, Visit};
 
-/// The session key for the time and method of the user's last authentication.
 const PROOF_KEY: &str = "proof";
 /// The session key that is set once the user has used a second factor or recovery code in this session.
 const SECOND_FACTOR_USED_KEY: &str = "second-factor";
@@ -34,7 +33,7 @@ struct Timestamped<T> {
     what: T,
 }
 
-/// The kinds of second factor that a user can confirm an action with.
+/// The kinds of second factor that a user can confirm an action with. `code` means an authenticator app.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AvailableFactors {
     pub code: bool,
@@ -97,7 +96,7 @@ impl Visit {
         // Carry the provider account over to the new session, so that the user can log out there too.
         let provider: Option<Value> = self.session().get(Self::PROVIDER_KEY).await.or_internal()?;
         let proof = if confirmation.is_none() && !input.passkey.is_empty() {
-            // A security key without a PIN doesn't identify its user, so the proof dates from the first step.
+            // A security key without a PIN doesn't identify its user, so the proof keeps the time of the first step.
             self.session().get(FIRST_STEP_KEY).await.or_internal()?.map(|at| Proof { at, by: None })
         } else {
             Some(self.fresh_proof(confirmation))
@@ -113,8 +112,7 @@ impl Visit {
     /// Logs in a user who was authenticated by an identity provider. That counts as both steps, unless the organization
     /// requires a second factor.
     ///
-    /// The proof dates from `authenticated_at` rather than now, because the provider can answer without prompting the
-    /// user.
+    /// The proof's time is `authenticated_at`, not now, because the provider can answer without prompting the user.
     pub async fn sign_in_with_provider(
         &self,
         signed_in: SignedIn,
@@ -122,7 +120,7 @@ impl Visit {
     ) -> Result<(), Error> {
         self.complete_login(signed_in, None).await?;
         let Some(at) = authenticated_at else { return Ok(()) };
-        // A user who has a second factor must use it to change their factors, so this login isn't proof.
+        // A user with a second factor must use it to change their factors, so this login only counts as the first step.
         if factors::any(self.system(), signed_in.login).await? {
             self.record_first_step(at).await
         } else {
@@ -130,10 +128,9 @@ impl Visit {
         }
     }
 
-    /// Requires that a second factor was used in this session. It wasn't if the user came from a provider, or had no
-    /// factor when they logged in.
-    ///
-    /// In that case, moves the session back to the second login step and fails with [`Error::Unauthenticated`].
+    /// Requires that a second factor was used in this session. None was if the user logged in through a provider, or
+    /// had no factor yet. Then moves the session back to the second login step and fails with
+    /// [`Error::Unauthenticated`].
     pub(super) async fn check_second_factor(&self, signed_in: SignedIn) -> Result<(), Error> {
         if self.session().get::<bool>(SECOND_FACTOR_USED_KEY).await.or_internal()? == Some(true) {
             return Ok(());
@@ -155,7 +152,6 @@ impl Visit {
         self.complete_login(signed_in, Some(confirmation.into())).await
     }
 
-    /// Stores the time and method of the user's latest authentication.
     pub async fn record_proof(&self, proof: Proof) -> Result<(), Error> {
         if proof.by.is_some() {
             self.record_second_factor_use().await?;
@@ -168,7 +164,6 @@ impl Visit {
         self.session().insert(SECOND_FACTOR_USED_KEY, true).await.or_internal()
     }
 
-    /// Returns the time and method of the user's latest authentication.
     pub async fn proof(&self) -> Result<Option<Proof>, Error> {
         self.session().get(PROOF_KEY).await.or_internal()
     }
@@ -224,7 +219,6 @@ impl Visit {
         self.record_proof(self.fresh_proof(None)).await
     }
 
-    /// Stores the challenge that a passkey must sign.
     pub async fn store_challenge(&self, challenge: &str) -> Result<(), Error> {
         self.store_with_ttl(CHALLENGE_KEY, challenge).await
     }

@@ -14,7 +14,7 @@ use service::{Caller, Error, System, access, directory, live, requests};
 
 use crate::moment::Moment;
 
-/// The data that the page frame needs about the logged-in member.
+/// The logged-in member's data for the navigation and banners around every page.
 #[derive(Clone, Debug)]
 pub struct Viewer {
     pub caller: Caller,

@@ -127,7 +127,7 @@ impl Visit {
         matches!(accounts::sessions::load(&self.system, &id).await, Ok(Some(_)))
     }
 
-    /// Returns the data that the page frame needs about the user. Cached for the request.
+    /// Returns the user's data for the navigation and banners around every page. Cached for the request.
     pub async fn viewer(&self) -> Result<Viewer, Error> {
         if let Some(viewer) = self.with_cache(|cache| cache.viewer.clone()) {
             return Ok(viewer);
@@ -161,8 +161,8 @@ impl Visit {
         self.store_user(SessionUser { login: signed_in.login, organization, seen: self.system.now() }).await
     }
 
-    /// Clears the session and gives it a new id. Keeps only the same user's unsent forms, which they submitted after
-    /// their last session ended.
+    /// Clears the session and gives it a new id. Keeps only the input of forms that the same user submitted after their
+    /// last session had ended.
     async fn reset_session(&self, signed_in: SignedIn) -> Result<(), Error> {
         self.with_cache(|cache| *cache = VisitCache::default());
         let unsent =

@@ -27,7 +27,6 @@ pub struct Args {
     place: ConnectionArgs,
 }
 
-/// Ends the session and prints it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let result = Client::for_session(&args.place).and_then(|client| Ok((revoke_session(args, &client)?, client.now())));
     match value_or_status(result, streams)? {

@@ -51,7 +51,6 @@ pub struct Args {
     place: ConnectionArgs,
 }
 
-/// Starts the session and prints it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let connected = Client::for_session(&args.place);
     let (client, started) = match value_or_status(connected.and_then(|client| start_session(args, client)), streams)? {

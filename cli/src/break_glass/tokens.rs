@@ -48,7 +48,7 @@ fn fetch_own_tokens(client: &Client) -> Result<Vec<TokenView>, CliFailure> {
     Ok(all)
 }
 
-/// Without permission to list tokens, users can pick theirs in the browser.
+/// If the user lacks permission to list tokens, replaces the failure with a link to pick the token in the browser.
 fn add_browser_hint(failure: CliFailure, client: &Client) -> CliFailure {
     if failure.code() != "missing-permission" {
         return failure;

@@ -44,7 +44,7 @@ pub struct ProblemDetails {
     /// The newer request, if approving an older one needs confirmation.
     #[serde(default)]
     pub superseded_by: Option<RequestRef>,
-    /// The policies that the change would make impossible to satisfy, if the change only needs confirmation.
+    /// The policies that the change would make impossible to satisfy. Set if the user can confirm the change anyway.
     #[serde(default)]
     pub impact: Option<Impact>,
     /// The digest to pass with `--confirm`.

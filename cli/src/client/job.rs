@@ -8,9 +8,9 @@ use serde::Deserialize;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// The API token's minimum lifetime, minus a margin for network delays.
+/// The time for which an API token can be used: its minimum lifetime, minus a margin for network delays.
 const TOKEN_TTL: Duration = Duration::from_secs(55 * 60);
-/// Only applies to jobs that can get more than one ID token.
+/// The age at which the API token is replaced, if the job can get another ID token.
 const TOKEN_REFRESH_INTERVAL: Duration = Duration::from_secs(30 * 60);
 
 /// The credential of a CI job. Clones share the cached API token.
@@ -69,7 +69,7 @@ impl JobCredential {
                 Ok(token)
             }
             Err(failure) => match &*cached {
-                // The previous token is still valid.
+                // The refresh failed, but the cached token is still valid.
                 Some(CachedApiToken { token, issued_at }) if issued_at.elapsed() < TOKEN_TTL => Ok(token.clone()),
                 _ => Err(failure),
             },

@@ -35,7 +35,6 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Clone)]
 pub struct Client {
     agent: Agent,
-    /// The base URL, without a trailing slash.
     url: String,
     credential: Credential,
     clock: ServerClock,
@@ -55,7 +54,7 @@ impl Client {
         Ok(Self { credential: server::saved_session(&client.url)?, ..client })
     }
 
-    /// Creates a client that prefers the saved login session to a token, for lists that show a logged-in member more.
+    /// Creates a client that prefers the saved login session to a token, which can't list the requests to approve.
     pub fn for_session_or_token(server: &ServerArgs) -> Result<Self, CliFailure> {
         Self::for_session(&server.place).or_else(|_| Self::new(server))
     }
@@ -84,8 +83,7 @@ impl Client {
         matches!(self.credential, Credential::Session(_))
     }
 
-    /// Returns whether the client uses a configured API token. False for a CI job with an ID token, because the server
-    /// already knows who started that job.
+    /// Returns whether the client uses a configured API token, rather than a session or a CI job's ID token.
     pub fn has_token(&self) -> bool {
         matches!(self.credential, Credential::Token(_))
     }
@@ -109,7 +107,7 @@ impl Client {
         self.get_with_retry_query(path, query, query)
     }
 
-    /// Like [`Self::get`], but retries use `retry_query`.
+    /// Like [`Self::get`], but every attempt after the first sends `retry_query` instead of `query`.
     pub fn get_with_retry_query<T: DeserializeOwned>(
         &self,
         path: &str,

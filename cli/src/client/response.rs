@@ -8,7 +8,7 @@ use std::time::Duration;
 use ureq::http::{HeaderMap, Response, StatusCode};
 use ureq::{Body, Error};
 
-/// Larger than any real response.
+/// The limit on a response body, which no real response reaches.
 const MAX_RESPONSE_BYTES: u64 = 64 * 1024 * 1024;
 
 /// Checks the status and parses the JSON body.

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 /// The delay after the first failure. Doubles with each retry.
 const INITIAL_RETRY_DELAY: Duration = Duration::from_millis(500);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(15);
-/// The retry time limit for commands without `--patience`. Rate limits are counted per minute.
+/// The retry time limit for commands without `--patience`. One minute outlasts a rate limit, which resets that often.
 const DEFAULT_RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The interval at which a sleeping retry checks whether it was cancelled.
 const CANCEL_POLL_INTERVAL: Duration = Duration::from_millis(50);

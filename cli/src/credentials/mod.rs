@@ -8,7 +8,6 @@ use crate::client::CliFailure;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The saved credentials of all servers.
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
     /// Keyed by server URL, without a trailing slash.
@@ -37,7 +36,6 @@ impl Credentials {
         file::path().map_or_else(|| Ok(Self::default()), |path| file::load(&path))
     }
 
-    /// Replaces the credentials file.
     pub fn save(&self) -> Result<(), CliFailure> {
         let no_config_folder = || CliFailure::InvalidInput(t!(login.nowhere_to_save).to_owned());
         file::save(&file::path().ok_or_else(no_config_folder)?, self)

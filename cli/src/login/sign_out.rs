@@ -53,7 +53,7 @@ fn log_out(args: &Args) -> Result<LogoutResult, CliFailure> {
     let had_credentials = saved.is_some();
     let session = match saved.and_then(|saved| saved.session) {
         Some(session) => match client.with_session(&session.cookie).delete("/session") {
-            // The session has already ended.
+            // The session has already ended, so the logout counts as successful.
             Err(failure) if failure.code() == "unauthenticated" => Ok(()),
             other => other,
         },

@@ -49,7 +49,6 @@ struct ApplyResult {
     url: Option<String>,
 }
 
-/// Fetches and prints the plan, applies it, and prints the result.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let Some(sources) = PolicySources::read(&args.files, streams.err)? else { return Ok(exit::USAGE_OR_IO) };
     let client = match value_or_status(Client::new(&args.server), streams)? {
@@ -91,7 +90,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(status)
 }
 
-/// Applies the files. The base digest makes sure that exactly the planned changes are applied.
+/// Applies the files. Sends the digest of the state that was planned against, so that only the planned changes apply.
 fn apply_plan(args: &Args, sources: &PolicySources, plan: &Plan, client: &Client) -> Result<Gated, CliFailure> {
     let base = args.base.unwrap_or(plan.base).to_string();
     let prune = args.prune.to_string();

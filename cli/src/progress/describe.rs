@@ -39,7 +39,7 @@ fn missing_approvals(request: &RequestView) -> Vec<String> {
             let name = sanitize(&policy.name);
             match policy.infeasible.first() {
                 Some(reason) => {
-                    // The message's prefix already says that no one can approve.
+                    // Drop the reason's ending, because the surrounding message already says that no one can approve.
                     let reason = reason.strip_suffix(t!(requests.unsatisfiable_suffix)).unwrap_or(reason);
                     t!(requests.unsatisfiable, reason, policy = name)
                 }
@@ -121,7 +121,7 @@ pub fn describe_state(request: &RequestView) -> String {
             None => t!(requests.is_running, number),
         },
         (StateName::Succeeded, _) => t!(requests.succeeded, number, detail = result_suffix(request)),
-        // If an executor refused the request or its delivery was given up, it's unknown whether anything ran.
+        // The message says only "failed": after an executor's refusal or silence, it's unknown whether anything ran.
         (StateName::Failed, _) => t!(requests.failed, number, detail = result_suffix(request)),
         (StateName::Cancelled, _) => {
             let cancellation = request

@@ -36,7 +36,7 @@ impl<'a> ProgressWriter<'a> {
         self.is_live
     }
 
-    /// Prints a permanent line.
+    /// Prints a line that stays on the screen, unlike the status line.
     pub fn log(&mut self, text: &str) {
         self.clear_status();
         let _ = writeln!(self.err, "{DIM}countersign:{DIM:#} {text}");

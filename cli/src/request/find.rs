@@ -41,7 +41,7 @@ pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result
     let mut without_eligible = query.to_vec();
     without_eligible.push(("eligible", "false"));
     match client.get("/requests", &without_eligible) {
-        // Servers up to 0.2.0 don't know the parameter.
+        // Servers up to 0.2.0 reject the `eligible` parameter, so retry without it.
         Err(CliFailure::Refused(problem)) if problem.errors.iter().any(|error| error.field == "eligible") => {
             client.get("/requests", query)
         }

@@ -11,7 +11,6 @@ use governance::wire::requests::{PolicyProgress, RequestView, ReviewView};
 use governance::{StateName, Timestamp};
 use std::io::{self, Write};
 
-/// Prints a request with its policies and reviews.
 pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
     print_heading(request, out)?;
     let RequestView { reason, requester, opened_by, via_token, payload, url, .. } = request;

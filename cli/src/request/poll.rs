@@ -6,10 +6,9 @@ use governance::wire::requests::RequestView;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// Short enough for proxies that close connections after a minute of silence.
+/// The wait of one poll. Stays below the minute of silence after which proxies close connections.
 const LONG_POLL_TIMEOUT: Duration = Duration::from_secs(25);
-/// Used while a request is executing or blocked, because executor progress and the end of a freeze don't wake a long
-/// poll.
+/// The wait while a request is executing or blocked. Executor progress and the end of a freeze don't wake a poll.
 const SHORT_POLL_TIMEOUT: Duration = Duration::from_secs(5);
 /// Prevents a busy loop if a proxy makes long polls return at once.
 const MIN_POLL_INTERVAL: Duration = Duration::from_secs(1);

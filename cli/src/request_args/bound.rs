@@ -1,4 +1,4 @@
-//! Digests of the files and folders that `--bind` names (docs/payload-digest.md).
+//! Computes digests of the files and folders that `--bind` ties to an approval (docs/payload-digest.md).
 
 use crate::client::CliFailure;
 use governance::payload::{BoundFile, Digest};
@@ -40,7 +40,7 @@ pub fn digest_path(path: &str) -> Result<BoundFile, CliFailure> {
 }
 
 fn hash_file(file: &Path) -> Result<[u8; 32], CliFailure> {
-    // Checked first, because opening a pipe waits for its writer.
+    // Check the file type before opening, because opening a pipe blocks until it has a writer.
     if !fs::metadata(file).map_err(|error| bind_error(file, error))?.is_file() {
         return Err(bind_error(file, t!(requests.bound_not_a_file)));
     }

@@ -1,5 +1,5 @@
-//! The inputs that an approval covers: the payload, the bound files and the bound command line. They are read when the
-//! request is opened, and again before the command runs.
+//! The inputs that an approval covers: the payload, the files named by `--bind` and the command line with
+//! `--bind-command`. They are read when the request is opened, and again before the command runs.
 
 use super::{PayloadInput, bound};
 use crate::client::CliFailure;
@@ -12,7 +12,7 @@ pub struct RequestInputs {
 
 /// The result of reading the inputs again.
 pub struct RecheckResult {
-    /// The digest to claim with.
+    /// The payload digest to send with the claim.
     pub digest: Digest,
     /// The files and folders that changed since they were first read.
     pub changed: Vec<String>,

@@ -32,7 +32,6 @@ pub struct Args {
     place: ConnectionArgs,
 }
 
-/// Submits the review and prints the request.
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let result = Client::for_session(&args.place);
     let result = result.and_then(|client| Ok((submit_review(verdict, args, &client)?, client.now())));

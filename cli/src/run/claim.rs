@@ -70,7 +70,7 @@ impl RunContext<'_> {
             self.warn_claim_state_unknown();
             return Err(status);
         }
-        // An executor took over during the wait. The notice about that replaces the refusal.
+        // An executor was set up during the wait. Print the notice about the executor instead of the refusal.
         if failure.code() == "executor-in-charge" {
             self.refresh_request();
             if self.warn_if_run_by_executor() {

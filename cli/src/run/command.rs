@@ -19,7 +19,7 @@ pub struct CommandResult {
 }
 
 impl CommandResult {
-    /// Names only the program in the detail, because arguments can contain secrets.
+    /// Builds the result. `detail` names the program but not its arguments, because they can contain secrets.
     pub fn from_exit_status(program: &OsStr, status: ExitStatus) -> Self {
         let program = Path::new(program).file_name().unwrap_or(program).display();
         match (status.code(), status.signal()) {

@@ -40,8 +40,8 @@ impl RunContext<'_> {
         }
     }
 
-    /// Checks the files once more, because a claim can take minutes while the server is unavailable. Returns a message
-    /// if any changed or can't be read.
+    /// Reads the payload and bound files once more, because a claim can take minutes while the server is unavailable.
+    /// Returns an error message if any changed or can't be read.
     fn changed_since_claim(&self) -> Option<String> {
         match self.inputs.recheck(self.request.as_ref()?.payload.digest) {
             Ok(RecheckResult { changed, .. }) if changed.is_empty() => None,

@@ -55,7 +55,7 @@ impl Interrupts {
         let (handle, signal_sender) = (signals.handle(), sender.clone());
         thread::spawn(move || {
             for origin in signals.forever() {
-                // Terminals never send SIGTERM, and some systems don't report the sender.
+                // Assume that a process sent SIGTERM: terminals never do, and some systems omit the sender.
                 let from_process = matches!(origin.cause, Cause::Sent(_)) || origin.signal == SIGTERM;
                 if signal_sender
                     .send(InterruptEvent::Signal(ReceivedSignal { number: origin.signal, from_process }))
@@ -68,7 +68,6 @@ impl Interrupts {
         Ok(Self { events, sender, last_task_id: 0, signals: handle })
     }
 
-    /// Runs `work` on a new thread.
     pub fn spawn<T: Send + 'static>(&mut self, work: impl FnOnce() -> T + Send + 'static) -> BackgroundTask<T> {
         self.last_task_id += 1;
         let (id, event_sender) = (self.last_task_id, self.sender.clone());

@@ -83,7 +83,6 @@ struct RunContext<'a> {
     request: Option<RequestView>,
 }
 
-/// Runs all steps and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let ready = validate_action(args).and_then(|()| Ok((Client::new(&args.server)?, read_inputs(args)?)));
     let (client, inputs) = match value_or_status(ready, streams)? {
@@ -142,7 +141,7 @@ fn read_inputs(args: &Args) -> Result<RequestInputs, CliFailure> {
 impl RunContext<'_> {
     fn run_steps(&mut self) -> Result<u8, u8> {
         self.open()?;
-        // With --wait-only, a later run executes the request.
+        // Check with --wait-only too, because a later run would try to execute the request.
         if (self.args.wait_only || !self.args.command.is_empty()) && self.warn_if_run_by_executor() {
             return Err(exit::RUN_BY_EXECUTOR);
         }
@@ -175,8 +174,7 @@ impl RunContext<'_> {
         true
     }
 
-    /// Returns a client that retries for the `--patience` duration, and its retrier for reading the status or
-    /// cancelling.
+    /// Returns a client that retries for the `--patience` duration, and a handle to observe or cancel its retries.
     fn retrying_client(&self) -> (Client, Retrier) {
         let retrier = Retrier::new(self.args.patience);
         (self.client.with_retrier(&retrier), retrier)

@@ -11,10 +11,10 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::time::{Duration, Instant};
 
-/// Short, because CI systems kill a stopped job soon after they signal it.
+/// The time limit for cancelling the request. It's short, because CI systems kill a job soon after they signal it.
 const CANCEL_RETRY_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// A repeated signal within this time counts as the same one, because `timeout` signals both the process and its group.
+/// A repeated signal within this time is ignored, because the `timeout` command signals both the process and its group.
 const DUPLICATE_SIGNAL_WINDOW: Duration = Duration::from_millis(500);
 
 impl RunContext<'_> {

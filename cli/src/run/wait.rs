@@ -13,7 +13,7 @@ use governance::StateName;
 use governance::wire::requests::RequestView;
 use std::time::{Duration, Instant};
 
-/// Short, because a refresh only adds detail and signals aren't handled while it runs.
+/// The time limit for fetching the request again. It's short, because that only adds detail and blocks signal handling.
 const REFRESH_RETRY_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl RunContext<'_> {

@@ -381,7 +381,7 @@ fn logged_in_person_can_start_and_revoke_break_glass() {
 }
 
 #[test]
-fn for_token_accepts_a_token_name_or_prefix() {
+fn for_token_option_accepts_a_token_name_or_prefix() {
     let (ana, bo) = ("01900000-0000-7000-8000-0000000000b1", "01900000-0000-7000-8000-0000000000b2");
     let id = |number: u8| format!("01900000-0000-7000-8000-0000000000c{number}");
     let token = move |number: u8, name: &str, prefix: &str, owner: &str| {

@@ -62,7 +62,6 @@ impl Stub {
         format!("http://{}", self.address)
     }
 
-    /// Returns all calls received so far, in order.
     pub fn calls(&self) -> Vec<RecordedCall> {
         self.calls.lock().unwrap().clone()
     }

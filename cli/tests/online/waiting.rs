@@ -78,7 +78,7 @@ fn reviews_are_printed_as_they_arrive() {
 }
 
 #[test]
-fn violations_at_the_gate_are_printed_and_nothing_is_run() {
+fn violations_on_opening_are_printed_and_nothing_is_run() {
     let server = FakeServer::new(|call, _| {
         call.matches_route("POST", "/requests")
             .then(|| violations("environment-frozen", "production is frozen: holidays"))
@@ -170,7 +170,7 @@ fn wait_only_leaves_the_claim_to_a_later_run() {
         let args = ["run", "--action", "release.deploy", "--wait-only", "--idempotency-key", "pipeline-7"];
         Sandbox::new().with_token(&server.stub, &args).finish().expect(status, &[]);
     }
-    // Without a key, a later run couldn't find the request.
+    // `--wait-only` needs an idempotency key, because a later run finds the request by that key.
     sandbox.run(&server, &["--wait-only"], "true").finish().expect(2, &["--idempotency-key"]);
 }
 

@@ -52,7 +52,7 @@ fn keep_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<serde_
     serde_json::Value::deserialize(deserializer).map(Some)
 }
 
-/// Environments only, because an action that can also target a whole project could bypass its environments' policies.
+/// A new action targets only environments. If it could target a whole project, it could bypass environment policies.
 const DEFAULT_TARGETS: [Scope; 1] = [Scope::Environment];
 
 impl ActionBody {

@@ -26,7 +26,7 @@ pub struct Definition {
     pub blocked_by_freeze: bool,
     /// Whether a newer request for the same target supersedes an older one.
     pub replaces_older: bool,
-    /// Extra display text. Only built-in actions have it.
+    /// Extra display text and the icon. Only built-in actions have them.
     #[serde(skip)]
     pub(super) words: Option<BuiltInDisplay>,
 }
@@ -83,17 +83,14 @@ impl Definition {
         phrase.map_or_else(|| self.noun(), Cow::Borrowed)
     }
 
-    /// Whether sentences say "*to* an environment" instead of "*in* an environment".
     pub fn uses_to_preposition(&self) -> bool {
         self.words.is_some_and(|words| words.uses_to_preposition)
     }
 
-    /// Returns the label of the button that starts the action.
     pub fn start_label(&self) -> &'static str {
         self.words.map_or(t!(actions.usual_start), |words| words.start_label)
     }
 
-    /// Returns the name of the action's icon.
     pub fn icon(&self) -> &'static str {
         self.words.map_or("zap", |words| words.icon)
     }

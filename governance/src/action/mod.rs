@@ -179,7 +179,6 @@ impl Action {
         }
     }
 
-    /// Returns the party that runs the action after approval.
     pub const fn executor(self) -> Executor {
         match self {
             Self::EnvironmentFreeze

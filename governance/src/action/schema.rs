@@ -109,7 +109,8 @@ pub fn warnings(schema: &Value) -> Vec<String> {
     warnings.take(MAX_WARNINGS).collect()
 }
 
-/// `draft` is an index into [`ADDED_AFTER_DRAFT`]. Up to draft 7, all siblings of a `$ref` are ignored.
+/// Whether the schema's draft, an index into [`ADDED_AFTER_DRAFT`], ignores `keyword`. A draft ignores keywords that
+/// were added later, and up to draft 7, all siblings of a `$ref`.
 fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str) -> bool {
     let name = schema[keyword].as_str().filter(|_| keyword == "format").unwrap_or(keyword);
     let checks = !(keyword.starts_with('$') || keyword.starts_with("x-") || contains_word(ANNOTATIONS, keyword));
@@ -117,8 +118,8 @@ fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str)
         || draft > 0 && checks && schema.contains_key("$ref")
 }
 
-/// Whether references make more than [`MAX_APPLICATIONS`] subschemas apply to one value, or form an overlong chain. Recursion
-/// into parts of the value doesn't count, because the payload's depth limits it.
+/// Whether references make more than [`MAX_APPLICATIONS`] subschemas apply to one value, or form an overlong chain.
+/// Recursion into parts of the value doesn't count, because the payload's depth limits it.
 pub fn multiplies_work(root: &Value) -> bool {
     let mut counts = BTreeMap::new();
     subschemas(root).iter().any(|(_, schema)| count_applications(root, schema, 0, &mut counts) > MAX_APPLICATIONS)

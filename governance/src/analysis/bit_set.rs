@@ -1,5 +1,4 @@
-//! A bit set. The request space has a few thousand moments and targets, and all coverage queries are unions,
-//! differences and subset tests.
+//! A bit set, for fast unions, differences and subset tests on the thousands of times and targets that policies cover.
 
 /// A set of indexes below a fixed length.
 #[derive(Clone, Debug, PartialEq, Eq)]

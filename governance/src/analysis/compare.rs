@@ -1,8 +1,8 @@
 //! Checks whether an edit makes a policy weaker or stronger, and finds an example request.
 //!
 //! The edit is weaker if the new version allows a request that the old one doesn't, given the same approvals. It's
-//! stronger in the reverse case. The search covers the whole request space, every requester and every set of approvals,
-//! with the current members. See [`super::implies`].
+//! stronger in the reverse case. The search covers every possible request, requester and set of approvals, with the
+//! current members. See [`super::implies`].
 
 use super::coverage::Coverage;
 use super::example::{Example, ExampleBuilder, ExampleScenario};
@@ -75,12 +75,11 @@ pub struct Comparison {
     pub weaker: Option<Example>,
     /// A request that only the old version allows.
     pub stronger: Option<Example>,
-    /// Whether the search was complete, so that a `None` above proves that no such request exists.
+    /// Whether the search finished. If so, a `None` in `weaker` or `stronger` proves that no such request exists.
     pub proven: bool,
 }
 
 impl Comparison {
-    /// Summarizes the comparison as a [`Change`].
     pub const fn change(&self) -> Change {
         match (&self.weaker, &self.stronger) {
             (Some(_), Some(_)) => Change::Both,
@@ -92,18 +91,18 @@ impl Comparison {
     }
 }
 
-/// Checks whether a template bound at `places` becomes weaker or stronger. Covers every target, action and hour of the
-/// year after `now`, with the current members.
+/// Checks whether a policy that is bound to the resources `places` becomes weaker or stronger. Covers every target,
+/// action and hour of the year after `now`, with the current members.
 ///
 /// If `places` is empty, each version is treated as bound everywhere its scope allows, including to hypothetical
 /// resources. The same applies if the versions require different labels but behave the same on existing resources.
 ///
-/// Uses one default search budget ([`SearchBudget`]). See [`Change::Undecided`].
+/// If the search needs more steps than the default [`SearchBudget`], the result can be [`Change::Undecided`].
 pub fn compare(old: &Template, new: &Template, places: &[Place], facts: &Facts, now: Timestamp) -> Comparison {
     compare_within(old, new, places, facts, now, &SearchBudget::default())
 }
 
-/// Like [`compare`], but with a search budget that other comparisons can share.
+/// Like [`compare`], but takes its search steps from `budget`, so that several comparisons can share one limit.
 pub fn compare_within(
     old: &Template,
     new: &Template,
@@ -114,7 +113,7 @@ pub fn compare_within(
 ) -> Comparison {
     let comparison = compare_at_places(old, new, places, facts, now, budget);
     let relabelled = comparison.change() == Change::Same && old.conditions.labels != new.conditions.labels;
-    // A binding to a single environment can't gain new targets.
+    // A binding to a single environment never covers future resources, so hypothetical ones don't matter for it.
     if relabelled && places.iter().any(|place| place.scope() != Scope::Environment) {
         return compare_at_places(old, new, &[], facts, now, budget);
     }
@@ -282,7 +281,7 @@ fn find_gap(
         }
     }
     let Some(cell) = space.first(&both) else { return GapSearchResult::None };
-    // The cells of the space cover the ignored conditions.
+    // The conditions bound to `_` are already part of each version's coverage, which was compared above.
     let Conditions {
         environments: _,
         labels: _,

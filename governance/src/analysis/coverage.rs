@@ -1,10 +1,10 @@
-//! The part of the request space that a bound template matches.
+//! Computes a policy's coverage: the requests that it matches, as sets of times (moments), targets and actions.
 //!
-//! A template matches if the target is within one of its places, it protects the action, and its conditions hold. Each
-//! test depends on one axis only, so the coverage is the Cartesian product of one set per axis. The sets are computed
-//! with the evaluator's own functions ([`Place::contains_target`], [`Template::protects`],
-//! [`crate::policy::Conditions::environment_keys`], `matches_time` and [`crate::policy::RequiredLabels::matches`]). A property
-//! test checks the product against [`crate::policy::resolve`].
+//! A policy matches if the target is within a resource that it's bound to (a [`Place`]), it protects the action, and
+//! its conditions hold. Each test depends on only one of the three sets, so the coverage is their Cartesian product.
+//! The sets come from the evaluator's own functions ([`Place::contains_target`], [`Template::protects`],
+//! [`crate::policy::Conditions::environment_keys`], `matches_time` and [`crate::policy::RequiredLabels::matches`]). A
+//! property test checks the product against [`crate::policy::resolve`].
 
 use super::bit_set::BitSet;
 use super::space::{ActionGroup, Cell, Space};
@@ -14,11 +14,11 @@ use crate::policy::{Place, Template};
 use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The requests that a template matches when it's bound at a set of places.
+/// The requests that a policy matches, given the resources that it's bound to.
 #[derive(Clone, Debug)]
 pub struct Coverage {
     pub(super) moments: BitSet,
-    /// The targets within one of the places whose environment name and labels meet the conditions.
+    /// The targets that are within a bound resource, and whose environment name and labels meet the conditions.
     pub(super) targets: BitSet,
     pub(super) actions: BitSet,
 }

@@ -26,7 +26,6 @@ pub struct Example {
     pub says: String,
 }
 
-/// The context needed to build an [`Example`].
 #[derive(Clone, Copy)]
 pub(super) struct ExampleBuilder<'a> {
     pub(super) facts: &'a Facts,
@@ -39,7 +38,7 @@ pub(super) struct ExampleBuilder<'a> {
 }
 
 impl<'a> ExampleBuilder<'a> {
-    /// Uses the time zone of the first version that has a time condition.
+    /// Creates a builder that displays times in the zone of the first version with a time condition.
     pub(super) fn new(facts: &'a Facts, directory: &'a Directory, old: &'a Template, new: &'a Template) -> Self {
         let timed = |conditions: &&Conditions| conditions.limits_time();
         let conditions = [&old.conditions, &new.conditions];
@@ -131,13 +130,13 @@ impl<'a> ExampleBuilder<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ExampleScenario {
     pub(super) approvals: BTreeSet<MemberId>,
-    /// The required requester. `None` means anyone except the approvers.
+    /// The member who must be the requester for the versions to differ. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
     pub(super) without_reason: bool,
     /// Whether the approvers confirmed with neither a passkey nor a code.
     pub(super) unconfirmed: bool,
     /// Whether all approvals came from delegates.
     pub(super) by_delegates: bool,
-    /// A description of the requesting CI job, if the example depends on an unknown or unverified trigger.
+    /// A description of the requesting CI job, if the example depends on not knowing or verifying who started it.
     pub(super) job: Option<&'static str>,
 }

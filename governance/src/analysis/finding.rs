@@ -60,7 +60,6 @@ impl PolicyFinding {
         Self { code, policy: policy_ref(policy), other: None, says, advice }
     }
 
-    /// Adds the other policy that the finding is about.
     pub(super) fn with_other(mut self, other: &Policy) -> Self {
         self.other = Some(policy_ref(other));
         self

@@ -1,4 +1,5 @@
-//! Finds problems in a set of policies by examining the whole request space.
+//! Finds problems in a set of policies by examining every possible request. For example, a policy is "shadowed" if
+//! another one applies wherever it does and is at least as strict.
 
 use super::compare::has_same_rules;
 use super::coverage::Coverage;
@@ -19,15 +20,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the problems in the organization's policies, ordered by policy name. Uses the current resources and members.
 ///
-/// All policies share one space. A pair is compared further only if one policy's enforced coverage is a subset of the
-/// other's. For p policies, t targets and m moments, the cost is p × (t + m) evaluator steps, p² subset tests, and one
-/// proof for each such pair that no simple counterexample settles. The proofs share one search budget ([`SearchBudget`]). Once
-/// it runs out, further shadowing isn't reported.
+/// Two policies are checked for shadowing only if one enforces a subset of the other's requests. For p policies, t
+/// targets and m distinct times, the cost is p × (t + m) evaluator steps, p² subset tests, and one proof for each such
+/// pair that no simple counterexample settles. The proofs share one limit on search steps ([`SearchBudget`]). Once it's
+/// reached, further shadowing isn't reported.
 pub fn findings(facts: &Facts, now: Timestamp) -> Vec<PolicyFinding> {
     findings_within(facts, now, &SearchBudget::default())
 }
 
-/// Like [`findings`], but with the given search budget.
+/// Like [`findings`], but takes its search steps from `budget`.
 pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> Vec<PolicyFinding> {
     let set = &facts.policies;
     let policies = set.by_name();
@@ -51,7 +52,7 @@ pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> 
     all
 }
 
-/// A policy with its bound places and coverage.
+/// A policy with the resources that it's bound to (`places`) and the requests that it matches (its coverage).
 struct AnalyzedPolicy<'a> {
     policy: &'a Policy,
     places: BTreeSet<Place>,
@@ -92,8 +93,8 @@ fn check_protects_nothing(policy: &Policy, actions: &Actions) -> Option<PolicyFi
             (t!(analysis.protects_nothing, scope = template.scope), t!(analysis.protects_nothing_advice));
         return Some(PolicyFinding::new(PolicyFlaw::ProtectsNothing, policy, says, advice.to_owned()));
     }
-    // Only report excluded actions that the policy lists explicitly. "Every action in production" isn't expected to
-    // cover deleting a project.
+    // Report an action that the conditions rule out only if the policy lists it, or if they rule out all actions.
+    // "Every action in production" isn't expected to cover deleting a project.
     let is_useless = template.can_never_apply(actions);
     let excluded = actions.all().filter(|definition| {
         (is_useless || template.actions.contains(&definition.action))
@@ -262,7 +263,7 @@ fn shadows(
     facts: &Facts,
     budget: &SearchBudget,
 ) -> bool {
-    // The cells of the space cover the ignored conditions.
+    // The conditions bound to `_` are already part of each policy's coverage, which is compared below.
     let Conditions {
         environments: _,
         labels: _,

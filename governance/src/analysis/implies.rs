@@ -19,10 +19,10 @@
 //!
 //! # Complexity
 //!
-//! The check calls [`find_at_most`] once per constraint that comparing the policies' fields doesn't settle. For distinct
-//! teams, it's called once per choice of up to d-1 teams that counting can't rule out. All work is charged to the
-//! caller's [`SearchBudget`]. If that budget runs out, the result is [`Implication::Undecided`], so an implication is never
-//! reported without proof.
+//! The check calls [`find_at_most`] once per constraint that comparing the policies' fields doesn't settle. For
+//! distinct teams, it's called once per choice of up to d-1 teams that counting can't rule out. Every search step
+//! counts against the caller's [`SearchBudget`]. If no steps are left, the result is [`Implication::Undecided`], so an
+//! implication is never reported without proof.
 
 use super::teams::MembersByTeam;
 use crate::action::Action;
@@ -95,7 +95,7 @@ pub(super) enum Implication {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Counterexample {
     pub(super) approvals: MemberIdSet,
-    /// The required requester. `None` means anyone except the approvers.
+    /// The member who must be the requester for this counterexample to hold. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
 }
 
@@ -274,7 +274,7 @@ impl CounterexampleSearch<'_, '_> {
         for size in 0..min_teams.min(teams.count() + 1) {
             let max_extra = min_teams - 1 - size;
             let mut combinations = teams.combinations(size);
-            // With fewer free members, the strong policy can't reach its number of approvals.
+            // The chosen teams must free at least this many members, or the strong policy can't get enough approvals.
             let min_freed = min_approvals.saturating_sub(max_extra + self.self_approvals + always_free.len());
             while let Some(chosen) = combinations.next(min_freed, self.budget) {
                 self.budget.consume(teams.memberships(&chosen));

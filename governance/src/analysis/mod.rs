@@ -3,13 +3,13 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | [`space`] | the finite request space: moments × targets × actions |
+//! | [`space`] | the finite set of requests that policies can tell apart: times × targets × actions |
 //! | [`coverage`] | the part of the space that a bound template matches |
 //! | `implies` | checks whether satisfying one policy always satisfies another |
 //! | [`compare`](mod@compare) | checks whether an edit is weaker or stronger, with an example |
 //! | [`findings`](mod@findings) | finds problems in a set of policies |
 //!
-//! Shadowing is checked pairwise. A policy that only several others shadow together isn't reported.
+//! Findings compare policies in pairs. A policy that only several others together make redundant isn't reported.
 
 mod bit_set;
 pub mod compare;

@@ -7,8 +7,8 @@ use crate::policy::{Place, Template};
 use crate::resources::Directory;
 use std::collections::BTreeSet;
 
-/// Returns the actions for which a request can match the policy at one of these places. A binding to the organization
-/// also covers resources that don't exist yet.
+/// Returns the actions for which a request can match the policy, if it's bound to the resources `places`. A binding to
+/// the organization also covers resources that don't exist yet.
 pub fn protected_actions(template: &Template, places: &BTreeSet<Place>, directory: &Directory) -> BTreeSet<Action> {
     let possible = directory.actions().all().filter(|definition| template.can_apply_to(definition));
     let possible = possible.map(|definition| definition.action);

@@ -1,8 +1,8 @@
-//! The finite request space in which policies are compared: moments × targets × actions.
+//! The finite set of requests on which policies are compared: times (moments) × targets × actions.
 //!
-//! Whether a policy matches depends only on a request's action, its target's places, environment name and labels, and
-//! the local weekday and hour. A few thousand points therefore represent every request in a year, and can be searched
-//! exhaustively. Every point is a valid request.
+//! Whether a policy matches depends only on a request's action, the resources that contain its target (places), the
+//! target's environment name and labels, and the local weekday and hour. A few thousand points therefore represent
+//! every request in a year, and can be searched exhaustively. Every point is a valid request.
 //!
 //! An organization can have hundreds of custom actions. An action's valid targets depend only on its target kinds, so
 //! actions with the same kinds are processed as a group where possible.

@@ -8,8 +8,8 @@ use crate::resources::{Cluster, Directory, Environment, Project, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// Returns one target from each class of equivalent targets. Targets are equivalent if they're within the same
-/// `places`, have the same mentioned names and labels, and are valid for the same actions.
+/// Returns one target from each class of equivalent targets. Equivalent targets are within the same bound resources
+/// (`places`), agree on the names and labels that conditions mention, and are valid for the same actions.
 ///
 /// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
 pub(super) fn distinct_targets(

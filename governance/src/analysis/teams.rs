@@ -65,7 +65,7 @@ pub(super) struct TeamCombinations {
 
 impl TeamCombinations {
     /// Returns the next combination with at least `min_memberships` memberships in total. Returns `None` at the end, or
-    /// when the budget runs out.
+    /// when `budget` has no search steps left.
     pub(super) fn next(&mut self, min_memberships: usize, budget: &SearchBudget) -> Option<Vec<usize>> {
         while let Some(indexes) = self.next_indexes.take().filter(|_| !budget.is_exhausted()) {
             budget.consume(indexes.len() + 1);

@@ -16,7 +16,7 @@ pub const LOOK_AHEAD: usize = 64;
 pub type Row = (SealedEntry, Hash);
 
 /// A position in an organization's log, up to which all hashes have been verified.
-// INVARIANT: `hash` is h(sequence), computed over consecutive entries.
+// INVARIANT: `hash` is the chain hash after event `sequence`, computed over consecutive entries.
 #[derive(Clone, Debug)]
 pub struct Chain {
     organization: OrganizationId,

@@ -45,7 +45,7 @@ pub struct SealedEntry {
 }
 
 impl SealedEntry {
-    /// Returns the entry in RFC 8785 canonical form. Version 1 hashes these bytes.
+    /// Returns the entry in RFC 8785 canonical form. Version 1 of the entry format hashes these bytes.
     pub fn canonical(&self) -> Vec<u8> {
         to_canonical_json(self, self.sequence <= MAX_SAFE_INTEGER && is_canonical(&self.detail))
     }
@@ -111,10 +111,10 @@ impl SealedEntry {
     }
 
     /// Computes the version 2 digest from the metadata and the salted hash of the content.
-    fn digest_v2(&self, words: Hash) -> Hash {
+    fn digest_v2(&self, content_hash: Hash) -> Hash {
         let mut bytes = self.canonical_metadata();
         bytes.pop();
-        bytes.extend_from_slice(format!(",\"words\":\"{words}\"}}").as_bytes());
+        bytes.extend_from_slice(format!(",\"words\":\"{content_hash}\"}}").as_bytes());
         Hash::sha256(bytes)
     }
 
@@ -155,7 +155,7 @@ impl SealedEntry {
 }
 
 /// The fields that version 2 hashes in addition to the content.
-// INVARIANT: the fields are in alphabetical order, and all of them sort before `words`.
+// INVARIANT: the fields are in alphabetical order, and sort before `words`, the JSON key of the content's salted hash.
 #[derive(Serialize)]
 struct EntryMetadata<'a> {
     actor: Option<MemberId>,

@@ -11,7 +11,7 @@
 //! |---|---|
 //! | [`Hash`], [`link`] | computing the next hash of the chain |
 //! | [`SealedEntry`] | the hashed fields of an event, and their encoding |
-//! | [`Entry`] | an entry without a seal, frozen for a released migration |
+//! | [`Entry`] | a version 1 entry, kept unchanged because a released migration uses it |
 //! | [`Seal`], [`Erasure`] | hashing an event's content, and erasing it |
 //! | [`Checkpoint`], [`SigningKey`], [`PublicKey`], [`TrustedKeys`] | signatures |
 //! | [`Header`], [`Line`], [`Writer`] | the export format |

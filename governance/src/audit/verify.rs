@@ -13,9 +13,9 @@ use crate::ids::OrganizationId;
 use serde::Serialize;
 use std::collections::VecDeque;
 
-/// Verifies an export from its header to its head checkpoint, in constant memory.
-// INVARIANT: while `suspects` is empty, all rows so far are valid. After the first mismatch, rows are only buffered,
-// and the fault is diagnosed once there are enough.
+/// Verifies an export in constant memory, from its header to its head (the checkpoint of its newest event).
+// INVARIANT: while `mismatched_rows` is empty, all rows so far are valid. After the first mismatch, rows are only
+// buffered, and the fault is diagnosed once there are enough.
 #[derive(Debug)]
 pub struct Verifier {
     keys: TrustedKeys,
@@ -24,7 +24,7 @@ pub struct Verifier {
     /// Externally saved checkpoints that the chain hasn't reached yet, in ascending order.
     witnesses: VecDeque<Checkpoint>,
     /// The first mismatched row and its successors.
-    suspects: Vec<Row>,
+    mismatched_rows: Vec<Row>,
     lines_read: u64,
     summary: VerificationSummary,
 }
@@ -94,7 +94,7 @@ impl Verifier {
         };
         let chain = Chain::resume(organization, before, previous);
         let witnesses = witnesses.into();
-        let mut verifier = Self { keys, head, chain, witnesses, suspects: Vec::new(), lines_read: 1, summary };
+        let mut verifier = Self { keys, head, chain, witnesses, mismatched_rows: Vec::new(), lines_read: 1, summary };
         verifier.check_known_checkpoints()?;
         Ok(verifier)
     }
@@ -106,7 +106,7 @@ impl Verifier {
             Ok(line) => self.verify_line(line),
             Err(error) => {
                 self.lines_read += 1;
-                Err(self.diagnose_suspects().unwrap_or_else(|| self.unreadable_line_fault(&error)))
+                Err(self.diagnose_mismatch().unwrap_or_else(|| self.unreadable_line_fault(&error)))
             }
         }
     }
@@ -116,15 +116,15 @@ impl Verifier {
         self.lines_read += 1;
         match line {
             Line::Event(entry, hash) => self.verify_event((*entry, hash)),
-            Line::Omitted(run) => self.diagnose_suspects().map_or_else(|| self.verify_omitted(&run), Err),
-            Line::Checkpoint(checkpoint) if self.suspects.is_empty() => self.verify_checkpoint(&checkpoint),
+            Line::Omitted(run) => self.diagnose_mismatch().map_or_else(|| self.verify_omitted(&run), Err),
+            Line::Checkpoint(checkpoint) if self.mismatched_rows.is_empty() => self.verify_checkpoint(&checkpoint),
             Line::Checkpoint(_) => Ok(()),
         }
     }
 
     /// Finishes verification. Fails on a pending fault, or if the export ends before its head.
     pub fn finish(self) -> Result<VerificationSummary, Fault> {
-        if let Some(fault) = self.diagnose_suspects() {
+        if let Some(fault) = self.diagnose_mismatch() {
             return Err(fault);
         }
         self.chain.check_head(self.head.sequence)?;
@@ -133,14 +133,14 @@ impl Verifier {
 
     fn verify_event(&mut self, row: Row) -> Result<(), Fault> {
         self.ensure_before_head()?;
-        if self.suspects.is_empty() && self.chain.try_advance(&row.0, row.1) {
+        if self.mismatched_rows.is_empty() && self.chain.try_advance(&row.0, row.1) {
             self.keys.verify_erasure(&row.0)?;
             self.summary.shown += 1;
             self.summary.erased += u64::from(matches!(row.0.seal, Seal::Erased(_)));
             return self.check_known_checkpoints();
         }
-        self.suspects.push(row);
-        if self.suspects.len() < LOOK_AHEAD { Ok(()) } else { self.diagnose_suspects().map_or(Ok(()), Err) }
+        self.mismatched_rows.push(row);
+        if self.mismatched_rows.len() < LOOK_AHEAD { Ok(()) } else { self.diagnose_mismatch().map_or(Ok(()), Err) }
     }
 
     fn verify_omitted(&mut self, omitted_events: &OmittedEvents) -> Result<(), Fault> {
@@ -193,8 +193,8 @@ impl Verifier {
         Err(Fault::new(last + 1, FaultKind::Inserted, message))
     }
 
-    fn diagnose_suspects(&self) -> Option<Fault> {
-        (!self.suspects.is_empty()).then(|| self.chain.diagnose(&self.suspects))
+    fn diagnose_mismatch(&self) -> Option<Fault> {
+        (!self.mismatched_rows.is_empty()).then(|| self.chain.diagnose(&self.mismatched_rows))
     }
 
     fn unreadable_line_fault(&self, error: &BadLine) -> Fault {

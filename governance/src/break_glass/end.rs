@@ -42,9 +42,9 @@ impl Session {
         Ok(SessionTransition::new(self, &holder, Actor::member(by), at, happening))
     }
 
-    /// Ends the session if its holder was deactivated or lost the permission ([`is_holder_authorized`]), so that it doesn't resume
-    /// when their access is restored. `by` is the actor who made that change. Returns `None` if the holder still
-    /// qualifies or the session has already ended.
+    /// Ends the session if its holder was deactivated or lost the permission ([`is_holder_authorized`]), so that it
+    /// doesn't resume when their access is restored. `by` is the actor who made that change. Returns `None` if the
+    /// holder still qualifies or the session has already ended.
     pub fn revoke_if_holder_lost_access(
         mut self,
         by: Actor,
@@ -56,7 +56,7 @@ impl Session {
             return None;
         }
         let holder = roster.member_name(self.holder).to_owned();
-        // Erasure matches this exact text in stored events, so it must stay hard-coded.
+        // Erasing a member's name searches stored events for this exact text, so the text must stay hard-coded.
         let because = match roster.active(self.holder) {
             None => format!("{holder} was deactivated"),
             Some(_) => format!("{holder} lost the permission {}", Permission::BreakGlassInitiate.key()),

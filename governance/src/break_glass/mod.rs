@@ -1,7 +1,7 @@
 //! Break-glass: time-limited, highly visible sessions that bypass approvals and freezes (docs/rules.md, section 9).
 //!
 //! A session is requested like any protected action (`break_glass.initiate`), so it can require approval. Its clock
-//! starts when it becomes active. It covers only the listed actions and places, for requests that its holder opens
+//! starts when it becomes active. It covers only the listed actions and resources, for requests that its holder opens
 //! directly or with a listed token. It ends permanently when it expires, when it's revoked, or when its holder is no
 //! longer allowed to hold it ([`is_holder_authorized`]). Someone else must review every ended session.
 //!
@@ -22,7 +22,7 @@ use crate::Timestamp;
 use crate::event::{Actor, Event, Happening};
 use crate::ids::MemberId;
 
-/// Returns the member that a session event is personally about.
+/// Returns the member that an event concerns: the holder for a session's end or review, or a follow-up's owner.
 const fn affected_member(session: &Session, happening: &Happening) -> Option<MemberId> {
     match happening {
         Happening::BreakGlassRevoked { .. }

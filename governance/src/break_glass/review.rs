@@ -89,16 +89,16 @@ impl Session {
     pub fn review(
         self,
         by: MemberId,
-        account: &SessionReviewReport,
+        report: &SessionReviewReport,
         reviewed: bool,
         roster: &Roster,
         at: Timestamp,
     ) -> Result<SessionTransition, Refusal> {
         self.check_can_review(by, reviewed, roster, at)?;
         let happening = Happening::BreakGlassReviewed {
-            account: account.account.clone(),
-            justified: account.justified,
-            follow_ups: account.follow_ups.iter().map(|follow_up| follow_up.what.clone()).collect(),
+            account: report.account.clone(),
+            justified: report.justified,
+            follow_ups: report.follow_ups.iter().map(|follow_up| follow_up.what.clone()).collect(),
         };
         let holder = roster.member_name(self.holder).to_owned();
         let step = SessionTransition::new(self, &holder, Actor::member(by), at, happening);
@@ -110,7 +110,7 @@ impl Session {
             };
             step.with_event(&holder, Actor::member(by), at, happening)
         };
-        Ok(account.follow_ups.iter().fold(step, add_follow_up))
+        Ok(report.follow_ups.iter().fold(step, add_follow_up))
     }
 
     /// Records that a follow-up is overdue, or returns `None` if it isn't. `today` is the date in the organization's

@@ -12,7 +12,7 @@ use chrono::TimeDelta;
 /// A requested session that hasn't started yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewSession {
-    /// The actions, places and tokens that the session covers.
+    /// The actions, resources and tokens that the session covers.
     pub grant: Grant,
     /// The duration, counted from when the session becomes active.
     pub length: TimeDelta,
@@ -39,8 +39,8 @@ impl NewSession {
         errors.or(())
     }
 
-    /// Starts the session at `at`. If the holder starts sessions too often ([`Limits::is_frequent_use`]), adds an event that
-    /// alerts the owners.
+    /// Starts the session at `at`. If the holder starts sessions too often ([`Limits::is_frequent_use`]), adds an event
+    /// that alerts the owners.
     pub fn start(
         self,
         id: BreakGlassSessionId,

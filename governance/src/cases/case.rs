@@ -14,7 +14,7 @@ use crate::yaml::Path;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// A test case with all its names resolved to ids.
+/// A test case with all its names resolved to ids. `path` locates the case in the YAML document.
 pub(super) struct ResolvedCase {
     pub path: Path,
     pub name: String,

@@ -76,8 +76,8 @@ fn named_verdicts(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -> Vec<(S
     verdicts.into_iter().map(named).collect()
 }
 
-/// Returns the `unsatisfied` expectation, unless it's empty and the expected state is pending (see the parent module's
-/// docs).
+/// Returns the policies that the case expects to be unsatisfied. Ignores an empty list if the expected state is
+/// pending, because a pending request always has an unsatisfied policy.
 fn asserted_unsatisfied(expect: &CaseExpectations) -> Option<&BTreeSet<String>> {
     let pending = expect.state == Some(ExpectedState::Pending);
     expect.unsatisfied.as_ref().filter(|names| !(pending && names.is_empty()))

@@ -8,7 +8,6 @@ use crate::policy::approvers::{Eligibility, IneligibilityReason, eligibility};
 use crate::request::State;
 use crate::simulation::DryRun;
 
-/// The context needed to explain a test case's result.
 pub(super) struct CaseExplainer<'a> {
     pub case: &'a ResolvedCase,
     pub actual: &'a DryRun,
@@ -87,7 +86,7 @@ impl CaseExplainer<'_> {
     }
 }
 
-/// Formats a policy's finding with its reasons. If the finding doesn't hold, includes only the failing reasons.
+/// Formats whether a policy applies, with the reasons. If it doesn't apply, includes only the failing reasons.
 fn format_finding(finding: &Finding) -> String {
     let because: Vec<&str> = (finding.because.iter())
         .filter(|reason| finding.holds || !reason.holds)

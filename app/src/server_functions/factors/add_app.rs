@@ -7,8 +7,7 @@ use super::finish_adding_factor;
 use crate::AppError;
 use crate::session::{login, system, visit};
 
-/// Adds the authenticator app that scanned this session's QR code. The viewer must have confirmed their identity
-/// recently.
+/// Adds the authenticator app that scanned this session's QR code. Needs a recent identity confirmation.
 #[server(endpoint = "factors/add-app")]
 pub async fn add_app(#[server(default)] name: String, #[server(default)] code: String) -> Result<(), AppError> {
     let visit = visit()?;

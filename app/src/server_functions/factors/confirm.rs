@@ -6,8 +6,7 @@ use secrecy::SecretString;
 use crate::session::{SecondFactorInput, visit};
 use crate::{AppError, form, page};
 
-/// Verifies a second factor or recovery code, or the password of a viewer who has no second factor. Redirects to
-/// `next`.
+/// Verifies a second factor or recovery code, or the password if the viewer has no factor. Redirects to `next`.
 #[server(endpoint = "factors/confirm")]
 pub async fn confirm(
     #[server(default)] password: String,

@@ -27,8 +27,7 @@ use crate::{AppError, form};
 
 const SECOND_FACTORS_URL: &str = "/account#second-factor";
 
-/// Records a newly added factor in the session, and redirects. After the first factor, the next page shows the recovery
-/// codes.
+/// Records a new factor's use in the session, and redirects. After a first factor, the next page shows recovery codes.
 async fn finish_adding_factor(added: AddedFactor, notice: &str) -> Result<(), AppError> {
     if added.can_confirm {
         visit()?.record_proof(added.confirmation.into()).await?;

@@ -17,8 +17,8 @@ pub async fn passkey_to_create() -> Result<Option<Value>, AppError> {
     Ok(options)
 }
 
-/// Returns the options for authenticating with a passkey, or `None` if the server's URL doesn't support passkeys. The
-/// options are for the logged-in user, or else the user at the second login step, or else anyone.
+/// Returns the options for authenticating with a passkey, or `None` if the server's URL doesn't support passkeys. They
+/// list the passkeys of the user who is logged in or at the second login step. Otherwise they accept any passkey.
 #[server(endpoint = "factors/passkey-to-use")]
 pub async fn passkey_to_use() -> Result<Option<Value>, AppError> {
     let visit = visit()?;

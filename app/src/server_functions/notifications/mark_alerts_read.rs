@@ -7,8 +7,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{AppError, form, page};
 
-/// Marks the alerts of `events` as read. If `events` is empty, marks all alerts up to the sequence number `until`.
-/// Redirects to `next`.
+/// Marks the alerts for `events` as read, or if it's empty, all up to event number `until`. Redirects to `next`.
 #[server(endpoint = "notifications/read-alerts")]
 pub async fn mark_alerts_read(
     #[server(default)] events: Vec<EventId>,

@@ -8,8 +8,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{AppError, form, page};
 
-/// Marks the notifications `ids` as read. If `ids` is empty, marks all notifications up to the time `until`. Redirects
-/// to `next`.
+/// Marks the notifications `ids` as read, or all up to the time `until` if `ids` is empty. Redirects to `next`.
 #[server(endpoint = "notifications/read")]
 pub async fn mark_notifications_read(
     #[server(default)] ids: Vec<NotificationId>,

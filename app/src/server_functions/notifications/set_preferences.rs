@@ -9,8 +9,8 @@ use crate::{AppError, form};
 
 /// Saves the kinds of notification that the viewer gets in the current organization.
 ///
-/// If `mail` is set, also saves the kinds to email and the quiet hours. Two empty hours turn quiet hours off. The form
-/// omits `mail` if the server can't send email, which leaves those settings unchanged.
+/// `mail` is true if the form has email settings: the kinds to send by email (`email`) and the quiet hours, which two
+/// empty hours turn off. A server that can't send email omits those fields, and their saved values stay unchanged.
 #[server(endpoint = "notifications/preferences")]
 pub async fn set_notification_preferences(
     #[server(default)] kinds: Vec<NotificationKind>,

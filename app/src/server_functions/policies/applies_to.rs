@@ -9,7 +9,7 @@ pub enum AppliesTo {
     /// All environments with these names in any project, including future ones.
     Named(Vec<String>),
     Organization,
-    /// A project's id. `Environment` and `Cluster` also hold ids.
+    /// Holds the project's id. Likewise, `Environment` and `Cluster` hold an id, not a name.
     Project(String),
     Environment(String),
     Cluster(String),
@@ -30,7 +30,6 @@ impl AppliesTo {
         })
     }
 
-    /// Encodes the choice as a form value.
     pub fn value(&self) -> String {
         match self {
             Self::Named(names) => format!("named:{}", names.join(",")),

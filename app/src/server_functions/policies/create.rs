@@ -10,11 +10,11 @@ use super::form::PolicyForm;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Creates a policy and its new teams, binds it, and redirects to it. The binding can require approval. `once` is the
-/// form's idempotency key.
+/// Creates a policy and its new teams, binds it, and redirects to it. The binding can require approval, and only
+/// records requests if `observe` is "true". `once` is the form's idempotency key.
 ///
-/// Fails with 409 and the impact if the policy could lock someone out, unless the user confirmed that with
-/// `understood`.
+/// Fails with 409 and a warning if the policy could lock someone out. To go ahead, `confirmed` must be the warning's
+/// digest, and `understood` the confirmation phrase that the user typed.
 #[server(endpoint = "policies/create")]
 pub async fn create_policy(
     #[server(default)] observe: String,

@@ -15,14 +15,14 @@ use crate::form::FormState;
 
 /// The fields that the editor posts, as text. Missing fields count as empty.
 ///
-/// Lists are posted as `actions[]` and so on. A `<list>.more` field adds typed entries to its list: comma-separated
-/// names, or a pasted list of people.
+/// Lists are posted as `actions[]` and so on. Each `more_*` field holds free text whose entries are added to the
+/// matching list: comma-separated names, or a pasted list of people.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PolicyForm {
     pub name: String,
     pub description: String,
-    /// Used only if `applies_to` is empty.
+    /// The policy's scope. Used only if `applies_to` is empty.
     pub scope: String,
     /// An encoded [`AppliesTo`] that says where to bind a new policy, or empty.
     #[serde(rename = "appliesTo")]
@@ -30,7 +30,7 @@ pub struct PolicyForm {
     /// The choice of actions to protect, parsed by [`ProtectedActions::parse`].
     pub protects: String,
     pub actions: Vec<String>,
-    /// `named` limits approvers to the lists below. Any other value allows everyone with permission to review.
+    /// The value `named` limits approvers to the `approver_*` lists. Any other value allows everyone who can review.
     pub approvers: String,
     #[serde(rename = "approvers.users")]
     pub approver_users: Vec<String>,
@@ -67,7 +67,7 @@ pub struct PolicyForm {
     pub environments: Vec<String>,
     #[serde(rename = "conditions.environments.more")]
     pub more_environments: String,
-    /// One label per line.
+    /// The required labels, one per line.
     #[serde(rename = "conditions.labels")]
     pub labels: String,
     #[serde(rename = "conditions.weekdays")]
@@ -227,7 +227,7 @@ fn parse_reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) 
     (body != RemindersBody::default()).then_some(body)
 }
 
-/// Replaces an unparsable number. Every field rejects this value.
+/// The value used for a number that can't be parsed. Every numeric field rejects it during validation.
 const INVALID_NUMBER: i64 = -1;
 
 fn parse_number(text: &str) -> Option<i64> {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::form::PolicyForm;
 use crate::AppError;
 
-/// The status of a form that returns for its preview: it's valid, and nothing was saved.
+/// The HTTP status of the `Err` that shows a valid form again with its preview.
 pub const PREVIEW_STATUS: u16 = 200;
 
 /// Validates the policy without saving it. Always returns `Err`, so that the page refills the form and renders the

@@ -22,7 +22,6 @@ pub async fn replay_policy(
     }
 }
 
-/// Replays a draft. Fails with 422 if the draft is invalid.
 pub async fn replay_draft(
     id: Option<governance::ids::TemplateId>,
     policy: governance::policy::PolicyBody,

@@ -9,6 +9,7 @@ use crate::AppError;
 use crate::session::{caller, system};
 
 /// Saves a new version with the content of an earlier one. If the policy is bound, the change can require approval.
+/// `confirmed` is the digest of a lockout warning, and `understood` the phrase that the user typed to accept it.
 #[server(endpoint = "policies/restore")]
 pub async fn restore_policy(
     id: TemplateId,

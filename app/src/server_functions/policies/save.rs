@@ -13,7 +13,7 @@ use crate::session::{caller, system};
 use crate::{AppError, form};
 
 /// Saves a new version if anything changed, and adds a binding if one was selected. Fails if someone else saved a
-/// version after `base_version`.
+/// version after `base_version`. `confirmed` (a digest) and `understood` (a typed phrase) accept a lockout warning.
 #[server(endpoint = "policies/save")]
 pub async fn save_policy(
     id: TemplateId,

@@ -27,7 +27,7 @@ pub(super) fn parse_decision(
 ) -> Result<(Verdict, String), AppError> {
     match choice {
         ReviewChoice::Approve if reason.trim().is_empty() => Ok((Verdict::Approve, comment)),
-        // Without JavaScript, the rejection reason is hidden by now, so don't submit it unseen.
+        // Without JavaScript, a rejection reason typed earlier is hidden now. Fail instead of submitting it unseen.
         ReviewChoice::Approve => Err(AppError::new(422, t!(decision.reason_left_over))),
         ReviewChoice::Reject => Ok((Verdict::Reject, require_reason(reason, &comment)?)),
         ReviewChoice::Changes | ReviewChoice::Back => Err(AppError::new(422, "")),

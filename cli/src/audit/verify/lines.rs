@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 
-/// Far above the size of any event, including its free text.
+/// The limit on a line's length, far above the size of any event including its free text.
 const MAX_LINE_BYTES: u64 = 64 << 20;
 
 const BUFFER_BYTES: usize = 1 << 20;

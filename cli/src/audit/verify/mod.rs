@@ -39,7 +39,6 @@ struct UnreadableFile {
     reason: String,
 }
 
-/// Verifies the export, prints the result and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let verification = match verify_export(args) {
         Ok(verification) => verification,

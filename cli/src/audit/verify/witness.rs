@@ -1,4 +1,4 @@
-//! Reads `--witness` files: checkpoints from an earlier export, or saved from the server.
+//! Reads `--witness` files: checkpoints saved earlier, from an export or the server, that an export must agree with.
 
 use super::lines::LineReader;
 use governance::audit::{Checkpoint, Header, Line};
@@ -13,7 +13,7 @@ enum CheckpointJson {
     Bare(Checkpoint),
 }
 
-/// Reads all checkpoints from an export, including its head, or from a JSON file of checkpoints.
+/// Reads all checkpoints from an export, including the one in its header, or from a JSON file of checkpoints.
 pub fn read_checkpoints(file: &str) -> Result<Vec<Checkpoint>, String> {
     let to_message = |error: io::Error| error.to_string();
     let mut lines = LineReader::open(file).map_err(to_message)?;

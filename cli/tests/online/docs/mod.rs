@@ -77,7 +77,6 @@ fn run_snippet(snippet: &DocSnippet, refused: usize) -> (bool, String, usize) {
     (succeeded, format!("{outputs:?}"), stub.calls().len())
 }
 
-/// Returns a successful response for the call.
 fn success_reply(call: &RecordedCall) -> Reply {
     let body = match call.line.split('?').next().unwrap_or_default() {
         "GET /api/v1/audit-events/export" => {

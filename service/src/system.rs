@@ -31,8 +31,8 @@ pub struct System {
     analyses: Arc<AnalysisRunner>,
     schemas: SchemaChecker,
     watcher: LongPollWatcher,
-    /// Lets one open page at a time load its live updates, so that one change doesn't make hundreds of pages compete
-    /// with other calls.
+    /// Lets only one open web page at a time load its live updates. Otherwise one change would make hundreds of pages
+    /// query the database at once, and slow down other calls.
     live_reads: Arc<Semaphore>,
     audit_key: AuditKey,
     egress: Arc<[AllowedNetwork]>,
@@ -117,7 +117,7 @@ impl System {
         Self { egress: allowed.into(), ..self }
     }
 
-    /// Returns the networks that webhooks can call in addition to the public internet.
+    /// Returns the networks that [`Self::with_egress`] set.
     pub fn egress(&self) -> &[AllowedNetwork] {
         &self.egress
     }
@@ -150,7 +150,6 @@ impl System {
         &self.providers
     }
 
-    /// Finds an identity provider by its issuer.
     pub(crate) fn provider(&self, issuer: &str) -> Option<&Provider> {
         self.providers.iter().find(|provider| provider.issuer == issuer)
     }
@@ -166,7 +165,6 @@ impl System {
         Self { store: self.store.for_one_page(), ..self.clone() }
     }
 
-    /// Returns the password hashing parameters.
     pub(crate) fn hashing(&self) -> &Hashing {
         &self.hashing
     }

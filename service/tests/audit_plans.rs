@@ -32,7 +32,6 @@ async fn world_with_large_log() -> (World, Cast) {
     (world, cast)
 }
 
-/// Returns the lines of a statement's query plan.
 pub async fn plan(tx: &Tx, query: &SelectStatement) -> Vec<String> {
     let backend = tx.get_database_backend();
     let statement = backend.build(query);

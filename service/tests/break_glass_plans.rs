@@ -16,7 +16,7 @@ use uuid::Uuid;
 
 const SESSION_COUNT: usize = 10_000;
 
-/// One in this many sessions is unreviewed, and another one is unjustified.
+/// One in this many sessions is unreviewed, and the same share is reviewed as unjustified.
 const RARE_SESSION_PERIOD: usize = 500;
 
 /// Rows per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
@@ -100,7 +100,7 @@ async fn each_session_list_uses_an_index_without_sorting() {
         (which(SessionStateFilter::AwaitingReview(noon())), unreviewed),
         (which(SessionStateFilter::Overdue { at: noon(), review_period: TimeDelta::days(7) }), unreviewed),
         (SessionCriteria { holder, ..SessionCriteria::default() }, of_holder),
-        // One month of all holders' sessions is small too, so the general index is enough.
+        // A month has few sessions, even for all holders together, so the index without the holder is enough.
         (SessionCriteria { holder, ..month }, all),
     ] {
         let behind = (noon() - TimeDelta::days(45), BreakGlassSessionId(Uuid::from_u128(7)));

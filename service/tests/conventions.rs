@@ -31,9 +31,9 @@ fn every_operation_has_a_tracing_span() {
     assert!(operations > 200, "{operations}");
 }
 
-/// With `==`, a new format would silently take one of the two branches. `match` and the methods of `Format` make it a compile error.
+/// With `==`, a new webhook format would silently take one of two branches. With `match`, it fails to compile.
 #[test]
-fn webhook_formats_are_never_compared() {
+fn webhook_formats_are_never_compared_with_equality_operators() {
     for (path, text) in ["app/src", "messages/src", "server/src", "service/src"].into_iter().flat_map(sources) {
         let code = text.split("#[cfg(test)]").next().unwrap().replace("Some(", "");
         for comparison in ["== Format::Standard", "!= Format::Standard", "== Format::Slack", "!= Format::Slack"] {

@@ -41,7 +41,7 @@ enum Step {
     ScimPush { active: bool, alias: Option<usize> },
     ScimDelete,
     SetActiveManually(usize, bool),
-    KeepDuplicate(usize),
+    MakeDuplicatePrimary(usize),
     SeparateDuplicate(usize),
     MakeOwner(usize),
 }
@@ -60,7 +60,7 @@ impl Step {
             (Self::ScimPush { active: rng.random_bool(0.75), alias: rng.random_bool(0.3).then_some(one) }, 3),
             (Self::ScimDelete, 1),
             (Self::SetActiveManually(one, rng.random_bool(0.6)), 2),
-            (Self::KeepDuplicate(one), 1),
+            (Self::MakeDuplicatePrimary(one), 1),
             (Self::SeparateDuplicate(one), 1),
             (Self::MakeOwner(one), 2),
         ];
@@ -136,7 +136,7 @@ impl SimulatedUser<'_> {
             Step::SeparateDuplicate(address) => {
                 drop(duplicates::separate(system, di, self.member_with_address(address).await?.0.id).await?)
             }
-            Step::KeepDuplicate(address) => {
+            Step::MakeDuplicatePrimary(address) => {
                 drop(duplicates::make_primary(system, di, self.member_with_address(address).await?.0.id, None).await?)
             }
         }

@@ -104,7 +104,6 @@ async fn record_response(world: &World, outgoing: &OutgoingExecution, status: u1
     Executions.settle(&world.system, outgoing, &attempt_with_status(&world.system, status)).await.unwrap();
 }
 
-/// Extracts the secret from the callback URL.
 fn callback_secret(outgoing: &OutgoingExecution) -> String {
     let body: serde_json::Value = serde_json::from_str(&outgoing.body).unwrap();
     crate::support::link_secret(body["data"]["callback"]["url"].as_str().unwrap()).to_owned()
@@ -120,7 +119,7 @@ async fn claim(world: &World, caller: &Caller, id: RequestId) -> Result<(), Erro
     requests::claim(&world.system, caller, id, body, None).await.map(drop)
 }
 
-fn assert_callback_spent(result: Result<S, Error>) {
+fn assert_callback_already_used(result: Result<S, Error>) {
     assert!(matches!(result, Err(Error::Refused(Refusal::CallbackSpent))), "{result:?}");
 }
 
@@ -164,7 +163,7 @@ async fn approved_request_is_claimed_sent_and_completed_by_callback() {
     let seen = show_request(&world, &cast, request.id).await;
     assert_eq!((seen.state, seen.claim.unwrap().detail.as_str()), (StateName::Succeeded, "3 pods"));
     assert_eq!(seen.execution.unwrap().state, S::Succeeded);
-    assert_callback_spent(report_via_callback(&world, &secret, Report::Failed, "").await);
+    assert_callback_already_used(report_via_callback(&world, &secret, Report::Failed, "").await);
     assert_eq!(
         event_kinds(&world, &cast, request.id).await,
         [EventKind::RequestOpened, EventKind::RequestApproved, EventKind::RequestClaimed, EventKind::RequestSucceeded]
@@ -236,7 +235,7 @@ async fn permanent_http_error_fails_the_request_with_a_reason() {
     assert_eq!((ended.state, ended.last_status, ended.last_error), (S::Failed, Some(410), None));
     world.clock.advance(TimeDelta::hours(2));
     assert!(lease_due_executions(&world).await.is_empty());
-    assert_callback_spent(report_via_callback(&world, &callback_secret(&handout), Report::Succeeded, "").await);
+    assert_callback_already_used(report_via_callback(&world, &callback_secret(&handout), Report::Succeeded, "").await);
 }
 
 #[tokio::test]
@@ -246,7 +245,7 @@ async fn execution_times_out_without_acknowledgement_or_result() {
     let handout = lease_single_execution(&world).await;
     world.clock.advance(TimeDelta::minutes(30));
     // The time limit applies even before the timeout is recorded.
-    assert_callback_spent(report_via_callback(&world, &callback_secret(&handout), Report::Running, "").await);
+    assert_callback_already_used(report_via_callback(&world, &callback_secret(&handout), Report::Running, "").await);
     assert!(lease_due_executions(&world).await.is_empty());
     let detail = |seen: RequestView| (seen.state, seen.claim.unwrap().detail);
     let says = "the executor did not acknowledge the request within 30 minutes";
@@ -267,7 +266,7 @@ async fn execution_times_out_without_acknowledgement_or_result() {
     let ended = show_execution(&world, &cast, idle.id).await;
     assert_eq!((ended.detail.as_str(), ended.given_up.as_deref()), ("2 of 3 pods", Some(says)));
     assert_eq!((ended.last_status, ended.last_error), (Some(200), None));
-    assert_callback_spent(report_via_callback(&world, &callback_secret(&handout), Report::Succeeded, "").await);
+    assert_callback_already_used(report_via_callback(&world, &callback_secret(&handout), Report::Succeeded, "").await);
 }
 
 #[tokio::test]
@@ -507,7 +506,7 @@ async fn request_manager_can_report_for_an_executor_which_stops_retries() {
     world.clock.advance(TimeDelta::minutes(10));
     assert!(lease_due_executions(&world).await.is_empty());
     assert_eq!(show_execution(&world, &cast, request.id).await.detail, "It is down");
-    assert_callback_spent(report_via_callback(&world, &callback_secret(&handout), Report::Succeeded, "").await);
+    assert_callback_already_used(report_via_callback(&world, &callback_secret(&handout), Report::Succeeded, "").await);
 }
 
 #[tokio::test]

@@ -78,6 +78,7 @@ fn cluster_body(slug: &str, environment: Option<&str>) -> ClusterBody {
     ClusterBody { slug: slug.into(), name: "A cluster".into(), environment, ..ClusterBody::default() }
 }
 
+/// The resource that takes over a name that a renamed or deleted resource had.
 #[derive(Clone, Copy, Debug)]
 enum NameReuseScenario {
     NewProject,

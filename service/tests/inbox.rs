@@ -141,7 +141,7 @@ async fn random_world(seed: u64) -> (World, Cast) {
     let pipeline = world.token(&cast.di, &["requests.open"]).await;
     for number in 0..18 {
         if seed % 4 < 2 {
-            // Counting updates the cache after each step. With the other seeds, it's loaded once at the end.
+            // Counting updates the cache after each step. The other seeds load the cache only once, at the end.
             requests::counts(&world.system, &cast.ana).await.unwrap();
         }
         world.clock.advance(chrono::TimeDelta::hours(2));
@@ -170,7 +170,7 @@ async fn random_world(seed: u64) -> (World, Cast) {
     (world, cast)
 }
 
-/// Returns the numbers of the requests that need the caller's review, according to `Request::needs`.
+/// Returns the numbers of the requests that need the caller's review, evaluated one request at a time.
 async fn numbers_needing_review(world: &World, cast: &Cast, caller: &Caller, order: Order) -> Vec<u64> {
     let tx = world.system.store.read().await.unwrap();
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
@@ -440,7 +440,8 @@ async fn resource_filter_finds_requests_that_target_or_affect_it() {
     let found = async |filter: RequestListFilter| request_numbers(&list_all(&world, &cast.ana, &filter, 1).await);
     let text = |text: &str| Some(text.to_owned());
     let none = RequestListFilter::default;
-    // #1 bound "Guard", #2 waits to bind "Gate", #3 targets staging, and #4 targets production on eu-1.
+    // Request #1 bound the policy "Guard", #2 waits to bind the policy "Gate", #3 targets staging, and #4 targets
+    // production on eu-1.
     for (filter, expected) in [
         (RequestListFilter { environment: text("staging"), ..none() }, vec![3, 2, 1]),
         (RequestListFilter { environment: text("Production"), ..none() }, vec![4, 2, 1]),

@@ -45,7 +45,6 @@ async fn world_with_many_requests() -> (World, Cast, Policy) {
     (world, cast, frozen)
 }
 
-/// Returns the lines of a statement's query plan.
 pub async fn query_plan(tx: &Tx, statement: Statement) -> Vec<String> {
     let (explain, column) = match tx.get_database_backend() {
         DatabaseBackend::Postgres => ("EXPLAIN", 0),
@@ -143,7 +142,7 @@ async fn expired_requests_are_loaded_through_the_state_index() {
 }
 
 #[tokio::test]
-async fn a_deactivation_that_blocks_nothing_reads_no_request() {
+async fn previewing_a_harmless_deactivation_loads_no_requests() {
     let (world, cast, _) = world_with_many_requests().await;
     let impact = || members::impact_of_deactivation(&world.system, &cast.di, cast.el.member);
     assert!(impact().await.unwrap().is_empty());
@@ -177,8 +176,8 @@ async fn search_index_loads_only_new_requests() {
 #[tokio::test]
 async fn search_for_rare_text_matches_the_sql_query_on_every_page() {
     let (world, cast, _) = world_with_many_requests().await;
-    // Request numbers run from 1,000 to 10,999. With the second counter, those up to 10,130 are too old for the
-    // in-memory index.
+    // Request numbers run from 1,000 to 10,999. The in-memory index holds only the latest 100,000 numbers, so the
+    // second `counter` value pushes those up to 10,130 out of it.
     for counter in [10_999, 110_130] {
         let tx = world.system.store.write().await.unwrap();
         tx.execute_unprepared(&format!("UPDATE organizations SET request_sequence = {counter}")).await.unwrap();

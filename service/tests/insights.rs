@@ -156,7 +156,7 @@ async fn request_counts_once_despite_concurrent_upkeep_or_an_upgrade() {
 }
 
 #[tokio::test]
-async fn approval_patterns_list_their_requests() {
+async fn insights_find_quick_approvers_and_pairs_and_list_quick_approvals() {
     let (world, cast) = world_with_policy().await;
     for _ in 0..3 {
         open_and_review(&world, &cast.ana, &cast.bo, Verdict::Approve, 0).await;
@@ -173,7 +173,7 @@ async fn approval_patterns_list_their_requests() {
 }
 
 #[tokio::test]
-async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgrade() {
+async fn expired_requests_and_requester_approver_pairs_are_listed_even_after_an_upgrade() {
     let (world, cast) = world_with_policy().await;
     let (ana, bo) = (cast.ana.member, cast.bo.member);
     let expired = open_deployment(&world, &cast.el).await;
@@ -196,7 +196,7 @@ async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgr
     assert_eq!((listed(pair, None, None).await.len(), listed(pair, first, None).await.len()), (1, 2));
     assert!(listed(RequestSegment::Pair { requester: bo, approver: ana }, first, None).await.is_empty());
 
-    // Simulate an earlier release, which counted the same requests without these rows.
+    // Simulate an earlier release, which counted the requests but stored no rows for expiries or pairs.
     let before = monthly_insights(&world, &cast.di).await;
     let tx = world.system.store.write().await.unwrap();
     let added = insight_requests::Column::PartId.is_in([expired_metric_id(), pair_metric_id(ana, bo)]);

@@ -37,7 +37,6 @@ fn approval_body() -> ReviewBody {
     ReviewBody::new(Verdict::Approve, "")
 }
 
-/// Waits for the subscription's next update.
 async fn next_update(subscription: &mut LiveSubscription) -> LiveUpdate {
     timeout(UPDATE_TIMEOUT, async {
         loop {
@@ -134,7 +133,7 @@ async fn periodic_poll_finds_events_that_were_not_pushed() {
     let mut follow = LiveSubscription::since(world.system.clone(), cast.ana.clone(), None).await.unwrap();
     next_update(&mut follow).await;
     deploy(&other, &cast.el).await;
-    // No relay is running, so only the poll after the timeout finds the event.
+    // No task relays events between the processes, so only the poll after the timeout finds the event.
     let found = follow.next(Duration::from_millis(100)).await.unwrap().expect("the poll should find the event");
     assert_eq!(event_kinds(&found), [EventKind::RequestOpened]);
 }

@@ -82,7 +82,7 @@ async fn version_that_would_lock_out_the_owner_needs_confirmation() {
 }
 
 #[tokio::test]
-async fn server_admin_can_unbind_a_locking_policy_and_it_is_audited() {
+async fn server_admin_can_unbind_a_policy_that_locks_out_the_owner_and_it_is_audited() {
     let (world, di) = sole_owner_in_the_evening().await;
     let system = &world.system;
     let (_, bind) = create_policy(&world, &di, &off_hours_for_all_actions()).await;

@@ -387,7 +387,6 @@ async fn invalid_quiet_hours_are_rejected() {
     assert_eq!(preferences(&world.system, &cast.ana).await.unwrap(), NotificationPreferences::default());
 }
 
-/// Runs a SQL statement directly, bypassing the service.
 async fn execute_sql(world: &World, statement: &str) {
     let tx = world.system.store.write().await.unwrap();
     tx.execute_unprepared(statement).await.unwrap();
@@ -443,7 +442,7 @@ async fn urgent_mail_is_sent_first_then_the_longest_waiting() {
 
 #[tokio::test]
 #[allow(deprecated, reason = "the former interface must keep working")]
-async fn round_leases_no_more_mails_than_it_can_send_within_the_lease() {
+async fn worker_leases_no_more_mails_than_it_can_send_before_the_lease_ends() {
     use service::mail::sending;
     let (world, cast) = world_with_mail().await;
     for _ in 0..5 {

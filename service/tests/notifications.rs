@@ -363,7 +363,7 @@ async fn upkeep_notifies_about_many_requests_over_several_rounds() {
     let ids = [&cast.ana, &cast.bo, &cast.cy].map(|caller| caller.member.to_string());
     let body = TeamBody { name: "SRE".into(), members: ids.to_vec() };
     teams::update(&world.system, &cast.di, cast.sre, body, None).await.unwrap();
-    // The first sweep, triggered when the members joined, can still be in progress.
+    // The background job that updates notifications after the members joined can still be running.
     for _ in 0..5 {
         run_upkeep(&world).await;
     }
@@ -397,7 +397,7 @@ async fn muted_kind_creates_no_notification() {
 }
 
 #[tokio::test]
-async fn the_bell_stops_counting_at_a_hundred_but_the_api_counts_all() {
+async fn unread_badge_stops_at_100_but_the_api_counts_all() {
     let (world, cast) = world_with_policy(one_approval_policy()).await;
     for _ in 0..102 {
         open_deployment(&world, &cast.el).await;

@@ -34,7 +34,6 @@ async fn set_page_limit(store: &Store, pages: u32) {
 
 const UNLIMITED_PAGES: u32 = 1 << 30;
 
-/// Builds an `INSERT` of a row with `size` bytes of data.
 fn insert_blob_sql(id: &str, size: u32) -> String {
     let row = format!("'{id}', zeroblob({size}), '1970-01-01', '1970-01-01'");
     format!("INSERT INTO web_sessions (id, data, created_at, expires_at) VALUES ({row})")

@@ -134,7 +134,7 @@ async fn an_environment_stays_in_its_project() {
 async fn only_an_unbound_environment_can_be_deleted_which_frees_its_name() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;
-    bind_new_policy(&world, &cast, "environment", BindingPlace::Environment(cast.staging)).await;
+    bind_new_policy(&world, &cast, "environment", BoundResource::Environment(cast.staging)).await;
     let refused = environments::delete(system, &cast.di, cast.staging).await;
     assert_eq!(error_text(refused), "a policy is bound to api / staging. Unbind it first");
     unbind_all(&world, &cast).await;
@@ -158,7 +158,7 @@ async fn only_a_cluster_without_environments_or_bindings_can_be_deleted() {
     let refused = clusters::delete(system, &cast.di, cast.eu_1).await;
     assert_eq!(error_text(refused), "eu-1 hosts 1 environment. Move it first");
     environments::update(system, &cast.di, cast.production, environment_body("", "production", None)).await.unwrap();
-    bind_new_policy(&world, &cast, "cluster", BindingPlace::Cluster(cast.eu_1)).await;
+    bind_new_policy(&world, &cast, "cluster", BoundResource::Cluster(cast.eu_1)).await;
     assert_eq!(
         error_text(clusters::delete(system, &cast.di, cast.eu_1).await),
         "a policy is bound to eu-1. Unbind it first"
@@ -179,7 +179,7 @@ async fn unbind_all(world: &World, cast: &Cast) {
     }
 }
 
-enum BindingPlace {
+enum BoundResource {
     Organization,
     Project(ProjectId),
     Cluster(ClusterId),
@@ -187,16 +187,16 @@ enum BindingPlace {
 }
 
 /// Creates and binds a policy that requires one approval.
-async fn bind_new_policy(world: &World, cast: &Cast, scope: &str, place: BindingPlace) {
+async fn bind_new_policy(world: &World, cast: &Cast, scope: &str, place: BoundResource) {
     let body = serde_json::json!({ "name": format!("at {scope}"), "scope": scope, "quorum": { "minApprovals": 1 } });
     let body = serde_json::from_value(body).unwrap();
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();
     let mut bind = serde_json::json!({ "policy": policy.id });
     match place {
-        BindingPlace::Organization => bind["organization"] = true.into(),
-        BindingPlace::Project(id) => bind["project"] = id.to_string().into(),
-        BindingPlace::Cluster(id) => bind["cluster"] = id.to_string().into(),
-        BindingPlace::Environment(id) => bind["environment"] = id.to_string().into(),
+        BoundResource::Organization => bind["organization"] = true.into(),
+        BoundResource::Project(id) => bind["project"] = id.to_string().into(),
+        BoundResource::Cluster(id) => bind["cluster"] = id.to_string().into(),
+        BoundResource::Environment(id) => bind["environment"] = id.to_string().into(),
     }
     let bind: BindBody = serde_json::from_value(bind).unwrap();
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
@@ -208,10 +208,10 @@ async fn moving_an_environment_out_of_a_policy_needs_policies_manage() {
         let (world, cast) = world_with_cast().await;
         let op = add_operator(&world, &cast).await;
         let at = match scope {
-            "organization" => BindingPlace::Organization,
-            "project" => BindingPlace::Project(cast.api),
-            "cluster" => BindingPlace::Cluster(cast.eu_1),
-            _ => BindingPlace::Environment(cast.production),
+            "organization" => BoundResource::Organization,
+            "project" => BoundResource::Project(cast.api),
+            "cluster" => BoundResource::Cluster(cast.eu_1),
+            _ => BoundResource::Environment(cast.production),
         };
         bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
@@ -233,9 +233,9 @@ async fn moving_a_cluster_out_of_a_policy_needs_policies_manage() {
         let (world, cast) = world_with_cast().await;
         let op = add_operator(&world, &cast).await;
         let at = match scope {
-            "organization" => BindingPlace::Organization,
-            "project" => BindingPlace::Project(cast.api),
-            _ => BindingPlace::Cluster(cast.eu_1),
+            "organization" => BoundResource::Organization,
+            "project" => BoundResource::Project(cast.api),
+            _ => BoundResource::Cluster(cast.eu_1),
         };
         bind_new_policy(&world, &cast, scope, at).await;
         let system = &world.system;
@@ -279,9 +279,9 @@ async fn deleting_a_project_with_bindings_needs_policies_manage() {
         let system = &world.system;
         let op = add_operator(&world, &cast).await;
         let (scope, at) = if bound_to_project {
-            ("project", BindingPlace::Project(cast.api))
+            ("project", BoundResource::Project(cast.api))
         } else {
-            ("environment", BindingPlace::Environment(cast.staging))
+            ("environment", BoundResource::Environment(cast.staging))
         };
         bind_new_policy(&world, &cast, scope, at).await;
         let roles = Some(vec!["member".to_owned(), "operator".to_owned()]);

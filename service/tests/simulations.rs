@@ -149,7 +149,7 @@ async fn replay_includes_observe_mode_bindings_only_on_request() {
 }
 
 #[tokio::test]
-async fn replay_deduplicates_places_and_accepts_at_most_1000() {
+async fn replay_deduplicates_the_resources_to_bind_and_accepts_at_most_1000() {
     let (world, cast, _) = world_with_policy().await;
     open_deployment(&world, &cast.el).await;
     let place = PlaceBody { environment: Some("api/production".into()), ..PlaceBody::default() };
@@ -163,7 +163,7 @@ async fn replay_deduplicates_places_and_accepts_at_most_1000() {
 }
 
 #[tokio::test]
-async fn replaying_a_draft_with_another_scope_needs_explicit_places() {
+async fn replaying_a_draft_with_another_scope_needs_the_resources_to_bind_it_to() {
     let (world, cast, policy) = world_with_policy().await;
     open_deployment(&world, &cast.el).await;
     let body = |places| {
@@ -181,7 +181,7 @@ async fn replaying_a_draft_with_another_scope_needs_explicit_places() {
 }
 
 #[tokio::test]
-async fn a_request_whose_policies_were_all_dropped_counts_as_not_gated() {
+async fn request_that_lost_all_policies_in_a_reevaluation_counts_as_needing_no_approval() {
     let (world, cast, policy) = world_with_policy().await;
     let request = open_deployment(&world, &cast.el).await;
     let draft = DraftReplayBody {

@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
-/// The parsed files by path. Entries are checked against the modification time, because a language server keeps running
-/// across edits.
+/// The parsed files by path. A file is parsed again if its modification time changes, because a language server keeps
+/// running across edits.
 static CACHE: Mutex<BTreeMap<PathBuf, CachedArea>> = Mutex::new(BTreeMap::new());
 
 struct CachedArea {

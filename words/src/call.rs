@@ -73,7 +73,7 @@ impl TextCall {
     }
 }
 
-/// Parses `, name` and `, name = value`. A value can be markup, so it isn't parsed: it ends at the next name.
+/// Parses `, name` and `, name = value`. A value can be markup, so it isn't parsed as Rust: it ends at the next name.
 fn parse_values(tokens: &[TokenTree]) -> Option<Vec<(Ident, TokenStream)>> {
     let mut rest = tokens.split_last().filter(|(last, _)| is_punct(last, ',')).map_or(tokens, |(_, rest)| rest);
     let mut values = Vec::new();

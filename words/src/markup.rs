@@ -18,7 +18,7 @@ pub fn expand_texts(markup: TokenStream) -> Result<TokenStream, String> {
             continue;
         }
         open_tags = (open_tags + usize::from(is_punct(first, '<'))).saturating_sub(usize::from(is_punct(first, '>')));
-        // Inside a tag, braces can belong to an `if`, so only children are expanded.
+        // Only expand braces between tags. Inside a tag, they can belong to an `if` in an attribute's value.
         let child = if open_tags == 0 { expand_child(first)? } else { None };
         output.extend(child.unwrap_or_else(|| quote!(#first)));
         rest = after;

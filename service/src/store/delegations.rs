@@ -72,7 +72,7 @@ pub async fn due(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<StoredDelega
     Ok(query.all(&**tx).await?.into_iter().map(StoredDelegation::from).collect())
 }
 
-/// Inserts a delegation. If `starts_now`, it's in force immediately.
+/// Inserts a delegation. If `starts_now` is set, the delegation is in force immediately.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -96,12 +96,10 @@ pub async fn insert(
     Ok(())
 }
 
-/// Records that a delegation has started.
 pub async fn start(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
     set_timestamp(tx, id, C::StartedAt, now).await
 }
 
-/// Records that a delegation has ended.
 pub async fn end(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
     set_timestamp(tx, id, C::EndedAt, now).await
 }

@@ -102,8 +102,8 @@ pub async fn erase_texts(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Replaces the result messages that a member reported. They're part of the request's state, but only the event names
-/// the reporter.
+/// Replaces the result messages that a member reported. The messages are stored in each request's state, but only the
+/// audit log says who reported them.
 async fn erase_results(tx: &Tx, member: MemberId) -> Result<(), Error> {
     let reported = events::Entity::find()
         .select_only()
@@ -310,7 +310,7 @@ async fn erase_tokens(tx: &Tx, person: &Person, now: Timestamp) -> Result<(), Er
     Ok(())
 }
 
-/// Replaces the person with their alias as the starter of jobs that still have an API token.
+/// Replaces the person's name with their alias in the pipeline sessions of CI jobs that they started.
 async fn erase_jobs(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     use pipeline_sessions::{Column as C, Entity};
     for session in Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await? {
@@ -404,7 +404,8 @@ pub async fn erase_from_events(
     key: &SigningKey,
 ) -> Result<(), Error> {
     let ids = scan.events.iter().copied();
-    // `FOR UPDATE` would deadlock with a webhook worker, which locks its delivery and then checks the event's foreign key.
+    // Don't lock with `FOR UPDATE`: a webhook worker locks its delivery and then checks the foreign key to the event,
+    // which would deadlock.
     let matching = events::Entity::find().filter(events::Column::Id.is_in(ids)).lock(LockType::NoKeyUpdate);
     let matching = matching.all(&**tx).await?;
     let changes_ids = matching.iter().any(|row| row.salt.is_none() && row.erased.is_none());
@@ -469,7 +470,7 @@ async fn update_event_references(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Er
     Ok(())
 }
 
-/// Finishes an erasure after the whole log is scanned: erases webhook deliveries and deletes the search terms.
+/// Finishes an erasure after the whole log is scanned: clears delivery bodies and deletes the search terms.
 pub async fn finish(tx: &Tx, erasure: &OpenErasure) -> Result<(), Error> {
     let OpenErasure { organization, person, .. } = erasure;
     deliveries::erase(tx, *organization, person).await?;

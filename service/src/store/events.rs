@@ -18,7 +18,7 @@ use sea_orm::{
 };
 use uuid::Uuid;
 
-/// Appends events in order, each with the organization's next sequence and a chained hash. Returns their ids.
+/// Appends events in order, each with the organization's next sequence number and a chained hash. Returns their ids.
 pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Result<Vec<EventId>, Error> {
     if new.is_empty() {
         return Ok(Vec::new());
@@ -159,8 +159,8 @@ pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Resul
     Ok(updated.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
 }
 
-/// Advances the event counter to the newest event if the next sequence is already taken, which would block all appends.
-/// Only a direct write to the database can cause that.
+/// Advances the event counter to the newest event if the next sequence number is already taken, which would block all
+/// appends. Only a direct write to the database can cause that.
 pub async fn repair_event_counter(tx: &Tx, organization: OrganizationId) -> Result<(), Error> {
     let count = organizations::Entity::find_by_id(organization.0).one(&**tx).await?;
     let count = count.ok_or(Error::NotFound(t!(errors.organization)))?.event_sequence;
@@ -193,8 +193,8 @@ pub(crate) async fn reset_event_time(tx: &Tx, organization: OrganizationId, at: 
     Ok(())
 }
 
-/// Reserves the next `count` sequences and advances the latest event time, which only [`reset_event_time`] can move
-/// back. Returns the last reserved sequence and the hash of the event before the first. On PostgreSQL, the hash is
+/// Reserves the next `count` sequence numbers and advances the latest event time, which only [`reset_event_time`] can
+/// move back. Returns the last reserved number, and the hash of the newest existing event. On PostgreSQL, the hash is
 /// `None` if this statement had to wait for that event's commit.
 async fn reserve_sequences(
     tx: &Tx,

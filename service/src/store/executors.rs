@@ -148,11 +148,12 @@ pub(super) async fn delete_for_place(tx: &Tx, place: Place) -> Result<bool, Erro
     Ok(true)
 }
 
-/// Returns an organization's executors from the facts cache, oldest first.
+/// Returns an organization's executors from the cache, oldest first.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Executor>, Error> {
     Ok(snapshot(tx, organization).await?.facts.executors.clone())
 }
 
+/// Like [`list`], but bypasses the cache.
 pub(super) async fn read_all(tx: &Tx, organization: OrganizationId) -> Result<Vec<Executor>, Error> {
     let query = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).order_by_asc(C::Id);
     query.all(&**tx).await?.into_iter().map(from_row).collect()

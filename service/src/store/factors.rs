@@ -49,7 +49,6 @@ fn from_row(row: factors::Model) -> Result<StoredFactor, Error> {
     })
 }
 
-/// Whether a login has a second factor.
 pub async fn has_any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     Ok(factors::Entity::find().filter(C::LoginId.eq(login.0)).limit(1).count(&**tx).await? > 0)
 }
@@ -66,7 +65,6 @@ pub async fn list_for_update(tx: &Tx, login: LoginId) -> Result<Vec<StoredFactor
     list_for_login(tx, login).await
 }
 
-/// Finds a passkey by its credential id.
 pub async fn find_by_credential(tx: &Tx, credential: &str) -> Result<Option<StoredFactor>, Error> {
     let query = factors::Entity::find().filter(C::Credential.eq(credential));
     query.one(&**tx).await?.map(from_row).transpose()

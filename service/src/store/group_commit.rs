@@ -2,9 +2,9 @@
 //! longer than most writes.
 //!
 //! The first writer begins a transaction, and each writer gets a savepoint in it. A writer that has finished hands over
-//! to the next. The transaction commits after the writers that were queued by then. No caller gets a response before
-//! the commit, not even one that was refused because of another writer's changes. If the commit fails, all writes in
-//! the group are lost.
+//! to the next. The commit waits for the writers that were queued when the first one finished. No caller gets a
+//! response before the commit, not even one that was refused because of another writer's changes. If the commit fails,
+//! all writes in the group are lost.
 
 use super::{ChangeNotifier, Outage, outage};
 use crate::{Error, OrInternal};
@@ -77,10 +77,9 @@ impl CommitError {
     }
 }
 
-/// The state that the changes of earlier writers must be in before a writer begins.
+/// Specifies whether the changes of earlier writers must be committed before a writer begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum EarlierWrites {
-    /// They can still be uncommitted in the shared transaction.
     MaybeUncommitted,
     Committed,
 }

@@ -31,8 +31,8 @@ pub async fn record_login(tx: &Tx, login: LoginId, browser_hash: &str, now: Time
     Ok(false)
 }
 
-/// Deletes browsers last used before `before`, but only for people who have logged in since. Everyone else keeps
-/// theirs, because without a known browser, their next login would look like their first.
+/// Deletes browsers last used before `before`, but only for people who have logged in since. Otherwise a person's next
+/// login would look like their first, which sends no email about a new browser.
 pub async fn purge(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     let recent_logins = known_browsers::Entity::find().select_only().column(C::LoginId).filter(C::LastAt.gte(before));
     known_browsers::Entity::delete_many()

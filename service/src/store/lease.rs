@@ -1,7 +1,7 @@
 //! The SQL that all outbox tables share. Each has the columns `id`, `attempts` and `next_at`.
 //!
-//! A row is due once `next_at` has passed. A worker leases it by setting `next_at` to the lease's end and counting the attempt. The
-//! number of the attempt then identifies the lease, so the result of an expired lease can't overwrite that of a newer one.
+//! A row is due once `next_at` has passed. A worker leases it by setting `next_at` to the lease's end and counting the
+//! attempt. The attempt's number identifies the lease, so an expired lease can't overwrite the result of a newer one.
 
 use super::Tx;
 use crate::Error;

@@ -88,7 +88,6 @@ pub async fn reference(tx: &Tx, id: OrganizationId) -> Result<OrganizationRef, E
     Ok(OrganizationRef { id, slug: row.slug.clone(), name: row.name.clone() })
 }
 
-/// Returns an organization with its settings.
 pub async fn load_view(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error> {
     let row = snapshot(tx, id).await?.row;
     Ok(OrganizationView {
@@ -145,8 +144,7 @@ pub async fn set_break_glass_limits(tx: &Tx, id: OrganizationId, limits: &Limits
     Ok(())
 }
 
-/// Locks an organization's row until the transaction ends, so that no other writer can change its directory or record
-/// events.
+/// Locks an organization's row until the transaction ends. Other writers then can't change its data or record events.
 pub async fn lock(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().lock(LockType::NoKeyUpdate).into_query());
     QUERY.first_model(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))

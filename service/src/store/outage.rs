@@ -127,8 +127,8 @@ pub(super) fn report(outage: Outage, cause: &DbErr) -> Error {
 const PROBE_BYTES: usize = 512 * 1024;
 
 impl Store {
-    /// Returns whether the database has free disk space. The check is free until a disk-full error occurs. After that,
-    /// each call writes and deletes a test row, until that succeeds.
+    /// Returns whether the database has free disk space. Runs no query until a disk-full error occurs. After such an
+    /// error, each call writes and deletes a test row, until that succeeds.
     pub async fn has_room(&self) -> Result<bool, Error> {
         if !DISK_FULL.load(Ordering::Relaxed) {
             return Ok(true);

@@ -37,7 +37,7 @@ pub async fn find_if_small(tx: &Tx, id: RequestId, limit_bytes: i64) -> Result<O
     row.map(|row| json::deserialize(&row.payload)).transpose()
 }
 
-/// The SQL expression for a stored payload's size, including the earlier version that it's compared with.
+/// Builds the expression for a stored payload's size. A payload can include a previous version for showing a diff.
 fn size_in_bytes() -> Expr {
     Expr::expr(Func::cust("octet_length").arg(Expr::col(payloads::Column::Payload)))
 }

@@ -219,7 +219,6 @@ pub async fn bind(tx: &Tx, organization: OrganizationId, binding: &Binding, now:
     Ok(())
 }
 
-/// Switches a binding between enforce and observe.
 pub async fn set_mode(tx: &Tx, id: BindingId, mode: Mode) -> Result<(), Error> {
     if let Some(row) = bindings::Entity::find_by_id(id.0).one(&**tx).await? {
         let mut row = row.into_active_model();
@@ -234,7 +233,6 @@ pub async fn unbind(tx: &Tx, id: BindingId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Deletes all bindings to these resources.
 pub async fn unbind_all(tx: &Tx, resources: impl IntoIterator<Item = Uuid>) -> Result<(), Error> {
     bindings::Entity::delete_many().filter(bindings::Column::ResourceId.is_in(resources)).exec(&**tx).await?;
     Ok(())

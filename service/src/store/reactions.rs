@@ -36,8 +36,8 @@ pub(super) async fn on_events(
     Ok(())
 }
 
-/// Reacts to the outcome of a request, after [`on_events`]. `before` is `None` for a new request. Returns whether the request can
-/// have an execution now.
+/// Notifies members of a request's outcome and updates its execution, after [`on_events`]. `before` is `None` for a new
+/// request. Returns `true` if the request has an execution, or had one that was withdrawn.
 pub(super) async fn on_request_outcome(
     tx: &Tx,
     organization: OrganizationId,

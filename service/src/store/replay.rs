@@ -1,4 +1,5 @@
-//! Reads past requests for a policy replay, in batches and with only the columns that the replay needs.
+//! Reads past requests for a policy replay, which shows how a policy would have affected them. Reads in batches, and
+//! only the columns that the replay needs.
 
 use super::entities::{events, request_policies, requests};
 use super::{Tx, actions, json};
@@ -22,8 +23,8 @@ use uuid::Uuid;
 /// The number of requests that are in memory at a time.
 const BATCH_SIZE: u64 = 5_000;
 
-/// The capacity of the cache of parsed frozen policies. Requests that matched the same policies have the same JSON, so
-/// few entries are needed.
+/// The capacity of the cache of parsed `matched` columns. Requests that matched the same policies have the same JSON,
+/// so few entries are needed.
 const MAX_CACHED_POLICY_SETS: usize = 1_000;
 
 /// The maximum number of decisions that are sampled to measure decision times.
@@ -94,20 +95,20 @@ pub struct ReplayReader {
     policy: Option<TemplateId>,
     /// The opening time and number of the last request in the previous batch.
     cursor: Option<(Timestamp, i64)>,
-    summaries_by_json: HashMap<String, FrozenPolicySummary>,
+    summaries_by_json: HashMap<String, MatchedPolicySummary>,
 }
 
-/// A summary of the policies that were frozen into a request.
+/// A summary of the policy versions that are stored with a request.
 #[derive(Clone, Debug)]
-struct FrozenPolicySummary {
+struct MatchedPolicySummary {
     /// Whether any of the policies is enforced. `false` if a re-evaluation dropped them all.
     has_enforced_policy: bool,
-    /// The effect that the reader's policy had on the request.
+    /// The effect that [`ReplayReader::policy`] had on the request.
     past_effect: Option<Arc<PastEnforcement>>,
 }
 
-/// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate and
-/// frozen policies of a request.
+/// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate decision
+/// and matched policies of a request.
 type PastRequestRow = (
     Uuid,
     i64,
@@ -150,7 +151,7 @@ impl ReplayReader {
             ])
             .expr(affected_environments_column())
             .columns([requests::Column::RequesterId, requests::Column::OpenedAt, requests::Column::Gate])
-            .expr(self.frozen_policies_column())
+            .expr(self.matched_policies_column())
             .filter(requests::Column::OrganizationId.eq(self.period.organization.0))
             .filter(requests::Column::OpenedAt.gte(self.period.since));
         if let Some((at, number)) = self.cursor {
@@ -161,8 +162,8 @@ impl ReplayReader {
         query.order_by_desc(requests::Column::OpenedAt).order_by_desc(requests::Column::Number).limit(BATCH_SIZE)
     }
 
-    /// Selects the frozen policies, but only for requests that the policy applied to or that were re-evaluated.
-    fn frozen_policies_column(&self) -> SimpleExpr {
+    /// Selects a request's matched policies, but only if the replayed policy applied to it or it was re-evaluated.
+    fn matched_policies_column(&self) -> SimpleExpr {
         let reevaluated =
             self.period.select_events(EventKind::RequestReevaluated).column(events::Column::RequestId).into_query();
         let mut relevant = Condition::any().add(requests::Column::Id.in_subquery(reevaluated));
@@ -174,8 +175,8 @@ impl ReplayReader {
     }
 
     fn parse_row(&mut self, row: PastRequestRow) -> Result<PastRequest, Error> {
-        let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, frozen) = row;
-        let frozen = frozen.map(|text| self.summarize_policies(text)).transpose()?;
+        let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, stored) = row;
+        let stored = stored.map(|text| self.summarize_policies(text)).transpose()?;
         Ok(PastRequest {
             id: RequestId(id),
             action: action.parse().or_internal()?,
@@ -187,25 +188,25 @@ impl ReplayReader {
             touches: touches.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
             requester: MemberId(requester),
             opened_at,
-            gated: gate == Gate::Pending.word() && frozen.as_ref().is_none_or(|frozen| frozen.has_enforced_policy),
-            then: frozen.and_then(|frozen| frozen.past_effect),
+            gated: gate == Gate::Pending.word() && stored.as_ref().is_none_or(|stored| stored.has_enforced_policy),
+            then: stored.and_then(|stored| stored.past_effect),
         })
     }
 
-    fn summarize_policies(&mut self, text: String) -> Result<FrozenPolicySummary, Error> {
+    fn summarize_policies(&mut self, text: String) -> Result<MatchedPolicySummary, Error> {
         if let Some(cached) = self.summaries_by_json.get(&text) {
             return Ok(cached.clone());
         }
         let matched: Vec<PolicyMatch> = json::deserialize(&text)?;
-        let frozen = FrozenPolicySummary {
+        let summary = MatchedPolicySummary {
             has_enforced_policy: matched.iter().any(PolicyMatch::enforced),
             past_effect: self.policy.and_then(|policy| PastEnforcement::from_matched(policy, &matched)).map(Arc::new),
         };
         if self.summaries_by_json.len() >= MAX_CACHED_POLICY_SETS {
             self.summaries_by_json.clear();
         }
-        self.summaries_by_json.insert(text, frozen.clone());
-        Ok(frozen)
+        self.summaries_by_json.insert(text, summary.clone());
+        Ok(summary)
     }
 }
 

@@ -35,7 +35,7 @@ pub struct LoadedRequest {
 }
 
 /// Loads and locks a request for an update. The organization must be locked. Unlike [`load_with_facts`], doesn't check
-/// whether a newer request has run.
+/// whether a newer request with the same action and target has run.
 ///
 /// Fails with [`governance::Refusal::RequestNotFound`] if the request doesn't exist in this organization.
 pub async fn load_for_update(
@@ -101,7 +101,7 @@ pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> R
     Ok(LoadedRequest { request, organization, attachments: attached, version, actors: OutcomeActors::default() })
 }
 
-/// The JSON key that marks a frozen policy with reminders. Most policies have none, so loading their requests skips the
+/// The JSON key that marks a stored policy with reminders. Most policies have none, so loading their requests skips the
 /// query for sent reminders. User text can't match the key, because its quotation marks are escaped.
 const REMINDERS_JSON_KEY: &str = "\"reminders\":";
 
@@ -188,8 +188,8 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
         action,
-        // Only requests that can supersede need this, and they all have a supersede key (`aim`). The key ends with the
-        // target's cluster, or with a dash if it names none.
+        // `names_host` has no column: it only affects superseding, so the supersede key (`aim`) is enough to derive it.
+        // The key ends with a dash in place of the cluster if that cluster merely hosts the target's environment.
         names_host: row.cluster_id.is_some() && row.aim.is_some_and(|aim| aim.ends_with('-')),
         definition: definition.into(),
         target: Target {

@@ -74,15 +74,14 @@ pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Er
     Ok(())
 }
 
-/// A snapshot of a resource at the time it released names, by being deleted or renamed.
+/// A snapshot of a resource at the time when it released names: it was deleted or renamed, so others can use them.
 #[derive(Clone, Debug)]
 pub struct FormerResource<T> {
     pub resource: T,
-    /// The released names.
     pub names: Vec<String>,
     /// All labels that the resource had at that time.
     pub labels: Labels,
-    /// The time at which the names were released.
+    /// The time when the names were released.
     pub until: Timestamp,
 }
 
@@ -285,7 +284,7 @@ fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::Act
     }
 }
 
-/// Updates a cluster's slug, its name, and the environment name that it counts as.
+/// Updates a cluster's slug, its name, and the environment name that policy conditions see for it.
 pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
     clusters::Entity::update_many()
         .col_expr(clusters::Column::Slug, Expr::value(cluster.slug.as_str()))

@@ -8,7 +8,6 @@ use governance::ids::LoginId;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set, TryInsertResult};
 
-/// A stored browser session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
     /// The hash of the browser's session id (see [`key`]).

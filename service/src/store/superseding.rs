@@ -26,7 +26,7 @@ pub async fn load_superseded(
     let number = i64::try_from(new.number).or_internal()?;
     let waiting = select_superseded(organization, aim, number, now);
     let rows = match mode {
-        // The others were already marked as superseded, and there can be thousands.
+        // The older pending requests were already marked as superseded, and there can be thousands.
         Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
         Superseding::Cancel => waiting.order_by_asc(requests::Column::Number),
     };
@@ -55,7 +55,7 @@ pub fn select_superseded(
 }
 
 /// Returns the id and number of the newest request with the same action and target that was claimed since `request` was
-/// approved, and didn't fail. Skips the query if `request` can't become outdated.
+/// approved, and didn't fail. Skips the query if such a run can't make `request` outdated.
 pub(super) async fn find_newer_run(
     tx: &Tx,
     organization: OrganizationId,

@@ -9,7 +9,7 @@ use governance::people::{OrgRole, Team};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 
-/// Inserts a team. Fails with [`Error::Conflict`] if the name is taken.
+/// Fails with [`Error::Conflict`] if the name is taken.
 pub async fn insert(tx: &Tx, organization: OrganizationId, team: &Team) -> Result<(), Error> {
     let row =
         teams::ActiveModel { id: Set(team.id.0), organization_id: Set(organization.0), name: Set(team.name.clone()) };

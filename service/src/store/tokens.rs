@@ -19,13 +19,13 @@ use sea_orm::{
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// A stored API token.
 #[derive(Clone, Debug)]
 pub struct Token {
     pub id: TokenId,
     pub organization: OrganizationId,
     pub owner: MemberId,
     pub name: String,
+    /// The first characters of the secret, by which people recognize the token.
     pub prefix: String,
     pub secret_hash: String,
     /// The hash of the secret from before the last rotation, and the time until which it's still accepted.

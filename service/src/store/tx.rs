@@ -28,7 +28,6 @@ struct TxState {
     changes: ChangeNotifier,
     /// The organizations whose subscribers are notified after the commit.
     changed: Mutex<BTreeSet<OrganizationId>>,
-    /// Whether notifications are also emailed.
     is_mail_enabled: bool,
     caches: Caches,
     /// Whether all statements see the same database state, apart from the transaction's own writes.
@@ -38,7 +37,8 @@ struct TxState {
     /// The caller's organization at the time when [`Store::write_as`] locked it.
     locked_snapshot: OnceLock<Snapshot>,
     is_read_only: bool,
-    /// The shared read transaction of the page render that makes this write, if any. The commit resets it.
+    /// The read transaction that all parts of a web page share, if this write happens while rendering that page. The
+    /// commit drops that transaction, so that the page sees the write.
     page: Option<PageTransaction>,
 }
 
@@ -146,7 +146,7 @@ impl Tx {
     /// Commits, and notifies the subscribers of changed organizations. Fails with an internal error if no transaction
     /// was begun.
     pub async fn commit(self) -> Result<(), Error> {
-        // Only readers share a transaction.
+        // Only read transactions can have other handles, and they have nothing to commit.
         let Some(TxState { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0) else {
             return Ok(());
         };
@@ -201,8 +201,9 @@ impl Tx {
 }
 
 impl Store {
-    /// Begins a write for a caller: locks their organization, then checks that they can still act. A revocation needs
-    /// the same lock, so it's either seen here or comes after the commit. No other write can authorize a caller.
+    /// Begins a write for a caller: locks their organization, then checks that they can still act. Revoking access
+    /// needs the same lock, so a revocation is either seen here or comes after the commit. Only write transactions that
+    /// begin here can check permissions.
     pub async fn write_as(&self, caller: &Caller) -> Result<Tx, Error> {
         let tx = self.write().await?;
         let snapshot = snapshot_for_change(&tx, caller.organization).await.map_err(unauthenticated_if_missing)?;

@@ -7,7 +7,7 @@ use governance::ids::{OrganizationId, RequestId};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
-/// An organization's latest event sequence number and facts version.
+/// An organization's latest event sequence number, and the version of its cached [`facts`](super::facts).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct WatchPosition {
     pub sequence: i64,

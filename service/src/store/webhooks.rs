@@ -135,8 +135,8 @@ pub async fn find_unpaused(tx: &Tx, id: WebhookId, now: Timestamp, exclusive: bo
     query.one(&**tx).await?.map(from_row).transpose()
 }
 
-/// Locks a webhook for [`pause`], and returns the end of its current pause. Call it before locking any of its
-/// deliveries, which is the order that updates use.
+/// Locks a webhook for [`pause`], and returns the end of its current pause. To avoid deadlocks, lock the webhook before
+/// any of its deliveries, as webhook updates do.
 pub async fn lock_for_pause(tx: &Tx, id: WebhookId) -> Result<Option<Timestamp>, Error> {
     let row = webhooks::Entity::find_by_id(id.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
     Ok(row.and_then(|row| row.paused_until))

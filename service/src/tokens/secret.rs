@@ -1,6 +1,5 @@
 //! Generates and validates the secrets of API tokens.
 
-/// The prefix of every generated secret.
 const PREFIX: &str = "csn_";
 
 /// Returns whether a secret from the configuration has a valid length and characters.

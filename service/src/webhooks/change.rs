@@ -10,7 +10,7 @@ use governance::ids::WebhookId;
 use messages::webhooks::{WebhookBody, WebhookView};
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
-/// they go to the new URL.
+/// waiting deliveries go to the new URL.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
     let tx = begin_authorized_write(system, caller).await?;
@@ -23,7 +23,7 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
         changes.push(t!(webhooks.renamed, before = webhook.name, after = settings.name));
     }
     if webhook.url != settings.endpoint.as_str() || webhook.enabled != settings.enabled {
-        // The receiver requested the pause under the old settings, so it no longer applies.
+        // A pause that the receiver requested with `Retry-After` doesn't apply to the new settings.
         webhook.paused_until = None;
     }
     if webhook.url != settings.endpoint.as_str() {

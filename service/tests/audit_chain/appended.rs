@@ -1,4 +1,4 @@
-//! Appended events verify and get signed, and the database enforces that the log is append-only.
+//! Appended audit events pass verification and get signed, and the database keeps the log append-only.
 
 use crate::audit_chain::helpers::{open_deployment, protect_production, review};
 use crate::support::world_with_cast;

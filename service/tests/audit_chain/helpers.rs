@@ -34,7 +34,6 @@ pub async fn review(world: &World, caller: &Caller, id: RequestId, verdict: Verd
     requests::review(&world.system, caller, id, body).await.unwrap();
 }
 
-/// Opens a separate connection to the world's database.
 pub async fn connect(world: &World) -> DatabaseConnection {
     let mut options = ConnectOptions::new(&world.database.url);
     options.max_connections(1).sqlx_logging(false);

@@ -228,8 +228,8 @@ async fn events_and_checkpoints_moved_between_organizations_are_detected() {
 #[tokio::test]
 async fn edited_checkpoint_fails_signature_verification() {
     let scene = TamperingFixture::new().await;
-    // Rewriting the log with consistent hashes would need the chain's code. Editing a checkpoint causes the same
-    // mismatch.
+    // An intruder could rewrite the log with consistent hashes, so that it differs from a signed checkpoint. Editing
+    // the checkpoint is an easier way to cause that mismatch.
     for (edit, kind) in [
         ("hash = (SELECT hash FROM events WHERE organization_id = ACME AND sequence = 1)", ForgedCheckpoint),
         ("signature = 'nothing'", ForgedCheckpoint),

@@ -1,4 +1,4 @@
-//! Requests that bypass policies and freezes under a session, and their fate when the session ends.
+//! Requests that bypass policies and freezes in a break-glass session, and what happens to them when it ends.
 
 use crate::break_glass::{
     BreakGlassFixture, break_glass_fixture, deployment, expect_active, one_hour_session, violations,

@@ -62,14 +62,12 @@ pub async fn break_glass_fixture() -> BreakGlassFixture {
 }
 
 impl BreakGlassFixture {
-    /// Replaces a member's org roles.
     pub async fn set_roles(&self, member: &Caller, roles: &[&str]) {
         let roles = roles.iter().map(|role| (*role).to_owned()).collect();
         let body = MemberBody { org_roles: Some(roles), ..MemberBody::default() };
         directory::members::update(&self.world.system, &self.cast.di, member.member, body, None).await.unwrap();
     }
 
-    /// Creates a policy and binds it.
     pub async fn bind(&self, body: &PolicyBody, bind: BindBody) {
         let policy = policies::create(&self.world.system, &self.cast.di, body, None).await.unwrap();
         let bind = BindBody { policy: policy.id.to_string(), ..bind };
@@ -186,7 +184,7 @@ pub fn one_hour_session() -> StartBody {
     }
 }
 
-/// Returns the session of a start that needed no approval. Panics otherwise.
+/// Returns the session that started without needing approval. Panics if the start is pending.
 pub fn expect_active(started: Started) -> SessionView {
     match started {
         Started::Active { session } => *session,
@@ -194,7 +192,7 @@ pub fn expect_active(started: Started) -> SessionView {
     }
 }
 
-/// Returns the request of a start that needs approval. Panics otherwise.
+/// Returns the request that must be approved before the session starts. Panics if the session is already active.
 pub fn expect_pending(started: Started) -> RequestId {
     match started {
         Started::Pending { request, .. } => request,

@@ -12,7 +12,7 @@ use service::{Caller, Error, Idempotency, break_glass, requests};
 use uuid::Uuid;
 
 #[tokio::test]
-async fn unprotected_start_activates_the_session_immediately() {
+async fn session_starts_immediately_if_no_policy_requires_approval() {
     let scene = break_glass_fixture().await;
     let body = StartBody {
         actions: vec!["rollback.execute".into(), "release.deploy".into()],
@@ -42,7 +42,7 @@ async fn unprotected_start_activates_the_session_immediately() {
 }
 
 #[tokio::test]
-async fn protected_start_waits_and_the_session_begins_at_approval() {
+async fn session_that_requires_approval_starts_when_approved() {
     let scene = break_glass_fixture().await;
     scene.require_approval_to_start().await;
     let request = expect_pending(
@@ -88,7 +88,7 @@ async fn start_that_became_impossible_while_pending_fails_with_the_reason() {
 }
 
 #[tokio::test]
-async fn start_needs_only_the_initiate_permission_even_if_protected() {
+async fn start_needs_only_the_initiate_permission_even_if_it_requires_approval() {
     let scene = break_glass_fixture().await;
     let ana = &scene.cast.ana;
     scene.set_roles(ana, &["tech-lead", "breaker"]).await;

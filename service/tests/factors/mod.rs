@@ -38,7 +38,6 @@ impl World {
         Some(Proof { at: self.system.now(), by: second_factor })
     }
 
-    /// Returns the current one-time code for this secret.
     fn current_code(&self, secret: &str) -> String {
         totp_code(secret, self.system.now())
     }
@@ -101,7 +100,7 @@ async fn adding_an_authenticator_app_needs_a_valid_code_and_a_recent_login() {
 }
 
 #[tokio::test]
-async fn a_code_works_once() {
+async fn authenticator_app_code_works_once() {
     let (world, _) = world_with_cast().await;
     let ana = world.login_id("ana@example.com").await;
     let (secret, _) = world.add_app(ana).await;

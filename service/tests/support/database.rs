@@ -43,7 +43,6 @@ impl Database {
         }
     }
 
-    /// Creates a database without any tables.
     pub async fn empty() -> Self {
         Self::from_template(None).await
     }

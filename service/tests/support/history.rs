@@ -166,10 +166,10 @@ impl History<'_> {
     }
 }
 
-/// The rows to insert for a batch of requests.
 #[derive(Default)]
 struct RequestBatch {
     requests: Vec<requests::ActiveModel>,
+    /// The lookup rows that link each request to its project, environment and cluster.
     places: Vec<request_places::ActiveModel>,
     policies: Vec<request_policies::ActiveModel>,
     pending_policies: Vec<pending_policies::ActiveModel>,

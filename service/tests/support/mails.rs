@@ -1,4 +1,4 @@
-//! Helpers that treat the three mail outboxes as one.
+//! Helpers that treat the outboxes of account mails, urgent mails and ordinary mails as one.
 
 use messages::mail::SmtpOutcome;
 use service::outbox::{AccountMails, Mails, Outbox, OutgoingMail};

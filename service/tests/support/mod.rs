@@ -208,7 +208,7 @@ impl World {
         migration::up(&self.database.url).await.unwrap();
     }
 
-    /// Returns whether the request's gate check passes.
+    /// Returns whether a claim of the request would pass its checks.
     pub async fn can_run(&self, caller: &Caller, id: RequestId) -> bool {
         requests::gate(&self.system, caller, id).await.unwrap().data.ok
     }

@@ -1,4 +1,4 @@
-//! Finding and leasing due deliveries.
+//! Finds and leases due webhook deliveries.
 
 use super::{C, Delivery, from_row, rows};
 use crate::Error;
@@ -11,7 +11,7 @@ use sea_orm::sea_query::{Expr, ExprTrait, Query};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
-/// Returns the webhooks of all organizations that have a due delivery, and are neither paused nor `busy`.
+/// Returns the webhooks of all organizations that have a due delivery, except paused ones and those in `busy`.
 pub async fn webhooks_with_due(tx: &Tx, now: Timestamp, busy: &[WebhookId]) -> Result<Vec<WebhookId>, Error> {
     let paused = Query::select()
         .column(hooks::Column::Id)
@@ -51,7 +51,7 @@ pub async fn due(
     Ok(ids.into_iter().map(DeliveryId).collect())
 }
 
-/// Leases a due delivery until `until`. Returns `None` if another process was first.
+/// Leases a due delivery until `until`. Returns `None` if another process leased it first.
 pub async fn lease(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp) -> Result<Option<Delivery>, Error> {
     let Some(row) = lease::lock_due(tx, rows::Entity::find().filter(is_waiting(id)), now).await?.pop() else {
         return Ok(None);

@@ -1,4 +1,5 @@
-//! Deliveries to webhooks: an outbox table (see [`super::lease`]). A delivery waits until it's delivered, given up or cancelled.
+//! The outbox table of webhook deliveries (see [`super::lease`]). A delivery waits until it's delivered, cancelled, or
+//! dead, which means that it was given up.
 
 mod attempts;
 mod due;

@@ -1,4 +1,4 @@
-//! Updates the state of deliveries: settles attempts, cancels, retries and purges.
+//! Updates webhook deliveries: records attempts, cancels, retries and purges.
 
 use super::{C, delivery_attempts, rows};
 use crate::store::{Attempted, Tx, lease};
@@ -9,7 +9,7 @@ use messages::webhooks::{AttemptView, DeliveryState};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 
-/// Stores the result of attempt `number`. Returns false if a later attempt has begun, or the delivery no longer waits.
+/// Stores the result of attempt `number`. Returns `false` if a later attempt has begun or the delivery isn't waiting.
 pub async fn settle(
     tx: &Tx,
     id: DeliveryId,
@@ -41,7 +41,7 @@ pub async fn settle(
             status: attempt.status.map(i32::from),
             error: attempt.error.clone(),
             took_ms: to_i32(attempt.took_ms)?,
-            // Drop the response if the body was erased during the attempt, because the response can echo it.
+            // Drop the response if the body was erased during the attempt, because the response can echo the body.
             response: if has_body { attempt.response.clone() } else { String::new() },
         };
         row.into_active_model().insert(&**tx).await?;
@@ -65,8 +65,8 @@ pub async fn cancel(tx: &Tx, webhook: WebhookId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Requeues the delivery `only` unless it's still waiting, or all of the webhook's dead deliveries if that is `None`.
-/// Returns the number requeued.
+/// Requeues all of a webhook's dead (given up) deliveries. If `only` is set, requeues just that delivery instead, in
+/// any state but waiting. Returns the number of requeued deliveries.
 pub async fn retry(tx: &Tx, webhook: WebhookId, only: Option<DeliveryId>, now: Timestamp) -> Result<u64, Error> {
     let ended = match only {
         Some(id) => C::Id.eq(id.0).and(C::State.ne(DeliveryState::Waiting.key())),

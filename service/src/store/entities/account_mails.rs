@@ -9,7 +9,7 @@ pub struct Model {
     pub id: Uuid,
     pub login_id: Option<Uuid>,
     pub address: String,
-    /// The kind of mail and its data, as JSON.
+    /// The kind of email and its data, as JSON.
     pub about: String,
     pub attempts: i32,
     pub created_at: DateTimeUtc,

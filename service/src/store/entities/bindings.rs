@@ -13,7 +13,7 @@ pub struct Model {
     pub level: String,
     /// `None` for the whole organization.
     pub resource_id: Option<Uuid>,
-    /// The resource's id as text, or else the organization's. Never null, so that a unique index can cover it.
+    /// The resource's id as text, or else the organization's id. Never null, so that a unique index can cover it.
     pub resource_key: String,
     /// Whether the policy is enforced or only observed.
     pub mode: String,

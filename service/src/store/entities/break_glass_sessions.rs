@@ -10,6 +10,7 @@ pub struct Model {
     pub organization_id: Uuid,
     pub holder_id: Uuid,
     pub request_id: Uuid,
+    /// The actions that the session covers, as JSON. `scope` lists the resources that it covers.
     pub actions: String,
     pub scope: String,
     /// The API tokens that can use the session, as JSON.

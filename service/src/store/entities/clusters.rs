@@ -12,9 +12,9 @@ pub struct Model {
     pub name: String,
     /// The environment name that policy conditions see if a target names only the cluster.
     pub environment: Option<String>,
-    /// A JSON list.
+    /// The cluster's other names, as a JSON list.
     pub aliases: Option<String>,
-    /// A JSON object.
+    /// The labels, as a JSON object.
     pub labels: Option<String>,
     pub deleted_at: Option<DateTimeUtc>,
 }

@@ -1,4 +1,4 @@
-//! The id that a GitHub or GitLab name had in its first ID token.
+//! The id that a GitHub or GitLab account name had in the first CI ID token that mentioned it.
 
 use sea_orm::entity::prelude::*;
 
@@ -13,7 +13,7 @@ pub struct Model {
     /// `owner` for a repository's owner, or `actor` for the user who started a job.
     pub kind: String,
     pub name: String,
-    /// The id that the code host assigned to the name.
+    /// The id that GitHub or GitLab (`host`) assigned to the account. `id` is only the row's key.
     pub host_id: String,
     pub first_seen_at: DateTimeUtc,
 }

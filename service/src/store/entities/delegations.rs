@@ -12,7 +12,7 @@ pub struct Model {
     pub member_id: Uuid,
     /// The member who approves on their behalf.
     pub delegate_id: Uuid,
-    /// Both days are in the organization's time zone.
+    /// `first_day` and `last_day` are in the organization's time zone.
     pub first_day: Date,
     pub last_day: Date,
     pub note: String,

@@ -14,9 +14,9 @@ pub struct Model {
     pub frozen_at: Option<DateTimeUtc>,
     pub frozen_by: Option<Uuid>,
     pub freeze_reason: Option<String>,
-    /// A JSON list.
+    /// The environment's other names, as a JSON list.
     pub aliases: Option<String>,
-    /// A JSON object.
+    /// The labels, as a JSON object.
     pub labels: Option<String>,
     pub deleted_at: Option<DateTimeUtc>,
 }

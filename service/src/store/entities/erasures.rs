@@ -7,14 +7,14 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
-    /// Numbers the organization's erased people. Used in the person's alias.
+    /// Numbers the organization's erased people. The number is part of the alias that replaces the person's name.
     #[sea_orm(primary_key, auto_increment = false)]
     pub number: i64,
     pub member_id: Uuid,
     pub at: DateTimeUtc,
     /// The names and addresses to search for, as JSON. `None` once the erasure is finished.
     pub person: Option<String>,
-    /// The sequence of the last event searched. Set to -1 once the database file has been scrubbed too.
+    /// The sequence number of the last event searched, or -1 once the database file holds no copy of the data.
     pub searched: i64,
 }
 

@@ -12,6 +12,7 @@ pub struct Model {
     pub executor_id: Option<Uuid>,
     /// The executor's project or cluster as display text, such as "project api".
     pub executor_of: String,
+    /// The host name of the executor's URL.
     pub host: String,
     pub url: Option<String>,
     pub state: String,

@@ -7,9 +7,9 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
-    /// The last event that was counted.
+    /// The sequence number of the last event that was counted.
     pub sequence: i64,
-    /// The last event for which `insight_requests` also has the rows for expired requests and requester-approver pairs.
+    /// The sequence number up to which `insight_requests` also lists expired requests and requester-approver pairs.
     /// Lags behind `sequence` if an older release counted events, before or during an upgrade.
     pub listed: i64,
 }

@@ -7,17 +7,17 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
-    /// The organization, policy, project or team that the metric belongs to, or the member who approved within seconds.
-    /// Expired requests and requester-approver pairs use derived ids (`store::insights::expired_metric_id`, `pair_metric_id`).
+    /// The metric's id: an organization, policy, project or team, or a member who approved within seconds. For expired
+    /// requests and requester-approver pairs, see `expired_metric_id` and `pair_metric_id` in `store::insights`.
     #[sea_orm(primary_key, auto_increment = false)]
     pub part_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub day: Date,
     #[sea_orm(primary_key, auto_increment = false)]
     pub request_id: Uuid,
-    /// The time until the first review, or until that member's approval if `part_id` is a member.
+    /// The time from opening until the first review or, if `part_id` is a member, until that member's approval.
     pub review_seconds: Option<i64>,
-    /// The time until the request was decided or expired.
+    /// The time from opening until the request was decided or expired.
     pub decision_seconds: i64,
 }
 

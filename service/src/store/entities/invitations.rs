@@ -17,7 +17,7 @@ pub struct Model {
     pub expires_at: DateTimeUtc,
     pub accepted_at: Option<DateTimeUtc>,
     pub revoked_at: Option<DateTimeUtc>,
-    /// The hash of a second secret, which only the mailed link contains.
+    /// The hash of a second secret that only the emailed link contains, so using it verifies the email address.
     pub mailed_hash: Option<String>,
 }
 

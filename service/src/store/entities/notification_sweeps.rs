@@ -1,4 +1,4 @@
-//! The progress of the sweep that updates approvers' notifications after membership changes.
+//! The progress of the background job (sweep) that updates approvers' notifications after membership changes.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,9 +7,9 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
-    /// The event sequence up to which membership changes are applied to all pending requests.
+    /// The sequence number of the last membership change that is applied to all pending requests.
     pub done: i64,
-    /// The event sequence that the running sweep catches up to, if one is running.
+    /// The sequence number of the last membership change that the running sweep applies, if one is running.
     pub target: Option<i64>,
     /// The running sweep's cursor: requests with a lower number are still to be processed.
     pub before: Option<i64>,

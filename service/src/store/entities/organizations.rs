@@ -16,7 +16,7 @@ pub struct Model {
     pub superseding: String,
     /// The number of the newest request.
     pub request_sequence: i64,
-    /// The sequence of the newest event.
+    /// The sequence number of the newest event.
     pub event_sequence: i64,
     /// The latest timestamp of any event.
     pub event_at: Option<DateTimeUtc>,
@@ -40,7 +40,7 @@ pub struct Model {
     pub erased_people: i64,
     /// The retention period for payloads. 0 keeps them forever.
     pub payload_months: i32,
-    /// A random value that triggers replace whenever data cached by [`crate::store::facts`] changes.
+    /// A random value that database triggers replace whenever data cached by [`crate::store::facts`] changes.
     pub facts_version: Uuid,
 }
 

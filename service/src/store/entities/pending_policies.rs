@@ -1,5 +1,5 @@
-//! The enforced policies of pending requests, each in its frozen version. The table only grows with the number of
-//! pending requests, not with the history.
+//! The enforced policies of pending requests, each in the version that the request uses. The table only grows with the
+//! number of pending requests, not with the history.
 
 use sea_orm::entity::prelude::*;
 

@@ -10,7 +10,7 @@ pub struct Model {
     pub organization_id: Uuid,
     pub slug: String,
     pub name: String,
-    /// A JSON list.
+    /// The project's other names, as a JSON list.
     pub aliases: Option<String>,
     pub deleted_at: Option<DateTimeUtc>,
 }

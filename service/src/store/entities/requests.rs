@@ -33,7 +33,7 @@ pub struct Model {
     pub gate: String,
     /// The break-glass session through which the request bypassed approval.
     pub session_id: Option<Uuid>,
-    /// The policies that applied when the request was opened, in their frozen versions, as JSON.
+    /// The policies that apply to the request, as JSON. Saving a new policy version doesn't change this copy.
     pub matched: String,
     pub state: String,
     /// The full state with its data, as JSON.
@@ -44,7 +44,7 @@ pub struct Model {
     pub resubmission_of: Option<Uuid>,
     /// The number of that earlier request.
     pub resubmission_number: Option<i64>,
-    /// A key made of the action and the target. A newer request supersedes older ones with the same key.
+    /// The supersede key, made of the action and the target. A newer request supersedes older ones with the same key.
     pub aim: Option<String>,
     pub nudged_at: Option<DateTimeUtc>,
     /// The time when the request last returned to pending.
@@ -53,7 +53,7 @@ pub struct Model {
     pub next_reminder_at: Option<DateTimeUtc>,
     /// Increases with each update, to detect concurrent changes.
     pub version: i32,
-    /// The owner of the API token, if the requester is the member who started the job.
+    /// The owner of the API token, if a CI job opened the request and the job's starter is the requester.
     pub opened_by_id: Option<Uuid>,
 }
 

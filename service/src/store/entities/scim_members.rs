@@ -9,7 +9,7 @@ pub struct Model {
     pub member_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub issuer: String,
-    /// Whether this provider deactivated the member. Only then can it reactivate them.
+    /// Whether this provider deactivated the member. A provider can only reactivate members that it deactivated.
     pub deactivated: bool,
     /// The groups that the member has left since a login last reported their groups, as JSON.
     pub left_groups: String,

@@ -18,6 +18,7 @@ pub struct Model {
     /// The end of the grace period for `previous_secret` after a rotation.
     pub previous_until: Option<DateTimeUtc>,
     pub enabled: bool,
+    /// The reason, if Countersign itself disabled the webhook.
     pub disabled_because: Option<String>,
     pub created_at: DateTimeUtc,
     pub paused_until: Option<DateTimeUtc>,

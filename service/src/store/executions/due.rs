@@ -1,4 +1,4 @@
-//! Finding and leasing due executions.
+//! Finds and leases due executions.
 
 use super::{C, Execution, from_row, rows};
 use crate::Error;
@@ -21,7 +21,7 @@ pub struct DueExecution {
     pub executor: Option<ExecutorId>,
 }
 
-/// Returns the due executions of all organizations, longest due first, except those of `busy` executors.
+/// Returns the due executions of all organizations, the longest due first. Skips the executors in `busy`.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Result<Vec<DueExecution>, Error> {
     let found: Vec<(Uuid, Uuid, Uuid, String, Option<Uuid>)> = rows::Entity::find()
         .select_only()

@@ -14,8 +14,8 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, Query
 use uuid::Uuid;
 
 /// Updates a request's execution to match an outcome. An approval queues an execution if an executor is responsible, a
-/// result ends it, and a lost approval withdraws it. Returns the new value of
-/// [`RequestAttachments::execution`](crate::store::RequestAttachments).
+/// result ends it, and a lost approval withdraws it. Returns `true` if the request has an execution, or had one that
+/// was withdrawn.
 pub(in crate::store) async fn sync_with_request(
     tx: &Tx,
     organization: OrganizationId,
@@ -88,8 +88,8 @@ async fn enqueue(
     Ok(true)
 }
 
-/// Ends a request's execution and stores the reported `detail`. If `given_up` is set, the executor's last message stays
-/// instead.
+/// Ends a request's execution and stores the reported `detail`. If Countersign gave up on the executor (`given_up`),
+/// keeps the executor's last message instead.
 async fn end(
     tx: &Tx,
     request: RequestId,

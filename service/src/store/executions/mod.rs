@@ -23,7 +23,6 @@ use governance::execution::{ExecutionProgress, ExecutionState, GiveUpReason};
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, OrganizationId, RequestId};
 use rows::Column as C;
 
-/// A stored execution.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Execution {
     pub id: ExecutionId,
@@ -33,9 +32,10 @@ pub struct Execution {
     pub executor: Option<ExecutorId>,
     /// The executor's project or cluster as display text, such as "project api".
     pub executor_label: String,
+    /// The host name of the executor's URL.
     pub host: String,
     /// The executor's URL at the time of the claim, stored until sending ends. Retries never go to another URL, because
-    /// the first one can have started the work.
+    /// the receiver at this URL might have started the work.
     pub url: Option<String>,
     pub state: ExecutionState,
     /// The number of attempts to send the request that were started.
@@ -75,7 +75,6 @@ impl Execution {
         self.progress().overdue(now)
     }
 
-    /// Sets the state and the deadline.
     pub fn set_progress(&mut self, progress: ExecutionProgress) {
         self.state = progress.state;
         self.deadline = progress.deadline;

@@ -23,7 +23,6 @@ pub async fn find_if_attached(
     if attached.has_execution { find_by_request(tx, request).await } else { Ok(None) }
 }
 
-/// Finds an execution by the hash of its callback secret.
 pub async fn find_by_callback_hash(tx: &Tx, hash: &str) -> Result<Option<Execution>, Error> {
     rows::Entity::find().filter(C::CallbackHash.eq(hash)).one(&**tx).await?.map(from_row).transpose()
 }
@@ -44,7 +43,7 @@ pub async fn update(tx: &Tx, execution: &Execution) -> Result<(), Error> {
 pub struct ExecutionRequestSummary {
     pub request: RequestRef,
     pub action: Action,
-    /// The action's headline text, which precedes the target's name.
+    /// The action's phrase that precedes the target's name in a headline, such as "Deploy release to".
     pub verb: String,
     /// The target's display name.
     pub target: String,

@@ -25,8 +25,8 @@ pub async fn load_for_change(tx: &Tx, organization: OrganizationId) -> Result<Fa
     facts_from_snapshot(&snapshot_for_change(tx, organization).await?)
 }
 
-/// Like [`load_for_change`], for transactions that only change requests. Later reads in the transaction reuse these
-/// facts without a query, until [`Tx::clear_snapshots`]. Call it before the first write.
+/// Like [`load_for_change`], for transactions that only change requests. Pins the facts: later reads in the transaction
+/// reuse them without a query, until [`Tx::clear_snapshots`]. Call this function before the first write.
 pub async fn load_and_pin_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
     let snapshot = match tx.locked_snapshot(organization) {
         Some(snapshot) => snapshot.clone(),

@@ -85,8 +85,8 @@ pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<Cach
     })
 }
 
-/// Reloads the facts for the cache. If no member has changed, reuses the cached roster, to keep the results computed
-/// for it. Working out who can approve what is slow in a large organization, and most changes don't affect members.
+/// Reloads the facts for the cache. If no member has changed, reuses the cached roster, which remembers who can approve
+/// what. Computing that is slow in a large organization, and most changes don't affect members.
 async fn reload_for_cache(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let mut facts = load_uncached(tx, organization).await?;
     if let Some(before) = tx.facts_cache().get_any_version(organization) {
@@ -109,7 +109,7 @@ pub struct Snapshot {
 /// Returns the organization's snapshot as this transaction sees it.
 pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     if let Some(snapshot) = tx.snapshot(id) {
-        // Lets tests catch any write that changes the facts without releasing the pinned snapshot.
+        // This assertion lets tests catch a write that changes the facts without calling `Tx::clear_snapshots`.
         if cfg!(debug_assertions) && !tx.is_read_only() {
             let row = organizations::load_row(tx, id).await?;
             assert_eq!(row.facts_version, snapshot.row.facts_version, "the facts changed meanwhile");

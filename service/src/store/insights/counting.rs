@@ -57,7 +57,7 @@ pub async fn counted_through(tx: &Tx, organization: OrganizationId) -> Result<i6
     Ok(row.map_or(0, |row| row.listed))
 }
 
-/// Returns the requests whose wait for a decision first ended within the range.
+/// Returns the requests whose first wait for approval ended within the range, by a decision or otherwise.
 pub async fn load_finished_waits(tx: &Tx, range: EventRange) -> Result<Vec<(RequestId, FinishedWait)>, Error> {
     use events::{Column as C, Entity};
     let kinds = |kinds: &[EventKind]| kinds.iter().map(|kind| kind.key()).collect::<Vec<_>>();
@@ -101,7 +101,8 @@ pub async fn load_finished_waits(tx: &Tx, range: EventRange) -> Result<Vec<(Requ
     Ok(histories.into_iter().filter_map(ended).collect())
 }
 
-/// Adds the finished waits of a range to their days. Returns `false` if another process counted the range first.
+/// Adds the waits for approval that ended in a range to the daily counts. Returns `false` if another process counted
+/// the range first.
 pub async fn count_range(
     tx: &Tx,
     range: EventRange,
@@ -162,7 +163,7 @@ async fn count_day(
     Ok(())
 }
 
-/// Builds one row for each metric that a decided request counts towards, so that the metric can list it.
+/// Builds one row for each metric that a decided request counts towards, so that users can list a metric's requests.
 fn metric_rows(
     organization: OrganizationId,
     day: NaiveDate,

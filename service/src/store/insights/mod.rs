@@ -3,8 +3,8 @@
 //! A worker counts each organization's events in order, and saves its progress in the same transaction ([`counting`]).
 //! So each request counts once, regardless of the number of processes and of when its events were written.
 //!
-//! A period is read from one row per day, and the requests behind a metric by the primary key of `insight_requests`.
-//! Both take as long in a large organization as in a small one.
+//! Loading a period reads one row per day. Listing a metric's requests uses the primary key of `insight_requests`.
+//! Neither gets slower as the organization grows.
 
 pub mod counting;
 
@@ -57,12 +57,12 @@ pub fn expired_metric_id() -> Uuid {
     derive_metric_id("expired")
 }
 
-/// Returns the metric id under which the approved requests of `requester` that `approver` approved are listed.
+/// Returns the metric id that lists the approved requests that `requester` opened and `approver` approved.
 pub fn pair_metric_id(requester: MemberId, approver: MemberId) -> Uuid {
     derive_metric_id(&format!("pair {} {}", requester.0, approver.0))
 }
 
-/// Derives an id for a metric that has none of its own. Rows store the id, so the names must never change.
+/// Derives an id from a name, for a metric that has no id of its own. The ids are stored, so never change a name.
 fn derive_metric_id(name: &str) -> Uuid {
     let hash: [u8; 32] = Sha256::digest(name.as_bytes()).into();
     Uuid::from_bytes(std::array::from_fn(|index| hash[index]))

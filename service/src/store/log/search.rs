@@ -40,6 +40,7 @@ pub struct EventCriteria {
     pub from: Option<Timestamp>,
     /// The exclusive end of the time range.
     pub until: Option<Timestamp>,
+    /// Whether to match only highlighted events, such as those of break-glass sessions.
     pub prominent: bool,
     /// Text to find in an event's subject or stored detail, ignoring case.
     pub text: Option<String>,
@@ -51,7 +52,7 @@ impl EventCriteria {
         self.from.is_some() || self.until.is_some()
     }
 
-    /// Returns whether one index scan is enough. Otherwise, each kind gets its own scan.
+    /// Returns whether one index scan is enough. Otherwise, each event kind gets its own scan.
     fn is_single_scan(&self) -> bool {
         self.kinds.len() < 2 || self.is_selective()
     }

@@ -10,13 +10,13 @@ use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
-/// Matches waiting mails that are urgent or, if `urgent` is false, not urgent.
+/// Matches waiting mails: the urgent ones (alerts and tests) if `urgent` is set, and otherwise all others.
 fn is_waiting(urgent: bool) -> Expr {
     let keys = [MailPurpose::Alert, MailPurpose::Test].map(MailPurpose::key);
     C::State.eq(WAITING).and(if urgent { C::Occasion.is_in(keys) } else { C::Occasion.is_not_in(keys) })
 }
 
-/// Returns members of all organizations who have a due mail and aren't `busy`, the longest due first.
+/// Returns the members of all organizations who have a due mail, the longest due first. Skips the members in `busy`.
 pub async fn members_with_due(
     tx: &Tx,
     urgent: bool,

@@ -51,7 +51,7 @@ pub(in crate::store) async fn enqueue_notification(
     if !tx.is_mail_enabled() || recipients.is_empty() {
         return Ok(());
     }
-    // An email with the result makes the "handled" email unnecessary.
+    // An email with the request's result makes the "handled" email, which says that no review is needed, unnecessary.
     let replaced: &[MailPurpose] = match kind {
         NotificationKind::Decided | NotificationKind::Lapsed => {
             &[MailPurpose::Notification(kind), MailPurpose::Handled]
@@ -62,8 +62,8 @@ pub(in crate::store) async fn enqueue_notification(
     enqueue_unless_opted_out(tx, request_key, MailPurpose::Notification(kind), recipients, cause).await
 }
 
-/// Queues a "handled" email for the members who were emailed that the request is waiting or escalated, except
-/// `excluded`. An email that is being sent counts as sent.
+/// Queues a "handled" email, which says that no review is needed any more. It goes to the members who were emailed that
+/// the request is waiting or escalated, except `excluded`. An email that is being sent counts as sent.
 pub(in crate::store) async fn enqueue_handled(
     tx: &Tx,
     request_key: RequestKey,

@@ -1,5 +1,4 @@
-//! The outbox table of emails to members (see [`super::lease`]). A mail waits until it's sent, is dropped, or fails for
-//! good.
+//! The outbox table of emails to members (see [`super::lease`]). A mail waits until it's sent, dropped or given up.
 
 mod due;
 mod enqueue;
@@ -29,7 +28,6 @@ const FAILED: &str = "failed";
 /// The mail became unnecessary before it was sent: its notification was read, handled or turned off.
 const DROPPED: &str = "dropped";
 
-/// A row of the mail outbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mail {
     pub id: Uuid,

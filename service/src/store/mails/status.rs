@@ -11,9 +11,9 @@ use sea_orm::{ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder,
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MailCounts {
     pub waiting: u64,
-    /// Counts only the mails sent in the requested period.
+    /// The number of mails sent in the requested period.
     pub sent: u64,
-    /// Counts the mails that won't be retried.
+    /// The number of mails that won't be retried.
     pub failed: u64,
 }
 

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug)]
 pub struct DeferredNotifications {
     pub cause: NotificationCause,
-    /// The members who already know, so their notification is stored as read.
+    /// The members who already know about the change, so their notification is stored as read.
     pub already_aware: BTreeSet<MemberId>,
     /// Whether members who were already notified are notified again.
     pub notify_again: bool,

@@ -36,8 +36,8 @@ pub async fn organization_ttls(tx: &Tx) -> Result<Vec<OrganizationTtl>, Error> {
     Ok(rows.into_iter().map(from_row).collect())
 }
 
-/// The progress of applying membership changes to the notifications of pending requests. Changes are identified by the
-/// sequence numbers of their events.
+/// The progress of the background job (sweep) that applies membership changes to the notifications of pending requests.
+/// Changes are identified by the sequence numbers of their events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SweepProgress {
     /// The last change that is applied to all pending requests.

@@ -71,8 +71,8 @@ pub async fn notify(
     let request_key = RequestKey { organization, request };
     let pending = |request: &Request| request.state.name() == StateName::Pending;
     let (was_pending, is_pending) = (before.is_some_and(pending), pending(&outcome.request));
-    // A request that was already decided waits for no one. A worker might still have to record that, with the deciding
-    // event.
+    // Skip the "waiting" notifications if the request was already decided. A deferred update might still be queued, and
+    // must keep the deciding event as its cause.
     let waiting = recipients.waiting.filter(|_| was_pending || is_pending);
     if let Some((waiting, (at, event))) =
         waiting.and_then(|waiting| event_at(waiting.event).map(|event_at| (waiting, event_at)))
@@ -107,8 +107,8 @@ pub async fn notify(
 pub struct OutcomeActors {
     /// The members who acted in person or through one of their tokens.
     members: BTreeSet<MemberId>,
-    /// The members who acted in person. Only they already know that a request also waits for them, or how a run ended.
-    /// A token can't approve for its owner, and its owner doesn't see the result.
+    /// The members who acted in person, without a token. Only these members already know that a request also waits for
+    /// them, or how a run ended. A token can't approve for its owner, and its owner doesn't see the result.
     in_person: BTreeSet<MemberId>,
 }
 
@@ -160,7 +160,7 @@ pub async fn sync_waiting(
         _ => BTreeSet::new(),
     };
     if waiting.on.len().max(open.len()) > MAX_INLINE_RECIPIENTS {
-        // Don't defer the actors' own notifications, so they see the change immediately.
+        // Don't defer the notifications of the members who acted, so that they see the change immediately.
         let done: Vec<MemberId> = already_aware.difference(&waiting.on).copied().collect();
         let kinds: &[NotificationKind] = if ended { &ACTIONABLE_KINDS } else { &[NotificationKind::Waiting] };
         mark_handled(tx, request_key.request, kinds, Some(&done), cause).await?;

@@ -80,8 +80,8 @@ pub struct UnreadCounts {
 /// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops
 /// at `max_count`.
 pub async fn count_unread(tx: &Tx, caller: &Caller, max_count: Option<u64>) -> Result<UnreadCounts, Error> {
-    // There can be thousands. The member implies the organization, and leaving that filter out allows an index-only
-    // scan.
+    // A member can have thousands of unread rows. Leave out the organization, which the member implies, to allow an
+    // index-only scan.
     let unread_rows = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
     let count = |mut rows: SelectStatement| {
         rows.clear_selects().expr(Expr::value(1));

@@ -9,7 +9,6 @@ use governance::ids::{MemberId, OrganizationId};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 use std::collections::BTreeSet;
 
-/// Returns the members who muted this kind of notification.
 pub async fn members_who_muted(
     tx: &Tx,
     organization: OrganizationId,

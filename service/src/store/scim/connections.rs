@@ -42,7 +42,6 @@ pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result
     Ok(for_organization(tx, organization).await?.into_iter().find(|connection| connection.issuer == issuer))
 }
 
-/// Finds a connection by the hash of its token.
 pub async fn by_hash(tx: &Tx, hash: &str) -> Result<Option<ScimConnection>, Error> {
     Ok(list_matching(tx, C::SecretHash.eq(hash)).await?.pop())
 }

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The access that one provider removed from one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ScimRemovals {
-    /// Whether the provider deactivated the member. Only then can it reactivate them.
+    /// Whether the provider deactivated the member. A provider can only reactivate members that it deactivated.
     pub deactivated: bool,
     /// The groups that the member has left since a login last reported their groups.
     pub left_groups: BTreeSet<String>,

@@ -58,7 +58,7 @@ pub async fn by_any_email(tx: &Tx, connection: Uuid, address: &str) -> Result<Ve
     Ok(found)
 }
 
-/// Moves a member's users to another member, in each connection where the other member has no user.
+/// Links the SCIM users of member `from` to member `to`, in each connection where `to` has no SCIM user.
 pub async fn reassign(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error> {
     let taken = Entity::find().filter(C::MemberId.eq(to.0)).select_only().column(C::ConnectionId).into_query();
     let update = Entity::update_many().col_expr(C::MemberId, Expr::value(to.0)).filter(C::MemberId.eq(from.0));

@@ -90,8 +90,8 @@ pub fn likely(condition: impl IntoCondition) -> Expr {
     Expr::expr(Expr::case(condition, Expr::value(1)).finally(Expr::value(0))).ne(0)
 }
 
-/// Matches pending requests that the member hasn't reviewed, and can approve under one of their enforced policies. To
-/// approve as a delegate, no one must have reviewed in the delegator's name either.
+/// Matches pending requests that the member hasn't reviewed, and can approve under one of their enforced policies. A
+/// delegate can only approve if no one has reviewed in the delegator's name yet.
 fn can_approve(approvable: &ApprovablePolicies, now: Timestamp) -> Condition {
     let member = approvable.member.0;
     let with_duplicates = |people: &[Uuid]| -> Vec<Uuid> {
@@ -130,11 +130,11 @@ fn waits_for_approvable_policy(
 }
 
 /// Matches pending requests that wait for one of these policy versions.
-fn waits_for(frozen: &BTreeSet<PolicyVersionKey>) -> Condition {
+fn waits_for(policy_versions: &BTreeSet<PolicyVersionKey>) -> Condition {
     use pending_policies::{Column, Entity};
     // Group by version, because there are fewer versions than policies, and SQLite doesn't accept a list of pairs.
     let mut versions: BTreeMap<i32, Vec<Uuid>> = BTreeMap::new();
-    for (policy, version) in frozen {
+    for (policy, version) in policy_versions {
         versions.entry(*version).or_default().push(policy.0);
     }
     if versions.is_empty() {

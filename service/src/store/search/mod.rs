@@ -172,8 +172,8 @@ async fn find_in_database(
     }
 }
 
-/// Narrows a search for expired requests to those stored as expired, if none is past its deadline, as is nearly always
-/// the case. No index covers both groups, so the database would otherwise scan the whole history.
+/// Narrows a search for expired requests to those stored as expired, unless a request's expiry is due but not yet
+/// recorded, which is rare. No index covers both cases, so the database would otherwise scan the whole history.
 pub async fn narrow_expired_filter<'a>(
     tx: &Tx,
     criteria: &'a RequestCriteria,
@@ -185,8 +185,8 @@ pub async fn narrow_expired_filter<'a>(
     Ok(Cow::Borrowed(criteria))
 }
 
-/// Finds the requests that wait for a member in the cache, which saves scanning those that wait for others. Returns
-/// `None` if the cache can't answer the search.
+/// Uses the cache to find the requests that wait for one member, which saves scanning all other pending requests.
+/// Returns `None` if the cache can't answer the search.
 async fn find_in_cache(
     tx: &Tx,
     organization: OrganizationId,
@@ -239,7 +239,7 @@ async fn find_in_cache(
     Ok(ids.iter().map(|id| rows.remove(id)).collect())
 }
 
-/// A text counts as rare if at most this many requests can contain it.
+/// A search text counts as rare if the search index finds at most this many candidate requests for it.
 const MAX_RARE_TEXT_CANDIDATES: usize = 200;
 
 /// Finds a rare text through the search index. The database would scan every request, because the page never fills up.
@@ -335,7 +335,7 @@ pub fn select(
 enum ScanSource {
     /// The requests table, with the index that the planner picks.
     Requests,
-    /// The requests of one resource, which is the first resource filter.
+    /// The requests of the only resource in the first of the `resource_groups`.
     Resource(Uuid),
     /// The requests that one policy matched.
     Policy(TemplateId),

@@ -39,7 +39,8 @@ class FormAnswer extends HTMLElement {
     if (type === "pageshow") this.#lastBody = "";
     else if (!(target instanceof Node && this.#form?.contains(target)) || (type === "input" && pause === null)) return;
     clearTimeout(this.#debounceTimer);
-    // The next page shows the result. For a logged-out user, a request now would end the session that holds their unsent text.
+    // Don't update on submit: the next page shows the result. If the user was logged out, an update would also end the
+    // session that holds their unsent text.
     if (type === "submit") return;
     this.#debounceTimer = setTimeout(() => this.#refresh(), Number(pause));
   }

@@ -98,7 +98,7 @@ function onMessage({ state, news }) {
 /** @param {LiveUpdate} news */
 function applyUpdate({ last: newest, events, more, running, sessions, needed, counts }) {
   const newEvents = events.filter(({ sequence }) => sequence > lastSequence);
-  // An update that another page triggered can contain nothing new for this one.
+  // The shared worker resends updates when another tab subscribes, so this page can already have seen this one.
   const isNew = newest > lastSequence;
   lastSequence = Math.max(lastSequence, newest);
   updateCounters(counts);

@@ -1,4 +1,4 @@
-// Fills in the browser's time zone, if the field suggests it.
+// Fills in the browser's time zone, if it's one of the field's <datalist> options.
 //
 //   <own-zone> <input list="the zones that the server knows"> </own-zone>
 

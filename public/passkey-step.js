@@ -43,7 +43,7 @@ class PasskeyStep extends HTMLElement {
 
   /** @param {HTMLElement | null} button */
   #isNeeded(button) {
-    // Enter activates a button that doesn't submit the form.
+    // In some forms, Enter activates a hidden `formmethod="dialog"` button, which submits nothing.
     if (button?.getAttribute("formmethod") === "dialog") return false;
     const only = this.getAttribute("only");
     const code = this.#form?.elements.namedItem("code");

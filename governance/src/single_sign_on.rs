@@ -9,7 +9,6 @@ use crate::people::{Member, Roster};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// An organization's single sign-on rules.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SignOnRules {
@@ -61,7 +60,7 @@ impl ProviderIdentity<'_> {
     }
 }
 
-/// A set of teams and org roles.
+/// The teams and org roles that a provider's rules grant.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Memberships {
     pub teams: BTreeSet<TeamId>,

@@ -51,7 +51,7 @@ pub enum State {
         basis: Basis,
         /// The deadline for claiming the request.
         lapses_at: Timestamp,
-        /// The number of a newer request that has run, if someone allowed this request to run anyway.
+        /// The number of a newer request that already ran, if someone allowed this one to be claimed anyway.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         despite: Option<u64>,
     },
@@ -82,7 +82,7 @@ pub enum State {
         at: Timestamp,
         /// Whether the request was approved, but not claimed, when it expired.
         approved: bool,
-        /// Whether a refused claim after the end of the request's break-glass session was already recorded.
+        /// Whether the audit log already has a claim refused because the break-glass session ended.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         refused: bool,
     },
@@ -111,7 +111,6 @@ impl State {
         }
     }
 
-    /// Returns the claim's id, if the request was claimed.
     pub const fn claim(&self) -> Option<ClaimId> {
         match self {
             Self::Executing { claim, .. } | Self::Succeeded { claim, .. } | Self::Failed { claim, .. } => Some(*claim),

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-/// The maximum length of a recognized escape code.
+/// The maximum length of a recognized ANSI escape sequence.
 const MAX_CODE_BYTES: usize = 64;
 
 const ERASE_TO_END: &str = "\u{1b}[K";
@@ -39,7 +39,6 @@ pub fn style_code_len(text: &str) -> Option<usize> {
     Some(text.len() - rest.strip_prefix(ERASE_TO_END).unwrap_or(rest).len())
 }
 
-/// Removes colour and style codes.
 pub fn strip_colours(text: &str) -> Cow<'_, str> {
     if !text.contains('\u{1b}') {
         return text.into();
@@ -64,23 +63,23 @@ pub fn collapse_progress(text: &str) -> Cow<'_, str> {
     let mut lines: Vec<&str> = Vec::new();
     for line in text.split('\n') {
         let first = lines.len();
-        for state in line.trim_end_matches('\r').split('\r') {
+        for update in line.trim_end_matches('\r').split('\r') {
             if lines.len() > first
                 && lines
                     .last()
-                    .is_some_and(|last| last.is_empty() || significant_chars(last).eq(significant_chars(state)))
+                    .is_some_and(|last| last.is_empty() || significant_chars(last).eq(significant_chars(update)))
             {
                 lines.pop();
             }
-            lines.push(state);
+            lines.push(update);
         }
     }
     lines.join("\n").into()
 }
 
 /// Returns the letters and control characters, which distinguish one progress message from another.
-fn significant_chars(state: &str) -> impl Iterator<Item = char> {
-    let words: Vec<char> = strip_colours(state).chars().filter(|c| c.is_alphabetic() || c.is_control()).collect();
+fn significant_chars(update: &str) -> impl Iterator<Item = char> {
+    let words: Vec<char> = strip_colours(update).chars().filter(|c| c.is_alphabetic() || c.is_control()).collect();
     words.into_iter()
 }
 

@@ -32,7 +32,7 @@ pub fn day_in_words(day: NaiveDate) -> String {
     day.format("%-d %B %Y").to_string()
 }
 
-/// Durations of at least this length are shown without seconds.
+/// Only durations shorter than this are shown with seconds.
 const SHOW_SECONDS_BELOW: TimeDelta = TimeDelta::minutes(10);
 
 /// Formats an elapsed time: to the second below ten minutes ("4 minutes 12 seconds"), and like [`length_in_words`] from

@@ -22,8 +22,8 @@ const IMMUTABLE_COLUMNS: [&str; 13] = [
     "hash",
 ];
 
-/// Returns the SQL condition that allows an erasure, or `None` if the table allows no updates. An erasure removes the
-/// salt and keeps the data that verifies the event.
+/// Returns the SQL condition under which an update is a valid erasure, or `None` if the table allows no updates. An
+/// erasure removes the event's salt, and keeps the columns that are needed to verify the hash chain.
 async fn erasure_condition(manager: &SchemaManager<'_>, table: &str) -> Result<Option<String>, DbErr> {
     // Until a migration adds the `erased` column, all updates are forbidden.
     if table != "events" || !manager.has_column(table, "erased").await? {

@@ -1,8 +1,8 @@
 //! The database schema for SQLite and PostgreSQL.
 //!
-//! Times are in UTC, with microsecond precision. Structured values (targets, frozen policies, events) are JSON text
-//! that only `service::store` reads and writes. Every table with an organization's data has a column for the
-//! organization. The schema enforces uniqueness itself, and doesn't rely on application code.
+//! Times are in UTC, with microsecond precision. Structured values (targets, a request's copies of its policies,
+//! events) are JSON text that only `service::store` reads and writes. Every table with an organization's data has a
+//! column for the organization. The schema enforces uniqueness itself, and doesn't rely on application code.
 
 pub use sea_orm_migration::prelude::MigratorTrait;
 use sea_orm_migration::prelude::{DbErr, MigrationTrait};
@@ -127,24 +127,23 @@ impl MigratorTrait for Migrator {
     }
 }
 
-/// Takes an advisory lock until the transaction ends. The key is arbitrary, but nothing else in the database can use
-/// it.
+/// Takes an advisory lock until the transaction ends. The key is arbitrary, but no other lock must use it.
 const POSTGRES_LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(7261948023571)";
 
 /// The time to wait for another process that is migrating a SQLite database.
 const SQLITE_BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Migrates the database at `url` atomically. Processes that start together wait for each other, and an older server
-/// that is still running waits with its writes.
+/// Migrates the database at `url` atomically. Processes that start together wait for each other, and the writes of an
+/// older server that is still running wait for the migration.
 pub async fn up(url: &str) -> Result<(), DbErr> {
     let database = connect(url).await?;
     // Skip the lock if there is nothing to migrate.
     if pending_count(&database).await? == 0 {
         return database.close().await;
     }
-    // On SQLite, a process that waits to begin holds no lock that could block the writer. The exclusive mode also
-    // blocks reads of a new file, so other processes wait here and then find nothing to do. A file that a server is
-    // using stays readable.
+    // On SQLite, lock when the transaction begins, so that a waiting process holds no lock that blocks the migrating
+    // one. The exclusive mode also blocks reads of a new file, so other processes wait here and then find nothing to
+    // migrate. A file that a server is using stays readable.
     let is_postgres = database.get_database_backend() == DatabaseBackend::Postgres;
     let options = TransactionOptions {
         sqlite_transaction_mode: Some(SqliteTransactionMode::Exclusive),

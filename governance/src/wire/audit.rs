@@ -42,7 +42,7 @@ pub struct VerificationView {
     pub status: VerificationStatus,
     /// The number of events.
     pub count: u64,
-    /// The sequence number up to which new events are verified.
+    /// The sequence number of the newest event that was verified.
     pub verified: u64,
     /// The time when new events were last verified.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -61,7 +61,7 @@ pub struct VerificationView {
     /// The id of the signing key. Absent if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The reason why checkpoints aren't being signed. The log is still verified.
+    /// The reason why checkpoints aren't being signed, if they aren't. The log is still verified.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unsigned: Option<String>,
     /// The first fault found in the log.

@@ -77,7 +77,7 @@ impl ComparisonView {
 impl ExampleView {
     fn new(example: Example, facts: &Facts) -> Self {
         let name = |id: MemberId| Ref::new(id.0, facts.roster.member_name(id));
-        // An unbound template is also compared at hypothetical resources, which aren't in the directory.
+        // A policy without bindings is compared on made-up resources, too. Those aren't in the directory.
         let (directory, target) = (&facts.directory, example.target);
         let existing = Target {
             project: target.project.filter(|id| directory.project(*id).is_some()),

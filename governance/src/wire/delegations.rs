@@ -50,7 +50,7 @@ pub struct DelegationView {
 }
 
 impl DelegationView {
-    /// Builds the view with current member names. A delegation is active if the roster contains it.
+    /// Builds the view with current member names. The roster holds only active delegations, which sets `active`.
     pub fn from_delegation(delegation: &Delegation, roster: &Roster) -> Self {
         let named = |id: MemberId| Ref::new(id.0, roster.member_name(id));
         Self {

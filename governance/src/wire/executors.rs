@@ -176,7 +176,7 @@ pub struct ExecutionView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub ended_at: Option<Timestamp>,
-    /// Whether you can retry: the request is approved, but couldn't be claimed.
+    /// Whether you can retry the execution, because the request is approved but its claim was refused.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub can_resume: bool,
 }

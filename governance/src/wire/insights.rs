@@ -20,7 +20,7 @@ pub struct InsightsView {
     /// The last day.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
     pub until: NaiveDate,
-    /// Whether requests from earlier releases are still being counted, so that the numbers can grow.
+    /// Whether older requests are still being counted after an upgrade, so that the numbers can grow.
     pub counting: bool,
     /// The outcomes of requests that needed approval.
     pub ended: EndedView,

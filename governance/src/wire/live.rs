@@ -18,9 +18,9 @@ pub struct LiveUpdate {
     pub events: Vec<LiveEvent>,
     /// Whether there were more events than `events` holds.
     pub more: bool,
-    /// Whether a break-glass session started or ended. Every page shows the active sessions.
+    /// Whether a break-glass session started or ended. Every page then refreshes, because all show active sessions.
     pub running: bool,
-    /// Whether any break-glass session changed, for the pages that show sessions.
+    /// Whether a break-glass session changed in any way. Only pages about sessions refresh for that.
     pub sessions: bool,
     /// Whether one of the events is about a request that needs the user's approval now.
     #[serde(default)]

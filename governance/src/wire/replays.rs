@@ -13,7 +13,7 @@ pub const DEFAULT_REPLAY_DAYS: u32 = 30;
 
 pub const MAX_REPLAY_DAYS: u32 = 365;
 
-/// The maximum number of places at which a replay can assume that a policy is enforced.
+/// The maximum number of resources on which a replay can assume that a policy is enforced.
 pub const MAX_REPLAY_PLACES: usize = 1000;
 
 /// `POST /approval-policies/{id}/replay`. Set a version or a draft. Defaults to the current version.
@@ -33,8 +33,8 @@ pub struct ReplayBody {
     pub policy: Option<PolicyBody>,
     /// Whether to include bindings in the mode `observe`.
     pub observed: bool,
-    /// The places at which to assume that the policy is enforced, instead of its bindings. At most 1000. Required if
-    /// the policy's scope differs from the level of its bindings.
+    /// The organization or resources on which to assume that the policy is enforced, instead of its bindings. At most
+    /// 1000. Required if the policy's scope differs from the level of its bindings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub places: Option<Vec<PlaceBody>>,
 }
@@ -49,7 +49,7 @@ pub struct DraftReplayBody {
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 365))]
     pub days: Option<u32>,
     pub policy: PolicyBody,
-    /// The places at which to assume that the policy is enforced. At most 1000. Leave out for every place in its scope.
+    /// The resources on which to assume that the policy is enforced. At most 1000. Leave out for all in its scope.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places: Option<Vec<PlaceBody>>,
 }
@@ -69,7 +69,7 @@ pub struct ReplayView {
     /// The version. Absent for a draft.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<u32>,
-    /// The places at which the policy was assumed to be enforced, such as "api / production".
+    /// The organization or resources on which the policy was assumed to be enforced, such as "api / production".
     pub places: Vec<String>,
     /// The number of bindings in the mode `observe` that were left out.
     pub observed: usize,
@@ -139,7 +139,7 @@ pub struct WaitingView {
 }
 
 impl WaitingView {
-    /// Estimates the waiting times of the tally's requests that would newly need approval.
+    /// Estimates the waiting times of the replayed requests that would newly need approval.
     pub fn estimate(times: &DecisionTimes, tally: &ReplayTally) -> Self {
         let (median, p90) = times.estimate_total_wait(tally.count(Difference::NewlyGated));
         Self {
@@ -153,7 +153,6 @@ impl WaitingView {
 }
 
 impl ReplayView {
-    /// Returns the number of requests with this kind of difference.
     pub fn count(&self, difference: Difference) -> u64 {
         self.differences.iter().find(|group| group.difference == difference).map_or(0, |group| group.count)
     }

@@ -20,7 +20,7 @@ use uuid::Uuid;
 /// several weeks.
 const ZONE_TABLE_WEEKS: u32 = 6;
 
-/// A snapshot of one organization's facts for the policy editor.
+/// The members, teams, roles, actions and local times of one organization, as sent to the policy editor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StudioFacts {
     members: Vec<MemberFact>,
@@ -36,7 +36,7 @@ pub struct StudioFacts {
     pub labels: BTreeSet<String>,
     /// The organization's time zone.
     pub zone: Tz,
-    /// The local times of the coming weeks.
+    /// The time zone offsets of the coming weeks, because the browser has no time zone database.
     pub clocks: ZoneTable,
     /// The server's time, to the millisecond. Parsing a number needs less browser code than parsing a date.
     #[serde(with = "chrono::serde::ts_milliseconds")]
@@ -61,7 +61,6 @@ struct MemberFact {
 }
 
 impl StudioFacts {
-    /// Extracts the data that the preview needs.
     pub fn from_facts(facts: &Facts, now: Timestamp) -> Self {
         let roster = &facts.roster;
         let teams: Vec<_> = roster.teams().map(|team| (team.id, team.name.clone())).collect();
@@ -92,7 +91,6 @@ impl StudioFacts {
         }
     }
 
-    /// Sets the member who edits the policy.
     #[must_use]
     pub fn with_editor(self, reader: MemberId) -> Self {
         Self { reader: Some(reader), ..self }
@@ -109,7 +107,6 @@ impl StudioFacts {
         with_built_in_actions(&self.actions)
     }
 
-    /// Rebuilds the roster.
     pub fn roster(&self) -> Roster {
         let member = |fact: &MemberFact| Member {
             id: fact.id,
@@ -137,7 +134,7 @@ impl StudioFacts {
 /// Computes on the server the same preview that a browser computes from [`StudioFacts`]. Copies the members only if one
 /// of `new_teams` doesn't exist yet.
 pub fn draft(facts: &Facts, editor: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> DraftPreview {
-    // The browser has no delegations and no archived actions.
+    // Leave out delegations and archived actions, because the browser doesn't get them either.
     let roster = with_teams(facts.roster.clone().with_delegations(Vec::new()), new_teams, Some(editor));
     DraftPreview::new(body, &roster, &with_built_in_actions(&custom_actions(facts)), facts.settings.timezone, now)
 }

@@ -8,14 +8,16 @@ use std::fmt;
 #[derive(Debug)]
 pub(super) struct YamlValueError {
     pub message: String,
-    /// `None` until the error reaches the node that it belongs to.
+    /// `None` until the deserializer of the invalid value attaches its location.
     pub location: Option<YamlLocation>,
 }
 
-/// The location of a value: its effective path, and its path in the source. Merge keys make the two differ.
+/// The location of an invalid value. The two paths differ only if a merge key (`<<`) copied the value.
 #[derive(Clone, Debug)]
 pub(super) struct YamlLocation {
+    /// The path that the error message names, with merge keys resolved.
     pub field: Path,
+    /// The path at which the value is written in the file, which gives the line and column.
     pub source_path: Path,
     pub part: EntryPart,
 }

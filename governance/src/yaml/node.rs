@@ -9,15 +9,16 @@ use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAcces
 use serde::forward_to_deserialize_any;
 use std::collections::BTreeSet;
 
-/// A value and its path in the document.
+/// A value to deserialize. Its two paths differ only if a merge key (`<<`) copied the value from elsewhere.
 pub(super) struct Node<'t> {
     pub tree: &'t Tree,
+    /// The path that error messages name, with merge keys resolved.
     pub field: Path,
+    /// The path at which the value is written in the file, which gives an error's line and column.
     pub source_path: Path,
 }
 
 impl<'t> Node<'t> {
-    /// Returns the root node of a document.
     pub(super) fn root(tree: &'t Tree) -> Self {
         Self { tree, field: Path::default(), source_path: Path::default() }
     }
@@ -50,7 +51,6 @@ impl<'t> Node<'t> {
         })
     }
 
-    /// Builds the error for a value of the wrong type.
     fn type_mismatch<'de, V: Visitor<'de>>(&self, visitor: &V) -> YamlValueError {
         let found = match self.tree {
             Tree::Scalar(scalar) => Unexpected::Str(&scalar.text),
@@ -191,7 +191,6 @@ impl<'de> Deserializer<'de> for Node<'_> {
     }
 }
 
-/// Iterates over the items of a list for serde.
 struct ListAccess<'a, 't> {
     items: std::iter::Enumerate<std::slice::Iter<'a, Tree>>,
     /// The list's own node.
@@ -211,13 +210,13 @@ impl<'de> SeqAccess<'de> for ListAccess<'_, '_> {
     }
 }
 
-/// Iterates over the entries of a mapping for serde.
 struct MappingAccess<'t> {
     entries: std::vec::IntoIter<MappingEntry<'t>>,
     /// The keys read so far, to detect duplicates.
     keys: BTreeSet<&'t str>,
     /// The entry whose key was just read and whose value comes next.
     current: Option<MappingEntry<'t>>,
+    /// The mapping's own path, as error messages name it.
     field: Path,
 }
 

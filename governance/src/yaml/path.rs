@@ -20,7 +20,6 @@ enum PathSegment {
 pub(crate) struct Path(Vec<PathSegment>);
 
 impl Path {
-    /// Returns the path of a top-level key.
     pub(crate) fn from_key(key: &str) -> Self {
         Self::default().key(key)
     }
@@ -129,11 +128,11 @@ pub(super) fn locate_item(text: &str, document: usize, path: &Path, item: Option
     locate_source_path(text, document, written.as_ref().unwrap_or(path), EntryPart::Value)
 }
 
-/// Like [`locate`], for a source path in a text without a byte order mark.
+/// Like [`locate`], but `source_path` is where the value is written, and `text` has no byte order mark.
 pub(super) fn locate_source_path(text: &str, document: usize, source_path: &Path, part: EntryPart) -> (usize, usize) {
     raw_documents(text)
         .nth(document.saturating_sub(1))
-        .and_then(|document| PathSeeker { steps: &source_path.0, spot: part }.deserialize(document).err())
+        .and_then(|document| PathSeeker { steps: &source_path.0, part }.deserialize(document).err())
         .and_then(|error| error.location())
         .map_or((1, 1), |location| (location.line(), location.column()))
 }
@@ -141,7 +140,7 @@ pub(super) fn locate_source_path(text: &str, document: usize, source_path: &Path
 /// A deserializer seed that follows a path and always fails, either at the path's end or at a missing segment.
 struct PathSeeker<'a> {
     steps: &'a [PathSegment],
-    spot: EntryPart,
+    part: EntryPart,
 }
 
 impl<'de> DeserializeSeed<'de> for PathSeeker<'_> {
@@ -165,13 +164,13 @@ impl<'de> Visitor<'de> for PathSeeker<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         if let Some((PathSegment::Key(wanted), steps)) = self.steps.split_first() {
-            let mut before = match self.spot {
+            let mut before = match self.part {
                 EntryPart::Key(before) if steps.is_empty() => Some(before),
                 EntryPart::Key(_) | EntryPart::Value => None,
             };
             while let Some(is_match) = map.next_key_seed(KeyMatcher { name: wanted, skip: &mut before })? {
                 if is_match && before.is_none() {
-                    return map.next_value_seed(PathSeeker { steps, spot: self.spot });
+                    return map.next_value_seed(PathSeeker { steps, part: self.part });
                 }
                 map.next_value::<IgnoredAny>()?;
             }
@@ -184,7 +183,7 @@ impl<'de> Visitor<'de> for PathSeeker<'_> {
             for _ in 0..*wanted {
                 list.next_element::<IgnoredAny>()?;
             }
-            if list.next_element_seed(PathSeeker { steps, spot: self.spot })?.is_some() {
+            if list.next_element_seed(PathSeeker { steps, part: self.part })?.is_some() {
                 return Ok(());
             }
         }

@@ -8,8 +8,8 @@ use super::tree::Tree;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-/// Parsing time is quadratic in the number of open brackets. The limit is generous, because brackets in strings count,
-/// too.
+/// Limits nesting, because parsing time is quadratic in the number of open brackets. The limit is generous, because
+/// some brackets in strings count, too.
 const MAX_OPEN_BRACKETS: usize = 1_000;
 
 /// A parsed YAML document.
@@ -74,7 +74,6 @@ pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// Returns the YAML library's iterator over the documents in `text`.
 pub(super) fn raw_documents(text: &str) -> yaml_serde::Deserializer<'_> {
     yaml_serde::Deserializer::from_str(text)
 }

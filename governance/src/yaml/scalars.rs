@@ -26,7 +26,7 @@ impl Scalar {
         let decimal = text.parse::<i64>().ok();
         match (self.kind, decimal) {
             (ScalarKind::Integer(number), _) => Ok(number),
-            // Spreadsheets and templates write 2.0 for 2.
+            // Spreadsheets and template engines write 2.0 for 2.
             (ScalarKind::Float(number), _) if number.fract() == 0.0 && number.abs() < 1e15 => Ok(number as i64),
             (_, Some(number)) => match i64::from_str_radix(text, 8).ok().filter(|octal| *octal != number) {
                 Some(octal) if text.trim_start_matches(['+', '-']).starts_with('0') => {

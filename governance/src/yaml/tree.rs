@@ -46,7 +46,7 @@ pub(crate) enum ScalarKind {
 pub(super) struct MappingEntry<'t> {
     pub key: &'t str,
     pub value: &'t Tree,
-    /// The path at which the entry is written. For a merged entry, this differs from its effective path.
+    /// The path at which the entry is written in the file. A merged entry is written in another mapping.
     pub source_path: Path,
 }
 

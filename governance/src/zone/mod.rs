@@ -48,7 +48,6 @@ impl Tz {
         panic!("there is no such time zone")
     }
 
-    /// Returns the zone's IANA name, such as "Europe/Istanbul".
     pub fn name(self) -> &'static str {
         NAMES[usize::from(self.0)]
     }

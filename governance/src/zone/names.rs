@@ -1,6 +1,5 @@
 //! The names of all time zones.
 
-/// The number of time zones.
 pub(super) const COUNT: usize = 597;
 
 /// All zone names, sorted case-insensitively for binary search.

@@ -45,8 +45,8 @@ fn extract_offset(text: &str) -> Option<String> {
     hours.starts_with(['+', '-']).then(|| hours.strip_suffix(":00").unwrap_or(hours).to_owned())
 }
 
-/// Suggests the zone with a fixed offset of this many hours. Its name has the opposite sign, so the suggestion explains
-/// it.
+/// Suggests the zone with a fixed offset of this many hours. The suggestion explains that the zone's name has the
+/// opposite sign: UTC+3 is `Etc/GMT-3`.
 fn suggest_fixed_offset_zone(hours: &str) -> Option<String> {
     let hours: i8 = hours.parse().ok().filter(|hours| (-12..=14).contains(hours) && *hours != 0)?;
     let (zone, count) = (format!("Etc/GMT{:+}", -hours), hours.abs());

@@ -1,5 +1,6 @@
-//! Property tests of policy analysis. Coverage is compared with binding resolution. Version comparison and shadowing
-//! are compared with a brute-force search over all requesters and approvers.
+//! Property tests of policy analysis, which groups equivalent requests into cells. The cells that a policy covers are
+//! compared with binding resolution. Version comparison and shadowing (one policy making another redundant) are
+//! compared with a brute-force search over all requesters and approvers.
 
 use crate::config;
 use crate::oracle;
@@ -61,7 +62,7 @@ fn request_space(facts: &Facts) -> Space<'_> {
     Space::new(templates, &places, &facts.directory, facts.settings.timezone, now())
 }
 
-/// Returns every cell of the space: each combination of action, target and time.
+/// Returns every combination of action, target and time that the policies can distinguish.
 fn all_cells(space: &Space, facts: &Facts) -> Vec<Cell> {
     let everything = Template {
         actions: Default::default(),
@@ -98,7 +99,6 @@ fn conditions_cover(conditions: &Conditions, others: &Conditions) -> bool {
     covers || (conditions.labels.is_empty() && others.labels.is_empty())
 }
 
-/// Returns whether the member has all the permissions in `needs`.
 fn can_request(id: MemberId, needs: &[Permission], facts: &Facts) -> bool {
     let held = facts.roster.permissions(id);
     needs.iter().all(|needed| held.contains(needed))
@@ -120,7 +120,7 @@ type ReasonAndStepUp = (bool, bool);
 const REASON_AND_STEP_UP_CASES: [ReasonAndStepUp; 4] = [(true, true), (false, true), (true, false), (false, false)];
 
 /// Returns whether a request satisfies the policy, assuming that the policy applies.
-fn passes(
+fn satisfies(
     policy: &Policy,
     request: &(Option<MemberId>, Vec<MemberId>),
     extras: ReasonAndStepUp,
@@ -141,8 +141,8 @@ fn is_weaker(lenient: &Policy, strict: &Policy, applies: &Applicability, facts: 
     applies.iter().filter(|(_, strict, _)| *strict).any(|(lenient_applies, _, needs)| {
         all_requesters_and_approvals(needs, facts).any(|request| {
             REASON_AND_STEP_UP_CASES.into_iter().any(|extras| {
-                (!lenient_applies || passes(lenient, &request, extras, facts))
-                    && !passes(strict, &request, extras, facts)
+                (!lenient_applies || satisfies(lenient, &request, extras, facts))
+                    && !satisfies(strict, &request, extras, facts)
             })
         })
     })
@@ -158,7 +158,7 @@ fn is_valid_example(
     let cell = Cell { at: example.at, target: example.target, action: example.action };
     let request = (example.requester, example.approvals.iter().copied().collect::<Vec<_>>());
     let stops = |policy: &Policy, extras| {
-        applies_to_cell(&policy.template, places, &cell, facts) && !passes(policy, &request, extras, facts)
+        applies_to_cell(&policy.template, places, &cell, facts) && !satisfies(policy, &request, extras, facts)
     };
     example.requester.is_none_or(|id| can_request(id, example.action.required_permissions(), facts))
         && REASON_AND_STEP_UP_CASES.into_iter().any(|extras| stops(strict, extras) && !stops(lenient, extras))
@@ -192,7 +192,7 @@ proptest! {
     fn every_request_within_a_year_has_an_equivalent_cell(world in any_world(), minutes in 60i64..366 * 24 * 60) {
         let World { facts, action, target, .. } = &world;
         let mut facts = facts.clone();
-        // Bind a policy to the organization, because `all_cells` lists cells by that scope.
+        // `all_cells` lists the cells of an organization-wide binding, so the space must include one.
         let everywhere = facts.policies.policies[0].clone();
         facts.policies.bindings.push(governance::samples::binding(99, &everywhere, Place::Organization));
         let at = now() + TimeDelta::minutes(minutes);
@@ -259,7 +259,7 @@ proptest! {
         let found = compare(&old.template, &new.template, &bound, &facts, at);
         let cell = Cell { at: at + TimeDelta::days(i64::from(mask)), target: world.target, action: world.action };
         let request = (Some(world.requester), pick(mask, &MEMBERS).into_iter().collect::<Vec<_>>());
-        let is_allowed = |policy: &Policy| !applies_to_cell(&policy.template, &places, &cell, &facts) || passes(policy, &request, extras, &facts);
+        let is_allowed = |policy: &Policy| !applies_to_cell(&policy.template, &places, &cell, &facts) || satisfies(policy, &request, extras, &facts);
         let change = found.change();
         let has_permission = can_request(world.requester, world.action.required_permissions(), &facts);
         if has_permission && is_allowed(&new) && !is_allowed(&old) {

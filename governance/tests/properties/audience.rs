@@ -22,8 +22,7 @@ fn completes_quorum(request: &Request, by: &Members, world: &World) -> bool {
     enforced.all(|matched| oracle::satisfied(&matched.policy, &by, Some(request.requester), &world.facts.roster))
 }
 
-/// Returns whether the member's approval completes the quorum for some set of other approvers that wouldn't complete it
-/// alone.
+/// Returns whether the member's approval could be the one that completes the quorum.
 fn can_be_decisive(request: &Request, member: MemberId, world: &World) -> bool {
     let approved: Members = request.approvals().map(|approval| approval.of).collect();
     let others: Vec<MemberId> = MEMBERS.into_iter().filter(|id| *id != member && !approved.contains(id)).collect();
@@ -65,7 +64,7 @@ fn check_audience(before: Option<&Request>, outcome: &Outcome, world: &World) ->
     Ok(())
 }
 
-/// Checks that `Request::needs`, which uses caches and shortcuts, agrees with the full computation in `possible_contributors`.
+/// Checks that `Request::needs_member`, which uses caches and shortcuts, agrees with `possible_contributors`.
 fn check_needed_members(request: &Request, world: &World) -> Result<(), TestCaseError> {
     let (roster, approved): (_, BTreeSet<Approval>) = (&world.facts.roster, request.approvals().collect());
     let policies: Vec<&Policy> = request.enforced().map(|matched| &matched.policy).collect();

@@ -257,7 +257,7 @@ fn random_scenarios_cover_every_kind_of_bypass_decision() {
             by_token += usize::from(scene.actor.token_id().is_some());
             freezes += usize::from(!bypass.freezes.is_empty());
         } else if scene.sessions.iter().any(|session| scene.covers(session, scene.clock)) {
-            // Count the cases that the clock alone would wrongly treat as covered.
+            // Count the cases in which only a clock that went back makes a session seem to cover the request.
             revived += usize::from(scene.sessions.iter().all(|session| !scene.covers(session, scene.effective_now())));
         } else if scene.actor.member_id().is_some_and(holds) {
             elsewhere += 1;

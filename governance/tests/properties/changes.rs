@@ -49,7 +49,7 @@ proptest! {
     #![proptest_config(config())]
 
     #[test]
-    fn change_does_not_affect_targets_it_does_not_touch(mut world in any_world(), change in any_change()) {
+    fn change_affects_only_the_targets_that_it_reports(mut world in any_world(), change in any_change()) {
         align_scopes_with_bindings(&mut world.facts);
         let facts = &world.facts;
         let set = ChangeSet::from(match change {

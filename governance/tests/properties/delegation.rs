@@ -108,7 +108,7 @@ proptest! {
         let Some((run, _)) = HistoryRun::open(world) else { return Ok(()) };
         let (facts, mut request) = (&run.world.facts, run.request);
         let confirmed = Some(Confirmation { by: Factor::Code, at: run.now });
-        // Start with one approval, in the first name that the member can approve in.
+        // Start with one approval, which the member gives for themselves or as a delegate.
         if let Some(name) = request.review_options(MEMBERS[first], &facts.roster).first()
             && let Ok(outcome) = request.clone().review_with_options(facts, *name, Verdict::Approve, "", None, confirmed, run.now)
         {

@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// Builds a custom action. `variant` is 0 for none, 1 for critical with a schema, 2 for archived and otherwise plain.
+/// Builds a custom action by `variant`: 0 is none, 1 is critical with a schema, 2 is archived, others use defaults.
 fn custom_action(key: &str, variant: u8) -> Option<CustomAction> {
     let body = ActionBody { key: key.to_owned(), ..ActionBody::default() };
     let schema = Some(serde_json::json!({ "required": ["plan"], "maxProperties": 2 }));

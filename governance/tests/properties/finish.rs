@@ -64,6 +64,7 @@ fn any_lenient_policies() -> impl Strategy<Value = Vec<Policy>> {
     })
 }
 
+/// Checks the suggestion's slots. A slot is a group of interchangeable members, of which `count` must approve.
 fn check_slots(
     found: &ApproverSuggestion,
     policies: &[Policy],

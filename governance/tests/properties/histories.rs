@@ -30,7 +30,6 @@ impl StepActor {
     }
 }
 
-/// One step in a request's history.
 #[derive(Clone, Copy, Debug)]
 pub enum HistoryStep {
     Review(MemberId, Verdict),
@@ -53,6 +52,7 @@ pub enum HistoryStep {
     },
     Comment(MemberId),
     Expire,
+    /// Approves the request if its quorum now holds, such as after a membership change.
     Reconsider,
     WaitHours(u8),
     SetActive(MemberId, bool),
@@ -107,7 +107,6 @@ pub struct HistoryRun {
     next_claim_id: u128,
 }
 
-/// The result of one step.
 #[derive(Debug)]
 pub enum StepResult {
     /// The step produced neither an outcome nor a refusal.

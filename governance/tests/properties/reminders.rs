@@ -25,7 +25,7 @@ fn any_reminders() -> impl Strategy<Value = Option<Reminders>> {
     })
 }
 
-/// Returns the step's stage for each of its policies.
+/// Returns one stage (reminder or escalation) for each policy that the due reminder is for.
 fn reminder_stages(step: &DueReminder) -> Vec<ReminderStage> {
     let (policies, stage) = match step {
         DueReminder::Remind { policies } => (policies, Stage::Reminder),

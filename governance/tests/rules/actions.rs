@@ -92,7 +92,7 @@ fn each_action_needs_a_target_of_its_kind() {
     let cluster = Target { cluster: Some(EU_1), ..organization };
     let fits = |action: &str, target: &Target| directory.check(action.parse().unwrap(), target).is_ok();
     let table: [(&str, [bool; 5]); 5] = [
-        // Columns: organization, project, staging (on no cluster), production (on eu-1), cluster.
+        // The tested targets, in order: organization, project, staging (no cluster), production (on eu-1), cluster.
         ("release.deploy", [false, false, true, true, false]),
         ("environment.freeze", [false, false, true, true, false]),
         ("project.delete", [false, true, false, false, false]),

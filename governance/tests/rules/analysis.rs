@@ -80,7 +80,7 @@ fn policy_that_cannot_match_at_its_binding_is_never_active() {
     let scaling = edit_policy(policy(1, "Gate", Scope::Environment, quorum_of(1)), |t| {
         t.actions = BTreeSet::from([Action::ClusterScale]);
     });
-    // Any cluster can be the target for an environment without a cluster, so this policy can match.
+    // A request for an environment without a cluster can name any cluster, so this policy can match.
     assert_eq!(finding_summaries(&facts_with([(scaling.clone(), Place::Environment(STAGING))])), []);
     let mut facts = facts_with([(scaling, Place::Environment(STAGING))]);
     facts.directory = Directory::new(facts.directory.projects().cloned(), facts.directory.environments().cloned(), []);
@@ -158,7 +158,7 @@ fn identical_policies_are_reported_once_regardless_of_their_names() {
 }
 
 #[test]
-fn a_stricter_policy_at_every_place_shadows_the_laxer_one() {
+fn laxer_policy_is_shadowed_if_a_stricter_one_covers_all_its_requests() {
     let lax = || policy(1, "Lax", Scope::Environment, quorum_of(1));
     let strict = || policy(2, "Strict", Scope::Organization, quorum_of(2));
     let shadowed = pair_finding(PolicyFlaw::Shadowed, "Lax", "Strict");
@@ -429,7 +429,7 @@ fn comparison_finds_the_only_approver_with_permission_to_request() {
 }
 
 #[test]
-fn exhausted_search_budget_reports_neither_same_nor_shadowed() {
+fn search_that_runs_out_of_steps_reports_no_equivalence_or_redundancy() {
     // Two distinct teams imply two approvals, but only a search can show that.
     let policy_for = |quorum| policy(1, "Gate", Scope::Environment, quorum);
     let teams = policy_for(Quorum { min_approvals: 2, min_distinct_teams: 2, ..Quorum::default() });

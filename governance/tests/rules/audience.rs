@@ -88,7 +88,7 @@ fn request_waits_for_its_requester_if_they_can_self_approve() {
 }
 
 #[test]
-fn request_waits_only_for_members_who_fill_an_open_quorum_slot() {
+fn request_waits_only_for_members_who_meet_an_unmet_quorum_requirement() {
     // The quorum needs two teams, including SRE and a tech lead. That means Ana plus one other member.
     let facts = facts();
     assert_eq!(open_request(&facts).awaited_approvers(&facts.roster), member_set(&[ANA, BO, CY, DI]));

@@ -37,7 +37,7 @@ fn entry(organization: OrganizationId, sequence: u64) -> SealedEntry {
         session: None,
         detail: json!({ "verdict": "approve", "comment": format!("fine – {sequence}") }),
         prominent: false,
-        // A log that predates salts contains events of both versions.
+        // Mix unsalted (version 1) and salted (version 2) events, as in a log that began before salts existed.
         seal: if sequence.is_multiple_of(2) { Seal::Salted(Hash([8; 32])) } else { Seal::Plain },
     }
 }
@@ -190,7 +190,7 @@ fn signed_by(entry: &SealedEntry, key: &SigningKey) -> SealedEntry {
 #[test]
 fn erased_events_leave_the_log_intact_and_are_counted() {
     let mut rows = log();
-    // Row 49 has version 2. Row 50 has version 1 and is erased twice.
+    // Row 49 is salted (version 2). Row 50 is unsalted (version 1) and is erased twice.
     for row in [49, 50, 50, 99] {
         erase_row(&mut rows[row], &key());
     }
@@ -428,7 +428,7 @@ fn export_signed_by_another_key_is_reported_as_unknown_key_not_forged() {
     assert_eq!(unwrap_fault(Verifier::new(&header, key().public(), Vec::new())), (FaultKind::UnknownKey, EVENT_COUNT));
     assert_eq!(unwrap_fault(head.verify(&key().public())), (FaultKind::UnknownKey, EVENT_COUNT));
     assert!(Verifier::new(&header, header.public_key, Vec::new()).is_ok(), "it fits in itself");
-    // Claiming the id of a known key makes it a forgery.
+    // An export that names a known key's id, but is signed with another key, is a forgery.
     let disguised = Header { head: Checkpoint { key: key().public().id(), ..head }, ..header };
     assert_eq!(
         unwrap_fault(Verifier::new(&disguised, key().public(), Vec::new())),
@@ -513,7 +513,7 @@ fn checkpoint_must_directly_follow_the_event_it_signs() {
 }
 
 #[test]
-fn witness_checkpoint_must_match_the_chain() {
+fn checkpoint_saved_outside_the_log_must_match_the_chain() {
     let rows = log();
     let verified = |witness: Checkpoint| {
         let mut verifier = Verifier::new(&header(&rows), key().public(), vec![witness])?;

@@ -76,7 +76,7 @@ fn a_payload_is_either_json_or_a_text_of_some_media_type() {
 }
 
 #[test]
-fn before_field_is_not_part_of_the_payload_digest() {
+fn payload_digest_excludes_the_current_version_sent_for_comparison() {
     let text = |before: Option<&str>| PayloadBody {
         text: Some("a: 1".to_owned()),
         before: before.map(Into::into),

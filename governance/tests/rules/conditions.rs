@@ -164,7 +164,7 @@ fn count_production_matches(directory: &Directory, target: Target) -> usize {
 }
 
 #[test]
-fn a_target_without_an_environment_matches_through_its_clusters_label() {
+fn target_without_an_environment_matches_by_its_clusters_environment_name() {
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
     assert_eq!(count_production_matches(&directory_with_label(Some("production")), cluster), 1);
     assert_eq!(count_production_matches(&directory_with_label(Some("PRODUCTION")), cluster), 1);
@@ -173,7 +173,7 @@ fn a_target_without_an_environment_matches_through_its_clusters_label() {
 }
 
 #[test]
-fn target_environment_takes_precedence_over_its_cluster_label() {
+fn target_environment_takes_precedence_over_its_clusters_environment_name() {
     let staging = Target { project: Some(API), environment: Some(STAGING), cluster: Some(EU_1) };
     assert_eq!(count_production_matches(&directory_with_label(Some("production")), staging), 0);
     assert_eq!(count_production_matches(&directory_with_label(Some("staging")), TO_PRODUCTION), 1);

@@ -20,7 +20,6 @@ fn custom_action(key: &str) -> CustomAction {
     action_body(key).check().unwrap()
 }
 
-/// Returns a custom action with these target kinds.
 fn action_with_targets(key: &str, targets: &[&str]) -> CustomAction {
     let targets = targets.iter().map(|target| (*target).to_owned()).collect();
     ActionBody { targets, ..action_body(key) }.check().unwrap()
@@ -36,12 +35,11 @@ fn with_production_frozen(facts: Facts) -> Facts {
     Facts { directory: facts.directory.clone().with_environment(environment), ..facts }
 }
 
-/// Returns a policy that protects only `action`.
 fn policy_for_action(action: Action) -> Policy {
     custom_policy(1, |gate| gate.template.actions = [action].into())
 }
 
-/// Applies one change and returns its events, or the obstacle that prevents it.
+/// Applies one change and returns its events, or the reason why it's refused.
 fn apply_change(facts: &Facts, change: Change) -> Result<Vec<Happening>, ChangeError> {
     let applied = ChangeSet::from(change).apply(facts)?;
     Ok(applied.steps.into_iter().map(|step| step.happening).collect())
@@ -75,7 +73,7 @@ fn action_can_be_created_once_then_archived_and_restored() {
 }
 
 #[test]
-fn update_describes_the_differences_and_rejects_a_stale_base() {
+fn update_describes_the_differences_and_is_refused_after_a_concurrent_edit() {
     let (before, other) = (custom_action("terraform.apply"), custom_action("database.migrate"));
     let facts = with_custom_actions(facts_with([]), [before.clone(), other.clone()]);
     let after = ActionBody {

@@ -56,7 +56,7 @@ fn name_is_erased_from_generated_text_and_other_names_are_kept() {
 }
 
 #[test]
-fn crafted_name_cannot_hide_a_settings_change() {
+fn name_that_mimics_a_settings_change_does_not_erase_that_change() {
     let change = "decided to keep payloads for 1 month instead of forever";
     let person = Person { names: vec![change.to_owned()], ..bo() };
     for subject in ["organization Acme", "org role Admin", "single sign-on"] {
@@ -131,7 +131,7 @@ fn job_starter_is_erased_from_opening_events() {
 }
 
 #[test]
-fn ci_account_names_are_learned_and_erased_only_in_own_changes() {
+fn code_host_usernames_are_collected_and_erased_only_in_the_persons_own_events() {
     let change = "set their name at GitLab to bo.b; set their name at GitHub to hubot";
     let mut person = bo();
     person.collect_former_identities(change);
@@ -145,7 +145,7 @@ fn ci_account_names_are_learned_and_erased_only_in_own_changes() {
 }
 
 #[test]
-fn former_email_addresses_are_learned_from_own_changes() {
+fn former_email_addresses_are_collected_from_the_persons_own_events() {
     let changes = [
         "changed the email address from b.diaz@example.com to bo@example.com",
         "changed the email address from cy@example.com to bob@example.com",
@@ -173,7 +173,7 @@ fn name_and_second_factor_names_are_erased_from_member_events() {
 }
 
 #[test]
-fn former_names_are_learned_from_newest_to_oldest() {
+fn former_names_are_collected_by_following_renames_backwards() {
     let mut person = bo();
     for change in ["renamed Ana to Cy", "renamed Robert Berg to Bo; added Bo to SRE", "renamed R. Berg to Robert Berg"]
     {

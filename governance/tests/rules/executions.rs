@@ -168,7 +168,7 @@ fn an_executor_belongs_to_one_project_or_one_cluster() {
 }
 
 #[test]
-fn executor_update_requires_all_fields_to_avoid_widening_by_default() {
+fn executor_update_with_a_missing_field_is_refused_instead_of_defaulted() {
     let whole = json!({
         "url": "https://deploy.example.com/", "actions": ["release.deploy"], "timeLimitMinutes": 5, "enabled": false,
     });

@@ -114,7 +114,7 @@ fn all_reasons_are_reported_at_once() {
 }
 
 #[test]
-fn outlook_names_the_requesters_whose_requests_cannot_be_approved() {
+fn requesters_whose_requests_cannot_be_approved_are_named() {
     let of_sre = policy_with_quorum(Quorum { required_team_ids: BTreeSet::from([SRE]), ..approvals(1) });
     assert!(blocked_requesters(&of_sre, &roster()).is_empty());
     assert_eq!(blocked_requesters(&policy_needing(5), &roster()).len(), 5);

@@ -17,7 +17,6 @@ pub fn timestamp(text: &str) -> Timestamp {
     text.parse().unwrap()
 }
 
-/// Returns a quorum of `count` approvals.
 pub fn approvals(count: u32) -> Quorum {
     Quorum { min_approvals: count, ..Quorum::default() }
 }
@@ -34,7 +33,6 @@ pub fn custom_policy(count: u32, change: impl FnOnce(&mut Policy)) -> Policy {
     policy
 }
 
-/// Returns an approver list that contains only these members.
 pub fn only_approvers(users: &[MemberId]) -> Option<Approvers> {
     Some(Approvers { users: users.iter().copied().collect(), ..Approvers::default() })
 }
@@ -105,7 +103,6 @@ pub fn violation_codes(violations: &[Violation]) -> Vec<&str> {
     violations.iter().map(|violation| violation.code.as_str()).collect()
 }
 
-/// Unwraps a [`Refusal::Violations`].
 pub fn violations(refusal: Refusal) -> Vec<Violation> {
     match refusal {
         Refusal::Violations(violations) => violations,
@@ -144,7 +141,7 @@ pub fn grant(facts: &mut Facts, members: &[MemberId], permissions: &[Permission]
     facts.roster = Roster::new(holders.collect::<Vec<_>>(), facts.roster.teams().cloned(), roles.collect::<Vec<_>>());
 }
 
-/// Returns the sample directory with the cluster's environment label set to `label`.
+/// Returns the sample directory in which each cluster has `label` as the environment name for policy conditions.
 pub fn directory_with_label(label: Option<&str>) -> Directory {
     let directory = directory();
     let clusters = directory.clusters().cloned().map(|mut cluster| {

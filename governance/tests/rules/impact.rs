@@ -99,7 +99,7 @@ fn unenforced_policies_and_decided_requests_are_ignored() {
 }
 
 #[test]
-fn request_is_evaluated_against_its_frozen_policy_versions() {
+fn request_is_evaluated_against_the_policy_versions_it_was_opened_under() {
     let before = org_facts([policy_needing(4)]);
     let request = open_request(&before);
     let mut newer = before.clone();

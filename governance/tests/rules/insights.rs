@@ -120,7 +120,7 @@ fn mutual_approvers_and_very_quick_approvals_are_flagged() {
 }
 
 #[test]
-fn steps_of_a_period_are_contiguous_and_equally_long() {
+fn period_is_split_into_contiguous_date_ranges_of_equal_length() {
     let last = noon().date_naive();
     for (period, days) in [(Period::Week, 7), (Period::Month, 28), (Period::Quarter, 91)] {
         let (span, steps) = (period.until(last), period.steps_until(last));

@@ -32,13 +32,11 @@ fn critical_tier_policy() -> Policy {
     label_policy(json!({ "tier": ["critical"] }))
 }
 
-/// Returns the directory with the labels of `place` replaced by `labels`.
 fn relabel_directory(directory: &Directory, place: Place, labels: &[(&str, &str)]) -> Directory {
     let labels: Labels = labels.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
     directory.clone().with_labels(place, labels)
 }
 
-/// Returns the facts with the labels of `place` replaced by `labels`.
 fn relabel_facts(mut facts: Facts, place: Place, labels: &[(&str, &str)]) -> Facts {
     facts.directory = relabel_directory(&facts.directory, place, labels);
     facts

@@ -83,7 +83,7 @@ fn pending_request_expires_exactly_at_its_deadline() {
 }
 
 #[test]
-fn approval_expires_exactly_at_its_deadline_and_is_marked_as_approved() {
+fn approval_expires_at_its_deadline_and_the_event_says_it_was_approved() {
     let facts = org_facts([policy_needing(1)]);
     let approved = approved_by(&facts, &[ANA]);
     let deadline = noon() + TimeDelta::hours(24);

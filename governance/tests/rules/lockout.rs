@@ -71,7 +71,7 @@ fn no_warning_if_policy_changes_and_break_glass_stay_possible() {
 }
 
 #[test]
-fn program_is_warned_only_if_policy_changes_and_break_glass_are_blocked() {
+fn automated_client_is_warned_only_if_policy_changes_and_break_glass_are_blocked() {
     let (changes, starts) =
         (single_action_policy(1, Action::EnvironmentPolicyUpdate), single_action_policy(2, Action::BreakGlassInitiate));
     let warns_program = |before: &[&Policy], after: &[&Policy]| {

@@ -34,7 +34,7 @@ fn plan_errors(change: impl FnOnce(&mut PolicyFile)) -> FieldErrors {
     edited_file(change).plan(&organization_facts(), noon()).unwrap_err()
 }
 
-/// Returns each planned change as its operation, policy name, places and effect on strength.
+/// Returns each planned change as its operation, policy name, bound resources, and whether it's weaker or stronger.
 fn plan_steps(plan: &Plan) -> Vec<(Verb, &str, String, Option<Change>)> {
     let changes = plan.changes.iter();
     changes.map(|it| (it.change, it.policy.as_str(), it.places.join(", "), it.effect)).collect()

@@ -91,7 +91,7 @@ fn whole_teams_and_roles_are_described_by_their_name() {
 }
 
 #[test]
-fn unrestricted_slot_is_described_next_to_a_team_slot() {
+fn description_separates_a_required_team_from_approvals_anyone_can_give() {
     let quorum = Quorum { min_approvals: 2, ..quorum_with_teams(&[SRE]) };
     assert_eq!(describe_for_large_roster(quorum), "one of SRE, and any of Bo, Cy and 21 others");
 }
@@ -149,7 +149,7 @@ fn unsatisfiable_policies_have_no_approver_set() {
 }
 
 #[test]
-fn only_candidates_are_proposed() {
+fn approvers_are_proposed_only_from_the_given_candidates() {
     let smallest_among = |candidates: &[MemberId]| {
         let candidates = candidates.iter().copied().collect();
         smallest(&[&policy_with_quorum(quorum_with_teams(&[SRE]))], &BTreeSet::new(), &candidates, None, &roster())

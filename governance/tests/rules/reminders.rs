@@ -1,4 +1,4 @@
-//! Tests of reminders and escalations for requests that stay pending.
+//! Tests of the two stages of a request that stays pending: the reminder and the escalation.
 
 use crate::fixtures::{
     approved_by, change_member, custom_policy, deactivate, event_kinds, leave_team, only_approvers, open_request,

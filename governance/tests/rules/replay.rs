@@ -39,7 +39,7 @@ fn other_policy() -> Policy {
 }
 
 #[test]
-fn allowed_request_that_would_need_approval_is_newly_gated() {
+fn allowed_request_that_the_version_matches_would_newly_need_approval() {
     let facts = org_facts([]);
     let past = past_request(&facts, &policy_needing(1));
     assert_eq!(replay_difference(&policy_needing(1), &past, &facts), Some(Difference::NewlyGated));
@@ -47,7 +47,7 @@ fn allowed_request_that_would_need_approval_is_newly_gated() {
 }
 
 #[test]
-fn request_that_its_only_policy_would_not_match_is_no_longer_gated() {
+fn request_that_its_only_policy_would_not_match_no_longer_needs_approval() {
     let facts = org_facts([policy_needing(1)]);
     assert_eq!(
         replay_difference(&staging_policy(1), &past_request(&facts, &policy_needing(1)), &facts),
@@ -56,7 +56,7 @@ fn request_that_its_only_policy_would_not_match_is_no_longer_gated() {
 }
 
 #[test]
-fn with_other_policies_the_difference_is_gated_also_or_gated_less() {
+fn request_under_another_policy_is_reported_as_gaining_or_losing_a_policy() {
     let both = org_facts([policy_needing(1), other_policy()]);
     let other = org_facts([other_policy()]);
     assert_eq!(
@@ -152,7 +152,7 @@ fn hours_are_evaluated_at_the_time_the_request_was_opened() {
 }
 
 #[test]
-fn observed_match_does_not_count_as_gated() {
+fn observed_match_does_not_count_as_having_needed_approval() {
     let mut facts = org_facts([]);
     bind(&mut facts, 1, &policy_needing(1), Place::Organization, Mode::Observe);
     let past = past_request(&facts, &policy_needing(1));
@@ -172,7 +172,7 @@ fn request_for_a_deleted_target_is_counted_and_skipped() {
 }
 
 #[test]
-fn change_to_several_environments_is_gated_if_any_of_them_matches() {
+fn change_to_several_environments_needs_approval_if_any_of_them_matches() {
     let gate = policy(1, "Gate", Scope::Environment, policy_needing(1).template.quorum);
     let facts = facts_with([]);
     let at = |id| Target { project: Some(API), environment: Some(id), cluster: None };

@@ -163,7 +163,7 @@ fn finding_explains_why_a_policy_applies_or_not() {
 }
 
 #[test]
-fn finding_lists_the_bindings_and_marks_those_in_test_mode() {
+fn finding_lists_the_bindings_and_marks_those_in_observe_mode() {
     let mut facts = org_facts([policy_needing(1)]);
     let gate = facts.policies.policy(TemplateId(Uuid::from_u128(101))).unwrap().clone();
     bind(&mut facts, 9, &gate, Place::Environment(PRODUCTION), Mode::Observe);

@@ -191,7 +191,7 @@ fn membership_change_can_approve_only_pending_requests() {
 }
 
 #[test]
-fn reviews_use_the_policy_version_frozen_on_the_request() {
+fn reviews_use_the_policy_version_that_the_request_was_opened_under() {
     let mut facts = org_facts([custom_policy(1, |policy| policy.template.approvers = only_approvers(&[ANA]))]);
     let request = open_request(&facts);
     facts.policies.policies[0].version = 2;
@@ -212,7 +212,7 @@ fn review_comment_is_trimmed() {
 }
 
 #[test]
-fn production_gate_needs_the_tech_lead_even_with_enough_teams() {
+fn sample_production_policy_needs_the_tech_lead_even_with_enough_teams() {
     // Bo is in SRE and platform, and Di is in security. A tech lead is missing until Ana approves.
     let facts = facts();
     let request = approved_by(&facts, &[BO, DI]);

@@ -86,7 +86,7 @@ fn actions_identified_only_by_their_payload_have_no_superseding_key() {
 }
 
 #[test]
-fn pending_request_is_superseded_only_by_a_live_newer_request() {
+fn cancelled_rejected_or_expired_newer_request_supersedes_nothing() {
     let facts = org_facts([policy_needing(1)]);
     let (older, newer) = (open_request(&facts), newer_request(&facts));
     assert!(newer.supersedes(&older, noon()));
@@ -150,7 +150,7 @@ fn approving_a_superseded_request_requires_the_newest_request_number() {
 }
 
 #[test]
-fn rejecting_a_superseded_request_needs_no_confirmation() {
+fn rejecting_a_superseded_request_does_not_need_the_newer_request_number() {
     let facts = org_facts([policy_needing(1)]);
     let rejected = review_acknowledging(superseded_request(&facts), &facts, Verdict::Reject, None).unwrap();
     assert_eq!(rejected.state, State::Rejected { at: noon(), by: ANA });
@@ -221,7 +221,7 @@ fn claim_after_a_newer_request_ran_must_be_allowed_explicitly() {
 }
 
 #[test]
-fn only_approvals_by_people_can_become_outdated() {
+fn newer_request_can_outdate_only_a_quorum_approval_of_a_replaceable_action() {
     let gated = org_facts([policy_needing(1)]);
     assert_eq!(approved_by(&gated, &[ANA]).outdatable_since(), Some(noon()));
     assert_eq!(open_request(&gated).outdatable_since(), None, "it is pending");

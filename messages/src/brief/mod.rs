@@ -23,7 +23,6 @@ pub struct RequestBrief {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// The action's display name.
     pub action_name: String,
     /// The verb phrase that precedes the target's name in a headline.
     pub verb: String,
@@ -50,12 +49,11 @@ pub struct RequestBrief {
     pub rejection_comment: String,
     /// The request's deadline, if it has one.
     pub ends_at: Option<Timestamp>,
-    /// The URL of the request's page.
     pub url: String,
 }
 
 impl RequestBrief {
-    /// Summarizes a request as of `now`. `payload` is optional unless [`PayloadBrief::is_required_for`] the action.
+    /// Summarizes a request as of `now`. `payload` can be `None` unless [`PayloadBrief::is_required_for`] returns true.
     /// `token` is the name of the API token that opened the request. `base_url` has no trailing slash.
     ///
     /// Can be slow, because it compares the payload with the current version and checks whether policy changes weaken a

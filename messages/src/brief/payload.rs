@@ -12,14 +12,13 @@ use governance::request::Request;
 use governance::time::length_in_words;
 use governance::wire::break_glass::SessionPayload;
 
-/// The search budget for comparing one request's policy changes. Small, because many messages are composed while others
-/// wait.
+/// The maximum number of [`SearchBudget`] steps for deciding whether a request's policy changes weaken approvals. Far
+/// below the default, because a slow summary delays the emails and chat messages queued behind it.
 const COMPARISON_BUDGET: usize = 40_000;
 
-/// The number of differences to list for a payload that Countersign doesn't run itself.
+/// The maximum number of lines in [`PayloadBrief::Difference`].
 const MAX_DIFFERENCES: usize = 5;
 
-/// A summary of a payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PayloadBrief {
     Session(RequestedSession),
@@ -43,8 +42,8 @@ pub struct RequestedSession {
 }
 
 impl PayloadBrief {
-    /// Returns whether a summary needs the payload regardless of its size. Countersign runs these actions itself, and
-    /// the action and target alone don't describe them.
+    /// Returns whether the summary needs the payload, however large it is. That's the case for break-glass and policy
+    /// changes, where the action and target alone don't say what is requested.
     pub const fn is_required_for(action: Action) -> bool {
         matches!(action, Action::BreakGlassInitiate | Action::EnvironmentPolicyUpdate)
     }

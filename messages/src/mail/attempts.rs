@@ -11,7 +11,6 @@ pub const MAX_ATTEMPTS: u32 = 29;
 const INITIAL_RETRY_DELAY: TimeDelta = TimeDelta::seconds(30);
 const MAX_RETRY_DELAY: TimeDelta = TimeDelta::hours(1);
 
-/// The outcome of one attempt to send an email.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SmtpOutcome {
     /// The mail server accepted the email.
@@ -43,7 +42,6 @@ impl SmtpOutcome {
     }
 }
 
-/// The step that follows an attempt to send an email.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextMailStep {
     Done,

@@ -5,11 +5,11 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::event::QuietHours;
 
-/// The wait after a recipient's newest email is queued. It skips notifications that are read or handled right away, and
-/// batches emails that arrive together.
+/// The time to wait after a recipient's newest email is queued. Waiting avoids emails for notifications that are read
+/// or handled right away, and batches emails that arrive together.
 pub const DEBOUNCE_DELAY: TimeDelta = TimeDelta::seconds(20);
 
-/// The limit on the wait if new emails keep arriving.
+/// The longest time that an email waits if newer ones keep restarting [`DEBOUNCE_DELAY`].
 pub const MAX_DEBOUNCE_DELAY: TimeDelta = TimeDelta::minutes(2);
 
 /// If more emails than this are due, they become one digest.

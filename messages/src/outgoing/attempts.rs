@@ -40,7 +40,6 @@ pub enum TransportError {
     Timeout(u64),
 }
 
-/// The outcome of one delivery attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeliveryOutcome {
     Delivered,
@@ -106,13 +105,12 @@ impl DeliveryOutcome {
     }
 }
 
-/// The step that follows a delivery attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextDeliveryStep {
     Done,
     /// Retry at this time or later.
     RetryAt(Timestamp),
-    /// Mark the delivery as dead. Each manual retry makes one more attempt.
+    /// Stop retrying, which marks the delivery as dead. Each manual retry makes one more attempt.
     GiveUp,
     /// Mark the delivery as dead, disable the webhook and cancel its waiting deliveries.
     Disable,

@@ -1,6 +1,6 @@
 //! Approval events in the format of the CDEvents 0.6.0 draft (schemas `approvalcreated`, `approvalupdated`,
-//! `approvalclosed`). Every update in the draft is a decision, so other events of a pending request use Countersign's
-//! own types.
+//! `approvalclosed`). The draft's `approvalupdated` must carry a decision, so other events of a pending request use
+//! Countersign's own types.
 
 use super::cloud_event::{ApprovalStep, page_url};
 use governance::event::{EventKind, Happening};

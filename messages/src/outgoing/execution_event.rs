@@ -28,8 +28,8 @@ pub struct ExecutionHandover<'a> {
     pub claimed_at: Timestamp,
     /// The URL for the executor's reports. Anyone who knows it can report.
     pub callback_url: &'a str,
-    /// The callback works at least until this time. The time limit only starts at the acknowledgement, which comes
-    /// later.
+    /// The callback URL works at least until this time. The real deadline can be later, because `limit_minutes` only
+    /// starts when the executor acknowledges the request.
     pub callback_until: Timestamp,
     pub limit_minutes: u32,
 }
@@ -63,7 +63,7 @@ pub fn execution_event(
     let (source, subject) = (source_url(organization, public_url), request.id.to_string());
     let mut body = raw_fields(envelope(json!(id), &source, EXECUTION_TYPE, &subject, at, Value::Null))?;
     let mut data = raw_fields(data)?;
-    // Send the approved digest for the executor to compare. Older requests were digested with rounded numbers.
+    // Send the stored digest. Recomputing it could differ, because older digests were made with rounded numbers.
     let payload = payload.map(|payload| WholePayload { digest: request.digest, ..payload.clone().into() });
     data.insert("payload".to_owned(), to_raw_value(&payload)?);
     body.insert("data".to_owned(), to_raw_value(&data)?);

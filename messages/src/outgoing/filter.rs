@@ -41,7 +41,6 @@ impl EventFilter {
         errors.or(Self(parsed))
     }
 
-    /// Returns a filter that matches every event.
     pub fn all() -> Self {
         Self(vec![EventPattern::All])
     }
@@ -50,7 +49,6 @@ impl EventFilter {
         self.0.iter().any(|pattern| pattern.matches(kind))
     }
 
-    /// Returns the patterns as strings.
     pub fn patterns(&self) -> Vec<String> {
         self.0.iter().map(|pattern| pattern.to_text()).collect()
     }

@@ -24,7 +24,7 @@ use chrono::TimeDelta;
 #[derive(Clone, Debug)]
 pub struct SessionParts<'a> {
     pub session: &'a Session,
-    /// The review's time, author and content.
+    /// The review's time, author and content, if the session was reviewed.
     pub review: Option<(Timestamp, MemberId, &'a SessionReviewReport)>,
     /// The API tokens that the session covers, with their names.
     pub tokens: Vec<Ref>,
@@ -176,7 +176,7 @@ impl PlaceView {
         self.level.qualify_name(&self.name)
     }
 
-    /// Returns `None` if a resource's id is missing.
+    /// Returns `None` if the view names a project, environment or cluster without its id.
     fn to_place(&self) -> Option<Place> {
         match self.level {
             Scope::Organization => Some(Place::Organization),
@@ -188,7 +188,7 @@ impl PlaceView {
 }
 
 impl SessionPayload {
-    /// Builds the payload for a new session, with the current names of its places.
+    /// Builds the payload for a new session, with the current names of the resources in its scope.
     pub fn from_new_session(new_session: &NewSession, tokens: Vec<Ref>, directory: &Directory) -> Self {
         Self {
             actions: new_session.grant.actions.iter().copied().collect(),
@@ -206,7 +206,7 @@ impl SessionPayload {
         }
     }
 
-    /// Returns the session to start, or `None` if a place's id is missing.
+    /// Returns the session to start, or `None` if a resource in the scope has no id.
     pub fn new_session(&self) -> Option<NewSession> {
         Some(NewSession {
             grant: Grant {

@@ -28,8 +28,8 @@ pub struct ScopeBody {
 }
 
 impl ScopeBody {
-    /// Resolves the names to places. Reports all unknown names at once, each with its list and index
-    /// (`scope.environments[0]`). `container` names the source of the resources in error messages, such as "this
+    /// Resolves the names to resources. Reports all unknown names at once, each with its list and index
+    /// (`scope.environments[0]`). In error messages, `container` says where the names were looked up, such as "this
     /// document" or "this organization".
     pub fn places(&self, directory: &Directory, container: &str) -> Result<BTreeSet<Place>, FieldErrors> {
         let mut errors = FieldErrors::default();
@@ -51,7 +51,7 @@ impl ScopeBody {
         errors.or(places)
     }
 
-    /// Builds the body from the places' current names.
+    /// Builds the body from the resources' current names.
     pub fn from_places(places: &BTreeSet<Place>, directory: &Directory) -> Self {
         let mut body = Self::default();
         for place in places {

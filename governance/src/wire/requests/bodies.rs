@@ -46,8 +46,8 @@ impl NewRequestBody {
     }
 }
 
-/// A [`NewRequestBody`] without bound inputs. Programs build this type field by field, so adding a field would break
-/// them.
+/// A [`NewRequestBody`] without its `bound` files and command line. Rust clients build this type with struct literals,
+/// so adding that field here would break them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -86,8 +86,8 @@ impl TargetBody {
         Self { project: chosen(project), environment: chosen(environment), cluster: chosen(cluster) }
     }
 
-    /// Refuses an empty name, such as from an unset variable, if filling it in could add a policy or a freeze. `target`
-    /// is the result of [`Self::resolve`]. Errors are reported on the empty fields.
+    /// Refuses an empty name, such as from an unset variable, if leaving that part out of the target could evade a
+    /// policy or a freeze. `target` is the result of [`Self::resolve`]. Errors are reported on the empty fields.
     pub fn check_empty_names(&self, action: Action, target: &Target, facts: &Facts) -> Result<(), FieldErrors> {
         let is_empty = |name: &Option<String>| name.as_ref().is_some_and(|name| name.trim().is_empty());
         let empty = EmptyNames {
@@ -229,13 +229,12 @@ pub struct ReviewBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<u64>,
     /// The member in whose name you decide, by id, email address or name: yourself, or a member whose delegate you are.
-    /// Defaults to yourself, unless only the approval of someone you approve for would help.
+    /// Defaults to yourself, unless the request can only use the approval of a member you're a delegate for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_behalf_of: Option<String>,
 }
 
 impl ReviewBody {
-    /// Builds a review in the default name that acknowledges no newer request.
     pub fn new(verdict: Verdict, comment: impl Into<String>) -> Self {
         Self { verdict, comment: comment.into(), superseded_by: None, on_behalf_of: None }
     }
@@ -276,7 +275,6 @@ pub struct ClaimBody {
 }
 
 impl ClaimBody {
-    /// Builds a claim without `allow_older`.
     pub const fn new(payload_digest: Digest) -> Self {
         Self { payload_digest, allow_older: false }
     }

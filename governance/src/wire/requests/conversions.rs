@@ -53,8 +53,8 @@ impl RequestView {
         })
     }
 
-    /// Like [`Self::new`], for a row of a list page. Lists only one shared approver for each pair of policies that have
-    /// approvers in common. The page doesn't show approvers, and there can be thousands.
+    /// Like [`Self::new`], for a row of a list page. The row only needs to know which policies share an approver, so
+    /// `eligible` holds one shared approver per pair of policies, instead of possibly thousands of members.
     pub fn in_list(
         request: &Request,
         media_type: Option<String>,
@@ -76,7 +76,7 @@ impl RequestView {
         })
     }
 
-    /// Calls `complete` on the progress of each enforced or observed policy.
+    /// Calls `complete` to fill in the progress of each enforced or observed policy.
     fn with_each_policy(mut self, request: &Request, complete: impl Fn(&mut PolicyProgress, &Policy)) -> Self {
         let matched = |id| request.matched.iter().map(|matched| &matched.policy).find(|policy| policy.id.0 == id);
         for progress in self.policies.iter_mut().chain(&mut self.observed) {
@@ -195,7 +195,7 @@ impl CancellationView {
 }
 
 impl NudgeView {
-    /// Builds the view from the timing rules only, without recipients.
+    /// Builds the view from the time limits on nudging alone. [`Self::with_recipients`] adds the recipients.
     fn from_request(request: &Request, now: Timestamp) -> Self {
         let reason = request.check_nudge_timing(now).err().map(|refusal| refusal.to_string());
         Self { can: reason.is_none(), reason, whom: None, last: request.nudged_at }
@@ -214,7 +214,6 @@ impl NudgeView {
 }
 
 impl FinishView {
-    /// Builds the view of a smallest set of approvers, with their names.
     pub fn new(finish: &ApproverSuggestion, roster: &Roster) -> Self {
         Self {
             says: finish.describe(),
@@ -344,7 +343,6 @@ impl TargetView {
         }
     }
 
-    /// Converts the view to a request body.
     pub fn body(&self) -> TargetBody {
         TargetBody {
             project: self.project.clone(),

@@ -5,7 +5,7 @@ use governance::policy::Conditions;
 use governance::{Action, Facts, Gate, Mode, Place, Target, Timestamp};
 use std::collections::BTreeMap;
 
-/// Returns every place whose bindings apply to the target.
+/// Returns the organization and each project, cluster and environment whose bindings apply to the target.
 pub fn places(target: &Target, facts: &Facts) -> Vec<Place> {
     let mut places = vec![Place::Organization];
     places.extend(target.project.map(Place::Project));

@@ -252,7 +252,6 @@ pub fn any_gated_world() -> BoxedStrategy<World> {
         .boxed()
 }
 
-/// Returns a copy of the roster with `change` applied to one member.
 pub fn with_changed_member(roster: &Roster, id: MemberId, change: impl FnOnce(&mut Member)) -> Roster {
     let mut members: Vec<Member> = roster.members().cloned().collect();
     if let Some(member) = members.iter_mut().find(|member| member.id == id) {
@@ -261,7 +260,6 @@ pub fn with_changed_member(roster: &Roster, id: MemberId, change: impl FnOnce(&m
     Roster::new(members, roster.teams().cloned(), roster.roles().cloned())
 }
 
-/// Returns a copy of the directory with one environment's freeze toggled.
 pub fn with_freeze_toggled(directory: &Directory, id: EnvironmentId, at: Timestamp) -> Directory {
     let mut environment = directory.environment(id).unwrap().clone();
     environment.freeze = match environment.freeze {

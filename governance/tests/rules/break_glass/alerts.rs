@@ -12,7 +12,7 @@ fn break_glass_event_kinds() -> impl Iterator<Item = EventKind> {
     EventKind::ALL.iter().copied().filter(|kind| kind.key().starts_with("break_glass."))
 }
 
-/// Returns facts in which Ana and El have `security.alerts`, Bo and El can review, and Di is an owner with neither.
+/// Returns facts in which Ana and El have `security.alerts`, Bo and El can review sessions, and Di is just an owner.
 fn facts() -> Facts {
     let mut facts = org_facts([]);
     grant_only_to(&mut facts, &[], Permission::SecurityAlerts);

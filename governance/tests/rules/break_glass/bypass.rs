@@ -82,7 +82,7 @@ fn bypass_event_records_session_policies_freezes_and_time_left() {
 }
 
 #[test]
-fn time_left_is_measured_from_the_latest_recorded_time() {
+fn time_left_is_measured_from_the_newest_event_if_the_clock_is_behind() {
     let mut facts = facts_with_session();
     facts.sessions = Sessions::new([deploy_session()], Some(session_end() - TimeDelta::minutes(5)));
     let outcome = open_at(&facts, noon());

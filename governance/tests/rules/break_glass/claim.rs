@@ -236,7 +236,7 @@ fn claims_after_the_session_are_always_refused_but_recorded_once() {
 }
 
 #[test]
-fn refused_flag_round_trips_and_defaults_to_false_in_older_json() {
+fn refused_claim_flag_of_an_expired_request_round_trips_and_defaults_to_false() {
     let expired = State::Expired { at: noon(), approved: true, refused: true };
     let json = serde_json::to_string(&expired).unwrap();
     assert_eq!(serde_json::from_str::<State>(&json).unwrap(), expired);

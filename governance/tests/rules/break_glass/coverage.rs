@@ -66,7 +66,7 @@ fn each_scope_level_covers_only_the_targets_within_it() {
 }
 
 #[test]
-fn session_with_several_places_covers_each_of_them() {
+fn session_scoped_to_several_resources_covers_each_of_them() {
     let mut facts = org_facts([policy_needing(1)]);
     install_session(&mut facts, session(&[Action::ClusterSync], &[Place::Environment(STAGING), Place::Cluster(EU_1)]));
     for (target, expected) in [(TO_STAGING, Gate::Bypassed), (TO_EU_1, Gate::Bypassed), (TO_API, Gate::Pending)] {
@@ -89,7 +89,7 @@ fn change_to_several_targets_is_covered_only_if_all_are_covered() {
 }
 
 #[test]
-fn an_empty_set_covers_nothing_rather_than_everything() {
+fn session_with_no_actions_or_no_scope_covers_nothing() {
     for empty in [session(&[], &[Place::Organization]), session(&[Action::ReleaseDeploy], &[])] {
         let mut facts = org_facts([policy_needing(1)]);
         install_session(&mut facts, empty);

@@ -185,7 +185,7 @@ fn new_session_is_refused_during_the_pause_after_the_last_one() {
 }
 
 #[test]
-fn pause_is_measured_against_the_latest_recorded_time() {
+fn pause_between_sessions_uses_the_newest_event_if_the_clock_is_behind() {
     let limits = Limits { pause: TimeDelta::minutes(90), ..Limits::default() };
     let past = SessionHistory { last_end: Some(noon()), ..SessionHistory::default() };
     let later = Sessions::new([], Some(noon() + TimeDelta::minutes(90)));
@@ -289,7 +289,7 @@ fn review_deadline_uses_the_setting_from_when_the_session_ended() {
 }
 
 #[test]
-fn frequent_check_agrees_with_the_warning_event() {
+fn monthly_limit_check_predicts_the_frequent_use_warning() {
     let limits = Limits::default();
     for (this_month, frequent) in [(0, false), (2, false), (3, true)] {
         let past = SessionHistory { this_month, ..SessionHistory::default() };

@@ -21,7 +21,7 @@ use uuid::Uuid;
 /// The id of the session that [`session`] returns.
 pub const SESSION: BreakGlassSessionId = BreakGlassSessionId(Uuid::from_u128(401));
 
-/// Returns El's session for these actions and places. It starts at noon and lasts an hour.
+/// Returns El's session for these actions and this scope. It starts at noon and lasts an hour.
 pub fn session(actions: &[Action], scope: &[Place]) -> Session {
     Session {
         id: SESSION,

@@ -9,7 +9,6 @@ use governance::visible::one_line;
 use governance::zone::Tz;
 use std::net::IpAddr;
 
-/// The data for an email about an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AccountEmail {
     /// A link for choosing a new password.

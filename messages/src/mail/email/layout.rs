@@ -50,7 +50,7 @@ pub(super) struct EmailLayout {
     pub(super) omitted_count: usize,
     /// The label and URL of the main link.
     pub(super) link: (&'static str, String),
-    /// Explains why the recipient gets the email, and that it can't be used to decide.
+    /// Explains why the recipient gets the email, and that requests can't be decided by email.
     pub(super) footer: String,
     /// The label and URL of the notification settings.
     pub(super) settings: Option<(&'static str, String)>,

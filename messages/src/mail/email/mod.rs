@@ -36,7 +36,6 @@ pub struct EmailContext<'a> {
 }
 
 impl EmailContext<'_> {
-    /// Returns the URL of the recipient's notification settings.
     pub fn preferences_url(&self) -> String {
         format!("{}/account#notifications", self.public_url)
     }

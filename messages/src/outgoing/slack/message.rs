@@ -33,8 +33,8 @@ const MAX_CHANGE_CHARS: usize = 300;
 const MAX_REQUIREMENT_CHARS: usize = 600;
 
 /// Builds the message for an event. `request` and `session` are the current state of the event's request and session.
-/// If the channel doesn't subscribe to rejections, pass an empty `rejection_comment`, so that the review's message
-/// quotes it instead. `public_url` has no trailing slash.
+/// If the channel doesn't subscribe to rejections, leave `request.rejection_comment` empty, so that the message about
+/// the rejecting review quotes the comment instead. `public_url` has no trailing slash.
 pub fn event_message(
     event: &EventView,
     request: Option<&RequestBrief>,
@@ -71,7 +71,6 @@ pub fn event_message(
     build_body(chat, &fallback, link.as_deref(), blocks)
 }
 
-/// Builds the message for a test delivery.
 pub fn test_message(webhook: &str, organization: &OrganizationRef, public_url: &str, chat: Chat) -> Value {
     let text = escape_line(&t!(chat.test_text, organization = organization.name, webhook), MAX_FALLBACK_CHARS);
     let link = link(t!(brief.open_product), public_url);

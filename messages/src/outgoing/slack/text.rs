@@ -47,7 +47,7 @@ pub(super) fn escape(text: &str, max_chars: usize) -> String {
     output
 }
 
-/// The replacements for `*`, `~`, `` ` `` and `_`.
+/// Similar-looking characters that replace `*`, `~`, `` ` `` and `_`, but don't format text.
 pub(super) const LOOKALIKES: [char; 4] = ['\u{2217}', '\u{223c}', '\u{2cb}', '\u{2cd}'];
 
 pub(super) const MAX_QUOTE_LINES: usize = 12;

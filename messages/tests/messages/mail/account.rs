@@ -6,12 +6,12 @@ use governance::visible::find_deceptive;
 use messages::mail::{AccountEmail, RenderedEmail, render_account_email};
 use std::net::Ipv4Addr;
 
-fn render(news: &AccountEmail) -> RenderedEmail {
-    render_account_email(news, BASE_URL)
+fn render(email: &AccountEmail) -> RenderedEmail {
+    render_account_email(email, BASE_URL)
 }
 
 /// Returns one account notification of each kind, with `text` in every user-supplied field.
-fn all_account_news(text: &str) -> Vec<AccountEmail> {
+fn account_emails(text: &str) -> Vec<AccountEmail> {
     let url = || format!("{BASE_URL}/login/reset-password/abc");
     vec![
         AccountEmail::PasswordReset { url: url() },
@@ -49,12 +49,12 @@ email: your password stays the same.
 
 #[test]
 fn new_login_email_shows_browser_and_ip_and_can_be_turned_off() {
-    let news = AccountEmail::NewLogin {
+    let email = AccountEmail::NewLogin {
         browser: "Firefox on Linux".into(),
         address: Ipv4Addr::new(203, 0, 113, 9).into(),
         at: noon(),
     };
-    let RenderedEmail { text, unsubscribe, .. } = render(&news);
+    let RenderedEmail { text, unsubscribe, .. } = render(&email);
     assert!(text.starts_with("New login with Firefox on Linux\n"), "{text}");
     assert!(text.contains("\nIP address: 203.0.113.9\n"), "{text}");
     assert!(text.contains(&format!("See where you're logged in: {BASE_URL}/account#sessions\n")), "{text}");
@@ -64,12 +64,12 @@ fn new_login_email_shows_browser_and_ip_and_can_be_turned_off() {
 
 #[test]
 fn second_factor_email_gives_advice_and_cannot_be_turned_off() {
-    let news = AccountEmail::SecondFactor {
+    let email = AccountEmail::SecondFactor {
         title: "Second factor added".into(),
         activity: "added the passkey Laptop".into(),
         at: noon(),
     };
-    let RenderedEmail { subject, text, unsubscribe, .. } = render(&news);
+    let RenderedEmail { subject, text, unsubscribe, .. } = render(&email);
     assert_eq!((subject.as_str(), unsubscribe), ("Second factor added in Countersign", None));
     assert!(text.starts_with("Second factor added\n\nSomeone added the passkey Laptop.\n"), "{text}");
     assert!(text.contains("Wasn't you?") && text.contains(&format!("{BASE_URL}/account#second-factor")), "{text}");
@@ -77,12 +77,12 @@ fn second_factor_email_gives_advice_and_cannot_be_turned_off() {
 
 #[test]
 fn invitation_names_the_inviter_and_the_organization() {
-    let news = AccountEmail::Invitation {
+    let email = AccountEmail::Invitation {
         organization: "Northwind".into(),
         inviter: Some("Ana".into()),
         url: format!("{BASE_URL}/invitations/abc"),
     };
-    let RenderedEmail { subject, text, .. } = render(&news);
+    let RenderedEmail { subject, text, .. } = render(&email);
     assert_eq!(subject, "Join Northwind on Countersign");
     assert!(text.starts_with("Join Northwind\n\nAna invited you.\n\nAccept invitation: "), "{text}");
     assert!(text.contains("\nNorthwind on Countersign. The link works once, within 7 days."), "{text}");
@@ -91,8 +91,8 @@ fn invitation_names_the_inviter_and_the_organization() {
 #[test]
 fn account_emails_load_nothing_external_and_resist_injection() {
     let evil = "<b>x</b>\r\nBcc: all@example.com\u{202e}";
-    for news in all_account_news(evil) {
-        let RenderedEmail { subject, text, html, .. } = render(&news);
+    for email in account_emails(evil) {
+        let RenderedEmail { subject, text, html, .. } = render(&email);
         assert!(!subject.chars().any(char::is_control), "{subject:?}");
         for loads in ["<img", "<link", "<script", "url(", "src=", "@import", "<form", "<b>"] {
             assert!(!html.contains(loads), "{loads}: {html}");

@@ -136,7 +136,7 @@ fn break_glass_alert(reason: &str) -> MemberEmail {
     MemberEmail::Alert(AlertEmail { event, session: Some(session_brief()), bypassed: None })
 }
 
-fn render_for_organization(tidings: &MemberEmail, organization: &str) -> RenderedEmail {
+fn render_for_organization(content: &MemberEmail, organization: &str) -> RenderedEmail {
     let organization = OrganizationRef {
         id: OrganizationId(Uuid::from_u128(0xa1)),
         slug: "northwind".into(),
@@ -149,15 +149,15 @@ fn render_for_organization(tidings: &MemberEmail, organization: &str) -> Rendere
         public_url: BASE_URL,
         now: noon(),
     };
-    render_email(tidings, &post)
+    render_email(content, &post)
 }
 
-fn render(tidings: &MemberEmail) -> RenderedEmail {
-    render_for_organization(tidings, "Northwind")
+fn render(content: &MemberEmail) -> RenderedEmail {
+    render_for_organization(content, "Northwind")
 }
 
-fn snapshot_text(tidings: &MemberEmail) -> String {
-    let letter = render(tidings);
+fn snapshot_text(content: &MemberEmail) -> String {
+    let letter = render(content);
     format!(
         "Subject: {}\nThread: {:?}\nUnsubscribe: {:?}\n\n{}",
         letter.subject, letter.thread, letter.unsubscribe, letter.text
@@ -442,13 +442,13 @@ fn user_text_cannot_inject_headers_or_html() {
 
 #[test]
 fn emails_load_no_external_resources_and_links_have_no_side_effects() {
-    for tidings in [
+    for content in [
         MemberEmail::Notification(waiting_notification(42)),
         MemberEmail::Digest(vec![waiting_notification(1); 6]),
         break_glass_alert("x"),
         MemberEmail::Test,
     ] {
-        let RenderedEmail { html, text, .. } = render(&tidings);
+        let RenderedEmail { html, text, .. } = render(&content);
         for loads in ["<img", "<link", "<script", "url(", "src=", "@import", "<form"] {
             assert!(!html.contains(loads), "{loads}");
         }
@@ -481,8 +481,8 @@ proptest! {
         let mut rejected = outcome_notification(&Happening::RequestRejected, &text, StateName::Rejected);
         (rejected.request.rejection_comment, rejected.request.approved_by) = (text.clone(), vec![text.clone()]);
         let all = [news.clone(), rejected.clone()].map(MemberEmail::Notification);
-        for tidings in all.into_iter().chain([MemberEmail::Digest(vec![news, rejected]), break_glass_alert(&text)]) {
-            let RenderedEmail { subject, text, html, .. } = render_for_organization(&tidings, &text);
+        for content in all.into_iter().chain([MemberEmail::Digest(vec![news, rejected]), break_glass_alert(&text)]) {
+            let RenderedEmail { subject, text, html, .. } = render_for_organization(&content, &text);
             prop_assert!([&subject, &text, &html].iter().all(|part| find_deceptive(part).is_empty()), "{}", text);
         }
     }

@@ -56,7 +56,6 @@ const SESSION_END_PHRASES: [&str; 2] = [" was deactivated", " lost the permissio
 /// The detail field that identifies who started a CI job.
 const TRIGGERED_BY_FIELD: &str = "triggeredBy";
 
-/// A person whose personal data is being erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     pub member: MemberId,
@@ -113,7 +112,7 @@ impl Person {
         self.emails.extend(before.map(|(before, _)| before.to_owned()));
     }
 
-    /// Whether the comma-separated names that a CI job gives for its starter refer to this person.
+    /// Whether this person started a CI job, according to the comma-separated `names` that the job reported.
     pub fn is_job_starter(&self, names: &str) -> bool {
         let refers_to_person = |text: &str| {
             let name = starter_name(text);

@@ -1,5 +1,4 @@
-//! Second factors, with which people confirm their identity for an action such as an approval (docs/rules.md, section
-//! 7).
+//! Second factors, with which people confirm actions such as an approval (docs/rules.md, section 7).
 
 use crate::Timestamp;
 use crate::refusal::Refusal;
@@ -54,8 +53,7 @@ impl Confirmation {
     /// The time for which a confirmation stays valid.
     pub const TTL: TimeDelta = TimeDelta::minutes(5);
 
-    /// Whether the confirmation is valid at `now`. A future timestamp is accepted too, because server clocks can
-    /// differ.
+    /// Whether the confirmation is valid at `now`. Accepts a future timestamp, because server clocks can differ.
     pub fn is_valid_at(&self, now: Timestamp) -> bool {
         (now - self.at).abs() <= Self::TTL
     }

@@ -50,7 +50,6 @@ pub struct Settings {
     pub request_ttl: TimeDelta,
     /// The time that an approved request can wait for its claim (default 24 hours).
     pub approval_ttl: TimeDelta,
-    /// The handling of older pending requests with the same action and target.
     pub superseding: Superseding,
     /// The limits for starting break-glass sessions.
     pub break_glass: Limits,

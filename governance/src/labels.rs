@@ -94,7 +94,7 @@ pub fn parse_labels(text: &str) -> Labels {
     parse_multi_valued(text).into_iter().map(|(key, values)| (key, joined(values))).collect()
 }
 
-/// Formats each label as "tier: critical".
+/// Formats each label, as in "tier: critical".
 pub fn texts(labels: &Labels) -> Vec<String> {
     labels.iter().map(|(key, value)| format!("{key}: {value}")).collect()
 }

@@ -2,12 +2,10 @@
 //!
 //! In the browser, these functions call JavaScript's, which keeps the Unicode tables out of the wasm.
 
-/// Converts the text to lowercase.
 pub fn lower(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_lowercase() } else { unicode::lower(text) }
 }
 
-/// Converts the text to uppercase.
 pub fn upper(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_uppercase() } else { unicode::upper(text) }
 }

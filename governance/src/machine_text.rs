@@ -13,9 +13,9 @@ pub const MAX_TEXT_CHARS: usize = 10_000;
 /// The part of an overlong text that truncation keeps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Truncation {
-    /// For reasons, because a commit message starts with the important part.
+    /// Keeps the beginning. Used for reasons, because a commit message starts with the important part.
     Beginning,
-    /// For results, because a log ends with the error.
+    /// Keeps the beginning and the end. Used for results, because a log ends with the error.
     BothEnds,
 }
 

@@ -13,10 +13,9 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 /// The capacity of [`OutlookCache`], which is cleared when full.
 const MAX_CACHED_OUTLOOKS: usize = 2_000;
 
-/// A policy's ID and version, and the query about that version.
+/// A policy's ID and version, and the query about that version's outlook: whether it can be satisfied.
 pub(crate) type OutlookKey = (TemplateId, u32, OutlookQuery);
 
-/// A query about whether a policy can be satisfied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OutlookQuery {
     /// The reasons why no one could approve a request, either by these requesters or in general.

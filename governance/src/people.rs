@@ -36,7 +36,6 @@ pub fn built_in_roles() -> [(&'static str, BTreeSet<Permission>); 4] {
     ]
 }
 
-/// A named role that members hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OrgRole {
     pub id: OrgRoleId,
@@ -46,14 +45,12 @@ pub struct OrgRole {
     pub built_in: bool,
 }
 
-/// A named set of members.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Team {
     pub id: TeamId,
     pub name: String,
 }
 
-/// A person in an organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member {
     pub id: MemberId,
@@ -78,7 +75,7 @@ struct RosterData {
     members: BTreeMap<MemberId, Member>,
     teams: BTreeMap<TeamId, Team>,
     roles: BTreeMap<OrgRoleId, OrgRole>,
-    /// The active members of each team. Precomputed for frequent lookups, like `with_role` and `reviewers`.
+    /// The active members of each team. Precomputed for frequent lookups, as are `with_role` and `reviewers`.
     in_team: BTreeMap<TeamId, Vec<MemberId>>,
     with_role: BTreeMap<OrgRoleId, Vec<MemberId>>,
     reviewers: Vec<MemberId>,
@@ -89,7 +86,7 @@ struct RosterData {
     accounts: BTreeMap<MemberId, ServiceAccount>,
     /// Members by their lowercase username at each code host.
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
-    /// Maps each duplicate to the member who counts in their place.
+    /// Maps each member who is the same person as another member to the one who counts in their place.
     duplicates: BTreeMap<MemberId, MemberId>,
     caches: RosterCaches,
 }
@@ -277,8 +274,7 @@ impl Roster {
         by_id.or_else(|| names::only(&self.teams_named(text)))
     }
 
-    /// Finds an org role by ID or name. Returns `None` if the text is ambiguous, which [`Self::role_lookup_error`]
-    /// explains.
+    /// Finds an org role by ID or name. [`Self::role_lookup_error`] explains an unknown or ambiguous name.
     pub fn find_role(&self, text: &str) -> Option<&OrgRole> {
         let by_id = text.trim().parse().ok().and_then(|id| self.role(id));
         by_id.or_else(|| names::only(&self.roles_named(text)))

@@ -57,8 +57,8 @@ pub struct NewPipelineBody {
     pub allow_outside_events: Option<bool>,
 }
 
-/// A [`NewPipelineBody`] without `allow_outside_events`. Adding that field would break programs that use a struct
-/// literal.
+/// A [`NewPipelineBody`] without `allow_outside_events`, for programs that build this type with a struct literal and
+/// would break if it gained the field.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -133,7 +133,7 @@ impl CodeHost {
         let names = match self {
             Self::GitHub if claims.is_rerun_by_another() => [None, None],
             Self::GitHub => [at(&claims.actor), None],
-            // GitLab verifies the email address, whereas members enter their username in Countersign themselves.
+            // Prefer the email address: GitLab verifies it, whereas members enter their usernames themselves.
             Self::GitLab => [claims.user_email.clone(), at(&claims.user_login)],
         };
         names.into_iter().flatten().filter(|name| !name.is_empty()).collect()
@@ -265,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rerun_counts_for_the_first_starter_only_if_the_job_confirms_them() {
+    fn rerun_has_a_known_starter_only_if_the_job_reports_the_original_one() {
         let trusted = pipeline(CodeHost::GitHub, "acme/shop", None, None);
         for (attempt, reported_starter, is_known) in [
             ("1", None, true),

@@ -30,8 +30,7 @@ pub struct DraftPreview {
 
 impl DraftPreview {
     /// Validates a policy form and previews it. A missing name or scope is reported but doesn't prevent the preview,
-    /// because neither affects when the policy applies or who can approve. Invalid reminders are left out of the
-    /// preview.
+    /// because neither affects when the policy applies or who can approve. The preview omits invalid reminders.
     pub fn new(body: &PolicyBody, roster: &Roster, actions: &Actions, organization_zone: Tz, now: Timestamp) -> Self {
         Self::with_clocks(&ZoneDatabase, body, roster, actions, organization_zone, now)
     }
@@ -50,7 +49,7 @@ impl DraftPreview {
         match body.check_for_save(roster, actions) {
             Ok(template) => Self { preview: build_preview(&template), problems: FieldErrors::default() },
             Err(problems) => {
-                // Invalid reminders don't prevent the preview either.
+                // Drop invalid reminders, so that they don't prevent the preview.
                 let has_invalid_reminders = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
                 let previewable = PolicyBody {
                     reminders: body.reminders.clone().filter(|_| !has_invalid_reminders),

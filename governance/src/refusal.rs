@@ -66,7 +66,7 @@ impl Violation {
         Self::new(Self::UNKNOWN_TRIGGER_CODE, message, Some(policy))
     }
 
-    /// The environment is frozen. `event::frozen` parses this message in stored events, so its text is hard-coded.
+    /// The environment is frozen. The text is hard-coded, because `parse_freeze_message` reads it from stored events.
     pub fn environment_frozen(environment: &Environment, freeze: &Freeze) -> Self {
         let because = if freeze.reason.is_empty() { String::new() } else { format!(": {}", freeze.reason) };
         Self::new("environment-frozen", format!("{} is frozen{because}", environment.name), None)
@@ -173,7 +173,7 @@ pub enum Refusal {
     /// A caller tried to claim or report on a request that an executor runs. Holds the executor's project or cluster.
     #[error("{}", t!(refusals.executor_in_charge, place = .0))]
     ExecutorInCharge(String),
-    /// The callback's execution has already ended.
+    /// An executor reported on an execution that has already ended.
     #[error("{}", t!(refusals.callback_spent))]
     CallbackSpent,
     /// The reported result doesn't belong to the request's claim, or the request has no claim.
@@ -191,8 +191,7 @@ pub enum Refusal {
     /// The member's last break-glass session was too recent. Holds the time left to wait.
     #[error("{}", t!(refusals.session_pause, duration = length_in_words(*.0)))]
     SessionPause(TimeDelta),
-    /// Overdue reviews of the member's earlier break-glass sessions block the next one. Holds those sessions, oldest
-    /// first.
+    /// The member can't start a session until these overdue reviews of their earlier ones are done. Oldest first.
     #[error("{}", describe_overdue_reviews(.0, t!(refusals.whose_yours)))]
     ReviewsOwed(Vec<OwedReview>),
     /// The break-glass session has already ended, so it can't be revoked.

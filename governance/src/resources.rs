@@ -35,7 +35,6 @@ pub struct Freeze {
     pub reason: String,
 }
 
-/// An environment of a project.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Environment {
     pub id: EnvironmentId,
@@ -118,7 +117,6 @@ impl Directory {
         self
     }
 
-    /// Returns the actions that can be requested.
     pub fn actions(&self) -> &Actions {
         &self.0.actions
     }
@@ -135,21 +133,18 @@ impl Directory {
         self.0.aliases.get(&place).map_or(&[], Vec::as_slice)
     }
 
-    /// Adds or replaces a project.
     #[must_use]
     pub fn with_project(mut self, project: Project) -> Self {
         self.0.projects.insert(project.id, project);
         self
     }
 
-    /// Adds or replaces an environment.
     #[must_use]
     pub fn with_environment(mut self, environment: Environment) -> Self {
         self.0.environments.insert(environment.id, environment);
         self
     }
 
-    /// Adds or replaces a cluster.
     #[must_use]
     pub fn with_cluster(mut self, cluster: Cluster) -> Self {
         self.0.clusters.insert(cluster.id, cluster);

@@ -87,7 +87,6 @@ impl User {
     }
 }
 
-/// A group of users.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Group {
     pub display_name: String,
@@ -96,7 +95,7 @@ pub struct Group {
 }
 
 impl Group {
-    /// Returns the names that a rule can use for this group. At login, Entra ID identifies groups by their ids.
+    /// Returns the names by which a group mapping can refer to this group. At login, Entra ID sends the external id.
     pub fn names(&self) -> impl Iterator<Item = String> {
         [&self.display_name].into_iter().chain(&self.external_id).map(|name| name.trim().to_owned())
     }
@@ -128,8 +127,8 @@ pub struct KnownGroups {
 }
 
 impl KnownGroups {
-    /// Returns all of the person's groups, or `None` if they're unknown. A provider can send users without sending any
-    /// groups.
+    /// Returns all of the person's groups, or `None` if they're unknown. Some providers send users but no groups over
+    /// SCIM, so an empty `sent` only counts if `any_group_was_sent` or the person has left a group.
     pub fn all(self, any_group_was_sent: bool) -> Option<BTreeSet<String>> {
         let is_known = self.at_login.is_some() || self.sent.is_some() && (any_group_was_sent || !self.left.is_empty());
         let remaining = self.at_login.into_iter().flatten().filter(|group| !self.left.contains(group));

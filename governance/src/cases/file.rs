@@ -1,4 +1,4 @@
-//! The structure of a policy test document (docs/policy-files.md). Unknown keys are rejected.
+//! The structure of a policy test document. [`crate::cases`] describes each key. Unknown keys are rejected.
 
 use super::entries::OrderedEntries;
 use crate::Timestamp;
@@ -136,7 +136,6 @@ pub(super) struct ReviewEntry {
     pub expect: Option<ExpectedReviewResult>,
 }
 
-/// The expected result of submitting a review.
 #[derive(Clone, Copy, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum ExpectedReviewResult {

@@ -38,8 +38,8 @@
 //! | `violations` | the codes of the violations that block the request |
 //! | `eligible` | the members who can approve for at least one matched enforced policy |
 //!
-//! As an exception, an empty `unsatisfied` is ignored together with `state: pending`. A pending request always has an
-//! unsatisfied policy, so the pair could never hold. Imported cases use this pair if their source names no policy.
+//! As an exception, an empty `unsatisfied` is ignored together with `state: pending`, which contradicts it. Imported
+//! cases have this combination if their source names no policy.
 
 mod case;
 mod compare;

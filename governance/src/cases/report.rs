@@ -4,7 +4,6 @@ use crate::yaml::Problem;
 use serde::Serialize;
 use std::fmt;
 
-/// The results of all cases in a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
     pub warnings: Vec<Problem>,
@@ -17,9 +16,9 @@ impl Report {
     }
 }
 
-/// The result of one case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct CaseReport {
+    /// The 1-based number of the file's YAML document that contains the case.
     pub document: usize,
     /// The first line of the case. Only set if the case failed.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -18,7 +18,7 @@ impl PolicyWorkingCopy<'_> {
         Ok(self.put_action(action.clone(), Happening::ActionCreated))
     }
 
-    /// Returns `None` if nothing changes. An archived action stays archived.
+    /// Redefines an action if its digest is still `base`. Returns `None` if nothing changes. Never unarchives it.
     pub(super) fn change_action(
         &mut self,
         to: &CustomAction,

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 impl ChangeSet {
     /// Returns the targets whose approval rules these changes affect.
     ///
-    /// These are all environments within each place where a changed policy is bound, or where a binding changes. A
-    /// place without environments counts as a target itself. Saving an identical version affects nothing.
+    /// These are the environments within each resource where a changed policy is bound, or where a binding changes. A
+    /// resource without environments counts as a target itself. Saving an identical version affects nothing.
     pub fn affected_targets(&self, facts: &Facts) -> BTreeSet<Target> {
         let set = &facts.policies;
         let place_of = |id| set.bindings.iter().find(|known| known.id == id).map(|known| known.place);
@@ -39,7 +39,7 @@ impl ChangeSet {
     }
 }
 
-/// Returns the environments within a place, or the place itself if it has none.
+/// Returns the environments within a bound resource, or the resource itself if it has none.
 fn targets_within(place: &Place, directory: &Directory) -> Vec<Target> {
     let environments = directory.environments().map(Target::for_environment);
     let within: Vec<Target> = environments.filter(|target| place.contains_target(target, directory)).collect();

@@ -8,12 +8,9 @@ use crate::names;
 use crate::policy::{Binding, Change, ChangeSet, Place, Policy, PolicySet, Template};
 use crate::resources::{Directory, Target};
 
-/// The result of applying a change set.
 #[derive(Clone, Debug)]
 pub struct AppliedChanges {
-    /// The policies and bindings after the changes.
     pub policies: PolicySet,
-    /// The organization's actions after the changes.
     pub actions: Actions,
     /// The changes to record, in order. Changes without an effect, such as saving an identical version, are left out.
     pub steps: Vec<ChangeStep>,
@@ -25,8 +22,7 @@ pub struct ChangeStep {
     pub change: Change,
     /// The event's subject: "policy Production Deploy Gate", "action terraform.apply".
     pub subject: String,
-    /// The target of the changed binding, including its hosting cluster. `None` for changes to a policy or an action
-    /// itself.
+    /// The changed binding's target, including its hosting cluster. `None` if no binding changed.
     pub target: Option<Target>,
     pub happening: Happening,
 }
@@ -69,11 +65,11 @@ impl ChangeSet {
     }
 }
 
-/// The audit event data for one change.
+/// The audit event data for one change. Becomes a [`ChangeStep`] once `place` is resolved to a target.
 pub(super) struct ChangeEvent {
     /// The event's subject, such as "policy Production Deploy Gate".
     pub subject: String,
-    /// The place of the changed binding.
+    /// The resource of the changed binding.
     pub place: Option<Place>,
     pub happening: Happening,
 }

@@ -1,5 +1,4 @@
-//! Changes to policies and custom actions: the resources they affect, how they're applied, and the problems they would
-//! cause.
+//! Changes to policies and custom actions: the resources they affect, how they're applied, and their warnings.
 
 pub(crate) mod actions;
 mod affected_targets;

@@ -30,7 +30,7 @@ impl ChangeSet {
         self.changes.iter().flat_map(action_warnings).chain(self.policy_warnings(facts, now)).collect()
     }
 
-    /// Returns no warnings if the changes can't be applied.
+    /// Returns warnings about the changed policies, or none if the changes can't be applied.
     fn policy_warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let touched: BTreeSet<TemplateId> =
             self.changes.iter().filter_map(|change| affected_policy(change, &facts.policies)).collect();
@@ -55,7 +55,7 @@ fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
         |code: &str, message| PolicyWarning { code: code.to_owned(), policy: name.to_string(), says: message };
     let payload_schema = action.payload_schema.as_deref().and_then(|text| serde_json::from_str(text).ok());
     let ignored = payload_schema.iter().flat_map(schema::warnings).map(|message| warning("ignored-in-schema", message));
-    // A file that names only the key gets the default risk, not that of the ready-made action.
+    // Warn if an action has the key of a critical ready-made action but only the default risk, which is high.
     let is_riskier = |ready: &Definition| ready.action == *key && ready.risk == Risk::Critical && *risk == Risk::High;
     let lower_risk = ready_made().into_iter().find(is_riskier).map(|ready| {
         warning(

@@ -16,20 +16,19 @@ use super::secrets::secrets_in_line;
 pub struct DiffLine<'a> {
     /// The 1-based line number.
     pub number: usize,
-    /// The parts of the line's HTML id: the source (`B` for before, `A` for after, `L` for a patch) and the line number
-    /// in it.
+    /// The parts of the line's HTML id: its text (`B` before, `A` after, `L` a patch) and its line number in that text.
     pub anchor: (char, usize),
     /// The byte offset of the line in its text.
     pub start: usize,
     pub text: &'a str,
     pub language: Language,
-    /// The name of the line ending, if it differs from the paired line or from the rest of the text.
+    /// The name of the line ending, such as "CRLF", if it differs from the paired line or from the rest of the text.
     pub end: Option<&'static str>,
 }
 
 impl DiffLine<'_> {
-    /// Returns the ranges of this line's secrets. `all` holds the secrets of the old and the new text. A patch's
-    /// secrets go in the second slot.
+    /// Returns the ranges of this line's secrets. `all` holds the secrets of the old text, then those of the new text
+    /// or the patch.
     pub fn secrets(&self, all: &[Vec<Range<usize>>; 2]) -> Vec<Range<usize>> {
         secrets_in_line(&all[usize::from(self.anchor.0 != 'B')], self.start, self.text)
     }

@@ -1,6 +1,5 @@
 //! Detects the syntax of a payload from its media type or file extension.
 
-/// The syntax of a text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Language {
     Json,

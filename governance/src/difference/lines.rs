@@ -40,12 +40,11 @@ impl<'a> LineIndex<'a> {
         self.starts.len() - 1
     }
 
-    /// Returns the byte offset of a line.
+    /// Returns the byte offset of a 0-based line.
     pub fn start(&self, line: usize) -> usize {
         self.starts[line] as usize
     }
 
-    /// Returns a line's text and its ending.
     pub fn line(&self, line: usize) -> (&'a str, LineEnding) {
         let whole = &self.text[self.start(line)..self.start(line + 1)];
         let Some(line) = whole.strip_suffix('\n') else { return (whole, LineEnding::None) };

@@ -1,14 +1,13 @@
-//! Pairs removed lines with similar added lines for a side-by-side diff.
+//! Pairs removed lines with similar added lines for a side-by-side diff. A run is a block of consecutive changed lines.
 
 use super::word_diff::{fingerprint, similarity};
 
 pub const MAX_COMPARISONS_PER_DIFF: usize = 500_000;
-/// The maximum number of line comparisons for one run of changed lines.
 const MAX_COMPARISONS_PER_RUN: usize = 2_500;
 
-/// Pairs the removed and added lines of one run, preserving their order and maximizing similarity. The remaining lines
-/// are paired by position. Subtracts the number of comparisons from `budget`. A run that is too expensive is paired
-/// entirely by position.
+/// Pairs the removed and added lines of one run, preserving their order and maximizing similarity. Leftover lines are
+/// paired by position, and so is a whole run that needs too many comparisons. `budget` counts down the line comparisons
+/// that are left for the whole diff.
 pub fn pair_lines(removed: &[&str], added: &[&str], budget: &mut usize) -> Vec<(Option<usize>, Option<usize>)> {
     let cost = removed.len().saturating_mul(added.len());
     let fixed = if removed.len().min(added.len()) > 1 || (cost > 0 && removed.len() != added.len()) {

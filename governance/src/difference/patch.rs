@@ -163,7 +163,7 @@ impl Default for PatchParser<'_> {
 }
 
 impl<'a> PatchParser<'a> {
-    /// Builds a diff line, stripping a sign of `sign_len` bytes.
+    /// Builds a diff line without its leading sign, such as `+`, which is `sign_len` bytes long.
     fn diff_line(&self, line: PatchLine<'a>, number: usize, sign_len: usize) -> DiffLine<'a> {
         let (start, text) = (line.start + sign_len, line.text.get(sign_len..).unwrap_or_default());
         DiffLine { number, anchor: ('L', line.number), start, text, language: self.language, end: None }
@@ -185,7 +185,7 @@ impl<'a> PatchParser<'a> {
             let sign = line.text.split_at_checked(1).map_or(" ", |(sign, _)| sign);
             match sign {
                 "-" => {
-                    // A removed line after an added one starts a new run, to preserve their order.
+                    // A removed line after an added one starts a new block of changes, to preserve their order.
                     if !added.is_empty() {
                         self.flush_run(&mut removed, &mut added);
                     }

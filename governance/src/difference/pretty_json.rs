@@ -15,8 +15,7 @@ enum RawJsonValue<'a> {
     Object(Vec<(&'a str, RawJsonValue<'a>)>),
 }
 
-/// Pretty-prints JSON, optionally sorting object keys. Returns `None` if the text isn't JSON, or is too deep or too
-/// large.
+/// Pretty-prints JSON. Returns `None` if the text isn't JSON, or is too deep or too large.
 pub fn pretty_print_json(text: &str, sort_keys: bool) -> Option<String> {
     let mut reader = RawJsonParser { text, position: 0, sort_keys };
     let value = reader.parse_value(0)?;

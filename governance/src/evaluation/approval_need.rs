@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 /// Checks whether requests need one member's approval, given directly or by a delegate. An approval is needed if it can
 /// contribute to satisfying all of a request's policies (see [`can_contribute`]). Being eligible isn't enough.
 ///
-/// The approval alone usually determines the answer. Otherwise the answer is cached per roster, because thousands of
+/// The approval alone usually decides the check. Otherwise the result is cached per roster, because thousands of
 /// requests often share the same policies and equivalent approvers. Requests with a delegated approval aren't cached.
 ///
 /// The ban on self-approval is only considered if the requester is this member, their delegate, or one of the approvers

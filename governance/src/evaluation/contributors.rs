@@ -15,8 +15,8 @@ use std::iter::repeat_n;
 /// covering problem like [`super::smallest`], and it's solved greedily. A member who contributes only in a rare
 /// combination of overlapping policies can be missed.
 ///
-/// Equivalent members are checked as a group. For each group and each need that it serves, the other groups that serve
-/// the need are minimized. That visits groups × needs × missing approvals × log(groups) states.
+/// Interchangeable members are checked as a group. For each unmet requirement (a need) that a group can serve, the
+/// check uses as few other members as possible. That visits groups × needs × missing approvals × log(groups) states.
 pub fn possible_contributors(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -63,7 +63,7 @@ pub(super) fn can_contribute_alone(
     meets_all_needs(&problem, &[1]).then_some(true)
 }
 
-/// Returns the useful size of each group, or `None` if all groups together can't satisfy the policies.
+/// Returns how many members of each group can be useful, or `None` if all groups together can't satisfy the policies.
 fn useful_group_sizes(problem: &CoverProblem) -> Option<Vec<usize>> {
     let total_missing: usize = problem.needs.iter().map(|need| need.missing).sum();
     // A group never needs more members than the total number of missing approvals.

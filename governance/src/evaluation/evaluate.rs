@@ -52,8 +52,7 @@ pub struct PolicyVerdict {
 }
 
 impl PolicyVerdict {
-    /// Describes the unmet requirements: "2 approvals, including 1 from SRE". Returns `None` if the policy is
-    /// satisfied.
+    /// Describes the unmet requirements, if any: "2 approvals, including 1 from SRE".
     pub fn describe_missing(&self, policy: &Policy, roster: &Roster) -> Option<String> {
         self.needed_approvals(policy, roster).phrase()
     }

@@ -42,7 +42,7 @@ pub fn blocked_requesters(policy: &Policy, roster: &Roster) -> Vec<(MemberId, Ve
     blocked_requesters_among(&ApproverPool::new(policy, roster), roster, |_| true)
 }
 
-/// Like [`blocked_requesters`], but only checks the requesters for which `include` returns true.
+/// Like [`blocked_requesters`], but only checks the requesters for whom `include` returns true.
 pub(crate) fn blocked_requesters_among(
     supply: &ApproverPool<'_>,
     roster: &Roster,

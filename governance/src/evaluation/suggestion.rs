@@ -83,7 +83,7 @@ impl SlotBuilder<'_> {
         groups.sort_unstable();
         groups.dedup();
         let mut slots = Vec::new();
-        // Picks that serve the same needs can sometimes be merged into one slot.
+        // Picked members who meet the same requirements can sometimes be merged into one slot.
         while let Some(first) = groups.first() {
             let serves = &self.problem.peers[*first].serves;
             let (same, others): (Vec<usize>, Vec<usize>) =
@@ -99,7 +99,7 @@ impl SlotBuilder<'_> {
         slots
     }
 
-    /// Builds one slot for each member picked from a peer group.
+    /// Builds one slot for each member picked from the group of interchangeable candidates at index `peers`.
     fn slots_for_group(&self, peers: usize) -> Vec<ApproverSlot> {
         let mut picks = self.state.picks.clone();
         picks.remove(picks.iter().position(|pick| *pick == peers).unwrap_or_default());

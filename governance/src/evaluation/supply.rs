@@ -15,7 +15,7 @@ pub(crate) struct ApproverPool<'a> {
     policy: &'a Policy,
     roster: &'a Roster,
     eligible: BTreeMap<MemberId, &'a Member>,
-    /// The number of eligible members in each relevant team, and below in each required role.
+    /// The number of eligible members in each relevant team. `role_sizes` is the same for each required role.
     team_sizes: BTreeMap<TeamId, usize>,
     role_sizes: BTreeMap<OrgRoleId, usize>,
     /// The number of distinct teams that the members can represent, capped at one more than the quorum needs.

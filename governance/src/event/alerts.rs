@@ -26,7 +26,7 @@ impl Alert {
     pub const fn for_kind(kind: EventKind) -> Option<Self> {
         match kind {
             EventKind::BreakGlassStarted | EventKind::BreakGlassBypassed => Some(Self::Security),
-            // A session that has ended needs a review.
+            // An ended session needs a review, so reviewers are alerted too.
             EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired | EventKind::BreakGlassReviewOverdue => {
                 Some(Self::SecurityAndReviewers)
             }

@@ -51,7 +51,7 @@ pub struct DelegationRef {
     pub delegator: MemberRef,
     /// The member who approves on their behalf.
     pub delegate: MemberRef,
-    /// The first day, in the organization's time zone like `last_day`.
+    /// The first day. Both days are in the organization's time zone.
     pub first_day: NaiveDate,
     pub last_day: NaiveDate,
     /// The delegator's note. Only set in the event that records the delegation's creation.
@@ -184,8 +184,7 @@ happenings! {
     };
     ClaimRefused = "request.claim_refused", t!(event_titles.claim_refused), {
         violations: Vec<Violation>,
-        /// The executor for which Countersign tried to claim the request: "project api (deploy.example.com)". Absent in
-        /// events from earlier versions.
+        /// The executor that Countersign tried to claim the request for. Absent in events from earlier versions.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
@@ -229,11 +228,11 @@ happenings! {
     };
     BreakGlassRevoked = "break_glass.revoked", t!(event_titles.break_glass_revoked), {
         because: String,
-        /// The time for which the session was active.
+        /// The session's duration.
         seconds: i64,
     };
     BreakGlassExpired = "break_glass.expired", t!(event_titles.break_glass_expired), {
-        /// The time for which the session was active.
+        /// The session's duration.
         seconds: i64,
     };
     BreakGlassFrequent = "break_glass.frequent", t!(event_titles.break_glass_frequent), {

@@ -28,16 +28,13 @@ use serde::{Deserialize, Serialize};
 pub struct Event {
     pub at: Timestamp,
     pub actor: Actor,
-    /// The related request, if any.
     pub request: Option<RequestId>,
-    /// The related break-glass session, if any.
     pub session: Option<BreakGlassSessionId>,
     /// The affected target, including its hosting cluster. `None` for events about people, tokens and the organization.
     pub target: Option<Target>,
     /// A description of the subject that stays valid later: "#42 release.deploy to api / production", "team SRE".
     pub subject: String,
-    /// The member who is personally affected. They're alerted regardless of their permissions, unless they're the
-    /// actor.
+    /// The member who is personally affected. Unless they're the actor, they're alerted whatever their permissions.
     pub concerns: Option<MemberId>,
     /// The event's kind and details.
     pub happening: Happening,

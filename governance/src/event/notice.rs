@@ -23,8 +23,7 @@ pub struct Notice<'a> {
     pub pending: bool,
     /// The event that caused the notification. `None` if the cause was only time or a membership change.
     pub deed: Option<AttributedEvent<'a>>,
-    /// `Some` if the reader no longer needs to act. The inner value is the event that resolved the notification, if
-    /// any.
+    /// `Some` if the reader no longer needs to act, with the event that resolved the notification, if any.
     pub handled: Option<Option<AttributedEvent<'a>>>,
     /// The number of the newest request that supersedes this one, if any.
     pub superseded_by: Option<u64>,

@@ -41,7 +41,6 @@ impl NotificationKind {
         }
     }
 
-    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Waiting => t!(notifications.waiting_title),
@@ -65,13 +64,12 @@ impl NotificationKind {
         }
     }
 
-    /// Returns the kind of notification that an event causes, if any. `after` is the request's state after the
-    /// operation.
+    /// Returns the kind of notification that an event causes, if any. `after` is the request's resulting state.
     pub(crate) fn for_event(event: &Event, after: StateName) -> Option<Self> {
         match event.happening.kind() {
-            // A caller sees a refused claim directly, but no one sees Countersign's own claims. A refusal that also
-            // removes the approval is reported as a lost approval instead. Countersign doesn't retry by itself, so no
-            // refusal is reported twice.
+            // A caller sees its own refused claim, but a refused claim by Countersign needs a notification. If the
+            // refusal also removes the approval, that loss is notified instead. Countersign doesn't retry by itself, so
+            // no refusal is notified twice.
             EventKind::ClaimRefused if event.actor == Actor::System && after == StateName::Approved => {
                 Some(Self::Decided)
             }

@@ -68,8 +68,7 @@ impl QuietHours {
     }
 }
 
-/// The search limit for the end of a quiet period. It exceeds a day because a clock change can skip the only non-quiet
-/// hour.
+/// The search limit for a quiet period's end. Exceeds a day, because a clock change can skip the only non-quiet hour.
 const MAX_QUIET_MINUTES: i64 = 3 * 24 * 60;
 
 #[cfg(test)]

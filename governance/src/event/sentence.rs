@@ -20,7 +20,7 @@ impl Happening {
                 let job = triggered_by_suffix(triggered_by.as_ref());
                 return match gate {
                     Gate::Pending => t!(events.opened_pending, again, job),
-                    // If only a freeze was bypassed, the bypass event reports it.
+                    // No policy was skipped, only a freeze, which the separate bypass event names.
                     Gate::Bypassed if names.is_empty() => t!(events.opened_under_break_glass, again, job),
                     Gate::Bypassed => t!(events.opened_skipping, again, job, policies = names),
                     Gate::Allowed | Gate::Blocked => {
@@ -283,7 +283,7 @@ impl Happening {
             Self::FollowUpAsked { what, .. } | Self::FollowUpOverdue { what, .. } | Self::FollowUpDone { what, .. } => {
                 what
             }
-            // The sentence already includes the reason.
+            // The event's sentence already says why Countersign gave up on the executor.
             Self::RequestFailed { given_up: Some(_), .. } => return None,
             Self::RequestSucceeded { detail, .. } | Self::RequestFailed { detail, .. } => detail,
             _ => return None,

@@ -12,7 +12,6 @@ pub const ACKNOWLEDGEMENT_TIMEOUT: TimeDelta = TimeDelta::hours(1);
 /// The allowed range for an executor's time limit, in minutes.
 pub const LIMIT_MINUTES: RangeInclusive<u32> = 1..=1440;
 
-/// The default time limit of an executor.
 pub const DEFAULT_LIMIT_MINUTES: u32 = 60;
 
 /// The state of an execution.
@@ -49,7 +48,6 @@ impl ExecutionState {
         }
     }
 
-    /// Whether the execution has finished.
     pub const fn is_final(self) -> bool {
         matches!(self, Self::Succeeded | Self::Failed)
     }

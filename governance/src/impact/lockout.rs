@@ -25,8 +25,8 @@ const LOOKAHEAD_DAYS: u32 = 8;
 pub enum LockoutAudience {
     /// A person, who is warned about every lockout.
     Person,
-    /// A program, which can't answer an unexpected prompt. It's warned only about a total lockout, in which it's
-    /// impossible both to change policies and to start break-glass.
+    /// A program, which can't answer an unexpected prompt. It's warned only about a total lockout, in which no one can
+    /// change policies or start break-glass.
     Program,
 }
 

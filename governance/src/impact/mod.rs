@@ -120,8 +120,7 @@ impl Impact {
             // Reasons are quoted, so one reason can't be mistaken for two.
             text.push_str(&format!("{kind} {id} {reasons:?}\n"));
         };
-        // Policies are hashed by name, because one that the change creates gets a new ID when the change is
-        // resubmitted.
+        // Hash policies by name, because a newly created policy gets a new ID when the change is resubmitted.
         self.policies.iter().for_each(|policy| line("policy", &format!("{:?}", policy.name), &policy.reasons));
         self.requests.iter().for_each(|request| line("request", &request.id, &request.reasons));
         self.members.iter().for_each(|member| line("member", &member.id, &member.changes));
@@ -146,7 +145,7 @@ pub fn reduces_access(before: &Roster, after: &Roster) -> bool {
 }
 
 /// Returns the enforced policies and pending requests that could be approved with the roster `before`, but not with
-/// `after`. Requests are checked against the policy versions that were frozen on them.
+/// `after`. Requests are checked against the policy versions that are stored with them.
 ///
 /// Each policy version is analyzed once per roster and once per excluded requester, however many requests use it.
 pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Request]) -> Impact {
@@ -206,7 +205,7 @@ pub fn reopened_requests(before: &Roster, after: &Roster, requests: &[Request]) 
     found
 }
 
-/// Returns the requests of a break-glass session that [`Request::expire_with_session`] would expire if the session ended now.
+/// Returns the requests that [`Request::expire_with_session`] would expire if their break-glass session ended now.
 pub fn expiring_requests(requests: Vec<Request>, now: Timestamp) -> Vec<ExpiringRequest> {
     let approved = requests.into_iter().filter(|request| request.state_at(now) == StateName::Approved);
     let lost = approved.filter_map(|request| request.expire_with_session(now));

@@ -67,7 +67,7 @@ pub struct Counts {
     pub pairs: BTreeMap<MemberId, BTreeMap<MemberId, u64>>,
 }
 
-/// A member who approved requests within seconds.
+/// A member who gave `quick` of their `approvals` within [`QUICK_SECONDS`] of the request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QuickApprover {
     pub member: MemberId,
@@ -78,8 +78,7 @@ pub struct QuickApprover {
 /// Two members who approved most of each other's requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MutualApprovers {
-    /// For each member: their ID, the number of their approved requests, and how many of those the other member
-    /// approved.
+    /// For each member: their ID, their number of approved requests, and how many of those the other member approved.
     pub sides: [(MemberId, u64, u64); 2],
 }
 
@@ -179,8 +178,7 @@ impl Counts {
         found
     }
 
-    /// Returns the pairs of members who approved several, and at least 80%, of each other's requests. Highest count
-    /// first.
+    /// Returns the pairs of members who approved several, and at least 80%, of each other's requests, most first.
     pub fn mutual_approvers(&self) -> Vec<MutualApprovers> {
         let side = |requester: MemberId, approver: MemberId| {
             let approved = *self.pairs.get(&requester)?.get(&approver)?;

@@ -12,7 +12,6 @@ const BUCKETS_PER_DOUBLING: u64 = 16;
 pub struct Histogram(BTreeMap<u16, u64>);
 
 impl Histogram {
-    /// Records a duration.
     pub fn add(&mut self, seconds: u64) {
         *self.0.entry(bucket_index(seconds)).or_default() += 1;
     }

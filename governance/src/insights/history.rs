@@ -101,7 +101,7 @@ impl FinishedWait {
                     continue;
                 }
                 Happening::RequestApproved { basis: Basis::Quorum } => WaitOutcome::Approved,
-                // No reviewer decided this request.
+                // The request was approved without a quorum, so no reviewer decided it.
                 Happening::RequestApproved { .. } => return None,
                 Happening::RequestRejected => WaitOutcome::Rejected,
                 Happening::RequestCancelled { .. } => WaitOutcome::Cancelled,

@@ -13,7 +13,7 @@ pub use histogram::Histogram;
 pub use history::{FinishedWait, HISTORY_EVENT_KINDS, HistoryEvent, WaitOutcome};
 pub use period::{Period, Span};
 
-/// The time after a request's creation within which an approval counts as quick. The time of viewing isn't known.
+/// An approval is quick if it comes this soon after the request was opened. When the approver first saw it is unknown.
 pub const QUICK_SECONDS: u64 = 10;
 
 #[allow(deprecated)]

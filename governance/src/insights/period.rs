@@ -46,8 +46,7 @@ impl Period {
         Span::ending_on(last, steps * days)
     }
 
-    /// Returns the steps of the period that ends on `last`, oldest first. They have equal lengths, so they're
-    /// comparable.
+    /// Returns the steps of the period that ends on `last`, oldest first. All have the same length.
     pub fn steps_until(self, last: NaiveDate) -> Vec<Span> {
         let (steps, days) = self.steps();
         let ends = (0..steps).rev().map(|back| last.checked_sub_days(Days::new(back * days)).unwrap_or(last));

@@ -8,7 +8,7 @@ const MAX_FILES: usize = 100;
 const MAX_PATH_BYTES: usize = 4096;
 const MAX_COMMAND_BYTES: usize = 64 * 1024;
 
-/// No UTF-8 text starts with 0xFF, so no payload can have the digest of a request with bound inputs.
+/// Starts the hashed bytes. No UTF-8 text starts with 0xFF, so no payload can have the same digest as bound inputs.
 const DIGEST_PREFIX: &[u8] = b"\xffcountersign-bound-v1\n";
 
 /// The files and command that the approval covers besides the payload. Approvers see them, and they're part of the

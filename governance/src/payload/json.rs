@@ -14,7 +14,7 @@ use std::str::FromStr;
 
 const MAX_DEPTH: usize = 128;
 
-/// Larger output is formatted without indentation, which at most triples the size of the input.
+/// The limit for indented output. Above it, lines aren't indented, so the output is at most three times the input.
 const MAX_INDENTED_BYTES: usize = 16 * 1024 * 1024;
 
 /// A normalized JSON value: unique, sorted object keys (RFC 8785 §3.2.3), no whitespace, and numbers exactly as

@@ -135,8 +135,7 @@ impl Payload {
         Digest::compute(self.bytes())
     }
 
-    /// Returns the digest that earlier releases computed, which rounded JSON numbers. `None` if they rejected this
-    /// payload.
+    /// Returns the digest that earlier releases computed from rounded JSON numbers, or `None` if they couldn't.
     pub fn rounded_digest(&self) -> Option<Digest> {
         match self {
             Self::Json { json, .. } => json.rounded().map(Digest::compute),
@@ -198,8 +197,8 @@ pub fn digest(payload: Option<&Payload>) -> Digest {
     payload.map_or_else(|| Digest::compute(""), Payload::digest)
 }
 
-/// Returns the digest to compare with `approved` during a claim. That's normally `presented`. It's `approved` if the
-/// two are the exact and the rounded digest of the same `payload`, because they then describe the same content.
+/// Returns the digest to compare with `approved` during a claim, normally `presented`. Returns `approved` if it's the
+/// rounded digest of `payload` and `presented` is the exact one, because both then describe the same content.
 pub fn digest_to_compare(approved: Digest, presented: Digest, payload: Option<&Payload>) -> Digest {
     let same = |payload: &Payload| payload.digest() == presented && payload.rounded_digest() == Some(approved);
     if approved != presented && payload.is_some_and(same) { approved } else { presented }

@@ -37,7 +37,6 @@ impl CodeHost {
         }
     }
 
-    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::GitHub => "GitHub",
@@ -89,7 +88,7 @@ impl Roster {
         self
     }
 
-    /// Copies the service accounts, usernames and duplicates from the roster that this one was derived from.
+    /// Copies the service accounts, code host usernames and duplicate members from `other`.
     #[must_use]
     pub fn with_pipelines_of(mut self, other: &Self) -> Self {
         self.data.accounts = other.data.accounts.clone();

@@ -15,7 +15,7 @@ pub struct Identifiers {
     pub addresses: BTreeSet<String>,
     /// The addresses of their SCIM users, which providers keep up to date.
     pub scim_addresses: BTreeSet<String>,
-    /// The subject of their linked account, by issuer.
+    /// The `sub` claim of their linked account, by OpenID Connect issuer.
     pub subjects: BTreeMap<String, String>,
     /// The ID of their SCIM user, by connection.
     pub scim_users: BTreeMap<Uuid, Uuid>,
@@ -26,7 +26,7 @@ impl Identifiers {
         self.addresses.union(&self.scim_addresses)
     }
 
-    /// Whether both share an address, and no provider tells them apart.
+    /// Whether the two people share an email address, and no provider tells them apart.
     pub fn is_same_person(&self, other: &Self) -> bool {
         other.shares_any(self.all_addresses()) && !self.is_other_person(other)
     }

@@ -94,7 +94,7 @@ impl JobClaims {
         self.event_name.as_deref().filter(|event| OUTSIDE_EVENTS.contains(event))
     }
 
-    /// Returns the names that trust depends on, with their IDs. A name can pass to someone else, but an ID can't.
+    /// Returns the owner's and the starter's name with their IDs. A name can pass to someone else, but an ID can't.
     pub fn named_ids(&self, host: CodeHost) -> Vec<NamedId> {
         let (repository, owner_id, actor, actor_id) = match host {
             CodeHost::GitHub => (&self.repository, &self.repository_owner_id, &self.actor, &self.actor_id),

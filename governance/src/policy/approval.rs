@@ -9,7 +9,7 @@ use crate::ids::MemberId;
 use crate::people::{Requesters, Roster};
 use std::iter::once;
 
-/// An approval's credited member and its actual giver. Sorts by the credited member.
+/// An approval, identified by who it counts for and who gave it. Sorts by `of` first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Approval {
     /// The member for whom the approval counts.
@@ -19,7 +19,6 @@ pub struct Approval {
 }
 
 impl From<MemberId> for Approval {
-    /// Creates an approval that a member gives for themselves.
     fn from(id: MemberId) -> Self {
         Self { of: id, by: id }
     }

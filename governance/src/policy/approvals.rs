@@ -79,8 +79,7 @@ impl NeededApprovals {
     }
 
     /// Summarizes what several policies need together, short enough for a list row: "2 more: SRE and security".
-    /// `people` is the minimum number of members who must still approve. [`Self::phrase`] gives the full text for one
-    /// policy.
+    /// `people` is the minimum number of members who must still approve. See [`Self::phrase`] for the full text.
     pub fn summarize<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String {
         let mut sources: Vec<(&str, usize)> = Vec::new();
         let (mut teams, mut more_teams) = (0, false);

@@ -28,7 +28,6 @@ pub enum Eligibility {
 }
 
 impl Eligibility {
-    /// Whether the member is eligible.
     pub const fn is_eligible(&self) -> bool {
         matches!(self, Self::Eligible(_))
     }
@@ -48,7 +47,6 @@ pub enum EligibilityReason {
 }
 
 impl EligibilityReason {
-    /// Returns a short description of the reason.
     pub fn describe(&self, roster: &Roster) -> String {
         match self {
             Self::Named => t!(policy.ground_named).to_owned(),
@@ -111,7 +109,7 @@ fn eligibility_of(policy: &Policy, person: &Member, requester: Requesters, roste
     if roster.duplicate_of(person.id).is_some() {
         return Eligibility::NotEligible(IneligibilityReason::Duplicate);
     }
-    // Check this first: the requester is excluded even if the policy names them.
+    // Check for the requester first, who is excluded even if the policy names them.
     if !template.requester_can_approve && requester.contains(person.id) {
         return Eligibility::NotEligible(IneligibilityReason::Requester);
     }
@@ -140,7 +138,7 @@ pub struct ApprovalReach {
 }
 
 impl ApprovalReach {
-    /// Computes a member's reach. Reads only that member and their roles from the roster.
+    /// Checks which requests the member can approve. Reads only that member and their roles from the roster.
     pub fn new(policy: &Policy, approval: impl Into<Approval>, roster: &Roster) -> Self {
         let approval: Approval = approval.into();
         let eligible = |requester| approval.eligibility(policy, requester, roster).is_eligible();

@@ -56,7 +56,7 @@ impl PolicySet {
         self.bindings.iter().filter(move |binding| binding.policy == policy)
     }
 
-    /// Returns the policies sorted by exact name, which is the order in which resolution reports them.
+    /// Returns the policies sorted by exact name, which is the order in which matched policies are reported.
     pub fn by_name(&self) -> Vec<&Policy> {
         let mut policies: Vec<&Policy> = self.policies.iter().collect();
         policies.sort_by(|a, b| (&a.template.name, a.id).cmp(&(&b.template.name, b.id)));

@@ -5,9 +5,9 @@
 //! runs.
 //!
 //! A [`ChangeSet`] is applied atomically ([`ChangeSet::apply`]). It affects every environment within the bindings of
-//! its policies ([`ChangeSet::affected_targets`]), so no one can avoid approval by editing a template, at whatever level it's
-//! bound. It names the versions that it's based on, so exactly the approved change takes effect. Actions have no
-//! bindings, so changing one affects no environment.
+//! its policies ([`ChangeSet::affected_targets`]), so no one can avoid approval by editing a policy at another scope.
+//! It names the versions that it's based on, so exactly the approved change takes effect. Actions have no bindings, so
+//! changing one affects no environment.
 
 use super::{Mode, Place, Template};
 use crate::action::{Action, CustomAction};

@@ -156,8 +156,8 @@ pub enum TimeMatch {
 
 /// The conditions of a policy. All must match, and an absent condition matches everything.
 ///
-/// Code that compares, describes or converts conditions destructures them without `..`. So a new field is a compile error wherever
-/// it needs a decision, and can't make a weaker policy look the same.
+/// Code that compares, describes or converts conditions destructures them without `..`. A new field then causes compile
+/// errors until it's handled, so it can't make a weaker policy look unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Conditions {
@@ -293,7 +293,7 @@ impl Conditions {
             })
     }
 
-    /// Returns the name keys of the environments, for matching many names like [`Self::matches_environment`] does.
+    /// Returns the environments' [`crate::names::key`]s, for checking many names without [`Self::matches_environment`].
     pub fn environment_keys(&self) -> BTreeSet<String> {
         self.environments.iter().map(|name| crate::names::key(name)).collect()
     }

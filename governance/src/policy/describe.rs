@@ -1,7 +1,7 @@
 //! Describes each field of a template as text, to display a version and to compare versions.
 //!
-//! Pages, the REST API, change requests and the CLI share these texts, so an edit reads the same everywhere. Members,
-//! teams and roles appear under their current names.
+//! Pages, the REST API, policy change requests and the CLI share these texts, so an edit reads the same everywhere.
+//! Members, teams and roles appear under their current names.
 
 use super::protects::every_action;
 use super::reminders::format_hours as in_hours;

@@ -1,5 +1,4 @@
-//! The input format for policies in forms, REST bodies and files. Unknown fields are rejected, so a typo never weakens
-//! a policy.
+//! The input format for policies in forms, REST bodies and files. Rejects unknown fields, so a typo can't weaken one.
 
 use super::labels::{LabelValues, RequiredLabels};
 use super::reminders::RemindersBody;
@@ -117,7 +116,7 @@ const MAX_QUORUM_COUNT: i64 = 1000;
 
 const MAX_ENVIRONMENTS: usize = 50;
 
-/// The longest name that an environment can have, which also applies to a cluster that stands in for one.
+/// The maximum length of an environment's name, and of the environment name that is set on a cluster.
 const MAX_ENVIRONMENT_NAME_CHARS: usize = 63;
 
 impl PolicyBody {
@@ -214,7 +213,6 @@ impl PolicyBody {
 }
 
 impl QuorumBody {
-    /// Whether the quorum needs no approval at all.
     fn requires_nothing(&self) -> bool {
         let none = [&self.required_user_ids, &self.required_team_ids, &self.required_org_roles];
         self.min_approvals == 0 && self.min_distinct_teams == 0 && none.iter().all(|named| named.is_empty())
@@ -325,7 +323,6 @@ fn resolve_actions(
     parse_each(errors, field, texts, |text| known_actions.find(text).map_err(|unknown| unknown.to_string()))
 }
 
-/// Resolves and validates `exceptActions`.
 fn resolve_except_actions(errors: &mut FieldErrors, body: &PolicyBody, known_actions: &Actions) -> BTreeSet<Action> {
     let except = resolve_actions(errors, "exceptActions", &body.except_actions, known_actions);
     if !except.is_empty() && !body.actions.is_empty() {

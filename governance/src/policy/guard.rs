@@ -62,7 +62,7 @@ impl PolicySet {
     }
 
     /// Returns a policy that a guarded target would lose if a name moved from the resource `earlier` to the resource
-    /// `later`. `now` holds the bindings that apply to `later`.
+    /// `later`. `self` and `before` are the state before the move, and `now` and `after` the state after it.
     pub fn loss_from_moved_name<'a>(
         &'a self,
         (earlier, before): (Place, &'a Directory),
@@ -145,7 +145,7 @@ impl PolicySet {
     }
 }
 
-/// Returns the targets whose places, environment name or labels change. Most targets are unaffected.
+/// Returns the targets whose enclosing resources, environment name or labels change. Most targets are unaffected.
 fn changed_targets<'a>(before: &'a Directory, after: &'a Directory) -> impl Iterator<Item = Target> + 'a {
     let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
     let all = guardable_targets(before).chain(unhosted_environment_targets(before)).filter(stays);
@@ -206,7 +206,7 @@ fn guardable_targets(directory: &Directory) -> impl Iterator<Item = Target> {
     environments.chain(clusters)
 }
 
-/// Pairs each unhosted environment with each cluster. These targets have the labels of both.
+/// Returns a target for each cluster combined with each environment that has no cluster. It has the labels of both.
 fn unhosted_environment_targets(directory: &Directory) -> impl Iterator<Item = Target> {
     let unhosted = |environment: &&Environment| environment.cluster.is_none();
     directory.environments().filter(unhosted).flat_map(|environment| {

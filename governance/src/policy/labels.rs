@@ -52,7 +52,7 @@ impl RequiredLabels {
         self.0.iter().map(finding).collect()
     }
 
-    /// Formats each required label as "tier: critical or high".
+    /// Formats each required label, as in "tier: critical or high".
     pub fn texts(&self) -> Vec<String> {
         self.0.iter().map(|(key, values)| format_label(key, values)).collect()
     }
@@ -95,7 +95,7 @@ impl RequiredLabels {
 fn validate_label(key: &str, values: &[String]) -> Result<(String, BTreeSet<String>), String> {
     let key = labels::key(key)?;
     if values.is_empty() {
-        // Report the same error as for an empty value.
+        // A key without values gets the same error as an empty value.
         labels::value(&key, "")?;
     }
     if values.len() > labels::MAX_LABELS {

@@ -191,7 +191,7 @@ impl Span {
         } else {
             format!("{} {}{}", self.from.day(), self.from.clock(), with(self.from))
         };
-        // "Now" has no date, so the end must show one.
+        // A span that has already begun starts with "Now" instead of a date, so its end must show the date.
         let day = if self.began_before && day.is_empty() { format!("{last_day} ") } else { day };
         let on = if self.goes_on { t!(policy.span_beyond) } else { "" };
         t!(policy.span, from, day, end, offset = with(self.to), beyond = on)

@@ -1,5 +1,4 @@
-//! Preset policies: three for deployments and off-hours, one for cluster operations, and one for security-sensitive
-//! actions.
+//! Preset policies for deployments, off-hours, cluster operations and security-sensitive actions.
 
 use super::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use super::{PolicyBody, RECOVERY_ACTIONS};

@@ -1,4 +1,4 @@
-//! Recognizes production environments by name, which defines "all production environments".
+//! Recognizes production environments by name, for policies that cover "all production environments".
 
 use super::{Mode, Place, PolicySet};
 use crate::names;

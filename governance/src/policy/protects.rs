@@ -40,7 +40,7 @@ pub fn every_action(except: &BTreeSet<Action>, actions: &Actions) -> String {
 
 /// Returns a suffix such as " except starting break-glass and changing policies". Empty if there are no exceptions.
 pub(super) fn exceptions_suffix(except: &BTreeSet<Action>, actions: &Actions) -> String {
-    // Reverse the order, so that starting break-glass comes first. The recovery actions are last in their categories.
+    // Reverse the order so that the phrase names starting break-glass first, then changing policies.
     let left_out: Vec<Cow<str>> = except.iter().rev().map(|action| action_phrase(*action, actions)).collect();
     match left_out.as_slice() {
         [] => String::new(),

@@ -33,7 +33,7 @@ pub struct Escalation {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Stage {
-    /// Notifies everyone who can still approve again.
+    /// Sends another notification to everyone who can still approve.
     Reminder,
     /// Notifies a team.
     Escalation,

@@ -1,7 +1,7 @@
 //! Binding resolution, which finds the policies that a request must satisfy (docs/rules.md, section 3).
 //!
-//! A binding matches if its place contains the target, its template protects the action, and the template's conditions
-//! match. Policies never override each other and are never merged.
+//! A binding matches if its resource contains the target, its template protects the action, and the template's
+//! conditions match. Policies never override each other and are never merged.
 
 use super::protects::every_action;
 use super::{Binding, Conditions, Mode, Place, Policy, PolicySet};
@@ -15,7 +15,7 @@ use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A policy that applies to a request, frozen at the version that matched, with the bindings that caused the match.
+/// A snapshot of the policy version that matched a request, with the bindings that caused the match.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyMatch {
@@ -63,7 +63,7 @@ pub fn resolve(
 /// and lists the matching bindings of all targets. Its finding describes the first matching target, or the first target
 /// if none matches.
 ///
-/// Takes policies × targets steps, because a target is in at most four places and only their bindings are checked.
+/// Takes policies × targets steps, because at most four resources contain a target and only their bindings count.
 pub fn resolve_over(
     set: &PolicySet,
     action: Action,
@@ -150,7 +150,7 @@ impl<'a> BindingIndex<'a> {
         Self(all)
     }
 
-    /// Returns a template's bindings at the places that contain the target, ordered by scope.
+    /// Returns a template's bindings to the resources that contain the target, ordered by scope.
     fn bindings_at(&self, policy: TemplateId, context: &TargetContext<'_>) -> impl Iterator<Item = &'a Binding> {
         context.places.iter().filter_map(move |place| self.0.get(&(policy, *place))).flatten().copied()
     }

@@ -16,7 +16,7 @@ pub struct Template {
     pub scope: Scope,
     /// The protected actions. Empty means every action except `except_actions`.
     pub actions: BTreeSet<Action>,
-    /// The actions excluded from "every action". Empty if `actions` isn't.
+    /// The actions excluded from "every action". Only set if `actions` is empty.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub except_actions: BTreeSet<Action>,
     /// The explicit approvers. `None` means everyone who can review requests.
@@ -28,8 +28,7 @@ pub struct Template {
     /// Whether approvers confirm each approval with a passkey or a code.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub require_step_up: bool,
-    /// Whether approvals by delegates count. Off by default, so only the policy's own approvers count unless its owners
-    /// opt in.
+    /// Whether approvals by delegates count. Off by default, so only the policy's own approvers count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_delegates: bool,
     /// The notifications for requests that wait a long time. They don't affect who can approve.

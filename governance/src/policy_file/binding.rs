@@ -1,4 +1,4 @@
-//! Bindings in policy files, each with a policy name and exactly one place.
+//! Bindings in policy files, each with a policy name and exactly one resource.
 
 use crate::names;
 use crate::policy::{Mode, Place};
@@ -55,8 +55,8 @@ impl BindingEntry {
         entry
     }
 
-    /// Resolves the entry's place. An error holds the invalid key (empty for the whole entry) and a message. `holder`
-    /// names the owner of the resources in that message: "this document", "this organization".
+    /// Looks up the bound resource. An error holds the invalid key (empty for the whole entry) and a message. `holder`
+    /// says in that message where the resource was looked up: "this document", "this organization".
     pub fn place(&self, directory: &Directory, holder: &str) -> Result<Place, (&'static str, String)> {
         match (self.organization, &self.project, &self.environment, &self.cluster) {
             (Some(true), None, None, None) => Ok(Place::Organization),
@@ -95,8 +95,7 @@ fn full_name(environment: &Environment, directory: &Directory) -> String {
 /// The maximum number of existing names that an error lists.
 pub(crate) const MAX_LISTED_NAMES: usize = 12;
 
-/// Returns the error message for a name that's ambiguous or unknown. For an unknown name, it lists the first existing
-/// ones.
+/// Returns the error message for an ambiguous or unknown name. For an unknown one, lists some existing names.
 pub(crate) fn lookup_error(holder: &str, noun: &str, text: &str, known: impl Iterator<Item = String>) -> String {
     let (mut known, key): (Vec<String>, _) = (known.collect(), names::key(text));
     let same: Vec<&str> = known.iter().map(String::as_str).filter(|name| names::has_key(name, &key)).collect();

@@ -82,7 +82,7 @@ impl PolicyFile {
                 }),
             }
         }
-        // Run the checks that protect policies and freezes from redefined actions here, so plans report them too.
+        // Try the changes, so that a plan also reports redefined actions that would escape a policy or a freeze.
         if self.actions.is_some()
             && errors.is_empty()
             && let Err(obstacle) = set.apply(facts)
@@ -92,8 +92,7 @@ impl PolicyFile {
         errors.or(set)
     }
 
-    /// Computes the changes that make the custom actions match the file. There are none if the file has no `actions`
-    /// key.
+    /// Computes the changes that make the custom actions match the file, or none if it has no `actions` key.
     fn action_changes(&self, current: &Actions, errors: &mut FieldErrors) -> ActionChanges {
         let mut own = ActionChanges { upserts: Vec::new(), removed: BTreeSet::new(), known: current.clone() };
         let Some(bodies) = &self.actions else { return own };
@@ -192,7 +191,7 @@ impl PolicyFile {
         (all, changes)
     }
 
-    /// Resolves the file's bindings. Each must bind one of the file's policies to a place of that policy's scope.
+    /// Resolves the file's bindings. Each must bind one of the file's policies to a resource of that policy's scope.
     fn resolve_bindings(
         &self,
         policies: &[DeclaredPolicy],
@@ -209,7 +208,7 @@ impl PolicyFile {
                 .ok();
             let found = by_name.find(&entry.policy);
             let Some(policy) = names::exact_or_only(&found, &entry.policy, |policy| policy.name) else {
-                // Limit the list, because it's built for each invalid binding.
+                // Limit the policy names in the error, because they're collected again for each invalid binding.
                 let some = if found.is_empty() { policies.iter().take(MAX_LISTED_NAMES + 1).collect() } else { found };
                 let known = some.into_iter().map(|policy| policy.name.to_owned());
                 errors.add(

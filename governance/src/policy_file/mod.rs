@@ -52,7 +52,7 @@ pub struct PolicyFile {
 
 impl PolicyFile {
     /// Exports an organization's current policies, bindings and custom actions, if any. Policies are sorted by name,
-    /// bindings by policy, scope and place, and actions by key.
+    /// bindings by policy, scope and resource, and actions by key.
     pub fn from_facts(facts: &Facts) -> Self {
         let own = facts.directory.actions().custom().filter(|action| !action.archived);
         let actions: Vec<ActionBody> = own.map(ActionBody::without_defaults).collect();

@@ -49,7 +49,7 @@ pub struct Planned {
     /// The version that the change replaces or archives.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current: Option<CurrentVersion>,
-    /// The places at which the policy is bound or unbound. For an archived policy, all of its bindings.
+    /// The resources that the policy is bound to or unbound from. For an archived policy, all of its bindings.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub places: Vec<String>,
@@ -63,10 +63,10 @@ pub struct Planned {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub fields: Vec<FieldChange>,
-    /// Whether protection becomes weaker or stronger. Absent if the policy isn't enforced, or can't apply where it's bound.
+    /// Whether protection gets weaker or stronger. Absent if the policy isn't enforced or can't apply where it's bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub effect: Option<analysis::Change>,
-    /// Example requests.
+    /// Examples of requests that the change affects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub examples: Vec<String>,
@@ -121,8 +121,8 @@ impl ChangeSet {
         self.planned_within(facts, now, SearchBudget::default())
     }
 
-    /// Like [`Self::planned`], with one search budget for all comparisons. Comparisons that exceed it are reported as
-    /// possibly weaker.
+    /// Like [`Self::planned`], but `budget` limits the total steps for comparing old and new policy versions. A version
+    /// that can't be compared within the limit is reported as possibly weaker.
     pub fn planned_within(&self, facts: &Facts, now: Timestamp, budget: SearchBudget) -> Vec<Planned> {
         // Describe policies with the action definitions as they will be after the changes.
         let actions = self.actions_after(facts.directory.actions());
@@ -190,7 +190,7 @@ struct Planner<'a> {
     /// The current state, but with the action definitions from after the changes.
     facts: &'a Facts,
     now: Timestamp,
-    /// The search budget that all comparisons share.
+    /// The search steps left for comparing old and new policy versions.
     budget: SearchBudget,
 }
 
@@ -253,14 +253,14 @@ impl Planner<'_> {
         self.before.directory.actions().custom_for(action)
     }
 
-    /// Describes a new policy version. The versions are compared at the places that stay enforced, because binding
-    /// changes are described separately.
+    /// Describes a new policy version. The versions are compared at the resources where the policy stays enforced,
+    /// because binding changes are described separately.
     fn plan_save(&self, policy: &Policy, template: &Template) -> Planned {
         let unbound = |binding: &Binding| self.set.changes.contains(&Change::Unbind { binding: binding.id });
         let stays = |binding: &&Binding| binding.mode == Mode::Enforce && !unbound(binding);
         let bindings = self.facts.policies.bindings_of(policy.id).filter(stays);
         let places: Vec<Place> = bindings.map(|binding| binding.place).collect();
-        // Without any places, the comparison would assume that the policy is enforced everywhere.
+        // Given no resources, the comparison would assume that the policy is enforced everywhere.
         let comparison = (!places.is_empty())
             .then(|| compare_within(&policy.template, template, &places, self.facts, self.now, &self.budget));
         let examples = comparison.iter().flat_map(|found| [&found.weaker, &found.stronger]).flatten();

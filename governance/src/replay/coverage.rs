@@ -6,7 +6,7 @@ use crate::policy::{Place, Template};
 use crate::request::targets;
 use crate::resources::Target;
 
-/// A template and the places at which the replay assumes it's enforced.
+/// A template, and the resources at which the replay assumes it's enforced.
 #[derive(Clone, Copy, Debug)]
 pub struct Coverage<'a> {
     pub template: &'a Template,
@@ -17,8 +17,7 @@ pub struct Coverage<'a> {
 impl Coverage<'_> {
     /// Returns whether the template applies to the request, or `None` if all of the request's targets were deleted.
     ///
-    /// Uses the same criteria as [`crate::policy::resolve`], but builds no explanations: place, action, environment
-    /// name, labels and time.
+    /// Checks the resource, action, environment, labels and time like [`crate::policy::resolve`], without explanations.
     pub fn applies_to_request(&self, past: &PastRequest) -> Option<bool> {
         let targets = targets(past.target, &past.touches);
         let known: Vec<&Target> = targets.iter().filter(|target| self.target_exists(target)).collect();

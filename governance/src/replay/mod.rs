@@ -2,7 +2,7 @@
 //!
 //! The version is evaluated against each request's original action, target and opening time. People and resources are
 //! taken as they are now, because their past state isn't recorded. So a request whose target was deleted is counted but
-//! skipped. The policy versions frozen on a request show exactly which approvals it needed at the time.
+//! skipped. The policy versions stored with a request show exactly which approvals it needed at the time.
 
 mod approvers;
 mod coverage;
@@ -41,14 +41,14 @@ pub struct PastRequest {
 /// A policy as it was enforced on a past request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PastEnforcement {
-    /// The version that was frozen on the request.
+    /// The policy version that is stored with the request.
     pub policy: Policy,
     /// Whether no other policy was enforced on the request.
     pub alone: bool,
 }
 
 impl PastEnforcement {
-    /// Looks up `policy` among a request's frozen policies. Returns `None` if it didn't match or was only observed.
+    /// Looks up `policy` among a request's matched policies. Returns `None` if it didn't match or was only observed.
     pub fn from_matched(policy: TemplateId, matched: &[PolicyMatch]) -> Option<Self> {
         let mut enforced = matched.iter().filter(|matched| matched.enforced());
         let this = enforced.clone().find(|matched| matched.policy.id == policy)?;
@@ -61,15 +61,15 @@ impl PastEnforcement {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Difference {
-    /// Needed no approval, but would have needed it.
+    /// The request needed no approval, but would have needed it.
     NewlyGated,
-    /// Needed approval only for this policy, and wouldn't have.
+    /// The request needed approval only for this policy, and would have needed none.
     NoLongerGated,
-    /// Would have needed other approvers.
+    /// The request would have needed other approvers.
     AsksOthers,
-    /// Needed approval for other policies, and would have needed it for this one, too.
+    /// The request needed approval for other policies, and would have needed it for this one, too.
     GatedAlso,
-    /// Would have needed approval only for the other policies.
+    /// The request would have needed approval only for the other policies.
     GatedLess,
 }
 
@@ -129,11 +129,9 @@ pub struct AffectedRequest {
 pub struct Replay<'a> {
     coverage: Coverage<'a>,
     approvers: ApproverComparison<'a>,
-    /// The results so far.
     pub tally: ReplayTally,
 }
 
-/// The results of a replay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReplayTally {
     /// The number of requests examined.
@@ -159,7 +157,7 @@ impl ReplayTally {
 }
 
 impl<'a> Replay<'a> {
-    /// Starts a replay of `policy` as if it were enforced at `places`.
+    /// Starts a replay of `policy` as if it were enforced at the resources in `places`.
     pub fn new(policy: &'a Policy, places: &'a [Place], facts: &'a Facts) -> Self {
         Self {
             coverage: Coverage { template: &policy.template, places, facts },

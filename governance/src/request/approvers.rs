@@ -9,8 +9,8 @@ use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 
 impl Request {
-    /// Returns the members whose approval can still help to satisfy the policies, and the delegates who can approve for
-    /// them. Costs one call of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
+    /// Returns the members whose approval can still help to satisfy the policies, and their delegates. Costs one call
+    /// of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
     pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
         let (policies, requester) = (self.enforced_policies(), self.requesters());
         let approved: BTreeSet<Approval> = self.approvals().collect();
@@ -46,8 +46,8 @@ impl Request {
         if self.state.name() == StateName::Pending { self.remaining_approvers(roster) } else { BTreeSet::new() }
     }
 
-    /// Returns whether the request is pending and the member's approval, in their own name or as a delegate, would
-    /// bring it closer to being approved ([`ApprovalNeedCheck`]). A member's inbox and its count are based on this check.
+    /// Returns whether the request is pending and the member's approval, their own or as a delegate, would bring it
+    /// closer to being approved ([`ApprovalNeedCheck`]). A member's inbox and its count are based on this check.
     pub fn needs_member(&self, member: MemberId, roster: &Roster) -> bool {
         let mut names = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
         self.state.name() == StateName::Pending && names.any(|name| self.needs_approval(name, roster))
@@ -61,9 +61,8 @@ impl Request {
         )
     }
 
-    /// Checks whether a member is eligible to review, in their own name or on behalf of the member in the [`Approval`].
-    /// Being eligible for one enforced policy is enough, because an approval counts for every policy that it's eligible
-    /// for.
+    /// Checks whether a member is eligible to review, for themselves or as a delegate. Being eligible for one enforced
+    /// policy is enough, because an approval counts for every policy that it's eligible for.
     pub fn eligibility(&self, reviewer: impl Into<Approval>, roster: &Roster) -> Result<(), IneligibilityReason> {
         let reviewer: Approval = reviewer.into();
         let mut bar = IneligibilityReason::NotNamed;
@@ -78,9 +77,8 @@ impl Request {
         Err(bar)
     }
 
-    /// Returns the names in which a member is eligible to review: their own, and those of members who delegated to them
-    /// and haven't decided yet. The first entry is the default. It's the member's own name, unless only someone else's
-    /// approval would help.
+    /// Returns the approvals that a member is eligible to give: their own, and one for each delegator without a review.
+    /// The first entry is the default. It's the member's own approval, unless only a delegator's would help.
     pub fn review_options(&self, member: MemberId, roster: &Roster) -> Vec<Approval> {
         let free = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
         let mut names: Vec<Approval> = free.filter(|name| self.eligibility(*name, roster).is_ok()).collect();
@@ -90,8 +88,8 @@ impl Request {
         names
     }
 
-    /// Returns whether someone can still decide in this name.
-    pub(super) fn is_undecided(&self, name: Approval) -> bool {
-        name.is_available(self.reviews.iter().map(Review::attribution))
+    /// Returns whether the approval can still be given. A delegate can't review for a member who already has a review.
+    pub(super) fn is_undecided(&self, approval: Approval) -> bool {
+        approval.is_available(self.reviews.iter().map(Review::attribution))
     }
 }

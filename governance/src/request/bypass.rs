@@ -77,7 +77,7 @@ impl Request {
     /// that opened the request.
     pub fn session_without_token<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
         let token = self.token.filter(|_| self.state_at(now) == StateName::Pending)?;
-        // A session covers only its holder's tokens.
+        // Look up the session as if the token's owner acted in person, because it covers only its holder's tokens.
         let in_person = Actor::member(self.opener().member_id()?);
         let targets = self.targets();
         let session =

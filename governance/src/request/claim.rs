@@ -37,9 +37,9 @@ impl Request {
 
     /// Claims the request for execution by its requester or a member with `requests.manage`.
     ///
-    /// Checks everything again: the state, the caller's payload digest, freezes, each frozen policy against the current
-    /// roster, and newly matching policies. If a quorum no longer holds, the request returns to pending with a new
-    /// deadline. For a bypassed request, its break-glass session is checked instead.
+    /// Checks everything again: the state, the caller's payload digest, freezes, the stored policy versions against the
+    /// current roster, and newly matching policies. If a quorum no longer holds, the request returns to pending with a
+    /// new deadline. For a bypassed request, its break-glass session is checked instead.
     ///
     /// Returns `Err` if there is nothing to record: a permission is missing, the request isn't approved, or a claim
     /// after the session's end was already refused.
@@ -128,7 +128,7 @@ impl Request {
         Ok(Outcome::new(self, by, now, Happening::RequestResumed))
     }
 
-    /// Records the result of the execution that `claim` started.
+    /// Records the result of the execution that `claim` started. `result` holds the detail of a success or a failure.
     pub fn report(
         mut self,
         facts: &Facts,

@@ -1,4 +1,4 @@
-//! Comments and change requests, which don't decide a request.
+//! Comments, including those that ask the requester for changes. They don't decide a request.
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
@@ -16,12 +16,10 @@ impl Request {
         Ok(self.record_comment(by, comment, false, now))
     }
 
-    /// Adds a comment marked as a change request. Its author must be able to approve, at least as a delegate. The
-    /// request stays pending, and the author can still approve or reject it. The caller must check that the text isn't
-    /// empty.
+    /// Adds a comment that asks for changes. Its author must be able to approve, at least as a delegate, and can still
+    /// approve or reject the request, which stays pending. The caller must check that the text isn't empty.
     ///
-    /// Refuses in this order: the request is cancelled (not found), the member isn't eligible, the request is no longer
-    /// pending.
+    /// Refuses in this order: the request is cancelled (not found), the member isn't eligible, it's no longer pending.
     pub fn request_changes(
         self,
         facts: &Facts,

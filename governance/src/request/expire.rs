@@ -15,12 +15,11 @@ impl Request {
         }
     }
 
-    /// Records the expiry, or returns `None` before the deadline. The new state is dated at the deadline, and the event
-    /// at `now`.
+    /// Records the expiry, or returns `None` before the deadline. Dates the state at the deadline, the event at `now`.
     pub fn expire(mut self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         let deadline = self.state.deadline().filter(|deadline| now >= *deadline)?;
         let approved = self.state.name() == StateName::Approved;
-        // The claim deadline can pass before the session ends.
+        // A break-glass approval can also expire while its session is still active.
         let session_over = approved && self.session.is_some() && self.active_bypass_session(facts, deadline).is_none();
         self.state = State::Expired { at: deadline, approved, refused: false };
         Some(Outcome::new(self, Actor::System, now, Happening::RequestExpired { approved, session_over }))

@@ -67,7 +67,7 @@ pub struct Review {
 }
 
 impl Review {
-    /// Returns the member whose decision this is, and the member who made it.
+    /// Returns the member for whom the review counts, and the member who submitted it.
     pub fn attribution(&self) -> Approval {
         Approval { of: self.on_behalf_of.unwrap_or(self.by), by: self.by }
     }
@@ -88,8 +88,7 @@ pub struct Request {
     /// Whether the target explicitly names the cluster that hosted its environment at the time. Such a target is
     /// equivalent to the one without the cluster.
     pub names_host: bool,
-    /// All targets that the request affects, if it affects more than `target`. A policy applies if it matches any of
-    /// them.
+    /// All targets that the request affects, if there are more than `target`. A policy applies if it matches any.
     pub touches: BTreeSet<Target>,
     /// The target's display name when the request was opened.
     pub target_name: String,
@@ -103,12 +102,11 @@ pub struct Request {
     pub reason: String,
     pub digest: Digest,
     pub gate: Gate,
-    /// The break-glass session that bypassed its policies, if one did.
+    /// The break-glass session that bypassed the request's policies, if any.
     pub session: Option<BreakGlassSessionId>,
-    /// The policies and freezes bypassed at opening, and any additional ones at the claim. Loaded from the bypass
-    /// events.
+    /// The policies and freezes bypassed at opening, and any more at the claim. Loaded from the bypass events.
     pub bypassed: Vec<BypassRecord>,
-    /// The policies that applied when the request was opened, each frozen at its version of that time.
+    /// A snapshot of the policy versions that applied when the request was opened.
     pub matched: Vec<PolicyMatch>,
     /// The current reviews, without retracted ones.
     pub reviews: Vec<Review>,
@@ -154,8 +152,7 @@ impl Request {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
     }
 
-    /// Returns the owner of the API token that opened the request, if someone else started the job and is the
-    /// requester.
+    /// Returns the owner of the API token that opened the request, if the requester is someone else.
     pub fn opened_for_requester_by(&self) -> Option<MemberId> {
         self.opened_by.filter(|owner| *owner != self.requester)
     }
@@ -198,7 +195,6 @@ impl Request {
         self.enforced().map(|matched| &matched.policy).collect()
     }
 
-    /// Returns the current approvals.
     pub fn approvals(&self) -> impl Iterator<Item = Approval> {
         self.reviews.iter().filter(|review| review.verdict == Verdict::Approve).map(Review::attribution)
     }

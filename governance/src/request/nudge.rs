@@ -59,8 +59,8 @@ impl Request {
     }
 
     /// Nudges `recipients`, the result of [`Request::nudge_recipients`]. Only the requester and members with
-    /// `requests.manage` can nudge, and only in person. The request must be stale, and can be nudged at most once per
-    /// [`NUDGE_PAUSE`].
+    /// `requests.manage` can nudge, and not with an API token. The request must be stale, and can be nudged at most
+    /// once per [`NUDGE_PAUSE`].
     pub fn nudge(
         mut self,
         facts: &Facts,

@@ -1,5 +1,5 @@
 //! Re-evaluating a pending request under the current versions of its policies (docs/rules.md, section 12). A request
-//! keeps the versions that were frozen when it was opened, until an administrator re-evaluates it.
+//! keeps the versions that applied when it was opened, until an administrator re-evaluates it.
 
 use super::{Outcome, Request, Review, StateName, Verdict};
 use crate::Timestamp;
@@ -12,8 +12,7 @@ use crate::policy::resolve_over;
 use crate::refusal::{Refusal, Violation};
 
 impl Request {
-    /// Returns the policy's current version number if it's newer than the frozen one. Returns `None` if the frozen
-    /// version is current, or if the policy is no longer active.
+    /// Returns the policy's current version number if the request has an older one. `None` for an archived policy.
     pub fn newer_version(&self, policy: TemplateId, facts: &Facts) -> Option<u32> {
         let frozen = self.matched.iter().find(|matched| matched.policy.id == policy)?.policy.version;
         facts.policies.policy(policy).map(|current| current.version).filter(|version| *version > frozen)
@@ -64,7 +63,7 @@ impl Request {
             requiring_reason.map(|matched| Violation::reason_required(&matched.policy)).collect();
         if self.token.is_some() {
             let by_account = facts.roster.service_account(self.requester).is_some();
-            // A request doesn't store whether its starter was proved, so it can't move to a policy that requires proof.
+            // A request doesn't store whether an ID token proved who started its job, so treat the starter as unproved.
             let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved: false, claimed_name: None };
             violations.extend(known_triggers_required(self.enforced(), by_account, starter));
         }

@@ -1,7 +1,7 @@
 //! Reminders and escalations for requests that stay pending for a long time.
 //!
-//! The timer starts when the request becomes pending. Each stage fires once per request and policy version, however
-//! late it's checked, and only while the policy is unsatisfied.
+//! The timer starts when the request becomes pending. Each stage (the reminder or the escalation) fires once per
+//! request and policy version, however late it's checked, and only while the policy is unsatisfied.
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
@@ -79,8 +79,7 @@ impl Request {
         next.map_or(now + MAX_RECHECK_DELAY, |next| next.min(now + MAX_RECHECK_DELAY))
     }
 
-    /// Returns the next reminder or escalation under the current roster. Returns `None` if none comes before the
-    /// deadline.
+    /// Returns the next reminder or escalation under the current roster, if one comes before the request expires.
     pub fn upcoming_reminder(&self, roster: &Roster, now: Timestamp) -> Option<UpcomingReminder> {
         let deadline = self.state.deadline().filter(|_| self.state_at(now) == StateName::Pending)?;
         let open = self

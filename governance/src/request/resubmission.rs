@@ -13,8 +13,7 @@ pub struct ResubmissionChanges {
     pub reason: bool,
     /// Whether the payload digests differ.
     pub payload: bool,
-    /// The policies that were added or removed, or changed version or mode. In the request's order, with removed ones
-    /// last.
+    /// The policies that were added or changed version or mode, in the request's order, then the removed ones.
     pub policies: Vec<MatchedPolicyDiff>,
 }
 

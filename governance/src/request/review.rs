@@ -11,8 +11,8 @@ use crate::policy::Approval;
 use crate::refusal::Refusal;
 
 impl Request {
-    /// Shorthand for [`Request::review_with_options`]: reviews in the member's own name, acknowledges no newer request,
-    /// and treats an approval as confirmed.
+    /// Shorthand for [`Request::review_with_options`]: the member reviews for themselves, acknowledges no newer
+    /// request, and counts as having confirmed with a second factor.
     pub fn review(
         self,
         facts: &Facts,
@@ -32,20 +32,20 @@ impl Request {
         )
     }
 
-    /// Records a review that a member makes in person, in their own `name` or as a delegate. One rejection rejects the
+    /// Records a review that a member submits in person, for themselves or as a delegate. One rejection rejects the
     /// request. An approval that completes every quorum approves it.
     ///
     /// Refuses in this order:
     /// 1. The request is cancelled (not found).
-    /// 2. The name isn't eligible, or the delegation isn't active.
-    /// 3. The member has already reviewed, or someone has already decided in that name.
+    /// 2. The reviewer isn't eligible, or the delegation isn't active.
+    /// 3. The reviewer has already reviewed, or is a delegate for a member who already has a review.
     /// 4. The request is no longer pending.
     /// 5. The request is superseded, and an approval doesn't give the superseding request's number in `newer`.
     /// 6. A policy requires approvals to be confirmed, and the reviewer didn't confirm this one.
     pub fn review_with_options(
         mut self,
         facts: &Facts,
-        name: impl Into<Approval>,
+        reviewer: impl Into<Approval>,
         verdict: Verdict,
         comment: &str,
         newer: Option<u64>,
@@ -56,18 +56,18 @@ impl Request {
         if state == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        let name: Approval = name.into();
-        let (by, on_behalf_of, roster) = (name.by, name.on_behalf_of(), &facts.roster);
+        let reviewer: Approval = reviewer.into();
+        let (by, on_behalf_of, roster) = (reviewer.by, reviewer.on_behalf_of(), &facts.roster);
         // The roster can be slightly stale, but the end of a delegation must take effect at once.
         let is_delegation_active = |of| {
             let delegation = roster.delegation_of(of).filter(|delegation| delegation.to == by);
             delegation.is_some_and(|delegation| delegation.is_active_at(facts.settings.timezone, now))
         };
         let is_authorized = on_behalf_of.is_none_or(is_delegation_active);
-        if !is_authorized || self.eligibility(name, roster).is_err() {
+        if !is_authorized || self.eligibility(reviewer, roster).is_err() {
             return Err(Refusal::NotEligible);
         }
-        if !self.is_undecided(name) || self.reviews.iter().any(|review| review.by == by) {
+        if !self.is_undecided(reviewer) || self.reviews.iter().any(|review| review.by == by) {
             return Err(Refusal::AlreadyReviewed);
         }
         if state != StateName::Pending {
@@ -94,8 +94,7 @@ impl Request {
         })
     }
 
-    /// Retracts the member's approval of a pending request. The approval stays in the timeline, and the member can
-    /// review again.
+    /// Retracts the member's approval of a pending request. It stays in the timeline, and the member can review again.
     pub fn retract(mut self, by: MemberId, now: Timestamp) -> Result<Outcome, Refusal> {
         let state = self.state_at(now);
         if state == StateName::Cancelled {

@@ -74,8 +74,7 @@ impl Request {
         }
     }
 
-    /// Returns the number of the newer request that outdates the approval, unless someone allowed this request to run
-    /// anyway.
+    /// Returns the number of the newer request that outdates the approval, unless someone overrode that check.
     pub(super) fn out_of_date_by(&self) -> Option<u64> {
         let State::Approved { despite, .. } = self.state else { return None };
         self.ran_since.map(|(_, newer)| newer).filter(|newer| despite != Some(*newer))

@@ -9,8 +9,7 @@ use std::iter;
 const MAX_PROJECT_NAME_SLASHES: usize = 32;
 
 impl Directory {
-    /// Finds a project by slug, alias or id. An ambiguous name finds nothing, which [`Self::project_lookup_error`]
-    /// explains.
+    /// Finds a project by slug, alias or id. [`Self::project_lookup_error`] explains an unknown or ambiguous name.
     pub fn find_project(&self, text: &str) -> Option<&Project> {
         names::only(&self.projects_named(text))
     }
@@ -34,8 +33,7 @@ impl Directory {
         slashes.filter_map(move |(at, _)| Some((self.find_project(&text[..at])?, &text[at + 1..])))
     }
 
-    /// Finds a cluster by slug, alias or id. An ambiguous name finds nothing, which [`Self::cluster_lookup_error`]
-    /// explains.
+    /// Finds a cluster by slug, alias or id. [`Self::cluster_lookup_error`] explains an unknown or ambiguous name.
     pub fn find_cluster(&self, text: &str) -> Option<&Cluster> {
         names::only(&self.clusters_named(text))
     }
@@ -125,7 +123,7 @@ impl Directory {
     }
 }
 
-/// Returns `not_found` if nothing matched, and otherwise a message that lists the ambiguous `matches` by name and id.
+/// Returns `not_found` if nothing matched, or else a message that lists the ambiguous `matches` by name and id.
 fn lookup_error(not_found: String, kind: &str, text: &str, matches: Vec<(&str, String)>) -> String {
     if matches.is_empty() { not_found } else { names::ambiguous(kind, text, &matches) }
 }

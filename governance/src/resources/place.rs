@@ -51,7 +51,6 @@ impl Place {
         Self::for_target(target, directory).any(|place| place == *self)
     }
 
-    /// Converts the place to a target.
     pub fn target(&self, directory: &Directory) -> Target {
         match *self {
             Self::Organization => Target::ORGANIZATION,
@@ -70,8 +69,7 @@ impl Place {
         directory.name(&self.target(directory))
     }
 
-    /// Returns the display name with its kind, such as "environment api / production", "cluster eu-1" or "the
-    /// organization".
+    /// Returns the display name with its kind: "environment api / production", "cluster eu-1", "the organization".
     pub fn describe(&self, directory: &Directory) -> String {
         self.scope().qualify_name(&self.name(directory))
     }

@@ -47,8 +47,7 @@ impl Sessions {
         self.active(now).find(|session| session.holder == holder)
     }
 
-    /// Returns the session if it's active and its holder still has permission to start break-glass. As everywhere, the
-    /// current permissions count.
+    /// Returns the session if it's active and its holder currently has permission to start break-glass.
     pub fn find_usable(&self, id: BreakGlassSessionId, roster: &Roster, now: Timestamp) -> Option<&Session> {
         self.active(now).find(|session| session.id == id && is_holder_authorized(session, roster))
     }
@@ -75,7 +74,7 @@ impl Sessions {
 }
 
 /// Returns whether the holder is still an active member who can start break-glass. If not, the session bypasses
-/// nothing, and the change that caused this ends it ([`Session::revoke_if_holder_lost_access`]).
+/// nothing, and [`Session::revoke_if_holder_lost_access`] ends it.
 pub fn is_holder_authorized(session: &Session, roster: &Roster) -> bool {
     roster.has_permission(session.holder, Permission::BreakGlassInitiate)
 }

@@ -17,13 +17,13 @@ use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The actions and places for which a session's holder can bypass approvals. `actions` and `scope` each hold at least
-/// one entry. An empty set would cover nothing, never everything.
+/// The actions and resources for which a session's holder can bypass approvals. `actions` and `scope` each hold at
+/// least one entry. An empty set would cover nothing, never everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grant {
     /// The actions that bypass approval. Never includes `break_glass.initiate`.
     pub actions: BTreeSet<Action>,
-    /// The places that the session covers, which can include the organization.
+    /// The resources that the session covers, which can include the organization.
     pub scope: BTreeSet<Place>,
     /// The holder's API tokens whose requests the session also covers.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -38,13 +38,12 @@ impl Grant {
         self.actions.contains(&action) && !targets.is_empty() && targets.iter().all(is_in_scope)
     }
 
-    /// Lists the covered places, such as "api / production, eu-1".
+    /// Lists the covered resources, such as "api / production, eu-1".
     pub fn describe_scope(&self, directory: &Directory) -> String {
         self.scope.iter().map(|place| place.name(directory)).collect::<Vec<_>>().join(", ")
     }
 }
 
-/// A break-glass session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Session {
     pub id: BreakGlassSessionId,

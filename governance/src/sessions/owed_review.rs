@@ -13,7 +13,6 @@ pub struct OwedReview {
     pub holder: MemberId,
     /// The session's end, which starts the review period.
     pub ended_at: Timestamp,
-    /// The review's deadline.
     pub due: Timestamp,
 }
 

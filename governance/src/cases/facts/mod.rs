@@ -28,7 +28,7 @@ pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIs
 /// The phrase that error messages use for the source of the definitions: "this document".
 const SOURCE_NAME: &str = t!(policy_files.holder_document);
 
-/// Returns a sequential id. These ids only exist during the test run.
+/// Returns an id for the item with this index. The ids only exist during the test run.
 fn sequential_id(number: usize) -> Uuid {
     Uuid::from_u128(number as u128 + 1)
 }

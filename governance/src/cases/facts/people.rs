@@ -57,7 +57,7 @@ pub(super) fn build_roster(document: &TestDocument) -> Roster {
         let default_permissions = || BTreeSet::from([Permission::RequestsOpen, Permission::RequestsReview]);
         let permissions = OrgRole {
             id: OrgRoleId(sequential_id(roles.0.len() + number)),
-            // The name contains a character that names can't have, so no policy can refer to this role.
+            // This hidden role holds one member's permissions. Its name contains NUL, so no policy can refer to it.
             name: t!(policy_tests.role_of_member, name),
             permissions: entry
                 .permissions

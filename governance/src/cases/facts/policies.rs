@@ -49,7 +49,7 @@ pub(super) fn build_policies<'a>(
     policies
 }
 
-/// Builds the document's bindings, and checks that each place matches its policy's scope.
+/// Builds the document's bindings, and checks that each bound resource matches its policy's scope.
 pub(super) fn build_bindings(
     document: &TestDocument,
     policies: &NamedPolicies,

@@ -71,7 +71,6 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
     labelled.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels))
 }
 
-/// Validates labels, and reports errors at `path`.
 fn validate_labels(labels: &Labels, path: &Path, errors: &mut Vec<DocumentIssue>) -> Labels {
     let mut field_errors = FieldErrors::default();
     let labels = labels::validate(&mut field_errors, "labels", labels);

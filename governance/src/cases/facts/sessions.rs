@@ -61,7 +61,7 @@ pub(super) fn build_sessions(
     Sessions::new(sessions, None)
 }
 
-/// Returns the reason why a session can't cover any request, if there is one.
+/// Explains why a session can't cover any request. Returns `None` if it can.
 fn ineffective_reason(entry: &SessionEntry) -> Option<&'static str> {
     if entry.actions.is_empty() {
         Some(t!(policy_tests.session_no_action))

@@ -2,8 +2,8 @@
 
 use super::*;
 
-/// Asserts that replacing `part` causes exactly one error. The error must be on `field`, point to text that starts with
-/// `at`, and contain all of `fragments`.
+/// Asserts that replacing `part` of the valid file causes exactly one error. The error must be on `field`, point to
+/// text that starts with `at`, and contain all of `fragments`.
 #[track_caller]
 fn assert_error(part: &str, replacement: &str, at: &str, field: &str, fragments: &[&str]) {
     let text = file_with(part, replacement);

@@ -56,7 +56,7 @@ struct OpenMapping {
     has_secret_name: bool,
     /// Whether the last key was `data` or `stringData`.
     last_key_is_data: bool,
-    /// The number of candidates when the mapping was opened.
+    /// The index in [`SecretFinder::candidates`] at which this mapping's values start.
     first_candidate: usize,
 }
 
@@ -64,7 +64,7 @@ struct SecretFinder<'a> {
     text: &'a str,
     open_mappings: Vec<OpenMapping>,
     found: Vec<Range<usize>>,
-    /// Values that are secrets if their object turns out to be a Secret. Its `kind` can come after them.
+    /// Values that are secrets if their object turns out to be a Kubernetes Secret, whose `kind` can come after them.
     candidates: Vec<Range<usize>>,
 }
 

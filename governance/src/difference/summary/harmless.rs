@@ -51,7 +51,7 @@ pub(super) fn is_setting_name(text: &str) -> bool {
         && split_words(text).all(|word| word.len() <= MAX_WORD_BYTES)
 }
 
-/// Whether this key's child keys can themselves be secrets.
+/// Whether this key names a collection, such as `apiKeys`, whose child keys can themselves be secrets.
 pub(super) fn is_secret_list(name: &str) -> bool {
     split_words(name).last().is_some_and(|word| is_listed("keys tokens passwords secrets credentials", word))
 }
@@ -91,7 +91,7 @@ fn is_quantity(name: &str, value: &str) -> bool {
     is_digits(&digits, max_digits) && (unit.is_empty() || is_listed(UNITS, unit))
 }
 
-/// Matches whole words only, so that `admin` doesn't match `min`.
+/// Whether a name contains one of [`QUANTITY_WORDS`] as a whole word, so `admin` doesn't match `min`.
 fn is_quantity_name(name: &str) -> bool {
     split_words(name)
         .any(|word| is_listed(QUANTITY_WORDS, word) || is_listed(QUANTITY_WORDS, word.trim_end_matches(['s', 'S'])))

@@ -200,7 +200,7 @@ struct ChangedLine<'a> {
 }
 
 impl<'a> ChangedLine<'a> {
-    /// Returns `None` for a blank line or a lone bracket.
+    /// Returns `None` for a blank line or a lone bracket. `ambiguous` holds the keys that occur under several parents.
     fn new(
         side: &DiffLine<'_>,
         outline: &'a Outline<'a>,

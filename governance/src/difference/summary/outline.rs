@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::harmless::is_setting_name;
 use crate::difference::compare::DiffLine;
 
-/// A parsed line.
 #[derive(Debug)]
 pub(super) struct OutlineEntry<'a> {
     /// The line without its indentation, its list marker and its trailing comma.
@@ -24,7 +23,6 @@ pub(super) struct OutlineEntry<'a> {
     item: Option<usize>,
 }
 
-/// The parsed lines of a text.
 #[derive(Debug, Default)]
 pub(super) struct Outline<'a> {
     entries: Vec<OutlineEntry<'a>>,

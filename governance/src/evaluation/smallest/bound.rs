@@ -1,12 +1,12 @@
-//! Computes a lower bound on the number of approvers that the search still has to pick.
+//! Computes a lower bound on the number of approvers that the search still has to pick. A need is an unmet quorum
+//! requirement, and a peer group is a set of interchangeable candidates.
 
 use super::problem::{CoverProblem, NeedKind};
 use super::state::SearchState;
 
 /// An analysis of a search state: which members can serve which needs, and the resulting lower bound.
 pub(super) struct StateEstimate {
-    /// For each peer group, the number of open needs that one of its members would serve. 0 if the group is
-    /// unavailable.
+    /// For each peer group, the number of open needs that one of its members would serve, or 0 if none is available.
     pub weight: Vec<usize>,
     /// For each open need, the number of available members who can serve it.
     pub supply: Vec<usize>,
@@ -64,8 +64,7 @@ impl StateEstimate {
                 || problem.peers[peers].teams.iter().any(|team| self.teams[need][*team]))
     }
 
-    /// Returns a lower bound: the total demand of needs that share no candidate, chosen greedily with the scarcest
-    /// first.
+    /// Returns a lower bound: the approvals missing for needs that share no candidate. Picks the scarcest needs first.
     fn disjoint_needs_bound(&self, problem: &CoverProblem, state: &SearchState) -> usize {
         let mut open: Vec<usize> = state.open_needs().collect();
         open.sort_by_key(|need| (self.supply[*need], usize::MAX - state.remaining[*need]));
@@ -94,7 +93,7 @@ impl WeightHistogram {
         self.0[weight] += members;
     }
 
-    /// Returns the minimum number of members whose weights add up to `demand`.
+    /// Returns the minimum number of members whose counts of served needs add up to `demand`.
     fn min_members_for(&self, mut demand: usize) -> usize {
         let mut members = 0;
         for (weight, count) in self.0.iter().enumerate().skip(1).rev() {

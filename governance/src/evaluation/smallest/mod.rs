@@ -10,10 +10,10 @@
 //! memberships steps. Required teams and roles turn this into the minimum hitting set problem, which is NP-hard in
 //! their number. Overlapping policies turn it into a covering problem.
 //!
-//! The hard cases use iterative deepening from a lower bound. The search branches on the need with the fewest
-//! candidates, and groups interchangeable members. It visits at most (candidates for that need) ^ (size of the answer)
-//! nodes, and in practice only a handful. When the [`SearchBudget`] runs out, it returns the best set so far with
-//! `proven` set to false. That set satisfies the policies, but might not be the smallest.
+//! The hard cases use iterative deepening from a lower bound. The search branches on the requirement with the fewest
+//! candidates, and groups interchangeable members. It visits at most (those candidates) ^ (size of the answer) nodes,
+//! and in practice only a handful. When the [`SearchBudget`] runs out, it returns the best set so far with `proven` set
+//! to false. That set satisfies the policies, but might not be the smallest.
 
 mod bound;
 mod budget;
@@ -42,7 +42,7 @@ pub struct SmallestApproverSet {
 /// Returns the smallest subset of `candidates` whose approvals, added to `approved`, satisfy all `policies`, or `None`
 /// if no subset does.
 ///
-/// `requester` is `None` if the question isn't about a specific request. Members who already approved are skipped.
+/// `requester` is `None` if the search isn't for a specific request. Members who already approved are skipped.
 pub fn smallest(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,

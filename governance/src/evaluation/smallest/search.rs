@@ -1,4 +1,7 @@
 //! The approver search: finds a greedy solution, then improves it or proves it minimal by iterative deepening.
+//!
+//! A need is an unmet quorum requirement, and a peer group is a set of interchangeable candidates. One group dominates
+//! another if it serves all of the other's open needs and teams.
 
 use super::bound::StateEstimate;
 use super::budget::SearchBudget;
@@ -26,7 +29,7 @@ pub(super) fn solve(problem: &CoverProblem, budget: &SearchBudget) -> Option<(Se
     Some((best, true))
 }
 
-/// Searches for a solution with at most `max_size` picks. Rules one out faster than [`solve`], which minimizes.
+/// Searches for a solution with at most `max_size` picks. Faster than [`solve`] at showing that none exists.
 pub(super) fn solve_at_most(problem: &CoverProblem, max_size: usize, budget: &SearchBudget) -> CoverSearchResult {
     let start = SearchState::new(problem);
     let Some(estimate) = StateEstimate::for_state(problem, &start).filter(|estimate| estimate.bound <= max_size) else {
@@ -146,8 +149,8 @@ impl Search<'_> {
             let mut state = node.state.clone();
             state.pick(self.problem, choice.peers);
             next = Some(state);
-            // Later branches can skip the groups that this choice dominates. A solution with one of them would work
-            // equally well with this choice instead, and this branch covers that.
+            // Later branches can skip the groups that this choice dominates. Any solution with one of those groups also
+            // works with this choice instead, so this branch would find it.
             for peers in choice.dominated {
                 node.state.excluded[peers] = true;
             }

@@ -5,7 +5,7 @@ use crate::evaluation::matching::Matching;
 use crate::ids::MemberId;
 use std::rc::Rc;
 
-/// The members picked so far, the needs that remain, and the groups that the search has ruled out.
+/// The members picked so far, the unmet requirements (needs), and the ruled-out groups of interchangeable members.
 #[derive(Clone, Debug)]
 pub(in crate::evaluation) struct SearchState {
     /// For each need, the number of approvals or teams that are still missing.
@@ -20,7 +20,6 @@ pub(in crate::evaluation) struct SearchState {
 }
 
 impl SearchState {
-    /// Creates a state with no picks.
     pub fn new(problem: &CoverProblem) -> Self {
         Self {
             remaining: problem.needs.iter().map(|need| need.missing).collect(),
@@ -70,8 +69,7 @@ impl SearchState {
         if self.excluded[peers] { 0 } else { problem.peers[peers].members.len() - self.picked_counts[peers] as usize }
     }
 
-    /// Returns, for each open need for distinct teams, the teams that can still contribute. Other needs get an empty
-    /// list.
+    /// Returns the teams that can still contribute to each need. Empty unless the need is for more distinct teams.
     pub fn open_teams(&self, problem: &CoverProblem) -> Vec<Vec<bool>> {
         let teams = |need: usize| problem.needs[need].kind == NeedKind::Teams && self.remaining[need] > 0;
         let matchings = self.matchings.iter().enumerate();

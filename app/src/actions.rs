@@ -12,7 +12,6 @@ pub fn known() -> Actions {
     use_context::<Actions>().unwrap_or_default()
 }
 
-/// Returns the action's display name.
 pub fn name(action: Action) -> String {
     known().name(action).into_owned()
 }

@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{message}")]
 pub struct AppError {
-    /// The HTTP status code.
     pub status: u16,
     /// One sentence to show at the top of the form or page.
     pub message: String,
@@ -25,7 +24,7 @@ pub struct AppError {
     /// Error messages by the form field's `name`.
     #[serde(default)]
     pub errors: BTreeMap<String, String>,
-    /// The policies and requests that the change would block. Set if the change only needs the user's confirmation.
+    /// Set if the user must confirm the change first: the policies and requests that the change would block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub impact: Option<Box<Impact>>,
 }
@@ -55,7 +54,6 @@ impl AppError {
         Self::new(500, t!(problems.internal))
     }
 
-    /// Sets the error message of one field.
     #[must_use]
     pub fn field(mut self, name: impl Into<String>, message: impl Into<String>) -> Self {
         self.errors.insert(name.into(), backticks_to_quotes(&message.into()));

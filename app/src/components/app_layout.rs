@@ -71,7 +71,7 @@ pub fn AppLayout(viewer: Viewer, children: Children) -> impl IntoView {
     }
 }
 
-/// Returns a key that identifies the audit fault and break-glass sessions shown above every page.
+/// Returns a key that changes with the banners above every page: a failed audit log check and break-glass sessions.
 fn banner_key(viewer: &Viewer) -> String {
     let fault = viewer.audit_fault.iter().map(|fault| format!("fault-{}", fault.sequence));
     let own_session = viewer.active_break_glass.mine.iter().map(|session| session.id.to_string());

@@ -86,7 +86,6 @@ fn render_styled(text: &str, ink: TerminalStyle) -> Option<AnyView> {
     })
 }
 
-/// Renders text with its URLs as links.
 fn render_with_links(text: &str) -> Vec<AnyView> {
     let plain = |part: &str| (!part.is_empty()).then(|| part.to_owned().into_any());
     let mut views = Vec::new();

@@ -17,8 +17,8 @@ use crate::AppError;
 /// The server moves it from the session into the context before it renders a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionFlash {
-    /// A message such as "Project created." An optional second line gives the current status, and is shown only until
-    /// someone else acts.
+    /// A message such as "Project created." An optional second line gives the subject's current status. That line is
+    /// shown only until someone else acts, because it can then be out of date.
     pub notice: Option<String>,
     /// A link to the notice's subject, if the redirect leads to another page.
     #[serde(default)]
@@ -29,7 +29,6 @@ pub struct SessionFlash {
     /// The link with which a user who logged out can also log out of their identity provider.
     #[serde(default)]
     pub farewell: Option<ProviderLogout>,
-    /// The results of a bulk review.
     #[serde(default)]
     pub reviewed: Option<BulkReviewResults>,
     pub refusal: Option<RefusedForm>,
@@ -41,7 +40,6 @@ pub struct SessionFlash {
 /// A logout link for an identity provider at which the browser is still logged in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProviderLogout {
-    /// The provider's name.
     pub provider: String,
     /// The provider's logout URL.
     pub address: String,
@@ -126,7 +124,7 @@ pub fn redirect_after_gate(outcome: &Gated, page: &str, notice: &str) {
     }
 }
 
-/// Returns the secret that the last submission created. Only this page can read it.
+/// Returns the secret that the last submission created. Only the first page after the redirect can read it.
 pub fn secret() -> Option<String> {
     use_context::<SessionFlash>()?.secret
 }
@@ -141,7 +139,6 @@ pub fn bulk_review_results() -> Option<BulkReviewResults> {
     use_context::<SessionFlash>()?.reviewed
 }
 
-/// Returns the notice from the last submission, if any.
 pub fn notice() -> Option<String> {
     use_context::<SessionFlash>()?.notice
 }

@@ -38,7 +38,6 @@ impl FormState {
         self.submitted_values(name).any(|submitted| submitted == value)
     }
 
-    /// Returns a field's error message.
     pub fn error(&self, name: &str) -> Option<String> {
         self.refused.as_ref()?.errors.get(name).cloned()
     }

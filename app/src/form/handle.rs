@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::FormState;
 
-/// A `Copy` handle to a [`FormState`], which can be passed to any part of a view.
+/// A `Copy` handle to a [`FormState`], which can be passed to any part of a view. Its methods forward to the state's.
 #[derive(Clone, Copy, Debug)]
 pub struct FormHandle(StoredValue<FormState>);
 
@@ -15,32 +15,26 @@ impl FormHandle {
         Self(StoredValue::new(form))
     }
 
-    /// See [`FormState::value`].
     pub fn value(self, name: &str, stored: &str) -> String {
         self.0.with_value(|form| form.value(name, stored))
     }
 
-    /// See [`FormState::values`].
     pub fn values(self, name: &str, stored: &[String]) -> Vec<String> {
         self.0.with_value(|form| form.values(name, stored))
     }
 
-    /// See [`FormState::is_selected`].
     pub fn is_selected(self, name: &str, value: &str, stored: bool) -> bool {
         self.0.with_value(|form| form.is_selected(name, value, stored))
     }
 
-    /// See [`FormState::error`].
     pub fn error(self, name: &str) -> Option<String> {
         self.0.with_value(|form| form.error(name))
     }
 
-    /// See [`FormState::problems`].
     pub fn problems(self, labels: &[(&str, &str)]) -> Vec<(String, String)> {
         self.0.with_value(|form| form.problems(labels))
     }
 
-    /// See [`FormState::impact`].
     pub fn impact(self) -> Option<Impact> {
         self.0.with_value(FormState::impact)
     }

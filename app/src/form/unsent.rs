@@ -16,7 +16,6 @@ pub struct UnsentForm {
     pub organization: OrganizationId,
     /// The path of the form's page.
     pub page: String,
-    /// The time of the submission.
     pub at: Timestamp,
     /// The form's URL and submitted values.
     pub refusal: RefusedForm,

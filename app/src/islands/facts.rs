@@ -1,4 +1,4 @@
-//! The organization data that the policy preview needs, fetched once per page.
+//! Fetches the "facts" once per page: the members, teams, roles and other organization data for the policy preview.
 
 use std::sync::Arc;
 
@@ -30,8 +30,8 @@ pub(super) fn fetch() -> RwSignal<Option<Arc<PreviewContext>>> {
     context
 }
 
-/// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_editor_facts` also encodes arguments
-/// and decodes refusals, which would make the wasm larger.
+/// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_editor_facts` also encodes
+/// arguments and decodes refusals, which would make the wasm larger.
 async fn load() -> Option<StudioFacts> {
     // The server's base path, if its public URL has one.
     let base = document().document_element().and_then(|page| page.get_attribute("data-base")).unwrap_or_default();

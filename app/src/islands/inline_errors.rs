@@ -22,8 +22,8 @@ pub(super) struct InlineErrors {
     summary_selector: String,
     /// Fields that the server rendered with an error.
     server_errors: BTreeSet<&'static str>,
-    /// Fields for which the validation that also runs in the browser failed initially. The other server errors can't be
-    /// rechecked here.
+    /// Fields whose rendered values also fail validation in the browser. The browser can't recheck a server error on
+    /// any other field.
     initial_errors: BTreeSet<String>,
     /// Fields that the user has edited since the page was rendered.
     touched: BTreeSet<String>,

@@ -23,7 +23,7 @@ use crate::server_functions::policies::preview::PreviewPolicy;
 const DEBOUNCE_DELAY: Duration = Duration::from_millis(120);
 
 /// Updates the policy preview and the inline errors whenever a field changes. It only calls the server once, to fetch
-/// the facts. Without JavaScript, a button posts the form and the server renders the same preview.
+/// the organization's data. Without JavaScript, a button posts the form and the server renders the same preview.
 ///
 /// `data-drawn` is set when the island renders its first preview. Until then, `public/server-preview.js` fetches
 /// previews from the server, so a form that is half filled in when the wasm loads keeps its last preview.

@@ -111,9 +111,7 @@ pub fn Button(
     /// Stops Enter in a field from activating the button. Destructive and decision buttons are always protected.
     #[prop(optional)]
     guarded: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let class = button_classes(variant, size, wide, children.is_none(), &class);
@@ -155,9 +153,7 @@ pub fn LinkButton(
     /// Fills the container's width.
     #[prop(optional)]
     wide: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let class = button_classes(variant, size, wide, children.is_none(), &class);

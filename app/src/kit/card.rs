@@ -18,9 +18,7 @@ pub fn Card(
     #[prop(optional)]
     flush: bool,
     #[prop(into, optional)] id: String,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     children: Children,
 ) -> impl IntoView {
     let header = (!title.is_empty()).then(|| {

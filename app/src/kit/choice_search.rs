@@ -14,7 +14,6 @@ pub fn ChoiceSearch(
     /// The field's label and placeholder, such as "Search actions".
     #[prop(into)]
     label: String,
-    /// The total number of choices.
     count: usize,
     children: Children,
 ) -> impl IntoView {

@@ -20,9 +20,7 @@ pub fn CodeBlock(
     /// Wraps long lines instead of scrolling sideways.
     #[prop(optional)]
     wrap: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
 ) -> impl IntoView {
     view! {
         <pre

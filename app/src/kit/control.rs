@@ -29,9 +29,7 @@ pub fn TextInput(
     /// Uses a monospace font, for code, identifiers and digests.
     #[prop(optional)]
     mono: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
 ) -> impl IntoView {
     let field = FieldContext::for_control(id, name, required);
     let described = field.clone();
@@ -86,9 +84,7 @@ pub fn TextArea(
     /// Uses a monospace font and disables spell checking, for manifests, diffs and JSON.
     #[prop(optional)]
     mono: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
 ) -> impl IntoView {
     let field = FieldContext::for_control(id, name, required);
     let described = field.clone();

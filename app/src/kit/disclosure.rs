@@ -14,9 +14,7 @@ pub fn Disclosure(
     /// Text that CSS shows after the summary while a checkbox inside is checked.
     #[prop(optional)]
     chosen: Option<&'static str>,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     children: Children,
 ) -> impl IntoView {
     view! {

@@ -60,9 +60,7 @@ pub fn Field(
     #[prop(into, optional)]
     error: MaybeProp<String>,
     #[prop(optional)] required: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     children: Children,
 ) -> impl IntoView {
     let id = non_empty(id).unwrap_or_else(|| name.clone());

@@ -14,9 +14,7 @@ pub fn Form(
     /// Omits the spacing between fields, for a single button or a menu item.
     #[prop(optional)]
     bare: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     children: Children,
 ) -> impl IntoView {
     let class = non_empty(classes(&[if bare { "" } else { "form" }, &class]));

@@ -15,9 +15,7 @@ pub fn Menu(
     label: String,
     /// The button's visible content.
     button: AnyView,
-    /// The button's CSS classes.
-    #[prop(into)]
-    class: String,
+    #[prop(into)] class: String,
     /// Aligns the menu with the end of its button, for menus at the right edge.
     #[prop(optional)]
     end: bool,

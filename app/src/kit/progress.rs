@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-/// Larger totals are scaled down to this many segments.
+/// A total above this number is scaled down to this many segments.
 const MAX_SEGMENTS: u32 = 8;
 
 /// Draws `done` out of `total` steps as filled segments.

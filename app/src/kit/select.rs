@@ -23,9 +23,7 @@ pub fn Select(
     #[prop(into, optional)]
     blank: String,
     #[prop(optional)] required: bool,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
 ) -> impl IntoView {
     let field = FieldContext::for_control(id, name, required);
     let described = field.clone();

@@ -19,7 +19,6 @@ pub struct Column {
 }
 
 impl Column {
-    /// Creates a text column.
     pub fn text(name: impl Into<String>) -> Self {
         Self { name: name.into(), kind: ColumnKind::Text }
     }

@@ -6,7 +6,7 @@
 use super::html::escape_html;
 use super::{DocPage, Section};
 
-/// Further words of a query are ignored.
+/// Words of a query beyond this number are ignored.
 const MAX_TERMS: usize = 8;
 const MAX_RESULTS: usize = 20;
 const EXCERPT_WORDS: usize = 36;

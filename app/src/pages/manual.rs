@@ -64,7 +64,6 @@ fn Manual(
     /// The text in the search box.
     #[prop(optional)]
     searched: String,
-    /// The page content.
     children: Children,
 ) -> impl IntoView {
     let groups = groups().map(|(group, pages)| {

@@ -66,7 +66,6 @@ impl ActionForm {
     }
 }
 
-/// Creates a custom action.
 #[server(endpoint = "actions/create")]
 pub async fn create_action(#[server(flatten)] action: ActionForm) -> Result<(), AppError> {
     let action = actions::create(&system()?, &caller().await?, &action.try_into_body()?).await?;

@@ -23,11 +23,7 @@ const FIELD_LABELS: [(&str, &str); 4] = [
 
 /// The current user's delegations, with a form to add one.
 #[component]
-pub fn DelegationCard(
-    user_delegations: OwnDelegations,
-    /// The current user.
-    me: MemberId,
-) -> impl IntoView {
+pub fn DelegationCard(user_delegations: OwnDelegations, me: MemberId) -> impl IntoView {
     let OwnDelegations { delegations, people, policies } = user_delegations;
     let form = FormHandle::new(form::state_for::<CreateDelegation>());
     let end_errors = form::state_for::<EndDelegation>().problems(&[]);
@@ -77,7 +73,6 @@ pub fn DelegationCard(
 #[component]
 pub fn DelegationTable(
     delegations: Vec<DelegationView>,
-    /// The current user.
     me: MemberId,
     /// The member's id, if the table is on a member's settings page.
     #[prop(into, optional)]

@@ -70,7 +70,7 @@ pub fn FactorsCard(
 
 /// Returns the second-factor form whose last submission was refused, or an empty form.
 fn refused_form() -> FormState {
-    // Field errors of a new passkey are shown in its own form, so only its general errors count here.
+    // The form that adds a passkey shows its own field errors, so return it only if it has a general error.
     let has_general_error = |form: &FormState| form.refused.as_ref().is_some_and(|refused| refused.errors.is_empty());
     let new = Some(form::state_for::<AddPasskey>()).filter(has_general_error);
     let forms =

@@ -7,7 +7,6 @@ use crate::form;
 use crate::kit::{Button, Card, Form};
 use crate::server_functions::accounts::MailNewLogins;
 
-/// Buttons to turn the login alerts on or off.
 #[component]
 pub fn NewLoginsCard(enabled: bool) -> impl IntoView {
     let choices: Vec<_> = [(true, t!(account.new_logins_on)), (false, t!(account.new_logins_off))]

@@ -6,12 +6,8 @@ use words::view;
 use crate::components::shell::Shortcuts;
 use crate::kit::{Button, Card, Form};
 
-/// Buttons to turn keyboard shortcuts on or off.
 #[component]
-pub fn ShortcutsCard(
-    /// The current setting.
-    shortcuts: Shortcuts,
-) -> impl IntoView {
+pub fn ShortcutsCard(shortcuts: Shortcuts) -> impl IntoView {
     let choices: Vec<_> = Shortcuts::ALL
         .into_iter()
         .map(|choice| {

@@ -8,10 +8,7 @@ use crate::kit::{Button, Card, Form};
 
 /// Buttons to choose the light, dark or system theme.
 #[component]
-pub fn ThemeCard(
-    /// The current setting.
-    theme: Theme,
-) -> impl IntoView {
+pub fn ThemeCard(theme: Theme) -> impl IntoView {
     let choices: Vec<_> = Theme::ALL
         .into_iter()
         .map(|choice| {

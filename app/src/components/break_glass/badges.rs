@@ -65,7 +65,7 @@ pub fn was_ended_by_holder(session: &SessionView) -> bool {
 #[component]
 pub fn ReviewBadge(
     review_status: Debt,
-    /// The verdict, once the session has been reviewed.
+    /// Whether the reviewer found the session justified. `None` until the session is reviewed.
     justified: Option<bool>,
     /// Uses the size that fits next to a page title.
     #[prop(optional)]

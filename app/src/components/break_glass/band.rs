@@ -16,9 +16,7 @@ pub fn HazardBand(
     /// Buttons and links at the end of the banner.
     #[prop(optional)]
     actions: Option<AnyView>,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
     /// Content below the banner, inside its frame.
     #[prop(optional)]
     children: Option<Children>,

@@ -35,7 +35,7 @@ pub fn SessionBar(
             </p>
             <div class="hazard-bar-acts">
                 <LinkButton href=format!("/break-glass/{}", session.id) size=Size::Small>{t!(break_glass.view_session)}</LinkButton>
-                // The session's page asks for confirmation.
+                // This link doesn't end the session itself. It opens the session's page, which asks for confirmation.
                 <LinkButton href=format!("/break-glass/{}?end=ask", session.id) size=Size::Small icon=Glyph::X>{t!(break_glass.end_now)}</LinkButton>
             </div>
         </section>

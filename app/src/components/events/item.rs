@@ -15,7 +15,7 @@ use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Badge, Code, CodeBlock, Disclosure, Fact, Facts, Glyph, TimelineItem, Tone};
 use crate::moment::Moment;
 
-/// An event on a timeline. With `audit`, the item also links to its subject and related events, and shows all details.
+/// An event on a timeline. In the `audit` log, it also shows all details and links to its subject and related events.
 #[component]
 pub fn EventItem(
     event: EventView,
@@ -44,7 +44,7 @@ pub fn EventItem(
         (false, true) => moment.full_date(event.at),
         (false, false) => moment.ago(event.at),
     };
-    // A request's page already shows the reason.
+    // Omit a request's reason outside the audit log, because the request's page already shows it.
     let quoted = event.text.as_ref().filter(|_| audit || event.kind != Some(EventKind::RequestOpened));
     let quoted = quoted.map(|text| {
         let text = if event.kind.is_some_and(has_comment) {
@@ -85,8 +85,8 @@ fn audit_footer(event: &EventView) -> impl IntoView + use<> {
     }
 }
 
-/// Returns whether to highlight an event. All events of a break-glass session are flagged as prominent, so of those
-/// only bypasses, refused claims, frequent use and overdue work are highlighted.
+/// Returns whether to highlight an event. Prominent events are highlighted, except in a break-glass session, where all
+/// are prominent. There, only bypasses, refused claims, frequent use and overdue reviews or follow-ups are.
 fn is_highlighted(event: &EventView) -> bool {
     use EventKind as K;
     let highlighted_kinds =

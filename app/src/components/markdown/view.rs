@@ -6,11 +6,7 @@ use super::parse::{MarkdownNode, MarkdownNodeKind, parse_markdown};
 
 /// Renders user-written Markdown.
 #[component]
-pub fn Markdown(
-    /// The Markdown source.
-    #[prop(into)]
-    text: String,
-) -> impl IntoView {
+pub fn Markdown(#[prop(into)] text: String) -> impl IntoView {
     view! { <div class="markdown">{render_nodes(parse_markdown(&text))}</div> }
 }
 

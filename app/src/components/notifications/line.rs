@@ -63,6 +63,7 @@ pub fn NotificationLine(
     }
 }
 
+/// `handled` means that the user no longer needs to act on the notification.
 fn notification_icon(kind: NotificationKind, handled: bool) -> Glyph {
     match kind {
         _ if handled => Glyph::CheckCheck,

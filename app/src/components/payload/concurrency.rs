@@ -1,5 +1,5 @@
-//! Limits how many large payloads are rendered at once, and shares results between identical requests. Diffing five
-//! megabytes briefly takes ten times that much memory.
+//! Limits how many large payloads are rendered at once, and shares results between identical HTTP requests. Diffing
+//! five megabytes briefly takes ten times that much memory.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
@@ -12,7 +12,7 @@ use crate::{AppError, page};
 
 const MAX_CONCURRENT_RENDERS: usize = 2;
 const PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
-/// The number of results that are cached for waiting requests.
+/// The number of recent results to cache, so that a page load that waited for a permit can reuse one.
 const MAX_CACHED_RENDERS: usize = 8;
 
 static RENDER_PERMITS: Semaphore = Semaphore::const_new(MAX_CONCURRENT_RENDERS);
@@ -34,12 +34,13 @@ impl RenderPermit {
         }
     }
 
-    /// Runs `work` on another thread, so that it doesn't block other requests. A panic becomes a 500 error.
+    /// Runs `work` on another thread, so that it doesn't block the async runtime. A panic becomes a 500 error.
     pub async fn run<T: Send + 'static>(self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, AppError> {
         let Some(permit) = self.0 else { return page::run_blocking(work).await };
         let (done, result) = oneshot::channel();
-        // Use a new thread, so that the next one reuses the memory that the allocator retains. In a pool, every thread
-        // would retain that much. The permit is held until the work ends, even if the caller stops waiting.
+        // Spawn a thread instead of using a pool. The allocator retains freed memory per thread, so each pool thread
+        // would retain its peak, but a new thread reuses the memory of one that exited. The permit is held until the
+        // work ends, even if the caller stops waiting.
         let work = move || {
             let result = work();
             drop(permit);
@@ -51,8 +52,8 @@ impl RenderPermit {
     }
 }
 
-/// Renders a payload, and caches the result if it's `large`, so that concurrent identical requests render it once. The
-/// options are a valid cache key, because they include the request's path and payloads never change.
+/// Renders a payload, and caches the result if it's `large`, so that concurrent identical page loads render it once.
+/// The options are a valid cache key, because they include the approval request's path and payloads never change.
 pub fn render_cached(
     large: bool,
     options: ViewerOptions,

@@ -1,4 +1,4 @@
-//! The payload viewer, with syntax highlighting, folding, diffs and pagination.
+//! The payload viewer, with syntax highlighting, folding, diffs and pagination. Its pages are called parts.
 //!
 //! [`RenderedPayload::new`] turns a payload of any size into plain values of bounded size. That can take a few hundred
 //! milliseconds, so it runs off the async executor. The components in `view` turn the values into HTML. All viewer

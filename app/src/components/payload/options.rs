@@ -15,10 +15,10 @@ pub enum PayloadLayout {
     AsSubmitted,
 }
 
-/// A reference to a line in the text before (`B12`), the text after (`A12`), or a single text (`L12` or `12`).
+/// A line reference in a URL, such as `B12`, `A12` or `L12`. A bare `12` means `L12`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LineRef {
-    /// `B`, `A` or `L`.
+    /// `B` (before), `A` (after) or `L` (single text).
     pub side: char,
     /// One-based.
     pub line: usize,
@@ -49,7 +49,7 @@ pub struct ViewerOptions {
     pub show_all_lines: bool,
     /// Whether secrets are shown instead of masked.
     pub reveal_secrets: bool,
-    /// The one-based part to show. Zero selects the part that contains `line`, or else the first part.
+    /// The one-based part (page of the payload) to show. Zero selects the part that contains `line`, or else the first.
     pub part: usize,
     /// The line to jump to.
     pub line: Option<LineRef>,
@@ -94,7 +94,6 @@ impl ViewerOptions {
         Self { extra_params: params, ..self }
     }
 
-    /// Returns the page's path, without a query.
     pub fn page(&self) -> &str {
         &self.page
     }
@@ -119,7 +118,7 @@ impl ViewerOptions {
         Self { view, part: 0, line: None, ..self.clone() }
     }
 
-    /// Switches to another part and clears the target line.
+    /// Switches to another part and clears `line`.
     #[must_use]
     pub fn with_part(&self, part: usize) -> Self {
         Self { part, line: None, ..self.clone() }

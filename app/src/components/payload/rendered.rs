@@ -1,4 +1,4 @@
-//! Prepares one part of a payload for display. The result has a bounded size, however large the payload is.
+//! Prepares one part (page) of a payload for display. The result has a bounded size, however large the payload is.
 
 use std::borrow::Cow;
 use std::ops::Range;

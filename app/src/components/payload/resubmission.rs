@@ -48,7 +48,7 @@ impl RenderedResubmissionDiff {
             changed_fields: facts,
             reason: since.reason.then(|| reason.clone()),
             policies: since.policies.clone(),
-            // The digest also covers bound inputs, which have their own card.
+            // Skip the diff if the digest changed only because of the command line or files, which have their own card.
             payload: (since.payload && !is_only_bound_changed).then(|| {
                 let between = |options| RenderedPayload::from_diff(payload.as_ref(), detail.payload.as_ref(), options);
                 render_cached(large, options, between)

@@ -28,7 +28,7 @@ impl<'a> DiffRowRenderer<'a> {
         Self { options, target_line, secrets, cached_changes: None }
     }
 
-    /// Renders piece `index` of a row.
+    /// Renders piece `index` of a row. A long line is split into pieces of limited length.
     pub fn render_piece(&mut self, rows: &Rows<'_>, row: usize, index: usize) -> RenderedDiffRow {
         match rows.row(row) {
             Row::Same(one, other) => RenderedDiffRow::Same(
@@ -56,7 +56,7 @@ impl<'a> DiffRowRenderer<'a> {
         }
     }
 
-    /// Returns `None` if the line is too short to have this piece.
+    /// Like [`Self::cell`], but returns `None` if the line is too short to have piece `index`.
     fn optional_cell(&self, side: &DiffLine<'_>, index: usize, marks: &[Range<usize>]) -> Option<DiffCell> {
         (index < piece_count(side.text.len())).then(|| self.cell(side, index, marks))
     }

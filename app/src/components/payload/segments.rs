@@ -79,7 +79,7 @@ pub fn styled_segments(line: &str, piece: Range<usize>, annotations: LineAnnotat
         if current_sign.is_some_and(|(_, ink)| ink.is_some()) {
             continue;
         }
-        // Some scripts need invisible characters, so reveal those only if they are the entire change.
+        // Some languages need invisible characters, so reveal those characters only if they are the entire change.
         let is_only_change = is_hidden(c) && marked.is_some_and(|mark| line[mark.clone()].chars().all(is_hidden));
         if current_sign.is_some() || is_only_change {
             draw(INVISIBLE_CHAR_CLASS, marked.is_some(), &format_code_point(c));

@@ -12,7 +12,7 @@ use crate::form::{self, IdempotencyKeyInput};
 use crate::kit::{Button, Choice, ChoiceLayout, ErrorSummary, Field, Form, FormFooter, Glyph, RadioGroup, Select};
 use crate::server_functions::bindings::bind::Bind;
 
-/// The side of the binding that the user chooses in a [`BindForm`].
+/// What the user picks in a [`BindForm`]: the resource or the policy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BindFormChoice {
     /// The policy is fixed, and the user chooses a resource. At the organization level, there is nothing to choose.

@@ -10,14 +10,14 @@ use words::view;
 use super::scope::{bound_resource_path, capital, scope_icon};
 use crate::kit::{Badge, Chip, Glyph, Tone};
 
-/// Further bindings are shown only as a count.
+/// Bindings beyond this number are shown only as a count.
 const MAX_VISIBLE_CHIPS: usize = 6;
 
-/// A chip that links to the bound resource, and says if the binding is in test mode.
+/// A chip that links to the bound resource, and says if the binding is in observe mode ("Test mode" on the page).
 #[component]
 pub fn BindingChip(
     binding: BindingView,
-    /// The link target for an organization-level binding.
+    /// The organization that the chip links to if the binding is at the organization level.
     organization: OrganizationId,
 ) -> impl IntoView {
     let observed = (binding.mode == Mode::Observe).then_some(t!(bindings.chip_test_mode));

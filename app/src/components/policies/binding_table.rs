@@ -57,7 +57,7 @@ pub fn BindingTable(
     view! { <Table caption columns>{rows}</Table> }
 }
 
-/// Shows whether a binding is enforced or in test mode.
+/// Shows whether a binding is enforced or in observe mode ("Test mode" on the page).
 #[component]
 pub fn ModeBadge(mode: Mode) -> impl IntoView {
     match mode {

@@ -1,4 +1,4 @@
-//! Shows the problems that policy analysis found.
+//! Shows findings, which are the problems that policy analysis detects, such as an unbound policy.
 
 use std::collections::{BTreeMap, BTreeSet};
 

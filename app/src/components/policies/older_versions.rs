@@ -6,12 +6,12 @@ use words::view;
 
 use crate::kit::{Notice, Tone};
 
-/// Returns a sentence with the number of such requests, or `None` if `count` is zero.
+/// Returns a sentence that says how many pending requests use an older version, or `None` if `count` is zero.
 pub fn older_versions_message(count: u64) -> Option<String> {
     (count > 0).then(|| t!(policies.older_versions_title, count))
 }
 
-/// Shows the number of such requests, with a link to them. Renders nothing if `count` is zero.
+/// Shows [`older_versions_message`] with a link to the pending requests. Renders nothing if `count` is zero.
 #[component]
 pub fn OlderVersionsNotice(id: TemplateId, count: u64) -> impl IntoView {
     older_versions_message(count).map(|message| {

@@ -1,4 +1,4 @@
-//! The full replay report, which lists the affected requests for each kind of difference.
+//! The full report of a replay, which tests a policy on past requests. Requests are grouped by what would change.
 
 use governance::wire::Ref;
 use governance::wire::replays::{ReplayGroup, ReplayView, ReplayedRequest};
@@ -74,7 +74,7 @@ fn request_row(request: ReplayedRequest, show_approvers: bool, moment: Moment) -
     }
 }
 
-/// Further people are shown only as a count.
+/// People beyond this number are shown only as a count.
 const MAX_LISTED_NAMES: usize = 5;
 
 /// Describes how the approvers would differ, such as "Without Cy and Di. Different approvals."

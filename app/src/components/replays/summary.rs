@@ -1,4 +1,4 @@
-//! A short summary of a replay, shown next to the editor and at the top of the report.
+//! The summary of a replay, which tests a policy on past requests. Shown next to the editor and above the report.
 
 use chrono::TimeDelta;
 use governance::replay::Difference;
@@ -59,7 +59,7 @@ fn summary_sentence(replay: &ReplayView) -> String {
     t!(replay.summary, places, requests, days)
 }
 
-/// Describes the estimated wait for the requests that would newly require approval.
+/// Describes the estimated wait for the requests that would newly require approval. `newly` is their number.
 fn describe_wait_estimate(newly: u64, waiting: Option<WaitingView>) -> String {
     let Some(waiting) = waiting else {
         return t!(replay.no_estimate).to_owned();

@@ -36,7 +36,6 @@ pub fn action_glyph(action: Action) -> Glyph {
     }
 }
 
-/// Shows an action's risk level.
 #[component]
 pub fn RiskBadge(
     risk: Risk,
@@ -71,7 +70,6 @@ pub fn state_appearance(state: StateName) -> (Tone, Glyph, &'static str) {
     }
 }
 
-/// Shows a request's state.
 #[component]
 pub fn StateBadge(
     state: StateName,

@@ -17,7 +17,7 @@ use crate::status::violation_text;
 #[component]
 pub fn BlockedNotice(request: RequestView) -> impl IntoView {
     let RequestView { id, blocked_by, can_cancel, .. } = request;
-    // A member who can cancel an approved request can also claim it.
+    // Only members who can claim the request get the button. For an approved request, `can_cancel` implies that.
     let allow = (can_cancel && blocked_by.iter().any(Violation::is_newer_released)).then(|| {
         view! {
             <Form action={form::action::<AllowOlderRequest>()} bare=true>

@@ -1,4 +1,4 @@
-//! The command line, files and folders that an approval covers besides the payload.
+//! Shows bound inputs: the command line, files and folders that an approval covers besides the payload.
 
 use governance::payload::{BoundFile, BoundInputs};
 use leptos::prelude::*;
@@ -11,7 +11,7 @@ use crate::kit::{Card, Code, Fact, Facts};
 #[component]
 pub fn BoundInputsCard(
     bound: BoundInputs,
-    /// The bound inputs of the resubmitted request, used to mark differences.
+    /// The bound inputs of the earlier request that this one resubmits, used to mark differences.
     #[prop(default = None)]
     earlier: Option<BoundInputs>,
 ) -> impl IntoView {

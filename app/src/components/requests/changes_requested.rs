@@ -32,7 +32,6 @@ pub fn ChangesRequestedNotice(
     request: RequestView,
     /// The comment event that requested the changes.
     comment: EventView,
-    /// The current user.
     me: MemberId,
     can_open_requests: bool,
     moment: Moment,

@@ -18,7 +18,6 @@ use crate::session::AvailableFactors;
 #[component]
 pub fn DecisionCard(
     request: RequestView,
-    /// The current user.
     me: MemberId,
     /// The state of the review form.
     form: FormState,

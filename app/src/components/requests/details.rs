@@ -17,7 +17,7 @@ use crate::moment::Moment;
 #[component]
 pub fn RequestFacts(
     request: RequestView,
-    /// The message to show if Countersign gave up on the execution. See [`executor::given_up_message`].
+    /// The message to show if the request failed without a report from its executor ([`executor::given_up_message`]).
     #[prop(default = None)]
     given_up: Option<String>,
     moment: Moment,

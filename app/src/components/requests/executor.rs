@@ -61,8 +61,8 @@ pub fn describe_runner(request: &RequestView) -> String {
     }
 }
 
-/// Builds the sentence for the request's state. `who` names the runner, and `to` names the executor that receives the
-/// request.
+/// Builds the sentence for the request's state. `who` is its subject: Countersign, the claimant or the executor. `to`
+/// is the executor's label for sentences about sending the request, and is empty if there is no executor.
 fn runner_sentence(request: &RequestView, who: &str, to: &str) -> String {
     let is_automatic = request.action.executor() == Executor::Countersign;
     let execution = request.execution.as_ref();

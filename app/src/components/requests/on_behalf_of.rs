@@ -22,8 +22,8 @@ pub fn delegate_badge(eligibility: &CanApprove, me: MemberId) -> Option<AnyView>
     })
 }
 
-/// Returns the review form's "on behalf of" field, or `None` if `names` is empty. The field is a select, unless there
-/// is only one name or the choice is `fixed`.
+/// Returns the review form's "on behalf of" field, or `None` if `names`, the members that the user can review for, is
+/// empty. The field is a select, or a hidden input if there is only one member or `fixed` is set.
 pub fn on_behalf_of_field(names: &[Ref], me: MemberId, form: &FormState, fixed: bool) -> Option<AnyView> {
     let first = names.first()?;
     let typed = form.value(ON_BEHALF_OF_FIELD, "");

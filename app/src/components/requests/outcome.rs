@@ -24,7 +24,7 @@ pub fn OutcomeCard(
     request: RequestView,
     /// The name of the claimant, if the request was claimed.
     claimed_by: Option<String>,
-    /// The message to show if Countersign gave up on the execution. See [`executor::given_up_message`].
+    /// The message to show if the request failed without a report from its executor ([`executor::given_up_message`]).
     #[prop(default = None)]
     given_up: Option<String>,
     /// Whether the user can open requests, and so can resubmit this one.
@@ -39,7 +39,7 @@ pub fn OutcomeCard(
     let detail = request.claim.as_ref().map(|claim| claim.detail.clone()).filter(|detail| !detail.is_empty());
     let rejection = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
     let cancellation = request.cancellation.as_ref();
-    // Only quote what the claimant reported. If Countersign gave up, the summary already says so.
+    // Only quote a result that the claimant reported. If the executor never reported, the summary already says so.
     let detail = detail.filter(|_| given_up.is_none());
     let executor_status = given_up.or_else(|| executor::describe_execution(&request));
     let default_summary = || match state {

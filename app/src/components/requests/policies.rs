@@ -15,14 +15,14 @@ use super::progress::approval_counts;
 use super::suggested_approvers::SuggestedApproversLine;
 use crate::kit::{Badge, EmptyState, Glyph, Icon, Tone, VisuallyHidden};
 
-/// Further approvers are shown only as a count, such as "and 4 more".
+/// Approvers beyond this number are shown only as a count, such as "and 4 more".
 const MAX_LISTED_NAMES: usize = 6;
 
-/// Lists the enforced policies, followed by the policies in test mode.
+/// Lists the enforced policies, followed by the policies in observe mode.
 #[component]
 pub fn PoliciesCard(
     policies: Vec<PolicyProgress>,
-    /// Policies in test mode, which would have required approval if they were enforced.
+    /// Policies in observe mode, which would have required approval if they were enforced.
     observed: Vec<PolicyProgress>,
     /// Whether the request is still pending.
     pending: bool,
@@ -99,7 +99,7 @@ pub fn EnforcedPolicy(
     }
 }
 
-/// Shows one policy in test mode, and the approvals that it would have required.
+/// Shows one policy in observe mode, and the approvals that it would have required.
 #[component]
 fn ObservedPolicy(policy: PolicyProgress) -> impl IntoView {
     let badge = view! { <Badge icon=Glyph::Eye>{t!(request.test_mode)}</Badge> }.into_any();

@@ -10,7 +10,7 @@ use super::suggested_approvers::SuggestedApproversLine;
 use crate::kit::{Badge, Disclosure, Glyph, Icon, Notice, Tone};
 use crate::server_functions::requests::{GatePreview, PreviewedPolicy};
 
-/// Further approvers are shown only as a count, such as "and 4 others".
+/// Approvers beyond this number are shown only as a count, such as "and 4 others".
 const MAX_LISTED_NAMES: usize = 8;
 
 /// Shows whether the request would be blocked, approved at once or need approval, and lists its policies.

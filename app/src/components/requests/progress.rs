@@ -12,11 +12,12 @@ use words::view;
 use super::hidden_chars::reveal_hidden;
 use crate::kit::{Glyph, Icon, Progress, VisuallyHidden};
 
-/// The progress of the policy that is furthest from satisfied, and the approvals that all policies still need. `total`
-/// is higher if other policies need different approvers.
+/// A request's progress across all of its policies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApprovalProgress {
+    /// The approvals given for the policy that is furthest from satisfied.
     pub done: u32,
+    /// The approvals that this policy requires, or more if other policies need different approvers.
     pub total: u32,
     /// The missing approvals, such as "needs 1 approval from SRE". Names each policy if there are several. Empty if
     /// nothing is missing.
@@ -67,7 +68,7 @@ fn min_remaining_approvers(policies: &[PolicyProgress]) -> u32 {
     people
 }
 
-/// Describes the missing approvals, merging policies that need the same.
+/// Describes the missing approvals. Policies that need the same approvals are listed together.
 fn describe_missing_approvals(policies: &[PolicyProgress]) -> String {
     let all = GroupedNeed::from_policies(
         policies.iter().map(|policy| (policy.name.as_str(), policy.missing.first().cloned())),

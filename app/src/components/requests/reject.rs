@@ -15,7 +15,7 @@ pub const REJECT_DIALOG_ID: &str = "reject";
 pub enum RejectionSubject {
     /// The request with this number. The reviewer can request changes instead.
     One(u64),
-    /// This many requests at once.
+    /// The number of requests that are rejected at once.
     Many(usize),
 }
 

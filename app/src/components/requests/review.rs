@@ -23,9 +23,9 @@ pub fn submitted_text(form: &FormState) -> String {
 /// The page to open after a decision.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AfterReviewRedirect {
-    /// The number of the next request in the adjacent list.
+    /// The number of the next request in the sidebar's list.
     pub next: Option<u64>,
-    /// The list's query string, without the question mark.
+    /// The query string of the sidebar's list, without the question mark.
     pub list_query: String,
 }
 
@@ -49,7 +49,6 @@ pub fn ReviewForm(
     superseded_by: Option<RequestRef>,
     /// The members on whose behalf the user can review, with the default first. Empty if the user isn't a delegate.
     names: Vec<Ref>,
-    /// The current user.
     me: MemberId,
     form: FormState,
     after: AfterReviewRedirect,
@@ -153,7 +152,7 @@ fn ReviewScript() -> impl IntoView {
     view! { <Script name="review-form.js" text=include_str!("../../../../public/review-form.js") /> }
 }
 
-/// Renders the template that the script shows while a decision is being submitted.
+/// Renders the `<template>` that `review-form.js` shows while a decision is being submitted.
 pub(super) fn submitting_template(
     verdict: &'static str,
     glyph: Glyph,

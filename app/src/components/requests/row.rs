@@ -25,17 +25,16 @@ const EXPIRY_WARNING_PERIOD: TimeDelta = TimeDelta::hours(24);
 #[component]
 pub fn RequestRow(
     request: RequestView,
-    /// The current user.
     me: MemberId,
     moment: Moment,
     /// Adds a checkbox column to select requests for a bulk review. The list must have a
     /// [`BulkSelectionForm`](super::selection::BulkSelectionForm).
     #[prop(optional)]
     selectable: bool,
-    /// Whether the user can approve every request in the list, so rows omit that badge.
+    /// Whether the user can approve every request in the list, so that no row needs a badge that says so.
     #[prop(optional)]
     all_need_user: bool,
-    /// Whether the user opened every request in the list, so rows omit that badge.
+    /// Whether the user opened every request in the list, so that no row needs a badge that says so.
     #[prop(optional)]
     all_own: bool,
     /// Overrides the link to the request's page, for example to preserve the list's filters.

@@ -10,7 +10,6 @@ use crate::kit::{Field, TextArea};
 #[component]
 pub fn AliasesField(
     form: FormHandle,
-    /// The stored aliases.
     aliases: Vec<String>,
     /// A prefix for the element id, for pages with more than one `aliases` field.
     #[prop(into, optional)]

@@ -38,9 +38,7 @@ pub fn DestructiveActionCard(
     /// The id of the affected item.
     #[prop(into)]
     target: String,
-    /// The button's icon.
-    #[prop(default = Glyph::Trash2)]
-    icon: Glyph,
+    #[prop(default = Glyph::Trash2)] icon: Glyph,
     /// Additional form fields.
     #[prop(optional)]
     children: Option<Children>,

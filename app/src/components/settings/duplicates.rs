@@ -30,14 +30,12 @@ pub fn DuplicatesNotice(duplicates: Vec<MemberView>) -> impl IntoView {
     })
 }
 
-/// Names the member that this member duplicates. An admin can keep this member instead, or mark the two as different
-/// people.
+/// A duplicate's card, where an admin can keep it instead of `primary`, or mark the two as different people.
 #[component]
 pub fn DuplicateCard(
     id: String,
-    /// The member that currently counts instead of the duplicate.
+    /// The same person's other member record, which is the one in effect.
     primary: MemberView,
-    /// Whether the user can manage members.
     can_manage: bool,
 ) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<KeepMember>());

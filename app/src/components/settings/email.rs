@@ -91,7 +91,7 @@ fn FailedMailRow(mail: FailedMail, moment: Moment) -> impl IntoView {
         <Row>
             <Cell>
                 <span class="cell-title">{mail.to.name}</span>
-                <p class="text-sm text-muted">{occasion_label(mail.occasion)}</p>
+                <p class="text-sm text-muted">{purpose_label(mail.occasion)}</p>
             </Cell>
             <Cell label=t!(email.state)>
                 <Badge tone>{state}</Badge>
@@ -107,7 +107,7 @@ fn FailedMailRow(mail: FailedMail, moment: Moment) -> impl IntoView {
 }
 
 /// Returns a short label for an email's purpose.
-fn occasion_label(occasion: MailPurpose) -> &'static str {
+fn purpose_label(occasion: MailPurpose) -> &'static str {
     match occasion {
         MailPurpose::Notification(kind) => kind.title(),
         MailPurpose::Handled => t!(email.about_decision),

@@ -21,15 +21,9 @@ pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
 #[component]
 pub fn EnvironmentFields(
     form: FormHandle,
-    /// The stored name.
-    #[prop(into, optional)]
-    name: String,
-    /// The stored aliases.
-    #[prop(optional)]
-    aliases: Vec<String>,
-    /// The stored labels.
-    #[prop(optional)]
-    labels: Labels,
+    #[prop(into, optional)] name: String,
+    #[prop(optional)] aliases: Vec<String>,
+    #[prop(optional)] labels: Labels,
     /// The labels inherited from the cluster.
     #[prop(optional)]
     inherited: Labels,

@@ -14,9 +14,7 @@ use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormR
 #[component]
 pub fn TeamFields(
     form: FormHandle,
-    /// The stored values.
-    #[prop(optional)]
-    stored: TeamBody,
+    #[prop(optional)] stored: TeamBody,
     /// All members. Deactivated members are offered only if they are already in the team.
     members: Vec<MemberView>,
 ) -> impl IntoView {
@@ -49,9 +47,7 @@ pub fn TeamFields(
 #[component]
 pub fn OrgRoleFields(
     form: FormHandle,
-    /// The stored values.
-    #[prop(optional)]
-    stored: OrgRoleBody,
+    #[prop(optional)] stored: OrgRoleBody,
     /// Whether the role is built in, so that its name can't change.
     #[prop(optional)]
     built_in: bool,
@@ -136,12 +132,7 @@ pub fn MembershipFields(
 
 /// Fields for a project's name, slug and aliases.
 #[component]
-pub fn ProjectFields(
-    form: FormHandle,
-    /// The stored values.
-    #[prop(optional)]
-    stored: ProjectBody,
-) -> impl IntoView {
+pub fn ProjectFields(form: FormHandle, #[prop(optional)] stored: ProjectBody) -> impl IntoView {
     view! {
         <FormRow>
             <NameAndSlugFields form name=stored.name slug=stored.slug example="api" />
@@ -150,14 +141,10 @@ pub fn ProjectFields(
     }
 }
 
-/// Fields for a cluster's name, slug, labels, aliases and the environment that it counts as.
+/// Fields for a cluster's name, slug, labels and aliases, and for an environment name. Policies for environments of
+/// that name also apply to actions on the whole cluster.
 #[component]
-pub fn ClusterFields(
-    form: FormHandle,
-    /// The stored values.
-    #[prop(optional)]
-    stored: ClusterBody,
-) -> impl IntoView {
+pub fn ClusterFields(form: FormHandle, #[prop(optional)] stored: ClusterBody) -> impl IntoView {
     let environment = form.value("environment", stored.environment.as_deref().unwrap_or_default());
     view! {
         <FormRow>

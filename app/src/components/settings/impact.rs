@@ -7,7 +7,7 @@ use words::view;
 use crate::form::FormState;
 use crate::kit::{Button, Checkbox, ErrorSummary, Form, FormFooter, Glyph, Notice, Tone, Variant};
 
-/// Further items in a list are shown only as a count, such as "and 3 more".
+/// List items beyond this number are shown only as a count, such as "and 3 more".
 const MAX_LISTED_ITEMS: usize = 10;
 
 fn impact_title(impact: &Impact) -> String {

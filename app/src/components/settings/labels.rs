@@ -11,7 +11,6 @@ use crate::kit::{Field, TextArea};
 #[component]
 pub fn LabelsField(
     form: FormHandle,
-    /// The stored labels.
     labels: Labels,
     /// A prefix for the element id, for pages with more than one `labels` field.
     #[prop(into, optional)]

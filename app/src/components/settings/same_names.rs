@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 use crate::kit::{Notice, Tone};
 
-/// Asks the user to rename duplicates. New duplicates are refused, but older data can contain some.
+/// Asks the user to rename items that share a name. Saving such a name is refused, but older data can contain some.
 #[component]
 pub fn DuplicateNamesNotice(
     /// The plural noun for the items, such as "teams".

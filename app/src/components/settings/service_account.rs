@@ -13,7 +13,6 @@ use crate::kit::{CheckboxGroup, Choice, Field, Select, TextInput};
 #[component]
 pub fn ServiceAccountFields(
     form: FormHandle,
-    /// The stored values.
     stored: ServiceAccountBody,
     /// All teams of the organization.
     teams: Vec<Ref>,

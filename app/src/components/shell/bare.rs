@@ -26,7 +26,7 @@ pub fn BareFrame(
                 </a>
             </header>
             <main class=if wide { "bare-main bare-wide" } else { "bare-main" } id="main">
-                // The notice isn't `live`, because the login page's first field has the focus.
+                // Don't set the notice's `live` prop, which would take the focus from the login page's first field.
                 {flash.map(|flash| view! { <Notice tone=flash.tone attr:role="status"><p>{flash.text}</p></Notice> })}
                 {children()}
             </main>

@@ -16,12 +16,10 @@ pub struct Flash {
 }
 
 impl Flash {
-    /// Creates a success message.
     pub fn ok(text: impl Into<String>) -> Self {
         Self { tone: Tone::Ok, text: text.into(), link: None }
     }
 
-    /// Creates an error message.
     pub fn danger(text: impl Into<String>) -> Self {
         Self { tone: Tone::Danger, text: text.into(), link: None }
     }

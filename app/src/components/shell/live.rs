@@ -10,9 +10,8 @@ use crate::kit::script::versioned_file_name;
 /// The initial state that the live update script starts from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LiveUpdateState {
-    /// The organization's newest event when rendering began.
+    /// The sequence number of the organization's newest event when rendering began.
     pub since: i64,
-    /// The logged-in member.
     pub me: MemberId,
     /// The number of requests that await the member's review.
     pub waiting: u64,

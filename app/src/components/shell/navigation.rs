@@ -41,7 +41,7 @@ const PHONE_BAR_SLOTS: usize = 5;
 
 /// Returns whether a phone's bottom bar shows the item at `index`. It shows the first items and the current one.
 fn is_in_phone_bar(index: usize, count: usize, current: Option<usize>) -> bool {
-    // The slot next to "More". If the current item would be hidden under "More", it takes this slot.
+    // If the current item would be hidden under "More", it replaces the item in the slot next to "More".
     let last = PHONE_BAR_SLOTS - 2;
     count <= PHONE_BAR_SLOTS || index < last || index == current.unwrap_or(last).max(last)
 }

@@ -8,7 +8,6 @@ use crate::kit::{FilterForm, Glyph, Icon, Script};
 /// The element ID of the results, both on the search page and in the dialog.
 pub const SEARCH_RESULTS_ID: &str = "found";
 
-/// The accessible label of the search field.
 pub const SEARCH_LABEL: &str = t!(search.field_label);
 
 /// Renders a link to the search page. With JavaScript, the link and Ctrl+K open a dialog instead.

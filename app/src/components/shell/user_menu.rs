@@ -5,7 +5,6 @@ use words::view;
 
 use crate::kit::{Avatar, Form, Glyph, Menu, MenuItem};
 
-/// The logged-in user, as shown in the user menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MenuUser {
     pub name: String,

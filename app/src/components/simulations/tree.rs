@@ -1,4 +1,4 @@
-//! Renders an evaluation finding and its nested reasons as a tree.
+//! Renders a finding, the result of one check in a policy's evaluation, as a tree of the checks that explain it.
 
 use governance::evaluation::Finding;
 use leptos::prelude::*;

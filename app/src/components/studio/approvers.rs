@@ -17,7 +17,7 @@ const MAX_COLLAPSED_NAMES: usize = 200;
 pub(super) fn QuorumFeasibility(
     infeasible: Vec<String>,
     blocked_requesters: Vec<String>,
-    /// Whether the quorum can't be met for any requester.
+    /// Whether `blocked_requesters` covers every possible requester.
     blocks_everyone: bool,
     smallest_quorum: Option<String>,
 ) -> impl IntoView {

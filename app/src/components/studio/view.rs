@@ -36,7 +36,7 @@ pub fn PolicyPreviewCards(
     let satisfiable = Memo::new(move |_| {
         draft.with(|draft| {
             let preview = draft.preview.as_ref()?;
-            // Memoize only the values shown here, because a screen reader announces every change.
+            // Memoize only the values that `QuorumFeasibility` shows, because a screen reader announces every change.
             Some((
                 preview.infeasible.clone(),
                 preview.in_vain.clone(),

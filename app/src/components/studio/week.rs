@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use crate::kit::VisuallyHidden;
 
-/// Draws a grid of seven days by 24 hours, with a text version. Outlines the cells that show the effect of the other
-/// "Day and hours" option.
+/// Draws a grid of seven days by 24 hours, with a text version. A policy can require both its days and its hours to
+/// match, or either one. Outlined cells show what the option that isn't selected would do.
 #[component]
 pub(super) fn WeekGrid(when: SchedulePreview) -> impl IntoView {
     let cell = |day: Weekday, hour: u8| {
@@ -50,8 +50,8 @@ pub(super) fn WeekGrid(when: SchedulePreview) -> impl IntoView {
     }
 }
 
-/// Returns whether to outline a cell. With "both", these are the cells that "either" would add. With "either", they're
-/// the cells that "both" would keep.
+/// Returns whether to outline a cell. `week` is the schedule under `time_match`, and `other` under the other option.
+/// With `All`, the cells that `Any` would add are outlined. With `Any`, the cells that `All` would keep are.
 fn is_outlined(time_match: TimeMatch, week: Week, other: Week, day: Weekday, hour: u8) -> bool {
     other.covers(day, hour) && (time_match == TimeMatch::Any || !week.covers(day, hour))
 }

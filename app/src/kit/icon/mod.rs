@@ -16,9 +16,7 @@ pub fn Icon(
     /// The accessible name.
     #[prop(into, optional)]
     label: String,
-    /// Additional CSS classes.
-    #[prop(into, optional)]
-    class: String,
+    #[prop(into, optional)] class: String,
 ) -> impl IntoView {
     let label = non_empty(label);
     let (role, hidden) = if label.is_some() { (Some("img"), None) } else { (None, Some("true")) };

@@ -112,7 +112,7 @@ async fn load() -> Result<AccountPageData, AppError> {
     let records = list_of_login(&system, login).await?;
     let line = |record: Record| {
         let current = current.as_ref() == Some(&record.key);
-        session_line(record, current.then(|| current_browser.clone()))
+        session_row(record, current.then(|| current_browser.clone()))
     };
     let viewer = viewer().await?;
     Ok(AccountPageData {
@@ -134,13 +134,13 @@ async fn load() -> Result<AccountPageData, AppError> {
 struct StoredSessionData {
     /// The logged-in user, and the time of their last activity.
     who: SessionUser,
-    /// Sessions from earlier releases have no browser until they're used again.
+    /// The session's browser. `None` if an earlier release stored the session and it hasn't been used since.
     browser: Option<Browser>,
 }
 
 /// Builds a row of the session list. Pass `current_browser` only for the current session. Returns `None` if the login
 /// is still waiting for its second factor.
-fn session_line(record: Record, current_browser: Option<Browser>) -> Option<LoginSessionRow> {
+fn session_row(record: Record, current_browser: Option<Browser>) -> Option<LoginSessionRow> {
     let data = serde_json::from_slice::<StoredSessionData>(&record.data).ok()?;
     let current = current_browser.is_some();
     let browser = current_browser.or(data.browser);

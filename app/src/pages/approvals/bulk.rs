@@ -27,7 +27,7 @@ struct BulkPageData {
     selection: BulkSelection,
     /// The requests' shared payload. Only loaded before the decision.
     payload: Option<RenderedPayload>,
-    /// The inputs that the digest covers. They're the same for all requests, because the requests share a digest.
+    /// The command line and files that the digest covers. All requests share a digest, so these are the same too.
     bound_inputs: BoundInputs,
     /// The results of the decision that was just submitted.
     results: Option<BulkReviewResults>,

@@ -183,7 +183,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         .then(|| ApprovalProgress::from_request(&request))
         .flatten()
         .filter(|standing| !standing.needs.is_empty());
-    // Live updates leave a half-written review alone, as long as the user can still submit it.
+    // Live updates replace the review form only if `decision_live_key` changes, which keeps a half-written review.
     let newer = request.superseded_by.as_ref().map_or_else(String::new, |newer| newer.number.to_string());
     let decision_live_key = if request.can_approve.eligible { format!("review {newer}") } else { String::new() };
     let after = AfterReviewRedirect {

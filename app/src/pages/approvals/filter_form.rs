@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tabs_of_pending_requests_offer_an_age() {
+    fn only_tabs_of_pending_requests_have_an_age_filter() {
         let offers_age = |view: InboxTab| {
             let choices = InboxFilterChoices {
                 projects: Vec::new(),

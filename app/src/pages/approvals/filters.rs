@@ -9,7 +9,6 @@ use service::requests::{Order, RequestListFilter, StatusFilter};
 use crate::page;
 use crate::pages::link::link;
 
-/// A tab of the inbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum InboxTab {
     /// Pending requests that need the user's approval.
@@ -113,7 +112,6 @@ pub mod field {
 }
 
 impl InboxQuery {
-    /// Parses the current page's query string.
     pub fn from_url() -> Self {
         let view = page::query("view");
         let query = Self {

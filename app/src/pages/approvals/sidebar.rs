@@ -15,7 +15,7 @@ use crate::components::requests::badges::action_glyph;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Glyph, Icon, Script, classes};
 
-/// The number of rows shown above the current one if the list can't be scrolled to it.
+/// The number of rows that stay visible above the current one if no script scrolls the list to it.
 const ROWS_BEFORE_CURRENT: usize = 2;
 
 /// The list's element ID. `public/live.js` uses it to update the rows in place.

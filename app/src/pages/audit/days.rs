@@ -14,8 +14,8 @@ use crate::pages::days::group_by_day;
 
 /// Lists events by day, newest first.
 ///
-/// A break-glass session's events are grouped in one band, at the position of its newest event on that day. If other
-/// events happened in between, a line links to them.
+/// A break-glass session's events are grouped under one banner, at the position of its newest event on that day. If
+/// other events happened in between, a line links to them.
 #[component]
 pub fn EventDays(events: Vec<EventView>, moment: Moment) -> impl IntoView {
     group_by_day(
@@ -69,7 +69,7 @@ fn render_group(events: &[EventView], indices: &[usize], moment: Moment) -> AnyV
         <span class="hazard-story">{summarize_session(&group_events, moment)}</span>
     };
     let id = format!("session-{}", newest.sequence);
-    // Events after the session's end get a quieter style than its bypasses.
+    // Use the muted banner if the group has only routine events from after the session's end.
     let class = if group_events.iter().any(|event| is_alarming(event)) { "" } else { "hazard-after" };
     view! { <HazardBand id summary=heading.into_any() class>{timeline}</HazardBand> }.into_any()
 }

@@ -48,7 +48,6 @@ pub mod field {
 }
 
 impl AuditQuery {
-    /// Parses the current page's query string.
     pub fn from_url() -> Self {
         let mut warnings = Vec::new();
         let (mut kinds, mut areas) = (Vec::new(), Vec::new());

@@ -36,7 +36,6 @@ pub mod field {
 }
 
 impl SessionListQuery {
-    /// Parses the current page's query string.
     pub fn from_url() -> Self {
         let mut warnings = Vec::new();
         let sessions =

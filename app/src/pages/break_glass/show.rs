@@ -36,8 +36,7 @@ use crate::{AppError, page};
 const REVOKE_DIALOG_ID: &str = "revoke";
 
 struct SessionPageData {
-    /// The session with its timeline and notified members.
-    story: SessionDetails,
+    session_details: SessionDetails,
     bypassed: Vec<RequestView>,
     me: MemberId,
     /// Whether to show the confirmation for ending the session on the page itself (`?end`).
@@ -57,14 +56,14 @@ pub fn SessionPage() -> impl IntoView {
             }
             let viewer = viewer().await?;
             let caller = &viewer.caller;
-            let story = break_glass::details(&system, caller, id).await?;
-            let bypassed = match story.bypassed.as_slice() {
+            let session_details = break_glass::details(&system, caller, id).await?;
+            let bypassed = match session_details.bypassed.as_slice() {
                 [] => Vec::new(),
                 ids => requests::show_all(&system, caller, ids).await?,
             };
-            let ending = story.session.can_revoke && page::query("end").is_some();
+            let ending = session_details.session.can_revoke && page::query("end").is_some();
             Ok::<_, AppError>(SessionPageData {
-                story,
+                session_details,
                 bypassed,
                 me: caller.member,
                 confirm_end: ending,
@@ -76,8 +75,8 @@ pub fn SessionPage() -> impl IntoView {
 }
 
 fn render_page(data: SessionPageData) -> impl IntoView {
-    let SessionPageData { story, bypassed, me, confirm_end: ending, moment } = data;
-    let SessionDetails { session, timeline, told, owners, .. } = story;
+    let SessionPageData { session_details, bypassed, me, confirm_end: ending, moment } = data;
+    let SessionDetails { session, timeline, told, owners, .. } = session_details;
     let title = t!(break_glass_session.title, name = reveal_hidden(&session.holder.name).0);
     let active = session.state == SessionState::Active;
     let badges = view! {

@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_never_covers_starting_another() {
+    fn action_choices_exclude_starting_break_glass() {
         assert!(action_choices().iter().all(|choice| choice.value != "break_glass.initiate"));
         assert_eq!(action_choices().len(), Action::BUILT_IN.len() - 1);
     }

@@ -75,7 +75,7 @@ fn describe_count_change(count: PeriodComparison<u64>) -> String {
 fn describe_duration_change(seconds: PeriodComparison<Option<u64>>) -> String {
     let Some((now, before)) = seconds.now.zip(seconds.before) else { return String::new() };
     let change = now.abs_diff(before);
-    // Each median can be off by 3%, so a difference of up to 1/16 counts as no change.
+    // The medians are approximate, each to within 3%, so a difference of up to 1/16 (about 6%) counts as no change.
     if change * 16 <= before {
         return t!(home.no_change).to_owned();
     }

@@ -39,8 +39,7 @@ struct HomePageData {
     follow_ups: Vec<OwnFollowUp>,
     /// The user's unfinished requests, except those already in `approvals`.
     own_requests: Vec<RequestView>,
-    /// Active break-glass sessions.
-    running: VisibleActiveSessions,
+    active_sessions: VisibleActiveSessions,
     /// Requests that failed or expired today.
     failed_or_expired: Vec<RequestView>,
     /// Metrics for the last 7 days, if the user can see Insights.
@@ -60,11 +59,11 @@ async fn load() -> Result<HomePageData, AppError> {
     };
     let mut approvals = requests::list(&system, caller, &waiting, &few).await?.items;
     approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
-    let (mut reviews, mut running) = (Vec::new(), viewer.active_break_glass.clone());
+    let (mut reviews, mut active_sessions) = (Vec::new(), viewer.active_break_glass.clone());
     if viewer.can(Permission::BreakGlassReview) {
-        // `viewer.running` only has others' sessions for members who get alerts or can end them, so load them for
-        // reviewers.
-        if running.others.is_empty() {
+        // `viewer.active_break_glass` lists other members' sessions only if the user gets alerts about them or can end
+        // them. Reviewers need them too, so load them here.
+        if active_sessions.others.is_empty() {
             let active = break_glass::list(&system, caller, SessionFilter::Active, &few).await?.items;
             let others = active.into_iter().filter(|session| session.holder.id != caller.member.0);
             let other = |session: SessionView| OtherActiveSession {
@@ -72,7 +71,7 @@ async fn load() -> Result<HomePageData, AppError> {
                 holder: session.holder.name,
                 ends_at: session.ends_at,
             };
-            running.others = others.map(other).collect();
+            active_sessions.others = others.map(other).collect();
         }
         // Fetch extra rows, because the result includes the user's own sessions, which they can't review.
         let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
@@ -96,7 +95,7 @@ async fn load() -> Result<HomePageData, AppError> {
         reviews,
         follow_ups: home::follow_ups(&system, caller).await?,
         own_requests: own,
-        running,
+        active_sessions,
         failed_or_expired: home::recent_failures(&system, caller, today).await?,
         recent: if has_figures { Some(insights::recent_figures(&system, caller).await?) } else { None },
         viewer,
@@ -116,13 +115,12 @@ async fn load_own_open_requests(system: &System, caller: &Caller) -> Result<Vec<
     Ok(own)
 }
 
-/// The home page of a logged-in member.
 #[component]
 pub fn Overview() -> impl IntoView {
     page::load_in_frame(load(), render_page)
 }
 
-fn render_page(today: HomePageData) -> impl IntoView {
+fn render_page(data: HomePageData) -> impl IntoView {
     let HomePageData {
         viewer,
         set_up,
@@ -131,17 +129,17 @@ fn render_page(today: HomePageData) -> impl IntoView {
         reviews,
         follow_ups,
         own_requests: own,
-        running,
+        active_sessions,
         failed_or_expired: troubles,
         recent,
-    } = today;
+    } = data;
     let (me, moment) = (viewer.caller.member, viewer.moment);
     let actions = viewer.can(Permission::RequestsOpen).then(|| {
         // During onboarding, the checklist's next step has the primary button.
         let variant = if set_up.is_some() { Variant::Secondary } else { Variant::Primary };
         view! { <LinkButton href="/requests/new" variant icon=Glyph::Plus>{t!(home.new_request)}</LinkButton> }
     });
-    let VisibleActiveSessions { mine, others } = running;
+    let VisibleActiveSessions { mine, others } = active_sessions;
     let active = mine.is_some() || !others.is_empty();
     let (pending, open) = (counts.pending, counts.mine);
     view! {

@@ -203,14 +203,14 @@ fn describe(subject: Option<&NamedSegment>, at_least: Option<u64>, span: Span) -
     format!("{}{restriction}{}", format_span(span), slow.unwrap_or_default())
 }
 
-fn row(request: DecidedView, review: &'static str, labels: ListLabels) -> impl IntoView {
+fn row(request: DecidedView, review_heading: &'static str, labels: ListLabels) -> impl IntoView {
     let headline = format!("#{} {} {}", request.number, request.verb, reveal_hidden(&request.target).0);
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>
             <Cell label=t!(insights.requester_column)>{reveal_hidden(&request.requester.name).0}</Cell>
             <Cell label=labels.day>{request.decided_on.format("%-d %b %Y").to_string()}</Cell>
-            <Cell label=review number=true>{request.review_seconds.map_or_else(|| "–".to_owned(), format_short_duration)}</Cell>
+            <Cell label=review_heading number=true>{request.review_seconds.map_or_else(|| "–".to_owned(), format_short_duration)}</Cell>
             <Cell label=labels.wait number=true>{format_short_duration(request.decision_seconds)}</Cell>
         </Row>
     }
@@ -221,7 +221,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_description_names_the_subject() {
+    fn description_names_the_dates_and_the_filter() {
         let span = Period::Week.until("2026-12-07".parse().unwrap());
         let pair = NamedSegment::Pair { requester: "Ana".into(), approver: "Bo".into() };
         assert_eq!(describe(Some(&pair), None, span), "1 Dec 2026 to 7 Dec 2026, requested by Ana and approved by Bo");

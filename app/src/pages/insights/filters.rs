@@ -16,7 +16,6 @@ pub struct InsightsQuery {
 }
 
 impl InsightsQuery {
-    /// Parses the current page's query string.
     pub fn from_url(today: NaiveDate) -> Self {
         let period = page::query("period").and_then(|text| text.parse().ok()).unwrap_or_default();
         let until = page::query("until").and_then(|text| text.parse().ok()).filter(|day| *day < today);
@@ -67,8 +66,8 @@ pub fn requests_url(span: Span, part: Option<(&str, String)>) -> String {
     link("/insights/requests", &query)
 }
 
-/// Returns the URL that lists the requests of one day or week of a chart. It includes the `whole` period for the
-/// breadcrumb.
+/// Returns the URL that lists the requests of `step`, which is one day or week of a chart. The URL includes the chart's
+/// `whole` period for the breadcrumb.
 pub fn step_requests_url(step: Span, whole: Span) -> String {
     format!("{}&periodFrom={}&periodUntil={}", requests_url(step, None), whole.from, whole.until)
 }

@@ -54,7 +54,7 @@ fn render(data: AlertsPageData) -> impl IntoView {
     let current_url = page_url(after.as_deref());
     let count = items.len();
     let summary = t!(notifications.alerts_page_summary, count);
-    // Alerts that arrive after the page has loaded stay unread.
+    // "Mark all as read" stops at the newest alert shown, so alerts that arrive later stay unread.
     let until = items.first().map(|first| first.event.sequence).filter(|_| unread.1 > 0 && newest.is_none());
     let back = current_url.clone();
     let mark_all = until.map(|until| {

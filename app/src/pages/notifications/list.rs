@@ -74,7 +74,7 @@ fn render(data: NotificationsPageData) -> impl IntoView {
     let tabs = tabs(if only_unread { UNREAD_URL } else { ALL_URL }, (unread, alerts));
     let count = items.len();
     let summary = t!(notifications.page_summary, count);
-    // Notifications that arrive after the page has loaded stay unread.
+    // "Mark all as read" stops at the newest notification shown, so those that arrive later stay unread.
     let until = items.first().map(|first| first.at);
     // The unread count can be stale, so trust the rows if they all fit on this page.
     let has_unread = unread > 0 && (next_cursor.is_some() || items.iter().any(|item| item.read_at.is_none()));

@@ -68,7 +68,7 @@ impl EditorContext {
         )
     }
 
-    /// Returns the initial values of a new policy: the place it applies to, and the teams to create with it. Removes
+    /// Returns the initial values of a new policy: the targets to bind it to, and the teams to create with it. Removes
     /// from `stored` the environments and teams that these values replace.
     pub(super) fn initial_values(&self, stored: &mut PolicyBody, creates_teams: bool) -> NewPolicyDefaults {
         let named = || AppliesTo::Named(production_names(self.facts.environments.iter().map(String::as_str)));

@@ -10,7 +10,6 @@ use crate::components::requests::is_in_request_form;
 use crate::form::FormState;
 use crate::kit::Choice;
 
-/// The values of the new request form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RequestFormValues {
     pub action: String,

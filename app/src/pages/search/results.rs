@@ -22,7 +22,6 @@ use crate::session::Viewer;
 /// The length of the reason excerpt next to a request.
 const MAX_REASON_CHARS: usize = 120;
 
-/// One search result.
 struct SearchHit {
     href: String,
     glyph: Glyph,
@@ -141,6 +140,6 @@ fn member_hit(member: FoundMember) -> SearchHit {
     SearchHit::new(Glyph::User, &name, detail, format!("/settings/members/{id}"))
 }
 
-fn page_hit(SitePage { title, description: says, path, glyph }: SitePage) -> SearchHit {
-    SearchHit::new(glyph, title, says, path)
+fn page_hit(SitePage { title, description, path, glyph }: SitePage) -> SearchHit {
+    SearchHit::new(glyph, title, description, path)
 }

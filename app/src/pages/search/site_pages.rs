@@ -6,7 +6,6 @@ use crate::components::settings::SettingsSection;
 use crate::kit::Glyph;
 use crate::session::Viewer;
 
-/// A page of the app.
 pub struct SitePage {
     pub title: &'static str,
     /// The page's purpose. Search matches this text too.

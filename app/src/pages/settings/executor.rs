@@ -9,7 +9,7 @@ use crate::session::Viewer;
 
 const MAX_RECENT_EXECUTIONS: u64 = 5;
 
-/// Returns `None` unless the viewer has permission to manage resources.
+/// Loads the executor of `place`, a project or cluster. Returns `None` unless the viewer can manage resources.
 pub(super) async fn load_executor(
     system: &System,
     viewer: &Viewer,

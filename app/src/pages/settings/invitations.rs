@@ -100,7 +100,8 @@ fn render(data: InvitationsPageData) -> impl IntoView {
     }
 }
 
-/// The invitation form. It preselects the built-in role `member`, which is also the default if no role is selected.
+/// The invitation form. `mail` is whether invitations are also emailed. The built-in role `member` is preselected, and
+/// is also the default if no role is selected.
 #[component]
 fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<InviteMember>());

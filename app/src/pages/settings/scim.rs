@@ -13,7 +13,7 @@ use crate::kit::{Button, Card, Chip, CopyButton, Dialog, ErrorSummary, Fact, Fac
 use crate::moment::Moment;
 use crate::server_functions::single_sign_on::{ConnectScim, DisconnectScim};
 
-/// Shows the result of the last SCIM form submission: a new token or an error.
+/// Shows the result of the last SCIM form submission: an error, or a new token with the SCIM base `url`.
 #[component]
 pub(super) fn ScimOutcome(url: Option<String>) -> impl IntoView {
     let token = form::secret().zip(url).map(|(secret, url)| {

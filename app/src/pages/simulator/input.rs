@@ -12,7 +12,6 @@ use leptos_router::hooks::use_query_map;
 
 use crate::page;
 
-/// The values of the simulator's form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SimulatorInput {
     /// The requester's id, email address or name.

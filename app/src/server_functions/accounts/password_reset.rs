@@ -20,7 +20,7 @@ pub async fn request_password_reset(#[server(default)] email: String) -> Result<
 #[server(endpoint = "accounts/reset-password")]
 pub async fn reset_password(secret: String, #[server(default)] password: String) -> Result<(), AppError> {
     recovery::reset(&system()?, &secret, &SecretString::from(password)).await?;
-    // The reset ended the current session, so it can't store the notice.
+    // The reset revoked the user's sessions. Discard this browser's session, so that a new one stores the notice.
     visit()?.sign_out().await?;
     form::redirect_with_notice("/login", t!(login.reset_done));
     Ok(())

@@ -14,8 +14,8 @@ use crate::session::{caller, system};
 /// Binds a policy to one resource of the policy's scope. On an environment, the change can require approval. `once` is
 /// the form's idempotency key.
 ///
-/// Fails with 409 and the impact if the binding could lock someone out, unless the user confirmed that with
-/// `understood`.
+/// Fails with 409 and the impact if the binding could lock someone out, unless `confirmed` is that impact's digest and
+/// `understood` is the confirmation phrase.
 #[server(endpoint = "bindings/bind")]
 pub async fn bind(
     level: Scope,

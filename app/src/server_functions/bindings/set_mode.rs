@@ -12,8 +12,8 @@ use crate::session::{caller, system};
 
 /// Sets a binding's mode. On an environment, the change can require approval.
 ///
-/// Fails with 409 and the impact if the change could lock someone out, unless the user confirmed that with
-/// `understood`.
+/// Fails with 409 and the impact if the change could lock someone out, unless `confirmed` is that impact's digest and
+/// `understood` is the confirmation phrase.
 #[server(endpoint = "bindings/set-mode")]
 pub async fn set_mode(
     binding: BindingId,

@@ -10,8 +10,8 @@ use service::Error;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Reviews a session that has ended. `account` describes what happened. `what`, `owner` and `due` are parallel lists
-/// with one entry per follow-up row. Empty rows are skipped.
+/// Reviews a session that has ended. `account` is the description of the incident. `what` (the task), `owner` and `due`
+/// are parallel lists with one entry per follow-up row. Empty rows are skipped.
 #[server(endpoint = "break-glass/review")]
 pub async fn review_session(
     session: BreakGlassSessionId,
@@ -48,7 +48,7 @@ pub async fn review_session(
     let body = ReviewBody { account, justified, follow_ups };
     let (system, caller) = (system()?, caller().await?);
     if !errors.is_empty() {
-        // Validate the rest too, so that the form shows all errors at once.
+        // Run the service's validation too, so that the form shows all errors at once.
         match service::break_glass::check_review(&system, &caller, session, &body).await {
             Ok(()) => {}
             Err(error) => match map_errors_to_rows(error, &rows) {

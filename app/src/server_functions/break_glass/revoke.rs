@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Ends the viewer's own session, or any session with `break_glass.revoke`. If approvals would expire with it and
-/// `confirmed` isn't set, redirects to a confirmation instead.
+/// Ends the viewer's own session, or any session if they have the `break_glass.revoke` permission. If approvals would
+/// expire with the session and `confirmed` isn't `"true"`, redirects to a confirmation instead.
 #[server(endpoint = "break-glass/revoke")]
 pub async fn revoke_session(
     session: BreakGlassSessionId,

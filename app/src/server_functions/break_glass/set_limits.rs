@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Saves the limits, and redirects to the organization's settings.
+/// Saves the limits, and redirects to the organization's settings. [`LimitsBody`] describes each parameter.
 #[server(endpoint = "break-glass/set-limits")]
 pub async fn set_limits(
     #[server(default)]

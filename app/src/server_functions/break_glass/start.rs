@@ -7,8 +7,9 @@ use service::{Error, Idempotency};
 use crate::session::{SecondFactorInput, confirmed_caller, system};
 use crate::{AppError, form};
 
-/// Starts a session for the viewer, or opens a request for it if it needs approval. `once` is the form's idempotency
-/// key. `code` or `passkey` confirms the viewer's identity if the organization requires that.
+/// Starts a session for the viewer, or opens a request for it if it needs approval. `understood` is the checkbox that
+/// acknowledges the logging and review. `once` is the form's idempotency key. `code` (a one-time code) or `passkey`
+/// confirms the viewer's identity if the organization requires that.
 #[server(endpoint = "break-glass/start")]
 pub async fn start_session(
     #[server(default)] reason: String,

@@ -71,7 +71,8 @@ fn scan_value(line: &str, start: usize, tokens: &mut Vec<SyntaxToken>) {
     }
 }
 
-/// Returns the end and kind of a plain scalar. It ends at a comment, at the end of the line, or at a flow delimiter.
+/// Returns the end and kind of a plain scalar, which ends at a comment or the end of the line. Inside braces or
+/// brackets (`flow`), it also ends at a delimiter.
 fn scan_plain_scalar(line: &str, at: usize, flow: bool) -> (usize, Option<SyntaxTokenKind>) {
     let rest = &line[at..];
     let mut end = rest.find(" #").unwrap_or(rest.len());

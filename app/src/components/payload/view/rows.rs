@@ -74,7 +74,7 @@ fn unified_row(
     let class = non_empty(classes(&[class, if is_target { "line-sought" } else { "" }]));
     let anchor = |cell: &Option<DiffCell>| cell.as_ref().and_then(|cell| Some((cell.id.clone()?, cell.number)));
     let (left, right) = (anchor(&old), anchor(&new));
-    // In a patch, both numbers refer to the same line, so only one link gets the id.
+    // In a patch, the old and the new line number link to the same line of the patch, so only one gets the id.
     let has_same_id = left.as_ref().zip(right.as_ref()).is_some_and(|(one, other)| one.0 == other.0);
     let linked = |anchor: Option<(String, Option<usize>)>| anchor.map(|(id, line)| line_number_link(Some(id), line));
     let right_number = if has_same_id { right.and_then(|(_, line)| line).into_any() } else { linked(right).into_any() };

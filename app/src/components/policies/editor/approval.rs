@@ -23,7 +23,8 @@ pub(super) fn ApproverFields(form: FormHandle, stored: PolicyBody, options: Poli
     let allows_self_approval = form.is_selected("requesterCanApprove", "true", stored.requester_can_approve);
     let delegates = form.is_selected("allowDelegates", "true", stored.allow_delegates);
     view! {
-        // CSS hides the pickers while everyone can approve. The first radio button has the group's id.
+        // CSS hides the pickers while the first radio button, which lets everyone approve, is checked. That button has
+        // the radio group's id.
         <div class="form group">
             <RadioGroup
                 name="approvers"

@@ -20,13 +20,13 @@ use crate::status::to_sentence;
 /// The organization's members, teams, roles, resources and actions, as options for the editor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyEditorOptions {
-    /// The values are member ids.
+    /// Members, with their ids as values.
     pub members: Vec<Choice>,
     /// Active members, suggested by email address.
     pub member_suggestions: Vec<PickerSuggestion>,
-    /// The values are team ids.
+    /// Teams, with their ids as values.
     pub teams: Vec<Choice>,
-    /// The values are role names.
+    /// Org roles, with their names as values.
     pub roles: Vec<Choice>,
     /// The distinct names of the organization's environments.
     pub environments: BTreeSet<String>,
@@ -91,7 +91,8 @@ fn sort_by_label(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
     choices
 }
 
-/// Adds options for selected values that don't exist, so that saving never drops them silently.
+/// Adds options for selected values that don't exist, so that saving never drops them silently. `kind` is the noun for
+/// their hint, such as "team".
 pub(super) fn with_missing_choices(available: &[Choice], selected: &[String], kind: &str) -> Vec<Choice> {
     let missing = selected
         .iter()

@@ -8,7 +8,7 @@ use crate::form;
 use crate::kit::FormAnswer;
 use crate::server_functions::policies::compare::ComparePolicy;
 
-/// Longer than the preview's delay, because the server compares the versions for every resource and binding.
+/// Waits longer than the preview does, because the server compares the versions for every resource and binding.
 const DEBOUNCE_DELAY_MS: u32 = 500;
 
 /// Compares the form with the current version whenever a field changes. Without JavaScript, shows the comparison from

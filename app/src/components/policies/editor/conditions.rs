@@ -13,7 +13,7 @@ use crate::form::FormState;
 use crate::kit::{Card, Disclosure};
 use crate::server_functions::policies::form::PolicyForm;
 
-/// Flags for the sections that start expanded.
+/// Whether each section starts expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct ExpandedSections {
     approvers: bool,

@@ -43,9 +43,10 @@ pub use self::picker::PickerSuggestion;
 pub use self::preview::PreviewFragment;
 pub use self::replay::ReplayFragment;
 
-/// Lets the preview's buttons, which are outside the form, submit it.
+/// The form's element id. The preview's buttons are outside the form, and use this id to submit it.
 const POLICY_FORM_ID: &str = "policy";
 
+/// The existing policy that is being edited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EditedVersion {
     pub id: TemplateId,
@@ -112,7 +113,7 @@ pub fn PolicyEditor(
     #[prop(into)]
     back: String,
 ) -> impl IntoView {
-    // The form was returned to show a preview, not because of an error.
+    // The server answers a preview like a refused form, but with `PREVIEW_STATUS`, so that isn't an error.
     let previewed = form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEW_STATUS);
     // If someone else saved a version first, the page itself reports the conflict and links to the changes.
     let has_conflict = form.has_edit_conflict();
@@ -122,7 +123,7 @@ pub fn PolicyEditor(
     let problems = if previewed || has_conflict { Vec::new() } else { form.problems(&EDITOR_FIELD_LABELS) };
     let typed = FormHandle::new(form);
     let (reason_text, error) = (typed.value("reason", ""), typed.error("reason"));
-    // A new policy rarely applies to a protected resource, so collapse the reason field until it's needed.
+    // A reason is only needed if the change requires approval. That is rare for a new policy, so collapse the field.
     let reason = if edited.is_some() {
         view! { <Card title=t!(editor.reason_title)><ChangeReasonField id="reason" submitted_value=reason_text error /></Card> }.into_any()
     } else {

@@ -29,8 +29,8 @@ pub(super) fn LivePreview(
     }
 }
 
-/// The preview fragment that `public/server-preview.js` fetches. If the form is invalid, the script uses only the
-/// remarks.
+/// The preview fragment that `public/server-preview.js` fetches. If the form is invalid, the script keeps the previous
+/// preview, and takes only the errors and the "outdated" note from this fragment.
 #[component]
 pub fn PreviewFragment(draft: DraftPreview) -> impl IntoView {
     let stale = Signal::stored(draft.preview.is_none());

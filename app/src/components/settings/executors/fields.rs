@@ -12,11 +12,7 @@ use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormR
 
 /// Fields for the executor's URL, time limit and actions.
 #[component]
-pub fn ExecutorFields(
-    form: FormHandle,
-    /// The stored values.
-    stored: ExecutorChange,
-) -> impl IntoView {
+pub fn ExecutorFields(form: FormHandle, stored: ExecutorChange) -> impl IntoView {
     let known = actions::known();
     let runnable = known.all().filter(|definition| definition.action.executor() == Executor::Caller);
     // Show group headings only if the organization has custom actions.

@@ -40,10 +40,7 @@ pub fn RequestCard(
 
 /// Explains the headers that a receiver uses to verify a delivery.
 #[component]
-fn SignedHeaders(
-    /// The delivery's ID.
-    id: String,
-) -> impl IntoView {
+fn SignedHeaders(id: String) -> impl IntoView {
     view! {
         <Facts>
             <Fact term="webhook-id">{rich!(webhooks.id_header, id = <Code>{id}</Code>)}</Fact>

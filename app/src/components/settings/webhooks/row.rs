@@ -48,7 +48,7 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Describes how many deliveries are waiting and how many were given up. Returns `None` if there are neither.
+/// Describes how many deliveries are waiting and how many failed for good. Returns `None` if there are neither.
 fn describe_backlog(webhook: &WebhookView) -> Option<String> {
     let waiting = (webhook.waiting > 0).then(|| t!(webhooks.waiting_count, count = webhook.waiting));
     let dead = (webhook.dead > 0).then(|| t!(webhooks.given_up_count, count = webhook.dead));

@@ -55,7 +55,7 @@ pub fn SecretCard(webhook: WebhookView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Shows when the previous secret expires, and a button that rotates the secret.
+/// Shows a button that rotates the secret, and when the previous secret expires (`previous_until`).
 #[component]
 pub fn RotateSecretCard(
     /// The ID of the secret's owner, such as a webhook.

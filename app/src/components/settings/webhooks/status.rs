@@ -65,7 +65,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Shows how many deliveries were given up, with a button that retries them.
+/// Shows how many deliveries failed and are no longer retried automatically, with a button that retries them.
 #[component]
 fn DeadDeliveries(webhook: WebhookView) -> impl IntoView {
     let retry = (webhook.dead > 0 && webhook.enabled).then(|| {

@@ -175,11 +175,7 @@ fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
 
 /// A notice that the action is archived, with a button to restore it.
 #[component]
-fn ArchivedNotice(
-    key: Action,
-    /// Whether the viewer can restore the action.
-    can_restore: bool,
-) -> impl IntoView {
+fn ArchivedNotice(key: Action, can_restore: bool) -> impl IntoView {
     let restore = can_restore.then(|| {
         view! {
             <Form action={form::action::<RestoreAction>()} bare=true>

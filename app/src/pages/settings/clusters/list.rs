@@ -11,7 +11,7 @@ use crate::kit::{Card, Cell, Code, Column, EmptyState, Glyph, LinkButton, Row, T
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
-/// Lists each cluster with the environment name that it counts as, and the number of environments it hosts.
+/// Lists each cluster with the environment name whose policies apply to it, and the number of environments it hosts.
 #[component]
 pub fn ClustersPage() -> impl IntoView {
     page::load_in_frame(

@@ -25,7 +25,9 @@ use crate::{AppError, form, page};
 /// Shows a cluster's environments and executor, with forms to edit and delete the cluster.
 #[component]
 pub fn ClusterPage() -> impl IntoView {
-    page::load_in_frame(load(), |(viewer, cluster, hosted, executing)| render(viewer, cluster, hosted, executing))
+    page::load_in_frame(load(), |(viewer, cluster, hosted, executor_section)| {
+        render(viewer, cluster, hosted, executor_section)
+    })
 }
 
 async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<ExecutionSectionData>), AppError> {
@@ -38,15 +40,15 @@ async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<ExecutionSectio
         .filter(|environment| environment.cluster.as_ref().is_some_and(|host| host.id == id.0))
         .map(|environment| Ref::new(environment.id, format!("{} / {}", environment.project.name, environment.name)))
         .collect();
-    let executing = load_executor(&system, &viewer, Place::Cluster(id)).await?;
-    Ok((viewer, cluster, hosted, executing))
+    let executor_section = load_executor(&system, &viewer, Place::Cluster(id)).await?;
+    Ok((viewer, cluster, hosted, executor_section))
 }
 
 fn render(
     viewer: Viewer,
     cluster: ClusterView,
     hosted: Vec<Ref>,
-    executing: Option<ExecutionSectionData>,
+    executor_section: Option<ExecutionSectionData>,
 ) -> impl IntoView {
     let moment = viewer.moment;
     let title = cluster.name.clone();
@@ -77,7 +79,7 @@ fn render(
                 </Facts>
             </Card>
             {edit}
-            {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}
+            {executor_section.map(|executor_section| view! { <ExecutionSection data=executor_section moment /> })}
             {delete}
         </SettingsFrame>
     }

@@ -32,7 +32,7 @@ struct MemberPageData {
     viewer: Viewer,
     member: MemberView,
     duplicate_of: Option<MemberView>,
-    /// Whether the member's email address is verified. `None` if it isn't and the server can't verify it.
+    /// Whether the member's email address is verified. `None` if it's unverified and the server can't verify addresses.
     verified: Option<bool>,
     teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,

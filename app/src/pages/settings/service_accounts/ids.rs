@@ -1,4 +1,5 @@
-//! `/settings/service-accounts/ids`: the code host ids that are stored for the owner and actor names in ID tokens.
+//! `/settings/service-accounts/ids`: the GitHub or GitLab id that each name had in the first ID token that used it. A
+//! name can pass to a stranger, so jobs with another id under that name are refused until the id is reset.
 
 use governance::letters::lower;
 use governance::pipelines::NameKind;

@@ -58,13 +58,13 @@ async fn load() -> Result<ServiceAccountPageData, AppError> {
 
 fn render(data: ServiceAccountPageData) -> impl IntoView {
     let ServiceAccountPageData { viewer, account, teams, new_secret: made, moment } = data;
-    let reader = viewer.caller.member;
+    let viewer_id = viewer.caller.member;
     let badges = view! { <DeactivatedBadge active=account.active /> };
     let (id, active, first) = (account.id.to_string(), account.active, account.tokens.is_empty());
     let tokens = account.tokens.iter().cloned();
     let (pipelines, tokens): (Vec<_>, Vec<_>) = tokens.partition(|token| token.pipeline.is_some());
-    let pipelines = token_table(t!(service_accounts.pipelines_title), pipelines, &id, reader, moment);
-    let tokens = token_table(t!(tokens.title), tokens, &id, reader, moment);
+    let pipelines = token_table(t!(service_accounts.pipelines_title), pipelines, &id, viewer_id, moment);
+    let tokens = token_table(t!(tokens.title), tokens, &id, viewer_id, moment);
     let new_pipeline = active.then(|| view! { <NewPipeline account=id.clone() first /> });
     let new_token = active.then(|| view! { <NewToken account=id.clone() /> });
     view! {
@@ -98,14 +98,14 @@ fn token_table(
     caption: &'static str,
     tokens: Vec<TokenView>,
     account: &str,
-    reader: MemberId,
+    viewer_id: MemberId,
     moment: Moment,
 ) -> Option<AnyView> {
     let mut columns =
         [t!(tokens.name), t!(tokens.scopes), t!(tokens.last_used), t!(tokens.expires)].map(Column::text).to_vec();
     columns.push(Column::actions(t!(tokens.actions)));
     let back = format!("/settings/service-accounts/{account}");
-    let row = |token: TokenView| view! { <TokenRow token current_user=reader moment return_to=back.clone() /> };
+    let row = |token: TokenView| view! { <TokenRow token current_user=viewer_id moment return_to=back.clone() /> };
     let rows: Vec<_> = tokens.into_iter().map(row).collect();
     (!rows.is_empty()).then(|| view! { <Table caption columns>{rows}</Table> }.into_any())
 }
@@ -116,8 +116,8 @@ fn prefixed_errors(form: FormHandle, prefix: &str, labels: &[(&str, &str)]) -> V
     form.problems(labels).into_iter().map(|(field, message)| (element_id(field), message)).collect()
 }
 
-/// The form that adds a trusted pipeline. It starts expanded after an error, or if `first` says that the account has no
-/// pipelines or tokens yet.
+/// The form that adds a trusted pipeline. It starts expanded after an error, or if the account has no pipelines or
+/// tokens yet (`first`).
 #[component]
 fn NewPipeline(account: String, first: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<TrustPipeline>());

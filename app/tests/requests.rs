@@ -250,9 +250,9 @@ fn decision_card_shows_a_plain_form_or_why_the_viewer_cannot_review() {
 
 #[test]
 fn step_up_approval_offers_the_methods_the_viewer_has_set_up() {
-    let card = |ways: Option<AvailableFactors>| {
+    let card = |available: Option<AvailableFactors>| {
         html(
-            || view! { <DecisionCard request=request_view_for(ANA, &[]) me=ANA form=FormState::default() step_up=ways /> },
+            || view! { <DecisionCard request=request_view_for(ANA, &[]) me=ANA form=FormState::default() step_up=available /> },
         )
     };
     let none = card(None);
@@ -539,7 +539,7 @@ fn request_preview_names_the_policies_and_approvers() {
         infeasible: Vec::new(),
     };
     let others = vec![("Off-Hours doesn't apply".into(), "it is 12:00".into())];
-    let foreseen = GatePreview {
+    let preview = GatePreview {
         gate: Gate::Pending,
         policies: vec![policy],
         finish: None,
@@ -548,7 +548,7 @@ fn request_preview_names_the_policies_and_approvers() {
         unmatched_policies: others,
         executor_description: "You run it yourself.".into(),
     };
-    let rendered = html(|| view! { <RequestPreviewResult foreseen /> });
+    let rendered = html(|| view! { <RequestPreviewResult preview /> });
     assert!(rendered.contains("1 policy applies.") && rendered.contains("Can approve: Ana, Bo."), "{rendered}");
     assert!(rendered.contains("Ana is away until 9 January 2026. Bo can approve for Ana."), "{rendered}");
     assert!(
@@ -561,7 +561,7 @@ fn request_preview_names_the_policies_and_approvers() {
 fn request_preview_names_the_policies_and_freezes_break_glass_skips() {
     let bypassed = |policies: Vec<PreviewedPolicy>, freezes: &[&str]| {
         let freezes = freezes.iter().map(|freeze| (*freeze).to_owned()).collect();
-        let foreseen = GatePreview {
+        let preview = GatePreview {
             gate: Gate::Bypassed,
             policies,
             finish: None,
@@ -570,7 +570,7 @@ fn request_preview_names_the_policies_and_freezes_break_glass_skips() {
             unmatched_policies: Vec::new(),
             executor_description: String::new(),
         };
-        html(|| view! { <RequestPreviewResult foreseen /> })
+        html(|| view! { <RequestPreviewResult preview /> })
     };
     let frozen = "production is frozen: Quarter end";
     let alone = bypassed(Vec::new(), &[frozen]);

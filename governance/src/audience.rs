@@ -148,5 +148,4 @@ pub const CHANGES_MEMBERSHIP: [EventKind; 13] = [
     EventKind::OrgRoleDeleted,
 ];
 
-#[allow(deprecated)]
 pub use crate::deprecated::audience::*;

@@ -3,12 +3,10 @@
 //! Each module here holds the aliases of one public module, which re-exports them. Aliases of methods follow.
 #![allow(deprecated, clippy::wrong_self_convention, clippy::type_complexity, clippy::should_implement_trait)]
 
-#[rustfmt::skip]
 pub mod action {
     #[deprecated = "use `ParseActionError`"] pub use crate::action::ParseActionError as NoAction;
 }
 
-#[rustfmt::skip]
 pub mod audience {
     #[deprecated = "use `PlannedNotification`"] pub use crate::audience::PlannedNotification as News;
     #[deprecated = "use `AwaitedApprovers`"] pub use crate::audience::AwaitedApprovers as Waiting;
@@ -16,7 +14,6 @@ pub mod audience {
     #[deprecated = "use `expiry_warning_recipients`"] pub fn expiring(request: &crate::Request, settings: &crate::Settings, roster: &crate::Roster, now: crate::Timestamp) -> Option<std::collections::BTreeSet<crate::ids::MemberId>> { crate::audience::expiry_warning_recipients(request, settings, roster, now) }
 }
 
-#[rustfmt::skip]
 pub mod audit {
     #[deprecated = "use `MAX_DIGESTS_PER_LINE`"] pub const MOST_DIGESTS: usize = crate::audit::MAX_DIGESTS_PER_LINE;
     #[deprecated = "use `TrustedKeys`"] pub use crate::audit::TrustedKeys as Keys;
@@ -25,7 +22,6 @@ pub mod audit {
     #[deprecated = "use `VerificationSummary`"] pub use crate::audit::VerificationSummary as Intact;
 }
 
-#[rustfmt::skip]
 pub mod break_glass {
     #[deprecated = "use `SessionTransition`"] pub use crate::break_glass::SessionTransition as Step;
     #[deprecated = "use `SessionEnd`"] pub use crate::break_glass::SessionEnd as End;
@@ -37,12 +33,10 @@ pub mod break_glass {
 }
 
 #[cfg(feature = "cases")]
-#[rustfmt::skip]
 pub mod cases {
     #[deprecated = "use `ReportValue`"] pub use crate::cases::ReportValue as Shown;
 }
 
-#[rustfmt::skip]
 pub mod changes {
     #[deprecated = "use `AppliedChanges`"] pub use crate::changes::AppliedChanges as Applied;
     #[deprecated = "use `ChangeError`"] pub use crate::changes::ChangeError as Obstacle;
@@ -50,7 +44,6 @@ pub mod changes {
 }
 
 #[cfg(feature = "difference")]
-#[rustfmt::skip]
 pub mod difference {
     #[deprecated = "use `DiffLine`"] pub use crate::difference::DiffLine as Side;
     #[deprecated = "use `TextComparison`"] pub use crate::difference::TextComparison as Texts;
@@ -64,7 +57,6 @@ pub mod difference {
     #[deprecated = "use `summarize_changes`"] pub fn telling_changes(payload: &crate::Payload, max_lines: usize) -> Vec<String> { crate::difference::summarize_changes(payload, max_lines) }
 }
 
-#[rustfmt::skip]
 pub mod evaluation {
     #[deprecated = "use `suggestion`"] pub use crate::evaluation::suggestion as finish;
     #[deprecated = "use `contributors`"] pub use crate::evaluation::contributors as part;
@@ -84,24 +76,20 @@ pub mod evaluation {
     #[deprecated = "use `find_at_most`"] pub fn few_enough(policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, candidates: &std::collections::BTreeSet<crate::ids::MemberId>, max_size: usize, requester: Option<crate::ids::MemberId>, roster: &crate::Roster, budget: &crate::evaluation::SearchBudget) -> crate::evaluation::BoundedSearchResult { crate::evaluation::find_at_most(policies, approved, candidates, max_size, requester, roster, budget) }
 }
 
-#[rustfmt::skip]
 pub mod evaluation_contributors {
     #[deprecated = "use `possible_contributors`"] pub fn taking_part(policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, requester: impl Into<crate::Requesters>, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { crate::evaluation::contributors::possible_contributors(policies, approved, requester, roster) }
     #[deprecated = "use `can_contribute`"] pub fn takes_part(policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, approval: impl Into<crate::policy::Approval>, requester: impl Into<crate::Requesters>, roster: &crate::Roster) -> bool { crate::evaluation::contributors::can_contribute(policies, approved, approval, requester, roster) }
 }
 
-#[rustfmt::skip]
 pub mod evaluation_evaluate {
     #[deprecated = "use `MissingRequirement`"] pub use crate::evaluation::evaluate::MissingRequirement as Missing;
 }
 
-#[rustfmt::skip]
 pub mod evaluation_feasibility {
     #[deprecated = "use `blocked_requesters`"] pub fn for_every_requester(policy: &crate::Policy, roster: &crate::Roster) -> Vec<(crate::ids::MemberId, Vec<String>)> { crate::evaluation::feasibility::blocked_requesters(policy, roster) }
     #[deprecated = "use `FeasibilityOutlook`"] pub use crate::evaluation::feasibility::FeasibilityOutlook as Outlook;
 }
 
-#[rustfmt::skip]
 pub mod evaluation_smallest {
     #[deprecated = "use `SmallestApproverSet`"] pub use crate::evaluation::smallest::SmallestApproverSet as Smallest;
     #[deprecated = "use `BoundedSearchResult`"] pub use crate::evaluation::smallest::BoundedSearchResult as Few;
@@ -109,14 +97,12 @@ pub mod evaluation_smallest {
     #[deprecated = "use `SearchBudget`"] pub use crate::evaluation::smallest::SearchBudget as Looks;
 }
 
-#[rustfmt::skip]
 pub mod evaluation_suggestion {
     #[deprecated = "use `ApproverSuggestion`"] pub use crate::evaluation::suggestion::ApproverSuggestion as Finish;
     #[deprecated = "use `ApproverSlot`"] pub use crate::evaluation::suggestion::ApproverSlot as Slot;
     #[deprecated = "use `suggest_approvers`"] pub fn finish(policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, requester: impl Into<crate::Requesters>, roster: &crate::Roster) -> Option<crate::evaluation::ApproverSuggestion> { crate::evaluation::suggestion::suggest_approvers(policies, approved, requester, roster) }
 }
 
-#[rustfmt::skip]
 pub mod event {
     #[deprecated = "use `alert_recipients`"] pub fn alerted(kind: crate::event::EventKind, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { crate::event::alert_recipients(kind, roster) }
     #[deprecated = "use `affected_members`"] pub fn concerned(event: &crate::event::Event, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { crate::event::affected_members(event, roster) }
@@ -125,7 +111,6 @@ pub mod event {
     #[deprecated = "use `to_plain_text`"] pub fn written(kind: Option<crate::event::EventKind>, text: &str) -> String { crate::event::to_plain_text(kind, text) }
 }
 
-#[rustfmt::skip]
 pub mod execution {
     #[deprecated = "use `ExecutorRoute`"] pub use crate::execution::ExecutorRoute as Charge;
     #[deprecated = "use `find_executor`"] pub fn in_charge<'a>(executors: &'a [crate::execution::ExecutorRoute], action: crate::Action, target: &crate::Target, directory: &crate::Directory) -> Option<&'a crate::execution::ExecutorRoute> { crate::execution::find_executor(executors, action, target, directory) }
@@ -138,7 +123,6 @@ pub mod execution {
     #[deprecated = "use `ExecutionClosed`"] pub use crate::execution::ExecutionClosed as Spent;
 }
 
-#[rustfmt::skip]
 pub mod impact {
     #[deprecated = "use `reduces_access`"] pub fn takes(before: &crate::Roster, after: &crate::Roster) -> bool { crate::impact::reduces_access(before, after) }
     #[deprecated = "use `reopened_requests`"] pub fn reopened(before: &crate::Roster, after: &crate::Roster, requests: &[crate::Request]) -> Vec<crate::impact::ReopenedRequest> { crate::impact::reopened_requests(before, after, requests) }
@@ -147,7 +131,6 @@ pub mod impact {
     #[deprecated = "use `LockoutAudience`"] pub use crate::impact::LockoutAudience as Reader;
 }
 
-#[rustfmt::skip]
 pub mod insights {
     #[deprecated = "use `MutualApprovers`"] pub use crate::insights::MutualApprovers as Pair;
     #[deprecated = "use `MemberCounts`"] pub use crate::insights::MemberCounts as Person;
@@ -158,7 +141,6 @@ pub mod insights {
     #[deprecated = "use `HistoryEvent`"] pub use crate::insights::HistoryEvent as Told;
 }
 
-#[rustfmt::skip]
 pub mod labels {
     #[deprecated = "use `MAX_LABELS`"] pub const MOST: usize = crate::labels::MAX_LABELS;
     #[deprecated = "use `validate`"] pub fn checked(errors: &mut crate::FieldErrors, field: &str, labels: &crate::labels::Labels) -> crate::labels::Labels { crate::labels::validate(errors, field, labels) }
@@ -167,85 +149,70 @@ pub mod labels {
     #[deprecated = "use `EffectiveLabels`"] pub use crate::labels::EffectiveLabels as LabelsAt;
 }
 
-#[rustfmt::skip]
 pub mod machine_text {
     #[deprecated = "use `MAX_TEXT_CHARS`"] pub const TEXT_MOST: usize = crate::machine_text::MAX_TEXT_CHARS;
     #[deprecated = "use `Truncation`"] pub use crate::machine_text::Truncation as Keep;
 }
 
-#[rustfmt::skip]
 pub mod markdown {
     #[deprecated = "use `strip_markdown`"] pub fn words(text: &str) -> String { crate::markdown::strip_markdown(text) }
 }
 
-#[rustfmt::skip]
 pub mod names {
     #[deprecated = "use `exact_or_only`"] pub fn declared<'a, T>(found: &[&'a T], text: &str, name: impl Fn(&'a T) -> &'a str) -> Option<&'a T> { crate::names::exact_or_only(found, text, name) }
 }
 
-#[rustfmt::skip]
 pub mod payload {
     #[deprecated = "use `digest_to_compare`"] pub fn same_content(approved: crate::Digest, presented: crate::Digest, payload: Option<&crate::Payload>) -> crate::Digest { crate::payload::digest_to_compare(approved, presented, payload) }
 }
 
-#[rustfmt::skip]
 pub mod people {
     #[deprecated = "use `summarize_names`"] pub fn in_words<'a>(names: impl IntoIterator<Item = &'a str>, count: u64) -> String { crate::people::summarize_names(names, count) }
     #[deprecated = "use `parse_people_list`"] pub fn typed_list(text: &str) -> Vec<String> { crate::people::parse_people_list(text) }
 }
 
-#[rustfmt::skip]
 pub mod policy {
     #[deprecated = "use `describe`"] pub use crate::policy::describe as words;
     #[deprecated = "use `RECOVERY_ACTIONS`"] pub const WAYS_OUT: [crate::Action; 2] = crate::policy::RECOVERY_ACTIONS;
     #[deprecated = "use `PolicyMatch`"] pub use crate::policy::PolicyMatch as Matched;
 }
 
-#[rustfmt::skip]
 pub mod policy_approvers {
     #[deprecated = "use `EligibilityReason`"] pub use crate::policy::approvers::EligibilityReason as Ground;
     #[deprecated = "use `IneligibilityReason`"] pub use crate::policy::approvers::IneligibilityReason as Bar;
     #[deprecated = "use `ApprovalReach`"] pub use crate::policy::approvers::ApprovalReach as Reach;
 }
 
-#[rustfmt::skip]
 pub mod policy_describe {
     #[deprecated = "use `describe_fields`"] pub fn words(template: &crate::Template, roster: &crate::Roster, known_actions: &crate::action::Actions) -> Vec<crate::policy::describe::FieldWords> { crate::policy::describe::describe_fields(template, roster, known_actions) }
 }
 
-#[rustfmt::skip]
 pub mod policy_guard {
     #[deprecated = "use `CoverageLoss`"] pub use crate::policy::guard::CoverageLoss as Loss;
 }
 
-#[rustfmt::skip]
 pub mod policy_presets {
     #[deprecated = "use `recovery_action_keys`"] pub fn ways_out() -> Vec<String> { crate::policy::presets::recovery_action_keys() }
 }
 
-#[rustfmt::skip]
 pub mod policy_protects {
     #[deprecated = "use `RECOVERY_ACTIONS`"] pub const WAYS_OUT: [crate::Action; 2] = crate::policy::protects::RECOVERY_ACTIONS;
 }
 
-#[rustfmt::skip]
 pub mod policy_quorum {
     #[deprecated = "use `with_article`"] pub fn a(name: &str) -> String { crate::policy::quorum::with_article(name) }
 }
 
-#[rustfmt::skip]
 pub mod policy_resolve {
     #[deprecated = "use `PolicyMatch`"] pub use crate::policy::resolve::PolicyMatch as Matched;
 }
 
-#[rustfmt::skip]
 pub mod preview {
     #[deprecated = "use `DraftPreview`"] pub use crate::preview::DraftPreview as Draft;
     #[deprecated = "use `SchedulePreview`"] pub use crate::preview::SchedulePreview as When;
     #[deprecated = "use `ApproverGroup`"] pub use crate::preview::ApproverGroup as Approving;
 }
 
-#[rustfmt::skip]
 pub mod replay {
     #[deprecated = "use `PastRequest`"] pub use crate::replay::PastRequest as Past;
     #[deprecated = "use `PastEnforcement`"] pub use crate::replay::PastEnforcement as Then;
@@ -256,7 +223,6 @@ pub mod replay {
     #[deprecated = "use `DecisionTimes`"] pub use crate::replay::DecisionTimes as Pace;
 }
 
-#[rustfmt::skip]
 pub mod request {
     #[deprecated = "use `BypassRecord`"] pub use crate::request::BypassRecord as Bypassed;
     #[deprecated = "use `DueReminder`"] pub use crate::request::DueReminder as Step;
@@ -269,7 +235,6 @@ pub mod request {
     #[deprecated = "use `check_bulk_review`"] pub fn check_together(requests: &[crate::Request]) -> Result<(), crate::FieldErrors> { crate::request::check_bulk_review(requests) }
 }
 
-#[rustfmt::skip]
 pub mod simulation {
     #[deprecated = "use `DryRun`"] pub use crate::simulation::DryRun as Played;
     #[deprecated = "use `dry_run`"] pub fn play(input: &crate::request::RequestInput, reviews: &[(crate::ids::MemberId, crate::request::Verdict)], facts: &crate::Facts, at: crate::Timestamp) -> crate::simulation::DryRun { crate::simulation::dry_run(input, reviews, facts, at) }
@@ -278,12 +243,10 @@ pub mod simulation {
     #[deprecated = "use `SimulatedPolicyStatus`"] pub use crate::simulation::SimulatedPolicyStatus as Standing;
 }
 
-#[rustfmt::skip]
 pub mod single_sign_on {
     #[deprecated = "use `ProviderIdentity`"] pub use crate::single_sign_on::ProviderIdentity as Described;
 }
 
-#[rustfmt::skip]
 pub mod terminal {
     #[deprecated = "use `TerminalStyle`"] pub use crate::terminal::TerminalStyle as Ink;
     #[deprecated = "use `style_code_len`"] pub fn code(text: &str) -> Option<usize> { crate::terminal::style_code_len(text) }
@@ -291,43 +254,36 @@ pub mod terminal {
     #[deprecated = "use `collapse_progress`"] pub fn settled(text: &str) -> std::borrow::Cow<'_, str> { crate::terminal::collapse_progress(text) }
 }
 
-#[rustfmt::skip]
 pub mod visible {
     #[deprecated = "use `sanitize`"] pub fn shown(text: &str) -> String { crate::visible::sanitize(text) }
     #[deprecated = "use `strip_deceptive`"] pub fn honest(text: &str) -> String { crate::visible::strip_deceptive(text) }
     #[deprecated = "use `find_deceptive`"] pub fn deceiving(text: &str) -> Vec<usize> { crate::visible::find_deceptive(text) }
 }
 
-#[rustfmt::skip]
 pub mod wire_live {
     #[deprecated = "use `LiveUpdate`"] pub use crate::wire::live::LiveUpdate as LiveNews;
 }
 
-#[rustfmt::skip]
 pub mod wire_replays {
     #[deprecated = "use `DEFAULT_REPLAY_DAYS`"] pub const DAYS: u32 = crate::wire::replays::DEFAULT_REPLAY_DAYS;
     #[deprecated = "use `MAX_REPLAY_DAYS`"] pub const DAYS_MOST: u32 = crate::wire::replays::MAX_REPLAY_DAYS;
     #[deprecated = "use `MAX_REPLAY_PLACES`"] pub const PLACES_MOST: usize = crate::wire::replays::MAX_REPLAY_PLACES;
 }
 
-#[rustfmt::skip]
 pub mod wire_requests {
     #[deprecated = "use `MAX_PAYLOAD_BYTES`"] pub const PAYLOAD_MOST: usize = crate::wire::requests::MAX_PAYLOAD_BYTES;
 }
 
-#[rustfmt::skip]
 #[cfg(feature = "cases")]
 impl crate::cases::Problem {
     #[deprecated = "use `from_field_error`"] pub fn of_field(text: &str, error: &crate::FieldError) -> Self { Self::from_field_error(text, error) }
 }
 
-#[rustfmt::skip]
 #[cfg(feature = "cases")]
 impl crate::policy_file::PolicyFile {
     #[deprecated = "use `warnings`"] pub fn doubts(text: &str) -> Vec<crate::cases::Problem> { Self::warnings(text) }
 }
 
-#[rustfmt::skip]
 #[cfg(feature = "difference")]
 impl crate::difference::Language {
     #[deprecated = "use `from_media_type`"] pub fn of(media_type: &str) -> Self { Self::from_media_type(media_type) }
@@ -335,32 +291,27 @@ impl crate::difference::Language {
     #[deprecated = "use `is_foldable`"] pub fn folds(self) -> bool { Self::is_foldable(self) }
 }
 
-#[rustfmt::skip]
 #[cfg(feature = "difference")]
 impl<'a> crate::difference::TextComparison<'a> {
     #[deprecated = "use `line_ending_change`"] pub fn ends(&self) -> Option<(&'static str, &'static str)> { Self::line_ending_change(self) }
     #[deprecated = "use `has_changes`"] pub fn any_change(&self) -> bool { Self::has_changes(self) }
 }
 
-#[rustfmt::skip]
 impl crate::Action {
     #[deprecated = "use `describe_with_target`"] pub fn on(self, target: &str) -> String { Self::describe_with_target(self, target) }
     #[deprecated = "use `required_permissions`"] pub const fn needs(self) -> &'static [crate::permission::Permission] { Self::required_permissions(self) }
 }
 
-#[rustfmt::skip]
 impl crate::Confirmation {
     #[deprecated = "use `TTL`"] pub const LASTS: chrono::TimeDelta = Self::TTL;
     #[deprecated = "use `is_valid_at`"] pub fn counts(&self, now: crate::Timestamp) -> bool { Self::is_valid_at(self, now) }
     #[deprecated = "use `require`"] pub fn of_act(confirmation: Option<Self>, now: crate::Timestamp) -> Result<crate::Factor, crate::Refusal> { Self::require(confirmation, now) }
 }
 
-#[rustfmt::skip]
 impl crate::Digest {
     #[deprecated = "use `compute`"] pub fn of(bytes: impl AsRef<[u8]>) -> Self { Self::compute(bytes) }
 }
 
-#[rustfmt::skip]
 impl crate::Directory {
     #[deprecated = "use `resolve_cluster`"] pub fn placed(&self, target: crate::Target) -> crate::Target { Self::resolve_cluster(self, target) }
     #[deprecated = "use `project_lookup_error`"] pub fn no_project(&self, text: &str) -> String { Self::project_lookup_error(self, text) }
@@ -369,19 +320,16 @@ impl crate::Directory {
     #[deprecated = "use `cluster_lookup_error`"] pub fn no_cluster(&self, text: &str) -> String { Self::cluster_lookup_error(self, text) }
 }
 
-#[rustfmt::skip]
 impl crate::FieldErrors {
     #[deprecated = "use `message_for`"] pub fn of(&self, field: &str) -> Option<&str> { Self::message_for(self, field) }
 }
 
-#[rustfmt::skip]
 impl crate::Place {
     #[deprecated = "use `for_target`"] pub fn of(target: &crate::Target, directory: &crate::Directory) -> impl Iterator<Item = Self> + use<> { Self::for_target(target, directory) }
     #[deprecated = "use `contains_target`"] pub fn holds(&self, target: &crate::Target, directory: &crate::Directory) -> bool { Self::contains_target(self, target, directory) }
     #[deprecated = "use `describe`"] pub fn in_words(&self, directory: &crate::Directory) -> String { Self::describe(self, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::PolicySet {
     #[deprecated = "use `lookup_error`"] pub fn no_policy(&self, text: &str) -> String { Self::lookup_error(self, text) }
     #[deprecated = "use `coverage_losses`"] pub fn lost(&self, before: &crate::Directory, after: &crate::Directory) -> Vec<crate::policy::guard::CoverageLoss> { Self::coverage_losses(self, before, after) }
@@ -390,12 +338,10 @@ impl crate::PolicySet {
     #[deprecated = "use `using_organization_zone`"] pub fn tied_to_the_zone(&self, directory: &crate::Directory) -> Vec<&str> { Self::using_organization_zone(self, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::Refusal {
     #[deprecated = "use `message_about`"] pub fn about(&self, member: &str) -> String { Self::message_about(self, member) }
 }
 
-#[rustfmt::skip]
 impl crate::Request {
     #[deprecated = "use `nudge_recipients`"] pub fn nudged(&self, by: crate::ids::MemberId, roster: &crate::Roster) -> Result<Vec<crate::ids::MemberId>, crate::Refusal> { Self::nudge_recipients(self, by, roster) }
     #[deprecated = "use `check_nudge_timing`"] pub fn nudge_due(&self, now: crate::Timestamp) -> Result<(), crate::Refusal> { Self::check_nudge_timing(self, now) }
@@ -424,7 +370,6 @@ impl crate::Request {
     #[deprecated = "use `review_with_options`"] pub fn review_knowing(self, facts: &crate::Facts, name: impl Into<crate::policy::Approval>, verdict: crate::request::Verdict, comment: &str, newer: Option<u64>, confirmation: Option<crate::Confirmation>, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::review_with_options(self, facts, name, verdict, comment, newer, confirmation, now) }
 }
 
-#[rustfmt::skip]
 impl crate::Roster {
     #[deprecated = "use `has_permission`"] pub fn may(&self, id: crate::ids::MemberId, permission: crate::permission::Permission) -> bool { Self::has_permission(self, id, permission) }
     #[deprecated = "use `can_request`"] pub fn may_ask_for(&self, id: crate::ids::MemberId, action: crate::Action) -> bool { Self::can_request(self, id, action) }
@@ -436,52 +381,43 @@ impl crate::Roster {
     #[deprecated = "use `find_by_identity`"] pub fn who_is(&self, text: &str) -> Option<&crate::Member> { Self::find_by_identity(self, text) }
 }
 
-#[rustfmt::skip]
 impl crate::Scope {
     #[deprecated = "use `qualify_name`"] pub fn named(self, name: &str) -> String { Self::qualify_name(self, name) }
 }
 
-#[rustfmt::skip]
 impl crate::StateName {
     #[deprecated = "use `can_supersede`"] pub const fn stands(self) -> bool { Self::can_supersede(self) }
 }
 
-#[rustfmt::skip]
 impl crate::Target {
     #[deprecated = "use `for_environment`"] pub const fn of(environment: &crate::Environment) -> Self { Self::for_environment(environment) }
     #[deprecated = "use `enclosing`"] pub fn around(targets: &std::collections::BTreeSet<Self>) -> Self { Self::enclosing(targets) }
 }
 
-#[rustfmt::skip]
 impl crate::Template {
     #[deprecated = "use `describe_approvers`"] pub fn approvers_in_words(&self, roster: &crate::Roster) -> Option<String> { Self::describe_approvers(self, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::Violation {
     #[deprecated = "use `is_reason_required`"] pub fn is_of_reason(&self) -> bool { Self::is_reason_required(self) }
     #[deprecated = "use `is_temporary`"] pub fn can_pass(&self) -> bool { Self::is_temporary(self) }
 }
 
-#[rustfmt::skip]
 impl crate::action::ActionBody {
     #[deprecated = "use `MAX_SCHEMA_CHARS`"] pub const LONGEST_SCHEMA: usize = Self::MAX_SCHEMA_CHARS;
     #[deprecated = "use `from_action`"] pub fn of(action: &crate::action::CustomAction) -> Self { Self::from_action(action) }
     #[deprecated = "use `without_defaults`"] pub fn brief(action: &crate::action::CustomAction) -> Self { Self::without_defaults(action) }
 }
 
-#[rustfmt::skip]
 impl crate::action::Actions {
     #[deprecated = "use `definition_or_placeholder`"] pub fn meaning(&self, action: crate::Action) -> crate::action::Definition { Self::definition_or_placeholder(self, action) }
     #[deprecated = "use `custom_for`"] pub fn own(&self, action: crate::Action) -> Option<&crate::action::CustomAction> { Self::custom_for(self, action) }
 }
 
-#[rustfmt::skip]
 impl crate::action::CustomKey {
     #[deprecated = "use `MAX_BYTES`"] pub const MOST: usize = Self::MAX_BYTES;
 }
 
-#[rustfmt::skip]
 impl crate::action::Definition {
     #[deprecated = "use `for_built_in`"] pub fn of_built_in(action: crate::Action) -> Option<&'static Self> { Self::for_built_in(action) }
     #[deprecated = "use `placeholder`"] pub fn plain(action: crate::Action) -> Self { Self::placeholder(action) }
@@ -490,53 +426,44 @@ impl crate::action::Definition {
     #[deprecated = "use `start_label`"] pub fn start(&self) -> &'static str { Self::start_label(self) }
 }
 
-#[rustfmt::skip]
 impl crate::analysis::Change {
     #[deprecated = "use `label`"] pub const fn strength(self) -> &'static str { Self::label(self) }
     #[deprecated = "use `sentence`"] pub const fn says(self) -> &'static str { Self::sentence(self) }
 }
 
-#[rustfmt::skip]
 impl crate::audit::Hash {
     #[deprecated = "use `sha256`"] pub fn of(bytes: impl AsRef<[u8]>) -> Self { Self::sha256(bytes) }
 }
 
-#[rustfmt::skip]
 impl crate::audit::TrustedKeys {
     #[deprecated = "use `contains`"] pub fn knows(&self, key: &crate::audit::PublicKey) -> bool { Self::contains(self, key) }
 }
 
-#[rustfmt::skip]
 impl crate::audit::Verifier {
     #[deprecated = "use `verify_line`"] pub fn take(&mut self, line: crate::audit::Line) -> Result<(), crate::audit::Fault> { Self::verify_line(self, line) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::FollowUp {
     #[deprecated = "use `is_overdue`"] pub fn overdue(&self, today: chrono::NaiveDate) -> bool { Self::is_overdue(self, today) }
     #[deprecated = "use `validate_due_date`"] pub fn due_ahead(due: chrono::NaiveDate, zone: crate::zone::Tz, at: crate::Timestamp) -> Result<(), String> { Self::validate_due_date(due, zone, at) }
     #[deprecated = "use `check_can_complete`"] pub fn finishable(&self, by: crate::ids::MemberId, roster: &crate::Roster) -> Result<(), crate::Refusal> { Self::check_can_complete(self, by, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::Grant {
     #[deprecated = "use `describe_scope`"] pub fn scope_says(&self, directory: &crate::Directory) -> String { Self::describe_scope(self, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::Limits {
     #[deprecated = "use `start_of_month`"] pub fn month_of(at: crate::Timestamp, zone: crate::zone::Tz) -> crate::Timestamp { Self::start_of_month(at, zone) }
     #[deprecated = "use `is_frequent_use`"] pub fn frequent(&self, history: &crate::break_glass::SessionHistory) -> bool { Self::is_frequent_use(self, history) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::OwedReview {
     #[deprecated = "use `for_session`"] pub fn by(session: &crate::break_glass::Session, limits: &crate::break_glass::Limits, at: crate::Timestamp) -> Option<Self> { Self::for_session(session, limits, at) }
     #[deprecated = "use `is_overdue`"] pub fn overdue(&self, at: crate::Timestamp) -> bool { Self::is_overdue(self, at) }
     #[deprecated = "use `urgency`"] pub fn standing(&self, at: crate::Timestamp) -> crate::break_glass::ReviewUrgency { Self::urgency(self, at) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::Session {
     #[deprecated = "use `end_time`"] pub fn until(&self) -> crate::Timestamp { Self::end_time(self) }
     #[deprecated = "use `is_active`"] pub fn active(&self, at: crate::Timestamp) -> bool { Self::is_active(self, at) }
@@ -546,7 +473,6 @@ impl crate::break_glass::Session {
     #[deprecated = "use `check_can_review`"] pub fn reviewable(&self, by: crate::ids::MemberId, reviewed: bool, roster: &crate::Roster, at: crate::Timestamp) -> Result<(), crate::Refusal> { Self::check_can_review(self, by, reviewed, roster, at) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::Sessions {
     #[deprecated = "use `effective_now`"] pub fn instant(&self, now: crate::Timestamp) -> crate::Timestamp { Self::effective_now(self, now) }
     #[deprecated = "use `ended`"] pub fn over(&self, now: crate::Timestamp) -> impl Iterator<Item = &crate::break_glass::Session> { Self::ended(self, now) }
@@ -554,12 +480,10 @@ impl crate::break_glass::Sessions {
     #[deprecated = "use `find_usable`"] pub fn in_force(&self, id: crate::ids::BreakGlassSessionId, roster: &crate::Roster, now: crate::Timestamp) -> Option<&crate::break_glass::Session> { Self::find_usable(self, id, roster, now) }
 }
 
-#[rustfmt::skip]
 impl crate::changes::ChangeError {
     #[deprecated = "use `message`"] pub fn says(&self) -> String { Self::message(self) }
 }
 
-#[rustfmt::skip]
 impl crate::erasure::Person {
     #[deprecated = "use `alias_email`"] pub fn address(&self) -> String { Self::alias_email(self) }
     #[deprecated = "use `collect_former_name`"] pub fn learn(&mut self, change: &str) { Self::collect_former_name(self, change) }
@@ -570,421 +494,343 @@ impl crate::erasure::Person {
     #[deprecated = "use `redact_session_end_reason`"] pub fn end(&self, because: &str) -> String { Self::redact_session_end_reason(self, because) }
 }
 
-#[rustfmt::skip]
 impl crate::evaluation::ApproverSuggestion {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::evaluation::GroupedNeed {
     #[deprecated = "use `from_policies`"] pub fn all<'a>(policies: impl IntoIterator<Item = (&'a str, Option<String>)>) -> Vec<Self> { Self::from_policies(policies) }
     #[deprecated = "use `format_lines`"] pub fn in_words(all: &[Self]) -> Vec<String> { Self::format_lines(all) }
 }
 
-#[rustfmt::skip]
 impl crate::evaluation::MissingRequirement {
     #[deprecated = "use `describe`"] pub fn says(&self, roster: &crate::Roster) -> String { Self::describe(self, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::evaluation::PolicyVerdict {
     #[deprecated = "use `describe_missing`"] pub fn needs(&self, policy: &crate::Policy, roster: &crate::Roster) -> Option<String> { Self::describe_missing(self, policy, roster) }
     #[deprecated = "use `needed_approvals`"] pub fn needed(&self, policy: &crate::Policy, roster: &crate::Roster) -> crate::policy::approvals::NeededApprovals { Self::needed_approvals(self, policy, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::evaluation::SearchBudget {
     #[deprecated = "use `consume`"] pub fn take(&self, steps: usize) { Self::consume(self, steps) }
     #[deprecated = "use `is_exhausted`"] pub fn spent(&self) -> bool { Self::is_exhausted(self) }
 }
 
-#[rustfmt::skip]
 impl crate::evaluation::matching::Matching {
     #[deprecated = "use `augmentable_teams`"] pub fn open(&self, team_count: usize) -> Vec<bool> { Self::augmentable_teams(self, team_count) }
 }
 
-#[rustfmt::skip]
 impl crate::event::Alert {
     #[deprecated = "use `for_kind`"] pub const fn of(kind: crate::event::EventKind) -> Option<Self> { Self::for_kind(kind) }
 }
 
-#[rustfmt::skip]
 impl crate::event::Notice<'_> {
     #[deprecated = "use `outcome_phrase`"] pub fn fate(&self) -> Option<&'static str> { Self::outcome_phrase(self) }
     #[deprecated = "use `plain_text`"] pub fn written(&self) -> Option<String> { Self::plain_text(self) }
 }
 
-#[rustfmt::skip]
 impl crate::event::NotificationKind {
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { Self::description(self) }
 }
 
-#[rustfmt::skip]
 impl crate::execution::ExecutionProgress {
     #[deprecated = "use `can_send`"] pub fn sends(&self, now: crate::Timestamp) -> bool { Self::can_send(self, now) }
     #[deprecated = "use `on_response`"] pub fn answered(self, status: Option<u16>, attempts: u32, now: crate::Timestamp, retry_at: crate::Timestamp) -> crate::execution::SendAttemptResult { Self::on_response(self, status, attempts, now, retry_at) }
     #[deprecated = "use `on_report`"] pub fn called_back(self, report: crate::execution::Report, now: crate::Timestamp) -> Result<crate::execution::ReportEffect, crate::execution::ExecutionClosed> { Self::on_report(self, report, now) }
 }
 
-#[rustfmt::skip]
 impl crate::execution::ExecutorRoute {
     #[deprecated = "use `handles`"] pub fn carries_out(&self, action: crate::Action) -> bool { Self::handles(self, action) }
 }
 
-#[rustfmt::skip]
 impl crate::execution::GiveUpReason {
     #[deprecated = "use `message`"] pub fn says(&self) -> String { Self::message(self) }
 }
 
-#[rustfmt::skip]
 impl crate::impact::Impact {
     #[deprecated = "use `summary`"] pub fn says(&self) -> String { Self::summary(self) }
 }
 
-#[rustfmt::skip]
 impl crate::insights::Counts {
     #[deprecated = "use `truncate_pairs`"] pub fn keep_few_pairs(&mut self) { Self::truncate_pairs(self) }
     #[deprecated = "use `quick_approvers`"] pub fn quick(&self) -> Vec<crate::insights::QuickApprover> { Self::quick_approvers(self) }
     #[deprecated = "use `mutual_approvers`"] pub fn pairs(&self) -> Vec<crate::insights::MutualApprovers> { Self::mutual_approvers(self) }
 }
 
-#[rustfmt::skip]
 impl crate::insights::FinishedWait {
     #[deprecated = "use `from_events`"] pub fn of(history: &[crate::insights::HistoryEvent]) -> Option<Self> { Self::from_events(history) }
 }
 
-#[rustfmt::skip]
 impl crate::insights::Span {
     #[deprecated = "use `contains`"] pub fn holds(&self, day: chrono::NaiveDate) -> bool { Self::contains(self, day) }
 }
 
-#[rustfmt::skip]
 impl crate::insights::WaitOutcome {
     #[deprecated = "use `is_decision`"] pub const fn decided(self) -> bool { Self::is_decision(self) }
 }
 
-#[rustfmt::skip]
 impl crate::people::Delegation {
     #[deprecated = "use `is_active_at`"] pub fn holds(&self, zone: crate::zone::Tz, at: crate::Timestamp) -> bool { Self::is_active_at(self, zone, at) }
 }
 
-#[rustfmt::skip]
 impl crate::pipelines::TrustedPipeline {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::Approval {
     #[deprecated = "use `available_to`"] pub fn each_by(member: crate::ids::MemberId, roster: &crate::Roster) -> impl Iterator<Item = Self> { Self::available_to(member, roster) }
     #[deprecated = "use `is_available`"] pub fn is_free(self, reviews: impl IntoIterator<Item = Self>) -> bool { Self::is_available(self, reviews) }
     #[deprecated = "use `describe`"] pub fn in_words(self, roster: &crate::Roster) -> String { Self::describe(self, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::ChangeSet {
     #[deprecated = "use `with_current_versions`"] pub fn before(&self, facts: &crate::Facts) -> Option<Self> { Self::with_current_versions(self, facts) }
     #[deprecated = "use `affected_targets`"] pub fn touches(&self, facts: &crate::Facts) -> std::collections::BTreeSet<crate::Target> { Self::affected_targets(self, facts) }
     #[deprecated = "use `apply`"] pub fn applied(&self, facts: &crate::Facts) -> Result<crate::changes::AppliedChanges, crate::changes::ChangeError> { Self::apply(self, facts) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::Conditions {
     #[deprecated = "use `matches_time`"] pub fn hold_at(&self, at: crate::Timestamp, organization_zone: crate::zone::Tz) -> bool { Self::matches_time(self, at, organization_zone) }
     #[deprecated = "use `matches_target`"] pub fn hold_for(&self, target: &crate::Target, directory: &crate::Directory) -> bool { Self::matches_target(self, target, directory) }
     #[deprecated = "use `matches_environment`"] pub fn hold_in(&self, environment: Option<&str>) -> bool { Self::matches_environment(self, environment) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::Eligibility {
     #[deprecated = "use `is_eligible`"] pub const fn holds(&self) -> bool { Self::is_eligible(self) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::PolicyBody {
     #[deprecated = "use `from_template`"] pub fn of(template: &crate::Template, roster: &crate::Roster) -> Self { Self::from_template(template, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::RequiredLabels {
     #[deprecated = "use `matches`"] pub fn hold(&self, labels: &crate::labels::EffectiveLabels<'_>) -> bool { Self::matches(self, labels) }
     #[deprecated = "use `implies`"] pub fn include(&self, others: &Self) -> bool { Self::implies(self, others) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::Week {
     #[deprecated = "use `from_conditions`"] pub fn of(conditions: &crate::policy::Conditions) -> Self { Self::from_conditions(conditions) }
     #[deprecated = "use `for_opposite_time_match`"] pub fn of_the_other_match(conditions: &crate::policy::Conditions) -> Option<Self> { Self::for_opposite_time_match(conditions) }
     #[deprecated = "use `describe`"] pub fn says(self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::approvals::NeededApprovals {
     #[deprecated = "use `summarize`"] pub fn in_brief<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String { Self::summarize(policies, people) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::approvers::ApprovalReach {
     #[deprecated = "use `new`"] pub fn of(policy: &crate::Policy, approval: impl Into<crate::policy::Approval>, roster: &crate::Roster) -> Self { Self::new(policy, approval, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::approvers::EligibilityReason {
     #[deprecated = "use `describe`"] pub fn says(&self, roster: &crate::Roster) -> String { Self::describe(self, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::approvers::IneligibilityReason {
     #[deprecated = "use `message`"] pub const fn says(&self) -> &'static str { Self::message(self) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::clocks::ZoneTable {
     #[deprecated = "use `new`"] pub fn of(from: crate::Timestamp, days: u32) -> Self { Self::new(from, days) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::next_days::ClockChange {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::next_days::LocalTime {
     #[deprecated = "use `new`"] pub fn of(at: crate::Timestamp, zone: crate::zone::Tz, clocks: &impl crate::policy::clocks::Clocks) -> Self { Self::new(at, zone, clocks) }
 }
 
-#[rustfmt::skip]
 impl crate::policy::next_days::Span {
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
     #[deprecated = "use `format_duration`"] pub fn lasts(&self) -> String { Self::format_duration(self) }
 }
 
-#[rustfmt::skip]
 impl crate::policy_file::BindingEntry {
     #[deprecated = "use `new`"] pub fn of(policy: &str, place: &crate::Place, mode: crate::Mode, directory: &crate::Directory) -> Self { Self::new(policy, place, mode, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::policy_file::PolicyFile {
     #[deprecated = "use `from_facts`"] pub fn of(facts: &crate::Facts) -> Self { Self::from_facts(facts) }
 }
 
-#[rustfmt::skip]
 impl crate::preview::DraftPreview {
     #[deprecated = "use `new`"] pub fn of(body: &crate::policy::PolicyBody, roster: &crate::Roster, actions: &crate::action::Actions, organization_zone: crate::zone::Tz, now: crate::Timestamp) -> Self { Self::new(body, roster, actions, organization_zone, now) }
     #[deprecated = "use `with_clocks`"] pub fn by(clocks: &impl crate::policy::clocks::Clocks, body: &crate::policy::PolicyBody, roster: &crate::Roster, actions: &crate::action::Actions, organization_zone: crate::zone::Tz, now: crate::Timestamp) -> Self { Self::with_clocks(clocks, body, roster, actions, organization_zone, now) }
 }
 
-#[rustfmt::skip]
 impl crate::preview::Preview {
     #[deprecated = "use `new`"] pub fn of(template: &crate::Template, roster: &crate::Roster, actions: &crate::action::Actions, organization_zone: crate::zone::Tz, clocks: &impl crate::policy::clocks::Clocks, now: crate::Timestamp) -> Self { Self::new(template, roster, actions, organization_zone, clocks, now) }
 }
 
-#[rustfmt::skip]
 impl crate::replay::Coverage<'_> {
     #[deprecated = "use `applies_to_request`"] pub fn of(&self, past: &crate::replay::PastRequest) -> Option<bool> { Self::applies_to_request(self, past) }
 }
 
-#[rustfmt::skip]
 impl crate::replay::DecisionTimes {
     #[deprecated = "use `from_durations`"] pub fn of(durations: Vec<chrono::TimeDelta>) -> Option<Self> { Self::from_durations(durations) }
     #[deprecated = "use `estimate_total_wait`"] pub fn of_all(&self, requests: u64) -> (chrono::TimeDelta, chrono::TimeDelta) { Self::estimate_total_wait(self, requests) }
 }
 
-#[rustfmt::skip]
 impl crate::replay::Difference {
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { Self::description(self) }
 }
 
-#[rustfmt::skip]
 impl crate::replay::PastEnforcement {
     #[deprecated = "use `from_matched`"] pub fn of(policy: crate::ids::TemplateId, matched: &[crate::policy::PolicyMatch]) -> Option<Self> { Self::from_matched(policy, matched) }
 }
 
-#[rustfmt::skip]
 impl crate::request::BulkReviewKey {
     #[deprecated = "use `common_key`"] pub fn of_all(keys: &[Self]) -> Result<Self, Vec<(usize, crate::request::BulkReviewMismatch)>> { Self::common_key(keys) }
 }
 
-#[rustfmt::skip]
 impl crate::request::BypassRecord {
     #[deprecated = "use `from_event`"] pub fn of_event(happening: &crate::event::Happening, at: crate::Timestamp) -> Option<Self> { Self::from_event(happening, at) }
 }
 
-#[rustfmt::skip]
 impl crate::request::ResubmissionChanges {
     #[deprecated = "use `has_changes`"] pub fn any(&self) -> bool { Self::has_changes(self) }
 }
 
-#[rustfmt::skip]
 impl crate::request::Review {
     #[deprecated = "use `attribution`"] pub fn name(&self) -> crate::policy::Approval { Self::attribution(self) }
 }
 
-#[rustfmt::skip]
 impl crate::simulation::PolicySimulation {
     #[deprecated = "use `is_enforced`"] pub fn enforced(&self) -> bool { Self::is_enforced(self) }
     #[deprecated = "use `is_satisfied`"] pub fn satisfied(&self) -> bool { Self::is_satisfied(self) }
 }
 
-#[rustfmt::skip]
 impl crate::simulation::Simulation {
     #[deprecated = "use `summary`"] pub fn says(&self, facts: &crate::Facts) -> String { Self::summary(self, facts) }
 }
 
-#[rustfmt::skip]
 impl crate::single_sign_on::SignOnRules {
     #[deprecated = "use `roles_on_join`"] pub fn joins_with(&self, person: &crate::single_sign_on::ProviderIdentity<'_>) -> std::collections::BTreeSet<crate::ids::OrgRoleId> { Self::roles_on_join(self, person) }
     #[deprecated = "use `without_deleted`"] pub fn present(self, roster: &crate::Roster) -> Self { Self::without_deleted(self, roster) }
     #[deprecated = "use `apply_to_member`"] pub fn applied(&self, member: &crate::Member, person: &crate::single_sign_on::ProviderIdentity<'_>) -> crate::Member { Self::apply_to_member(self, member, person) }
 }
 
-#[rustfmt::skip]
 impl crate::terminal::TerminalStyle {
     #[deprecated = "use `apply_code`"] pub fn after(self, code: &str) -> Self { Self::apply_code(self, code) }
     #[deprecated = "use `apply_codes_in`"] pub fn through(self, text: &str) -> Self { Self::apply_codes_in(self, text) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::actions::ActionView {
     #[deprecated = "use `for_action`"] pub fn of(action: crate::Action, actions: &crate::action::Actions) -> Option<Self> { Self::for_action(action, actions) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::audit::VerificationView {
     #[deprecated = "use `summary`"] pub fn says(&self) -> String { Self::summary(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::break_glass::BypassView {
     #[deprecated = "use `for_request`"] pub fn of(request: &crate::Request, facts: &crate::Facts, now: crate::Timestamp) -> Option<Self> { Self::for_request(request, facts, now) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::break_glass::LimitsBody {
     #[deprecated = "use `from_limits`"] pub fn of(limits: &crate::break_glass::Limits) -> Self { Self::from_limits(limits) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::break_glass::PlaceView {
     #[deprecated = "use `from_place`"] pub fn of(place: &crate::Place, directory: &crate::Directory) -> Self { Self::from_place(place, directory) }
     #[deprecated = "use `describe`"] pub fn in_words(&self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::break_glass::ScopeBody {
     #[deprecated = "use `from_places`"] pub fn of(places: &std::collections::BTreeSet<crate::Place>, directory: &crate::Directory) -> Self { Self::from_places(places, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::break_glass::SessionPayload {
     #[deprecated = "use `from_new_session`"] pub fn of(new_session: &crate::break_glass::NewSession, tokens: Vec<crate::ids::Ref>, directory: &crate::Directory) -> Self { Self::from_new_session(new_session, tokens, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::break_glass::SessionView {
     #[deprecated = "use `new`"] pub fn of(parts: crate::wire::break_glass::SessionParts<'_>, facts: &crate::Facts, viewer: crate::ids::MemberId, base_url: &str, now: crate::Timestamp) -> Self { Self::new(parts, facts, viewer, base_url, now) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::delegations::Absence {
     #[deprecated = "use `for_policy`"] pub fn among(policy: &crate::Policy, requester: impl Into<crate::Requesters>, reviews: &[crate::request::Review], roster: &crate::Roster) -> Vec<Self> { Self::for_policy(policy, requester, reviews, roster) }
     #[deprecated = "use `describe`"] pub fn says(&self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::delegations::DelegationView {
     #[deprecated = "use `from_delegation`"] pub fn of(delegation: &crate::people::Delegation, roster: &crate::Roster) -> Self { Self::from_delegation(delegation, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::directory::TokenScope {
     #[deprecated = "use `PIPELINE_DEFAULTS`"] pub const USUAL: [Self; 3] = Self::PIPELINE_DEFAULTS;
     #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { Self::description(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::events::EventView {
     #[deprecated = "use `actor_name`"] pub fn who(&self) -> String { Self::actor_name(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::policies::Gated {
     #[deprecated = "use `from_request`"] pub fn of(request: &crate::Request) -> Self { Self::from_request(request) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::privacy::Retention {
     #[deprecated = "use `describe`"] pub fn says(self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::replays::WaitingView {
     #[deprecated = "use `estimate`"] pub fn of(times: &crate::replay::DecisionTimes, tally: &crate::replay::ReplayTally) -> Self { Self::estimate(times, tally) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::requests::ClaimBody {
     #[deprecated = "use `new`"] pub const fn of(payload_digest: crate::Digest) -> Self { Self::new(payload_digest) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::requests::FinishView {
     #[deprecated = "use `new`"] pub fn of(finish: &crate::evaluation::ApproverSuggestion, roster: &crate::Roster) -> Self { Self::new(finish, roster) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::requests::GateAnswer {
     #[deprecated = "use `new`"] pub fn of(state: crate::StateName, violations: Vec<crate::Violation>) -> Self { Self::new(state, violations) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::requests::RequestView {
     #[deprecated = "use `new`"] pub fn of(request: &crate::Request, media_type: Option<String>, facts: &crate::Facts, viewer: crate::wire::requests::Viewer, base_url: &str, now: crate::Timestamp) -> Self { Self::new(request, media_type, facts, viewer, base_url, now) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::requests::ReviewView {
     #[deprecated = "use `reviewer_label`"] pub fn who(&self) -> String { Self::reviewer_label(self) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::requests::TargetView {
     #[deprecated = "use `from_target`"] pub fn of(target: &crate::Target, directory: &crate::Directory) -> Self { Self::from_target(target, directory) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::simulations::SimulationBody {
     #[deprecated = "use `from_request`"] pub fn of(request: &crate::Request, facts: &crate::Facts) -> Self { Self::from_request(request, facts) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::simulations::SimulationView {
     #[deprecated = "use `from_scenario`"] pub fn of(scenario: &crate::wire::simulations::Scenario, facts: &crate::Facts) -> Self { Self::from_scenario(scenario, facts) }
 }
 
-#[rustfmt::skip]
 impl crate::wire::studio::StudioFacts {
     #[deprecated = "use `from_facts`"] pub fn of(facts: &crate::Facts, now: crate::Timestamp) -> Self { Self::from_facts(facts, now) }
     #[deprecated = "use `with_editor`"] pub fn read_by(self, reader: crate::ids::MemberId) -> Self { Self::with_editor(self, reader) }
 }
 
-#[rustfmt::skip]
 impl<'a> crate::evaluation::ApprovalNeedCheck<'a> {
     #[deprecated = "use `is_needed_by`"] pub fn by(&self, policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, requester: impl Into<crate::Requesters>) -> bool { Self::is_needed_by(self, policies, approved, requester) }
 }
 
-#[rustfmt::skip]
 impl<'a> crate::impact::BlockedPolicies<'a> {
     #[deprecated = "use `new`"] pub fn by(roster: &'a crate::Roster) -> Self { Self::new(roster) }
     #[deprecated = "use `is_blocked`"] pub fn has(&mut self, policy: &'a crate::Policy, requesters: crate::Requesters) -> bool { Self::is_blocked(self, policy, requesters) }
 }
 
-#[rustfmt::skip]
 impl<'a> crate::labels::EffectiveLabels<'a> {
     #[deprecated = "use `merged`"] pub fn of(labels: impl IntoIterator<Item = &'a crate::labels::Labels>) -> Self { Self::merged(labels) }
 }
 
-#[rustfmt::skip]
 impl<'a> crate::replay::Replay<'a> {
     #[deprecated = "use `add_request`"] pub fn see(&mut self, past: &crate::replay::PastRequest) -> Option<crate::replay::Difference> { Self::add_request(self, past) }
 }

@@ -130,7 +130,6 @@ impl<'a> EffectiveLabels<'a> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::labels::*;
 
 #[cfg(test)]

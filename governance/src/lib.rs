@@ -62,6 +62,7 @@ pub mod break_glass;
 #[cfg(feature = "cases")]
 pub mod cases;
 pub mod changes;
+#[rustfmt::skip]
 mod deprecated;
 #[cfg(feature = "difference")]
 pub mod difference;

@@ -91,7 +91,6 @@ fn replace_lone_surrogates(string: &str) -> String {
     out + rest
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::machine_text::*;
 
 #[cfg(test)]

@@ -138,7 +138,6 @@ impl<'a> PlainTextWriter<'a> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::markdown::*;
 
 #[cfg(test)]

@@ -358,7 +358,6 @@ pub fn summarize_names<'a>(names: impl IntoIterator<Item = &'a str>, count: u64)
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::people::*;
 
 #[cfg(test)]

@@ -192,5 +192,4 @@ fn group_approvers(policy: &Policy, roster: &Roster) -> Vec<ApproverGroup> {
     groups
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::preview::*;

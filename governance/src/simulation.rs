@@ -187,5 +187,4 @@ impl PolicySimulation {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::simulation::*;

@@ -147,5 +147,4 @@ impl SignOnRules {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::single_sign_on::*;

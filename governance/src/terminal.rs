@@ -156,7 +156,6 @@ fn extended_colour(numbers: &mut impl Iterator<Item = u16>) -> Option<Colour> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::terminal::*;
 
 #[cfg(test)]

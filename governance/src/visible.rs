@@ -138,7 +138,6 @@ fn track_bidi_pair(open: &mut Vec<(usize, char)>, at: usize, c: char, offsets: &
     !empty
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::visible::*;
 
 #[cfg(test)]

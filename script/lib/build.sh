@@ -3,7 +3,7 @@
 # The files that the server and its site are built from.
 SOURCES=(.cargo CHANGELOG.md Cargo.lock Cargo.toml app docs frontend governance messages migration package-lock.json public rust-toolchain.toml server service style words)
 
-# npm_packages FOLDER COMMAND: installs by the lock file, and only when that has changed.
+# npm_packages FOLDER COMMAND: installs the folder's npm packages if its lock file has changed.
 npm_packages() {
   local folder="$ROOT/$1" stamp="$ROOT/$1/node_modules/.installed-lock"
   if ! cmp -s "$folder/package-lock.json" "$stamp"; then

@@ -1,4 +1,4 @@
-# The browser of the tests. Sourced after common.sh.
+# Finds or installs the browser for the tests. Sourced after common.sh.
 
 # find_chromium: leaves the path of a Chromium in $CHROMIUM, or nothing there if Playwright has downloaded its own.
 find_chromium() {
@@ -8,7 +8,7 @@ find_chromium() {
     CHROMIUM="$browser"
     return
   fi
-  # The same browser without its windows takes a third less time.
+  # The headless shell runs the tests a third faster than full Chromium.
   CHROMIUM="$(command -v chromium-headless-shell)" && return
   if has_playwright_chromium; then return; fi
   for browser in google-chrome chromium chromium-browser; do

@@ -1,8 +1,7 @@
-# Shared by every script here: where things live, and how they speak.
-# Sourced, never run.
+# Paths and output functions that all scripts source.
 set -euo pipefail
 
-# With it, cd could go elsewhere, and would print where.
+# With CDPATH set, cd could pick another folder, and would print its path.
 unset CDPATH
 ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 CACHE="${XDG_CACHE_HOME:-$HOME/.cache}/countersign"
@@ -15,10 +14,10 @@ export CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-$CACHE/target}"
 say() { printf '%s\n' "$*"; }
 fail() { printf '\n%s\n' "$*" >&2; exit 1; }
 
-# log_of TITLE: where the output of that step goes.
+# log_of TITLE: prints the path of that step's log.
 log_of() { printf '%s/%s.log' "$LOGS" "$(printf '%s' "$1" | tr -cs 'a-zA-Z0-9' '-')"; }
 
-# step TITLE COMMAND…: one line while it runs, its whole output only when it fails.
+# step TITLE COMMAND…: runs the command with a one-line status. Prints its output only if it fails.
 step() {
   local title="$1" log start took status=0 progress=
   shift
@@ -47,8 +46,8 @@ step() {
   fi
 }
 
-# memory_folder: a folder whose files stay in memory, where databases don't wait for the disk. It's /tmp if there is no such folder,
-# if it's too small, or if programs can't run from it.
+# memory_folder: prints a folder in RAM, so that test databases don't wait for the disk. Falls back to /tmp if /dev/shm is missing,
+# too small or mounted noexec.
 memory_folder() {
   local free
   free="$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }')" || true
@@ -59,7 +58,7 @@ memory_folder() {
   fi
 }
 
-# as_root COMMAND…: directly as root, through sudo where it asks for no password.
+# as_root COMMAND…: runs the command as root, through sudo if that needs no password.
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"
   elif command -v sudo >/dev/null && sudo -n true 2>/dev/null; then sudo -n "$@"
@@ -67,8 +66,8 @@ as_root() {
   fi
 }
 
-# progress TITLE LOG: shows each second how long a step has taken, and what it does, until the script ends. What is wider
-# than the terminal is cut off there, rather than continued on a line that would stay.
+# progress TITLE LOG: shows a step's elapsed time and last log line each second. Turns off line wrapping, because a wrapped
+# line couldn't be overwritten.
 progress() {
   local start=$SECONDS
   while sleep 1 && kill -0 $$ 2>/dev/null; do

@@ -1,9 +1,9 @@
-# A PostgreSQL for tests and benchmarks: in a temporary folder, on a free port, gone afterwards. Sourced after common.sh.
+# Runs a temporary PostgreSQL on a free port, for tests and benchmarks. Sourced after common.sh.
 
-# Where it is; empty until it is started.
+# The server's folder. It's empty until the server starts.
 POSTGRES_DIR=
 
-# For tests: nothing has to outlive a crash, and the databases are gone before autovacuum could help them.
+# Options for tests, which need neither durability nor autovacuum.
 POSTGRES_FOR_TESTS=(-c max_connections=200 -c fsync=off -c synchronous_commit=off -c full_page_writes=off -c wal_level=minimal
   -c max_wal_senders=0 -c autovacuum=off)
 

@@ -10,8 +10,8 @@ TYPOS="$CACHE/tools/typos-$TYPOS_VERSION"
 CARGO_DENY="$CACHE/tools/cargo-deny-$CARGO_DENY_VERSION"
 export PATH="$TOOLS/bin:$PATH:$TYPOS/bin:$CARGO_DENY/bin"
 
-# cargo_install OPTIMIZATION ARGUMENT…: into $TOOLS, sharing nothing with the project's target. What isn't optimized compiles in half
-# the time, and compressing is all that is slow without.
+# cargo_install OPTIMIZATION ARGUMENT…: compiles a tool into $TOOLS. A low optimization level halves the compile time. Brotli is always
+# optimized, because compression is too slow otherwise.
 cargo_install() {
   env -u CARGO_TARGET_DIR -u RUSTFLAGS \
     CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_OPT_LEVEL="$1" \
@@ -25,12 +25,12 @@ ensure_rust() {
     command -v rustup >/dev/null || fail "The wasm32-unknown-unknown target is missing, and there is no rustup to add it with."
     (cd "$ROOT" && step "Adding the wasm32 target" rustup target add wasm32-unknown-unknown)
   fi
-  forget_other_checkout
+  invalidate_other_checkout
 }
 
-# Checkouts share what is compiled, and cargo only compares times. So it would use what another checkout compiled later, with that
-# checkout's code and paths. Without its record of `words`, cargo compiles that again, and all our crates depend on it.
-forget_other_checkout() {
+# Checkouts share one target folder, and cargo compares only file times, so it could reuse crates that another checkout built. Deleting
+# the fingerprint of `words` rebuilds all our crates, because they all depend on it.
+invalidate_other_checkout() {
   local mark="$CARGO_TARGET_DIR/checkout"
   [ "$(cat "$mark" 2>/dev/null)" != "$ROOT" ] || return 0
   mkdir -p "$CARGO_TARGET_DIR"

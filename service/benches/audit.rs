@@ -19,7 +19,7 @@ use governance::samples::noon;
 use service::audit::{self, AuditFilter};
 use service::page::PageRequest;
 use std::time::{Duration, Instant};
-use support::{Cast, World, world_with_cast};
+use support::{SampleOrganization, World, world_with_cast};
 use timeline::{FIRST_SEQUENCE, RARE_EVENT_KIND, Timeline};
 
 /// Number of events in the small and the large log.
@@ -30,7 +30,7 @@ const ROUNDS: usize = 300;
 
 struct AuditBenchCase {
     name: &'static str,
-    filter: fn(&Cast) -> AuditFilter,
+    filter: fn(&SampleOrganization) -> AuditFilter,
     starts_in_middle: bool,
 }
 
@@ -127,7 +127,7 @@ async fn main() {
     }
 }
 
-async fn seed_audit_log(count: i64) -> (World, Cast) {
+async fn seed_audit_log(count: i64) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let mut targets =
         vec![Target { project: Some(cast.api), environment: Some(cast.production), cluster: Some(cast.eu_1) }];

@@ -25,7 +25,7 @@ use service::store::entities::{logins, member_roles, members, org_roles, organiz
 use service::store::facts;
 use service::{Caller, policies};
 use std::time::{Duration, Instant};
-use support::{Cast, World, world_with_cast};
+use support::{SampleOrganization, World, world_with_cast};
 use uuid::Uuid;
 
 /// Number of requests in the small and the large organization.
@@ -111,7 +111,7 @@ async fn run_query(world: &World, caller: &Caller, query: &InboxBenchCase) {
     }
 }
 
-async fn seed_organization(count: u32) -> (World, Cast) {
+async fn seed_organization(count: u32) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let everyone = add_members(&world, &cast).await;
     let second = PolicyBody { name: "Second".into(), ..production_gate_body() };
@@ -158,7 +158,7 @@ async fn seed_organization(count: u32) -> (World, Cast) {
 }
 
 /// Adds members in bulk. Every tenth member joins a team.
-async fn add_members(world: &World, cast: &Cast) -> Vec<MemberId> {
+async fn add_members(world: &World, cast: &SampleOrganization) -> Vec<MemberId> {
     let tx = world.system.store.write().await.unwrap();
     let first = logins::Entity::find().all(&*tx).await.unwrap().remove(0);
     let member = org_roles::Entity::find()

@@ -44,5 +44,4 @@ impl Clock for ManualClock {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::clock::*;

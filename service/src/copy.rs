@@ -22,5 +22,4 @@ pub async fn copy_installation(from: &Store, to: &Store) -> Result<u64, Error> {
     Ok(rows)
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::copy::*;

@@ -115,5 +115,4 @@ pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::live::*;

@@ -39,5 +39,4 @@ impl PageRequest {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::page::*;

@@ -219,5 +219,4 @@ async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) ->
     Ok(tally.groups.iter().map(group).collect())
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::replay::*;

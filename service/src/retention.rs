@@ -146,5 +146,4 @@ pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Er
     Ok(())
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::retention::*;

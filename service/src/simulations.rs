@@ -43,5 +43,4 @@ async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::simulations::*;

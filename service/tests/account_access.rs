@@ -1,7 +1,9 @@
 //! Password resets, email address changes, and emails about new logins.
 
 use crate::support::mails::{lease_mails, settle_mail};
-use crate::support::{Cast, PASSWORD, World, error_text, field_error, link_secret, password, world_with_cast};
+use crate::support::{
+    PASSWORD, SampleOrganization, World, error_text, field_error, link_secret, password, world_with_cast,
+};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::ids::LoginId;
@@ -19,7 +21,7 @@ const CLIENT_IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const NEW_PASSWORD: &str = "battery staple";
 
 /// Returns the standard test world with email configured.
-async fn world_with_mail() -> (World, Cast) {
+async fn world_with_mail() -> (World, SampleOrganization) {
     let (mut world, cast) = world_with_cast().await;
     world.system = world.system.with_mail("Countersign <countersign@example.com>");
     (world, cast)

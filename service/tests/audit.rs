@@ -1,6 +1,6 @@
 //! The audit timeline: filters, pagination and CSV export.
 
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::Action;
 use governance::event::{Actor, Event, EventKind, Happening};
@@ -48,7 +48,12 @@ async fn open_deployment(world: &World, caller: &Caller, environment: &str, reas
 }
 
 /// Appends events by Bo, one minute apart.
-async fn append_events(world: &World, cast: &Cast, session: Option<BreakGlassSessionId>, happenings: Vec<Happening>) {
+async fn append_events(
+    world: &World,
+    cast: &SampleOrganization,
+    session: Option<BreakGlassSessionId>,
+    happenings: Vec<Happening>,
+) {
     let tx = world.system.store.write().await.unwrap();
     let events: Vec<Event> = (0i32..)
         .zip(happenings)
@@ -70,7 +75,7 @@ async fn append_events(world: &World, cast: &Cast, session: Option<BreakGlassSes
 }
 
 /// Inserts a break-glass session held by Bo.
-async fn insert_session(world: &World, cast: &Cast) -> BreakGlassSessionId {
+async fn insert_session(world: &World, cast: &SampleOrganization) -> BreakGlassSessionId {
     let request = open_deployment(world, &cast.bo, "staging", "Break the glass").await;
     let id = BreakGlassSessionId(world.system.new_id());
     let row = break_glass_sessions::ActiveModel {

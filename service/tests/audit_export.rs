@@ -1,6 +1,6 @@
 //! Signed audit exports that anyone can verify offline.
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::audit::{Header, PublicKey, VerificationSummary, Verifier};
 use governance::event::EventKind;
 use sea_orm::{ConnectionTrait, TransactionTrait};
@@ -9,7 +9,7 @@ use service::audit::{self, AuditFilter};
 use std::time::Duration;
 
 /// Returns the lines of a complete JSONL export.
-async fn export_lines(world: &World, cast: &Cast, filter: &AuditFilter) -> Vec<String> {
+async fn export_lines(world: &World, cast: &SampleOrganization, filter: &AuditFilter) -> Vec<String> {
     let mut export = export::begin(&world.system, &cast.di, filter, Format::Jsonl).await.unwrap();
     let mut bytes = Vec::new();
     while let Some(more) = export.next().await.unwrap() {
@@ -28,7 +28,7 @@ fn verify_export(lines: &[String], key: &str) -> Result<VerificationSummary, gov
     verifier.finish()
 }
 
-async fn public_key_pem(world: &World, cast: &Cast) -> String {
+async fn public_key_pem(world: &World, cast: &SampleOrganization) -> String {
     audit::public_key(&world.system, &cast.di).await.unwrap().public_key
 }
 

@@ -1,7 +1,7 @@
 //! Actions that Countersign runs itself are validated again on approval, because the target can change while the
 //! request is pending.
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::ids::RequestId;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
@@ -19,7 +19,7 @@ fn production_binding(policy: &str) -> BindBody {
 }
 
 /// Creates a world in which these actions on production require one approval.
-async fn world_requiring_approval_for(actions: &[&str]) -> (World, Cast) {
+async fn world_requiring_approval_for(actions: &[&str]) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let guard = policy_from_json(json!({
         "name": "Guard", "scope": "environment", "actions": actions, "quorum": { "minApprovals": 1 }
@@ -37,7 +37,7 @@ fn expect_pending(gated: Gated) -> RequestId {
 }
 
 /// Approves a request, even if it's superseded. Returns its state and the detail of its execution result.
-async fn approve(world: &World, cast: &Cast, request: RequestId) -> (StateName, String) {
+async fn approve(world: &World, cast: &SampleOrganization, request: RequestId) -> (StateName, String) {
     let seen = requests::show(&world.system, &cast.bo, request).await.unwrap();
     let superseded_by = seen.superseded_by.map(|newer| newer.number);
     let body = ReviewBody { superseded_by, ..ReviewBody::new(Verdict::Approve, "") };

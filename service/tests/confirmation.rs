@@ -1,6 +1,6 @@
 //! Membership changes need confirmation if they make a policy or a pending request impossible to satisfy.
 
-use crate::support::{Cast, World, error_text, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use governance::impact::Impact;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
@@ -12,7 +12,7 @@ use service::directory::{members, org_roles, teams};
 use service::{Error, bindings, policies, requests};
 
 /// Creates a world in which production requires approval from two teams, and El has a pending request.
-async fn world_with_pending_request() -> (World, Cast, RequestView) {
+async fn world_with_pending_request() -> (World, SampleOrganization, RequestView) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap();
     let bind =

@@ -1,7 +1,7 @@
 //! Custom actions, which an organization defines itself, in requests, policies, policy files and reports.
 
 use crate::break_glass::{expect_active, one_hour_session};
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::action::{ActionBody, CustomKey};
 use governance::event::EventKind;
 use governance::policy::PolicyBody;
@@ -32,7 +32,7 @@ fn terraform_key() -> CustomKey {
     "terraform.apply".parse().unwrap()
 }
 
-async fn world_with_action(body: ActionBody) -> (World, Cast) {
+async fn world_with_action(body: ActionBody) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     actions::create(&world.system, &cast.di, &body).await.unwrap();
     (world, cast)
@@ -48,7 +48,7 @@ fn one_approval_policy(actions: &[&str]) -> PolicyBody {
     }
 }
 
-async fn bind_to_production(world: &World, cast: &Cast, body: &PolicyBody) {
+async fn bind_to_production(world: &World, cast: &SampleOrganization, body: &PolicyBody) {
     let policy = policies::create(&world.system, &cast.di, body, None).await.unwrap().id.to_string();
     let bind = BindBody { policy, environment: Some("api/production".into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();

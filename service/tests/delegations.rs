@@ -1,6 +1,6 @@
 //! Creating, using and ending delegations.
 
-use crate::support::{Cast, World, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::RequestId;
@@ -17,7 +17,7 @@ use service::page::PageRequest;
 use service::{Caller, Error, bindings, delegations, notifications, policies, requests, service_accounts};
 
 /// Creates a world in which production requires approval from one of these members or a delegate.
-async fn world_with_approvers(approvers: &[&str]) -> (World, Cast) {
+async fn world_with_approvers(approvers: &[&str]) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let users = approvers.iter().map(|name| (*name).to_owned()).collect();
     let policy = PolicyBody {

@@ -1,7 +1,7 @@
 //! Property test: after any sequence of invitations, account links, logins, email changes and SCIM calls, an identity
 //! provider's user maps to at most one active member of an organization.
 
-use crate::support::{Cast, PASSWORD, World, link_secret, world_with_cast};
+use crate::support::{PASSWORD, SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{LoginId, MemberId};
 use governance::scim::{Email, User};
@@ -71,7 +71,7 @@ impl Step {
 /// A user of the identity provider, with the data that the provider has sent to Countersign.
 struct SimulatedUser<'a> {
     system: &'a System,
-    cast: &'a Cast,
+    cast: &'a SampleOrganization,
     scim_client: &'a Client,
     subject: String,
     addresses: [String; 3],
@@ -215,7 +215,7 @@ impl SimulatedUser<'_> {
     }
 }
 
-async fn world_with_scim(has_joining_rule: bool) -> (World, Cast, Client) {
+async fn world_with_scim(has_joining_rule: bool) -> (World, SampleOrganization, Client) {
     let (mut world, cast) = world_with_cast().await;
     let okta = Provider { name: "Okta".into(), issuer: OKTA_ISSUER.into(), domains: Vec::new(), sends_groups: false };
     world.system = world.system.with_providers(vec![okta]);

@@ -5,7 +5,9 @@ use crate::break_glass::one_hour_session;
 use crate::factors::passkey::Passkey;
 use crate::support::codes::totp_code;
 use crate::support::mails::lease_mails;
-use crate::support::{Cast, PASSWORD, World, error_text, field_error, link_secret, password, world_with_cast};
+use crate::support::{
+    PASSWORD, SampleOrganization, World, error_text, field_error, link_secret, password, world_with_cast,
+};
 use chrono::TimeDelta;
 use governance::Factor;
 use governance::audit::{
@@ -47,12 +49,18 @@ fn erasure_body(name: &str, erase_texts: bool) -> ErasureBody {
     ErasureBody { member_name: name.to_owned(), reason: "They asked for it".to_owned(), texts: erase_texts }
 }
 
-async fn erase(world: &World, cast: &Cast, member: MemberId, name: &str, erase_texts: bool) -> MemberView {
+async fn erase(
+    world: &World,
+    cast: &SampleOrganization,
+    member: MemberId,
+    name: &str,
+    erase_texts: bool,
+) -> MemberView {
     world.deactivate(&cast.di, member).await;
     erasure::erase(&world.system, &cast.di, member, &erasure_body(name, erase_texts)).await.unwrap()
 }
 
-async fn rename_member(world: &World, cast: &Cast, member: &Caller, name: &str) {
+async fn rename_member(world: &World, cast: &SampleOrganization, member: &Caller, name: &str) {
     let body = MemberBody { name: Some(name.to_owned()), ..MemberBody::default() };
     members::update(&world.system, &cast.di, member.member, body, None).await.unwrap();
 }
@@ -80,14 +88,14 @@ async fn columns_containing(world: &World, text: &str) -> Vec<String> {
 }
 
 /// Asserts that the audit log verifies, both on the server and as an export checked with `key`.
-async fn assert_log_intact(world: &World, cast: &Cast, key: &str) -> VerificationSummary {
+async fn assert_log_intact(world: &World, cast: &SampleOrganization, key: &str) -> VerificationSummary {
     let seen = audit::verify(&world.system, &cast.di).await.unwrap();
     assert_eq!((seen.status, &seen.fault), (VerificationStatus::Intact, &None));
     verify_export(world, cast, &[key]).await.unwrap()
 }
 
 /// Exports the audit log and verifies the export with these public keys.
-async fn verify_export(world: &World, cast: &Cast, keys: &[&str]) -> Result<VerificationSummary, Fault> {
+async fn verify_export(world: &World, cast: &SampleOrganization, keys: &[&str]) -> Result<VerificationSummary, Fault> {
     let mut export = export::begin(&world.system, &cast.di, &AuditFilter::default(), Format::Jsonl).await.unwrap();
     let mut bytes = Vec::new();
     while let Some(more) = export.next().await.unwrap() {
@@ -101,7 +109,7 @@ async fn verify_export(world: &World, cast: &Cast, keys: &[&str]) -> Result<Veri
     verifier.finish()
 }
 
-async fn audit_public_key(world: &World, cast: &Cast) -> String {
+async fn audit_public_key(world: &World, cast: &SampleOrganization) -> String {
     audit::public_key(&world.system, &cast.di).await.unwrap().public_key
 }
 
@@ -166,7 +174,7 @@ async fn add_all_sign_in_methods(world: &World, owner: &Caller, email: &str) {
 }
 
 /// Creates a member whose name appears in every place that can store it.
-async fn member_named_everywhere(world: &World, cast: &Cast) -> Caller {
+async fn member_named_everywhere(world: &World, cast: &SampleOrganization) -> Caller {
     let (system, di) = (&world.system, &cast.di);
     let permissions = ["break_glass.initiate", "tokens.manage"].map(str::to_owned).to_vec();
     let fire = OrgRoleBody { name: "fire".into(), permissions };
@@ -369,7 +377,7 @@ async fn erasures_before_a_key_rotation_need_the_old_key_to_verify() {
 
 /// Forges an erasure of the seventh event that changes its subject to Bo. Returns the event's `happening` column and
 /// the erasure.
-async fn forge_erasure(world: &World, cast: &Cast, foreign_key: &SigningKey) -> (String, Erasure) {
+async fn forge_erasure(world: &World, cast: &SampleOrganization, foreign_key: &SigningKey) -> (String, Erasure) {
     let tx = world.system.store.read().await.unwrap();
     let seventh = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(cast.organization.0))
@@ -396,7 +404,7 @@ async fn write_forged_erasure(world: &World, happening: &str, erasure: &Erasure)
 }
 
 /// Verifies the whole audit log and returns the first fault.
-async fn first_log_fault(world: &World, cast: &Cast) -> Option<(u64, FaultKind)> {
+async fn first_log_fault(world: &World, cast: &SampleOrganization) -> Option<(u64, FaultKind)> {
     let tx = world.system.store.read().await.unwrap();
     first_fault(&tx, cast.organization).await.unwrap().map(|fault| (fault.sequence, fault.kind))
 }

@@ -1,7 +1,7 @@
 //! Executors: which requests they get, and how executions are leased, sent, retried and completed.
 
 use crate::break_glass::one_hour_session;
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::execution::{ExecutionState as S, Report};
@@ -40,12 +40,12 @@ fn project_executor_body() -> ExecutorBody {
     }
 }
 
-async fn create_executor(world: &World, cast: &Cast) -> ExecutorCreated {
+async fn create_executor(world: &World, cast: &SampleOrganization) -> ExecutorCreated {
     executors::create(&world.system, &cast.di, project_executor_body(), None).await.unwrap()
 }
 
 /// Creates a world in which the project has an executor and no policies.
-async fn world_with_executor() -> (World, Cast, ExecutorCreated) {
+async fn world_with_executor() -> (World, SampleOrganization, ExecutorCreated) {
     let (world, cast) = world_with_cast().await;
     let executor = create_executor(&world, &cast).await;
     (world, cast, executor)
@@ -66,11 +66,11 @@ async fn open_deployment(world: &World, caller: &Caller) -> RequestView {
     requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request
 }
 
-async fn show_request(world: &World, cast: &Cast, id: RequestId) -> RequestView {
+async fn show_request(world: &World, cast: &SampleOrganization, id: RequestId) -> RequestView {
     requests::show(&world.system, &cast.el, id).await.unwrap()
 }
 
-async fn show_execution(world: &World, cast: &Cast, id: RequestId) -> ExecutionView {
+async fn show_execution(world: &World, cast: &SampleOrganization, id: RequestId) -> ExecutionView {
     show_request(world, cast, id).await.execution.unwrap()
 }
 
@@ -123,7 +123,7 @@ fn assert_callback_already_used(result: Result<S, Error>) {
     assert!(matches!(result, Err(Error::Refused(Refusal::CallbackSpent))), "{result:?}");
 }
 
-async fn event_kinds(world: &World, cast: &Cast, id: RequestId) -> Vec<EventKind> {
+async fn event_kinds(world: &World, cast: &SampleOrganization, id: RequestId) -> Vec<EventKind> {
     let filter = audit::AuditFilter { request: Some(id.to_string()), ..audit::AuditFilter::default() };
     let page = audit::list(&world.system, &cast.di, &filter, &service::page::PageRequest::first()).await.unwrap();
     page.items.into_iter().rev().filter_map(|event| event.kind).collect()
@@ -332,7 +332,7 @@ async fn requester_can_cancel_but_not_claim_a_request_with_an_executor() {
     assert_eq!(show_request(&world, &cast, request.id).await.execution, None);
 }
 
-async fn bind_production_policy(world: &World, cast: &Cast) {
+async fn bind_production_policy(world: &World, cast: &SampleOrganization) {
     let body: PolicyBody = production_gate_body();
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();
     let bind =

@@ -1,7 +1,7 @@
 //! The cached `Facts` of an organization always match the database, whichever process or SQL statement changes it.
 
 use crate::break_glass::one_hour_session;
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::action::ActionBody;
 use governance::event::NotificationKind;
 use governance::samples::production_gate_body;
@@ -60,14 +60,14 @@ async fn all_columns(tx: &Tx) -> Vec<TableColumn> {
 }
 
 /// Makes Bo the delegate of Ana for today.
-async fn create_delegation(world: &World, cast: &Cast) {
+async fn create_delegation(world: &World, cast: &SampleOrganization) {
     let today = world.system.now().date_naive();
     let body = DelegationBody { delegate: "Bo".into(), first_day: today, last_day: today, note: String::new() };
     delegations::create(&world.system, &cast.ana, body, None).await.unwrap();
 }
 
 /// Creates an organization with rows in every table that `Facts` is loaded from.
-async fn world_with_all_facts() -> (World, Cast) {
+async fn world_with_all_facts() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
     let policy = policies::create(system, di, &production_gate_body(), None).await.unwrap();

@@ -1,6 +1,6 @@
 //! Reusing a resource's former name must not let a pipeline escape a policy that is protected from changes.
 
-use crate::support::{Cast, World, error_text, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
@@ -11,7 +11,7 @@ use service::{Error, bindings, policies};
 
 /// Creates and binds a policy with this scope, and returns its id. An organization policy applies only to production.
 /// The policy covers all actions if `protects_changes` is set, and otherwise only deployments.
-async fn bind_policy(world: &World, cast: &Cast, scope: &str, protects_changes: bool) -> String {
+async fn bind_policy(world: &World, cast: &SampleOrganization, scope: &str, protects_changes: bool) -> String {
     let mut body = json!({ "name": "Gate", "scope": scope });
     if !protects_changes {
         body["actions"] = json!(["release.deploy"]);
@@ -33,7 +33,7 @@ async fn bind_policy(world: &World, cast: &Cast, scope: &str, protects_changes: 
 }
 
 /// Creates and renames resources as the organization's owner.
-struct ResourceEditor<'a>(&'a World, &'a Cast);
+struct ResourceEditor<'a>(&'a World, &'a SampleOrganization);
 
 impl ResourceEditor<'_> {
     async fn rename_project(&self, id: ProjectId, slug: &str, aliases: &[&str]) -> Result<(), Error> {
@@ -94,7 +94,7 @@ enum NameReuseScenario {
 }
 
 /// Runs a scenario and returns the result of its last step, which reuses the name.
-async fn run_scenario(scenario: NameReuseScenario, world: &World, cast: &Cast) -> Result<(), Error> {
+async fn run_scenario(scenario: NameReuseScenario, world: &World, cast: &SampleOrganization) -> Result<(), Error> {
     let owner = ResourceEditor(world, cast);
     match scenario {
         NameReuseScenario::NewProject => {

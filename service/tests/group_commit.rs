@@ -1,6 +1,6 @@
 //! Group commit on SQLite: sharing a commit must not change any writer's result.
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use futures::future::join_all;
 use governance::wire::directory::TeamBody;
 use sea_orm::ConnectionTrait;
@@ -8,12 +8,12 @@ use service::store::{facts, wait_until_durable};
 use service::{Error, directory};
 use std::time::Duration;
 
-async fn add_team(world: &World, cast: &Cast, name: &str) -> Result<(), Error> {
+async fn add_team(world: &World, cast: &SampleOrganization, name: &str) -> Result<(), Error> {
     let body = TeamBody { name: name.into(), members: Vec::new() };
     directory::teams::create(&world.system, &cast.di, body, None).await.map(drop)
 }
 
-async fn has_team(world: &World, cast: &Cast, name: &str) -> bool {
+async fn has_team(world: &World, cast: &SampleOrganization, name: &str) -> bool {
     let teams = directory::teams::list(&world.system, &cast.di).await.unwrap();
     teams.iter().any(|team| team.name == name)
 }

@@ -1,7 +1,7 @@
 //! The inbox: which requests wait for which member, sort orders, stable pagination and filters.
 
 use crate::break_glass::{break_glass_fixture, expect_pending, one_hour_session};
-use crate::support::{Cast, World, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, field_error, world_with_cast};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, QuorumBody};
@@ -64,7 +64,7 @@ impl SeededRng {
     }
 }
 
-async fn bind_to_organization(world: &World, cast: &Cast, policy: TemplateId, mode: Mode) {
+async fn bind_to_organization(world: &World, cast: &SampleOrganization, policy: TemplateId, mode: Mode) {
     let body = BindBody { policy: policy.to_string(), organization: Some(true), mode, ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
 }
@@ -109,7 +109,7 @@ fn request_numbers(views: &[RequestView]) -> Vec<u64> {
 
 /// Creates a random world with versioned policies, some in observe mode, and with delegations. Some of its requests
 /// come from pipelines, some are reviewed or re-evaluated, and one is past its deadline.
-async fn random_world(seed: u64) -> (World, Cast) {
+async fn random_world(seed: u64) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let mut dice = SeededRng(seed);
     let people = [&cast.ana, &cast.bo, &cast.cy, &cast.di, &cast.el];
@@ -171,7 +171,7 @@ async fn random_world(seed: u64) -> (World, Cast) {
 }
 
 /// Returns the numbers of the requests that need the caller's review, evaluated one request at a time.
-async fn numbers_needing_review(world: &World, cast: &Cast, caller: &Caller, order: Order) -> Vec<u64> {
+async fn numbers_needing_review(world: &World, cast: &SampleOrganization, caller: &Caller, order: Order) -> Vec<u64> {
     let tx = world.system.store.read().await.unwrap();
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
@@ -296,7 +296,7 @@ async fn pagination_is_stable_while_requests_are_opened_and_decided() {
 }
 
 /// Opens one request per action that needs Ana's approval, and returns them oldest first.
-async fn world_with_requests_for_ana(actions: &[&str]) -> (World, Cast, Vec<RequestView>) {
+async fn world_with_requests_for_ana(actions: &[&str]) -> (World, SampleOrganization, Vec<RequestView>) {
     let (world, cast) = world_with_cast().await;
     let ana = ApproversBody { users: vec!["Ana".into()], teams: Vec::new(), org_roles: Vec::new() };
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
@@ -413,7 +413,7 @@ async fn break_glass_requests_come_first_in_every_order_without_duplicates() {
 
 /// Creates a pending policy change that affects both staging and production without targeting either, plus one request
 /// for each environment. Also returns the policy that protects changes.
-async fn world_with_project_wide_change() -> (World, Cast, TemplateId) {
+async fn world_with_project_wide_change() -> (World, SampleOrganization, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let guard = PolicyBody {
         name: "Guard".into(),

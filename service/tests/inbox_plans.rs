@@ -1,7 +1,7 @@
 //! Query plans of the inbox: loading a page never scans a whole table, however many requests there are.
 
 use crate::history::History;
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::policy::{Mode, Policy, PolicyMatch};
 use governance::request::{STALE_AFTER, StateName};
@@ -20,7 +20,7 @@ use service::store::{Store, Tx, facts, insights};
 use uuid::Uuid;
 
 /// Creates 10,000 requests, of which 500 are pending.
-async fn world_with_many_requests() -> (World, Cast, Policy) {
+async fn world_with_many_requests() -> (World, SampleOrganization, Policy) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
     let facts = facts::load(&world.system.store.read().await.unwrap(), cast.organization).await.unwrap();
@@ -262,7 +262,7 @@ async fn unused_policies_are_found_without_a_table_scan() {
 
 #[tokio::test]
 async fn related_requests_are_found_through_indexes() {
-    let (world, Cast { organization, .. }, _) = world_with_many_requests().await;
+    let (world, SampleOrganization { organization, .. }, _) = world_with_many_requests().await;
     let tx = world.system.store.write().await.unwrap();
     // Simulate a target with many finished requests and no pending ones.
     tx.execute_unprepared("UPDATE requests SET aim = 'release.deploy' WHERE deadline IS NULL").await.unwrap();

@@ -2,7 +2,7 @@
 
 use crate::break_glass::break_glass_fixture;
 use crate::inbox_plans::{has_sort_step, has_table_scan, query_plan};
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::{Days, TimeDelta};
 use governance::ids::{RequestId, TemplateId};
 use governance::insights::{Age, Period};
@@ -22,7 +22,7 @@ use service::{Caller, bindings, policies, requests};
 use uuid::Uuid;
 
 /// Creates a world in which production needs one approval.
-async fn world_with_policy() -> (World, Cast) {
+async fn world_with_policy() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     let light = PolicyBody { name: "Light".into(), quorum, ..production_gate_body() };

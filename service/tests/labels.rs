@@ -1,6 +1,6 @@
 //! Labels of environments and clusters: saving, inheritance, audit events, and protection against escaping a policy.
 
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::labels::Labels;
 use governance::request::StateName;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, OrgRoleBody};
@@ -36,7 +36,7 @@ fn cluster_with_labels(pairs: &[(&str, &str)]) -> ClusterBody {
 }
 
 /// Binds an organization-wide policy that requires one approval for any action on resources labeled `tier: critical`.
-async fn bind_critical_tier_policy(world: &World, cast: &Cast) {
+async fn bind_critical_tier_policy(world: &World, cast: &SampleOrganization) {
     let body =
         json!({ "name": "Critical", "scope": "organization", "conditions": { "labels": { "tier": "critical" } } });
     let body = serde_json::from_value(body).unwrap();

@@ -1,7 +1,7 @@
 //! Live updates, within one server process and across processes.
 
 use crate::break_glass::one_hour_session;
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::event::EventKind;
 use governance::request::Verdict;
 use governance::wire::live::LiveUpdate;
@@ -18,7 +18,7 @@ use tokio::time::timeout;
 /// Long enough for any pushed update to arrive.
 const UPDATE_TIMEOUT: Duration = Duration::from_secs(5);
 
-pub async fn bind_production_policy(world: &World, cast: &Cast) {
+pub async fn bind_production_policy(world: &World, cast: &SampleOrganization) {
     let body = governance::samples::production_gate_body();
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();
     let bind =

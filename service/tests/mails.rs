@@ -2,7 +2,7 @@
 
 use crate::break_glass::one_hour_session;
 use crate::support::mails::{lease_mails, settle_mail};
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use governance::action::ActionBody;
@@ -29,7 +29,7 @@ use std::sync::Arc;
 const FROM_ADDRESS: &str = "Countersign <countersign@example.com>";
 
 /// Creates a world that sends mail, and in which production requires one approval by anyone.
-async fn world_with_mail() -> (World, Cast) {
+async fn world_with_mail() -> (World, SampleOrganization) {
     world_with_mail_and_policy(PolicyBody { name: "Light".into(), quorum: one_approval(), ..production_gate_body() })
         .await
 }
@@ -39,7 +39,7 @@ fn one_approval() -> QuorumBody {
 }
 
 /// Creates a world that sends mail, with this policy bound to production.
-async fn world_with_mail_and_policy(policy: PolicyBody) -> (World, Cast) {
+async fn world_with_mail_and_policy(policy: PolicyBody) -> (World, SampleOrganization) {
     let (mut world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();
     let body =

@@ -1,7 +1,7 @@
 //! Name matching, which ignores case and Unicode normalization, and resource aliases.
 
 use crate::insights::monthly_insights;
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::ids::EnvironmentId;
 use governance::resources::Environment;
 use governance::samples::production_gate_body;
@@ -60,7 +60,7 @@ async fn name_differing_only_in_case_or_normalization_is_a_duplicate() {
 }
 
 /// Creates two environments with equivalent names, which earlier releases allowed.
-async fn create_duplicate_environments(world: &World, cast: &Cast) -> (EnvironmentView, EnvironmentId) {
+async fn create_duplicate_environments(world: &World, cast: &SampleOrganization) -> (EnvironmentView, EnvironmentId) {
     let one = environments::create(&world.system, &cast.di, environment_body(COMPOSED_NAME, None), None).await.unwrap();
     let id = EnvironmentId(Uuid::from_u128(7));
     let other = Environment { id, project: cast.api, name: DECOMPOSED_NAME.into(), cluster: None, freeze: None };

@@ -1,6 +1,6 @@
 //! In-app notifications about requests.
 
-use crate::support::{Cast, World, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::event::NotificationKind::{self, Commented, Decided, Expiring, Lapsed, Waiting};
@@ -20,7 +20,7 @@ use service::page::PageRequest;
 use service::{Caller, Error, bindings, policies, requests};
 
 /// Creates a world with this policy bound to production.
-async fn world_with_policy(policy: PolicyBody) -> (World, Cast) {
+async fn world_with_policy(policy: PolicyBody) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();
     let body =

@@ -4,7 +4,7 @@
 use crate::audit_chain::helpers::{run_sql, tampering_connection};
 use crate::live::{another_process, bind_production_policy, deploy};
 use crate::support::database::Database;
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::wire::directory::TeamBody;
 use governance::wire::policies::BindBody;
 use sea_orm::ConnectionTrait;
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 
-async fn add_team(world: &World, cast: &Cast, name: &str) -> Result<(), Error> {
+async fn add_team(world: &World, cast: &SampleOrganization, name: &str) -> Result<(), Error> {
     let body = TeamBody { name: name.into(), members: Vec::new() };
     directory::teams::create(&world.system, &cast.di, body, None).await.map(drop)
 }

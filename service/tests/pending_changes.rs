@@ -1,6 +1,6 @@
 //! Every member can see the policy changes that are waiting for approval.
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::request::Verdict;
@@ -23,7 +23,7 @@ fn production_binding(policy: TemplateId) -> BindBody {
 }
 
 /// Creates a world in which policy changes on production require approval.
-async fn world_with_protected_policies() -> (World, Cast) {
+async fn world_with_protected_policies() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let guard = one_approval_policy("Guard", &["environment.policy_update"]);
     let guard = policies::create(&world.system, &cast.di, &guard, None).await.unwrap().id;

@@ -1,6 +1,6 @@
 //! Changes to the policies that apply to an environment can themselves require approval, at every scope.
 
-use crate::support::{Cast, World, error_text, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use governance::event::EventKind;
 use governance::ids::{RequestId, TemplateId};
 use governance::policy::PolicyBody;
@@ -45,7 +45,7 @@ fn environment_binding(name: &str) -> BindBody {
 
 /// Creates a world in which policy changes on production require approval. Also returns a deployment policy that is
 /// bound to the project.
-async fn world_with_protected_policies() -> (World, Cast, TemplateId) {
+async fn world_with_protected_policies() -> (World, SampleOrganization, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let at_project = BindBody { project: Some("api".into()), ..BindBody::default() };
     let gate =

@@ -1,6 +1,6 @@
 //! Concurrent operations: each race has one winner and one state transition, with no lost update or internal error.
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use futures::future::join_all;
 use governance::event::EventKind;
 use governance::ids::RequestId;
@@ -29,7 +29,7 @@ fn review_body(verdict: Verdict) -> ReviewBody {
 }
 
 /// Creates a world in which production needs `approvals` approvals by anyone, and adds `reviewers` new members.
-async fn world_with_quorum(approvals: i64, reviewers: usize) -> (World, Cast, Vec<Caller>) {
+async fn world_with_quorum(approvals: i64, reviewers: usize) -> (World, SampleOrganization, Vec<Caller>) {
     let (world, cast) = world_with_cast().await;
     let mut body: PolicyBody = production_gate_body();
     body.quorum = Default::default();
@@ -49,7 +49,7 @@ async fn open_deployment(world: &World, caller: &Caller) -> RequestId {
     requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request.id
 }
 
-async fn count_events(world: &World, cast: &Cast, id: RequestId, kind: EventKind) -> usize {
+async fn count_events(world: &World, cast: &SampleOrganization, id: RequestId, kind: EventKind) -> usize {
     let detail = requests::detail(&world.system, &cast.di, id).await.unwrap();
     detail.timeline.iter().filter(|event| event.kind == Some(kind)).count()
 }

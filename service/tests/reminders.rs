@@ -1,6 +1,6 @@
 //! Reminders and escalations for requests that stay pending.
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::event::EventKind;
@@ -38,7 +38,7 @@ fn sre_policy() -> PolicyBody {
     }
 }
 
-async fn world_with_policies(bodies: &[PolicyBody]) -> (World, Cast) {
+async fn world_with_policies(bodies: &[PolicyBody]) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     for policy in bodies {
         let policy = policies::create(&world.system, &cast.di, policy, None).await.unwrap();
@@ -70,7 +70,7 @@ async fn advance_and_run_upkeep(world: &World, hours: i64) {
 }
 
 /// Returns the number of (reminder, escalation) events of a request.
-async fn reminder_and_escalation_counts(world: &World, cast: &Cast, id: RequestId) -> (usize, usize) {
+async fn reminder_and_escalation_counts(world: &World, cast: &SampleOrganization, id: RequestId) -> (usize, usize) {
     let timeline = requests::detail(&world.system, &cast.di, id).await.unwrap().timeline;
     let count = |kind| timeline.iter().filter(|event| event.kind == Some(kind)).count();
     (count(EventKind::RequestReminded), count(EventKind::RequestEscalated))

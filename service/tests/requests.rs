@@ -1,6 +1,6 @@
 //! The lifecycle of a request: opening, reviewing, claiming and reporting.
 
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::gate::Gate;
@@ -50,7 +50,7 @@ fn matching_claim_body() -> ClaimBody {
 }
 
 /// Creates a world in which production requires approval from two teams.
-async fn world_with_policy() -> (World, Cast) {
+async fn world_with_policy() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     create_and_bind(&world, &cast.di, production_gate_body(), "api/production").await;
     (world, cast)
@@ -73,7 +73,7 @@ async fn open_deployment(world: &World, caller: &Caller) -> RequestView {
     requests::open(&world.system, caller, deployment_body(), None).await.unwrap().request
 }
 
-async fn open_and_approve(world: &World, cast: &Cast) -> RequestId {
+async fn open_and_approve(world: &World, cast: &SampleOrganization) -> RequestId {
     let id = open_deployment(world, &cast.el).await.id;
     requests::review(&world.system, &cast.ana, id, approval_body()).await.unwrap();
     let view = requests::review(&world.system, &cast.bo, id, approval_body()).await.unwrap();
@@ -88,7 +88,7 @@ fn violation_codes(error: Error) -> Vec<String> {
     }
 }
 
-async fn event_kinds(world: &World, cast: &Cast, id: RequestId) -> Vec<EventKind> {
+async fn event_kinds(world: &World, cast: &SampleOrganization, id: RequestId) -> Vec<EventKind> {
     let detail = requests::detail(&world.system, &cast.di, id).await.unwrap();
     detail.timeline.iter().filter_map(|event| event.kind).collect()
 }

@@ -1,6 +1,6 @@
 //! Projects, environments and clusters, including changes that could move them out of a policy's reach.
 
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
 use governance::request::Verdict;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, MemberBody, OrgRoleBody, ProjectBody};
@@ -24,7 +24,7 @@ fn cluster_body(slug: &str, label: Option<&str>) -> ClusterBody {
 }
 
 /// Adds a member who can manage resources but not policies.
-async fn add_operator(world: &World, cast: &Cast) -> Caller {
+async fn add_operator(world: &World, cast: &SampleOrganization) -> Caller {
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(&world.system, &cast.di, role, None).await.unwrap();
     world.join(&cast.di, "op@example.com", &["operator"]).await
@@ -168,7 +168,7 @@ async fn only_a_cluster_without_environments_or_bindings_can_be_deleted() {
     assert_eq!(error_text(clusters::show(system, &cast.di, cast.eu_1).await), "cluster not found");
 }
 
-async fn unbind_all(world: &World, cast: &Cast) {
+async fn unbind_all(world: &World, cast: &SampleOrganization) {
     for binding in bindings::list(&world.system, &cast.di, &bindings::BindingFilter::default()).await.unwrap() {
         let gated = bindings::unbind(&world.system, &cast.di, binding.id, "").await.unwrap();
         if let Gated::Pending { request, .. } = gated {
@@ -187,7 +187,7 @@ enum BoundResource {
 }
 
 /// Creates and binds a policy that requires one approval.
-async fn bind_new_policy(world: &World, cast: &Cast, scope: &str, place: BoundResource) {
+async fn bind_new_policy(world: &World, cast: &SampleOrganization, scope: &str, place: BoundResource) {
     let body = serde_json::json!({ "name": format!("at {scope}"), "scope": scope, "quorum": { "minApprovals": 1 } });
     let body = serde_json::from_value(body).unwrap();
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();

@@ -1,7 +1,7 @@
 //! Bulk reviews, which apply one decision to several requests.
 
 use crate::payload_digests::{payload_with_id, set_legacy_digest};
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::ids::RequestId;
 use governance::payload::BoundInputs;
 use governance::policy::PolicyBody;
@@ -16,7 +16,7 @@ use service::{Caller, Error, bindings, policies};
 const PAYLOAD: &str = "image: api:1.4.2";
 
 /// Creates a world in which every action in production and staging needs one approval by anyone.
-async fn world_with_policy() -> (World, Cast) {
+async fn world_with_policy() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let gate = production_gate_body();
     let mut body = PolicyBody { name: "One approval".into(), actions: Vec::new(), ..gate };
@@ -58,7 +58,7 @@ async fn open_deployment(world: &World, caller: &Caller, environment: &str) -> R
     open_with_text(world, caller, Action::ReleaseDeploy, environment, PAYLOAD).await
 }
 
-async fn request_state(world: &World, cast: &Cast, id: RequestId) -> StateName {
+async fn request_state(world: &World, cast: &SampleOrganization, id: RequestId) -> StateName {
     requests::show(&world.system, &cast.di, id).await.unwrap().state
 }
 

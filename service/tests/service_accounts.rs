@@ -1,6 +1,6 @@
 //! Service accounts, pipeline jobs, and which member counts as the requester of a job's request.
 
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::pipelines::{JobClaims, TrustedPipelineBody};
 use governance::policy::PolicyBody;
@@ -40,7 +40,7 @@ fn approval_body() -> ReviewBody {
 }
 
 /// Creates a world in which production requires one approval.
-async fn world_with_policy() -> (World, Cast) {
+async fn world_with_policy() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let body = PolicyBody { quorum: QuorumBody::default(), ..production_gate_body() };
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();
@@ -215,7 +215,7 @@ fn github_claims(token_id: &str) -> JobClaims {
 }
 
 /// Creates a service account that trusts a pipeline, and signs in a job with an ID token that is valid for ten minutes.
-async fn sign_in_trusted_job(world: &World, cast: &Cast) -> (governance::ids::MemberId, PipelineSession) {
+async fn sign_in_trusted_job(world: &World, cast: &SampleOrganization) -> (governance::ids::MemberId, PipelineSession) {
     let system = &world.system;
     let account = service_accounts::create(system, &cast.di, account_body("Deployments", &SCOPES), None).await.unwrap();
     let id = account.id.into();

@@ -1,7 +1,7 @@
 //! Simulations and replays, which report their results without writing anything.
 
 use crate::history::History;
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use chrono::TimeDelta;
 use governance::StateName;
 use governance::ids::TemplateId;
@@ -19,7 +19,7 @@ use service::store::entities::{events, requests as rows};
 use service::{Caller, Error, bindings, policies, replay, requests, simulations};
 
 /// Creates a world in which production requires approval from two teams.
-async fn world_with_policy() -> (World, Cast, TemplateId) {
+async fn world_with_policy() -> (World, SampleOrganization, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
     let environment = Some("api/production".into());

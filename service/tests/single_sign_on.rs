@@ -2,7 +2,9 @@
 
 use crate::factors::passkey::Passkey;
 use crate::support::mails::lease_mails;
-use crate::support::{Cast, PASSWORD, World, error_text, field_error, link_secret, password, world_with_cast};
+use crate::support::{
+    PASSWORD, SampleOrganization, World, error_text, field_error, link_secret, password, world_with_cast,
+};
 use chrono::TimeDelta;
 use governance::impact::Impact;
 use governance::samples::production_gate_body;
@@ -23,7 +25,7 @@ const OKTA_ISSUER: &str = "https://acme.okta.example";
 const CLIENT_IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
 /// Creates the sample organization on a server with Okta. Ana and Bo have verified their email addresses.
-async fn world_with_okta() -> (World, Cast) {
+async fn world_with_okta() -> (World, SampleOrganization) {
     let (mut world, cast) = world_with_cast().await;
     world.system = world.system.with_providers(vec![okta()]);
     for email in ["ana@example.com", "bo@example.com"] {
@@ -81,7 +83,7 @@ async fn teams_and_roles(system: &System, signed_in: SignedIn) -> (Vec<String>, 
 }
 
 /// Returns whether a login exists for this email address. Creates an invitation to find out.
-async fn has_login(world: &World, cast: &Cast, email: &str) -> bool {
+async fn has_login(world: &World, cast: &SampleOrganization, email: &str) -> bool {
     let body = InvitationBody { email: email.into(), ..InvitationBody::default() };
     let invited = invitations::create(&world.system, &cast.di, body, None).await.unwrap();
     invitations::show(&world.system, link_secret(&invited.url)).await.unwrap().has_login

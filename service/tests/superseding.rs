@@ -1,6 +1,6 @@
 //! Superseding older requests for the same action and target, and nudging approvers.
 
-use crate::support::{Cast, World, error_text, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use governance::event::EventKind;
@@ -20,7 +20,7 @@ use service::requests::{self, RequestListFilter};
 use service::{Caller, Error, bindings, policies};
 
 /// Creates a world in which production needs one approval by anyone.
-async fn world_with_policy() -> (World, Cast) {
+async fn world_with_policy() -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     let mut body = production_gate_body();
     body.quorum = Default::default();
@@ -46,7 +46,7 @@ async fn open_deployment_to(world: &World, caller: &Caller, environment: &str) -
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
-async fn enable_auto_cancel(world: &World, cast: &Cast) {
+async fn enable_auto_cancel(world: &World, cast: &SampleOrganization) {
     let body = OrganizationBody {
         name: "Acme".into(),
         timezone: "UTC".into(),
@@ -68,7 +68,7 @@ async fn approve(
     requests::review(&world.system, caller, id, body).await
 }
 
-async fn superseding_number(world: &World, cast: &Cast, id: RequestId) -> Option<u64> {
+async fn superseding_number(world: &World, cast: &SampleOrganization, id: RequestId) -> Option<u64> {
     let shown = requests::show(&world.system, &cast.di, id).await.unwrap().superseded_by.map(|newer| newer.number);
     let list =
         requests::list(&world.system, &cast.di, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
@@ -77,7 +77,7 @@ async fn superseding_number(world: &World, cast: &Cast, id: RequestId) -> Option
     shown
 }
 
-async fn count_events(world: &World, cast: &Cast, id: RequestId, kind: EventKind) -> usize {
+async fn count_events(world: &World, cast: &SampleOrganization, id: RequestId, kind: EventKind) -> usize {
     let detail = requests::detail(&world.system, &cast.di, id).await.unwrap();
     detail.timeline.iter().filter(|event| event.kind == Some(kind)).count()
 }

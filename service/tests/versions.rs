@@ -1,6 +1,6 @@
 //! Policy versions (history, comparison and restoring), and the findings of policy analysis.
 
-use crate::support::{Cast, World, error_text, field_error, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world_with_cast};
 use governance::analysis::{Change, PolicyFlaw};
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
@@ -17,20 +17,25 @@ fn policy_requiring(approvals: i64) -> PolicyBody {
     body
 }
 
-async fn save_version(world: &World, cast: &Cast, id: TemplateId, policy: PolicyBody) -> policies::PolicySaveResult {
+async fn save_version(
+    world: &World,
+    cast: &SampleOrganization,
+    id: TemplateId,
+    policy: PolicyBody,
+) -> policies::PolicySaveResult {
     let body = VersionBody { base_version: None, policy, reason: String::new(), confirm: None };
     policies::save(&world.system, &cast.di, id, &body).await.unwrap()
 }
 
 /// Creates an unbound policy with three versions, which need 2, 1 and 3 approvals.
-async fn create_three_versions(world: &World, cast: &Cast) -> TemplateId {
+async fn create_three_versions(world: &World, cast: &SampleOrganization) -> TemplateId {
     let id = policies::create(&world.system, &cast.di, &policy_requiring(2), None).await.unwrap().id;
     save_version(world, cast, id, policy_requiring(1)).await;
     save_version(world, cast, id, policy_requiring(3)).await;
     id
 }
 
-async fn bind(world: &World, cast: &Cast, id: TemplateId, environment: &str) {
+async fn bind(world: &World, cast: &SampleOrganization, id: TemplateId, environment: &str) {
     let bind = BindBody { policy: id.to_string(), environment: Some(environment.into()), ..BindBody::default() };
     bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
 }

@@ -1,6 +1,6 @@
 //! Webhooks and their outbox: queueing, leasing, signing, retrying and purging deliveries.
 
-use crate::support::{Cast, World, error_text, field_error, world, world_with_cast};
+use crate::support::{SampleOrganization, World, error_text, field_error, world, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use governance::action::ActionBody;
@@ -33,7 +33,7 @@ fn webhook_body(name: &str, events: &[&str]) -> WebhookBody {
     }
 }
 
-async fn create_webhook(world: &World, cast: &Cast, name: &str, events: &[&str]) -> WebhookCreated {
+async fn create_webhook(world: &World, cast: &SampleOrganization, name: &str, events: &[&str]) -> WebhookCreated {
     webhooks::create(&world.system, &cast.di, webhook_body(name, events), None).await.unwrap()
 }
 
@@ -61,11 +61,16 @@ async fn record_response(world: &World, delivery: &OutgoingDelivery, status: u16
     Webhooks.settle(&world.system, delivery, &attempt_with_status(&world.system, status, None)).await.unwrap();
 }
 
-async fn list_deliveries(world: &World, cast: &Cast, id: WebhookId, state: Option<DeliveryState>) -> Vec<DeliveryView> {
+async fn list_deliveries(
+    world: &World,
+    cast: &SampleOrganization,
+    id: WebhookId,
+    state: Option<DeliveryState>,
+) -> Vec<DeliveryView> {
     webhooks::deliveries(&world.system, &cast.di, id, state, &PageRequest::first()).await.unwrap().items
 }
 
-async fn show_delivery(world: &World, cast: &Cast, id: DeliveryId) -> DeliveryView {
+async fn show_delivery(world: &World, cast: &SampleOrganization, id: DeliveryId) -> DeliveryView {
     webhooks::delivery(&world.system, &cast.di, id).await.unwrap().delivery
 }
 

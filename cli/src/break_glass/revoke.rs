@@ -24,11 +24,12 @@ pub struct Args {
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
-    place: ConnectionArgs,
+    connection: ConnectionArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::for_session(&args.place).and_then(|client| Ok((revoke_session(args, &client)?, client.now())));
+    let result =
+        Client::for_session(&args.connection).and_then(|client| Ok((revoke_session(args, &client)?, client.now())));
     match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok((session, _)) if args.output == OutputFormat::Json => write_json(streams.out, &session)?,

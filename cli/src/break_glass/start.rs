@@ -48,11 +48,11 @@ pub struct Args {
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
-    place: ConnectionArgs,
+    connection: ConnectionArgs,
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let connected = Client::for_session(&args.place);
+    let connected = Client::for_session(&args.connection);
     let (client, started) = match value_or_status(connected.and_then(|client| start_session(args, client)), streams)? {
         Ok(started) => started,
         Err(status) => return Ok(status),

@@ -44,7 +44,7 @@ pub struct Client {
 impl Client {
     /// Creates a client with the first available credential: see [`ServerArgs::credential`].
     pub fn new(server: &ServerArgs) -> Result<Self, CliFailure> {
-        let client = Self::anonymous(&server.place)?;
+        let client = Self::anonymous(&server.connection)?;
         Ok(Self { credential: server.credential(&client.url)?, ..client })
     }
 
@@ -56,7 +56,7 @@ impl Client {
 
     /// Creates a client that prefers the saved login session to a token, which can't list the requests to approve.
     pub fn for_session_or_token(server: &ServerArgs) -> Result<Self, CliFailure> {
-        Self::for_session(&server.place).or_else(|_| Self::new(server))
+        Self::for_session(&server.connection).or_else(|_| Self::new(server))
     }
 
     /// Creates a client without a credential.

@@ -22,7 +22,7 @@ pub struct ConnectionArgs {
 #[command(next_help_heading = t!(help.server_heading))]
 pub struct ServerArgs {
     #[command(flatten)]
-    pub place: ConnectionArgs,
+    pub connection: ConnectionArgs,
     #[arg(help = t!(help.server_token))]
     #[arg(long, env = "COUNTERSIGN_TOKEN", hide_env_values = true, value_name = "TOKEN")]
     token: Option<String>,

@@ -25,7 +25,7 @@ pub struct Args {
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
-    place: ConnectionArgs,
+    connection: ConnectionArgs,
 }
 
 /// The response of `GET /session`.
@@ -40,7 +40,7 @@ struct CurrentIdentity {
 
 /// Verifies and saves the credential, and prints the logged-in member.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::anonymous(&args.place).and_then(|client| match &args.email {
+    let result = Client::anonymous(&args.connection).and_then(|client| match &args.email {
         Some(email) => log_in_with_password(args, email, client),
         None => log_in_with_token(client),
     });

@@ -15,7 +15,7 @@ pub struct Args {
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
-    place: ConnectionArgs,
+    connection: ConnectionArgs,
 }
 
 struct LogoutResult {
@@ -43,7 +43,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 fn log_out(args: &Args) -> Result<LogoutResult, CliFailure> {
-    let client = Client::anonymous(&args.place)?;
+    let client = Client::anonymous(&args.connection)?;
     let url = client.url().to_owned();
     let mut credentials = Credentials::load()?;
     let saved = credentials.remove(&url);

@@ -29,11 +29,11 @@ pub struct Args {
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: OutputFormat,
     #[command(flatten)]
-    place: ConnectionArgs,
+    connection: ConnectionArgs,
 }
 
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::for_session(&args.place);
+    let result = Client::for_session(&args.connection);
     let result = result.and_then(|client| Ok((submit_review(verdict, args, &client)?, client.now())));
     let newer = match &result {
         Err(CliFailure::Refused(problem)) => problem.superseded_by.clone(),

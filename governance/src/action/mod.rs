@@ -239,7 +239,6 @@ impl From<Action> for String {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::action::*;
 
 #[cfg(test)]

@@ -58,5 +58,4 @@ pub use seal::{Erasure, RetainedHash, Seal};
 pub use unique_keys::UniqueValue;
 pub use verify::{VerificationSummary, Verifier};
 
-#[allow(deprecated)]
 pub use crate::deprecated::audit::*;

@@ -67,5 +67,4 @@ impl SessionTransition {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::break_glass::*;

@@ -105,5 +105,4 @@ pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
 #[cfg(test)]
 mod tests;
 
-#[allow(deprecated)]
 pub use crate::deprecated::cases::*;

@@ -53,5 +53,4 @@ impl ChangeSet {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::changes::*;

@@ -27,5 +27,4 @@ pub use secrets::{SECRET_MASK, find_secrets, secrets_in_line};
 pub use summary::summarize_changes;
 pub use word_diff::changed_ranges;
 
-#[allow(deprecated)]
 pub use crate::deprecated::difference::*;

@@ -133,5 +133,4 @@ fn meets_all_needs(problem: &CoverProblem, counts: &[usize]) -> bool {
         })
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::evaluation_contributors::*;

@@ -187,5 +187,4 @@ impl QuorumTally<'_> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::evaluation_evaluate::*;

@@ -104,5 +104,4 @@ pub(crate) fn describe_blocked_requesters(requesters: &[(MemberId, Vec<String>)]
     by_reasons.into_iter().map(sentence).collect()
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::evaluation_feasibility::*;

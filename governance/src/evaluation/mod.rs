@@ -20,5 +20,4 @@ pub use smallest::{BoundedSearchResult, SearchBudget, SmallestApproverSet, find_
 pub use suggestion::{ApproverSlot, ApproverSuggestion, suggest_approvers};
 pub(crate) use supply::ApproverPool;
 
-#[allow(deprecated)]
 pub use crate::deprecated::evaluation::*;

@@ -208,5 +208,4 @@ impl SlotBuilder<'_> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::evaluation_suggestion::*;

@@ -55,5 +55,4 @@ impl Event {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::event::*;

@@ -20,5 +20,4 @@ pub use progress::{
 };
 pub use routing::{ExecutorRoute, find_executor};
 
-#[allow(deprecated)]
 pub use crate::deprecated::execution::*;

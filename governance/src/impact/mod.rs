@@ -266,5 +266,4 @@ fn newly_blocked_reasons(old: &VersionAnalysis<'_>, new: &VersionAnalysis<'_>, a
     describe_blocked_requesters(&blocked_requesters_among(new, after, possible), after)
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::impact::*;

@@ -204,7 +204,6 @@ pub fn digest_to_compare(approved: Digest, presented: Digest, payload: Option<&P
     if approved != presented && payload.is_some_and(same) { approved } else { presented }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::payload::*;
 
 #[cfg(test)]

@@ -232,5 +232,4 @@ fn reason_if_named(
     team.or_else(|| person.roles.intersection(roles).next().copied().map(EligibilityReason::Role))
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_approvers::*;

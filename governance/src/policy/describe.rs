@@ -178,7 +178,6 @@ fn yes_no(yes: bool) -> String {
     if yes { t!(policy.yes) } else { t!(policy.no) }.to_owned()
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_describe::*;
 
 #[cfg(test)]

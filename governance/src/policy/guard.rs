@@ -216,5 +216,4 @@ fn unhosted_environment_targets(directory: &Directory) -> impl Iterator<Item = T
     })
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_guard::*;

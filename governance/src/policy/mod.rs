@@ -37,5 +37,4 @@ pub use resolve::{PolicyMatch, Resolution, resolve, resolve_over};
 pub use template::{Policy, Template};
 pub use week::Week;
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy::*;

@@ -146,5 +146,4 @@ fn action_keys(actions: &[Action]) -> Vec<String> {
     actions.iter().map(ToString::to_string).collect()
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_presets::*;

@@ -58,5 +58,4 @@ fn action_phrase(action: Action, actions: &Actions) -> Cow<'static, str> {
     actions.definition(action).map_or_else(|| action.to_string().into(), Definition::except_phrase)
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_protects::*;

@@ -69,5 +69,4 @@ pub fn with_article(name: &str) -> String {
     format!("{article} {name}")
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_quorum::*;

@@ -181,5 +181,4 @@ fn action_finding(policy: &Policy, action: Action, directory: &Directory) -> Fin
     Finding::new(Rule::Protects, template.protects(action), message)
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::policy_resolve::*;

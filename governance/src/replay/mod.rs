@@ -196,5 +196,4 @@ impl<'a> Replay<'a> {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::replay::*;

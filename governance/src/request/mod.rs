@@ -237,5 +237,4 @@ pub(crate) fn targets(target: Target, touches: &BTreeSet<Target>) -> Vec<Target>
     if touches.is_empty() { vec![target] } else { touches.iter().copied().collect() }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::request::*;

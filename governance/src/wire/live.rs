@@ -51,5 +51,4 @@ pub struct LiveCounts {
     pub unread: u64,
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::wire_live::*;

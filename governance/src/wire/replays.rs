@@ -158,5 +158,4 @@ impl ReplayView {
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::wire_replays::*;

@@ -1,6 +1,6 @@
 //! Tests of the conditions under which a policy applies (docs/rules.md, section 4).
 
-use crate::fixtures::{directory_with_label, policy_needing, timestamp};
+use crate::fixtures::{directory_with_cluster_environment, policy_needing, timestamp};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
 use governance::samples::{API, EU_1, STAGING, TO_PRODUCTION, binding};
 use governance::zone::Tz;
@@ -166,24 +166,27 @@ fn count_production_matches(directory: &Directory, target: Target) -> usize {
 #[test]
 fn target_without_an_environment_matches_by_its_clusters_environment_name() {
     let cluster = Target { cluster: Some(EU_1), ..Target::ORGANIZATION };
-    assert_eq!(count_production_matches(&directory_with_label(Some("production")), cluster), 1);
-    assert_eq!(count_production_matches(&directory_with_label(Some("PRODUCTION")), cluster), 1);
-    assert_eq!(count_production_matches(&directory_with_label(Some("staging")), cluster), 0);
-    assert_eq!(count_production_matches(&directory_with_label(None), cluster), 0);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("production")), cluster), 1);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("PRODUCTION")), cluster), 1);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("staging")), cluster), 0);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(None), cluster), 0);
 }
 
 #[test]
 fn target_environment_takes_precedence_over_its_clusters_environment_name() {
     let staging = Target { project: Some(API), environment: Some(STAGING), cluster: Some(EU_1) };
-    assert_eq!(count_production_matches(&directory_with_label(Some("production")), staging), 0);
-    assert_eq!(count_production_matches(&directory_with_label(Some("staging")), TO_PRODUCTION), 1);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("production")), staging), 0);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("staging")), TO_PRODUCTION), 1);
 }
 
 #[test]
 fn a_target_without_environment_and_cluster_matches_no_environment() {
     let project = Target { project: Some(API), ..Target::ORGANIZATION };
-    assert_eq!(count_production_matches(&directory_with_label(Some("production")), project), 0);
-    assert_eq!(count_production_matches(&directory_with_label(Some("production")), Target::ORGANIZATION), 0);
+    assert_eq!(count_production_matches(&directory_with_cluster_environment(Some("production")), project), 0);
+    assert_eq!(
+        count_production_matches(&directory_with_cluster_environment(Some("production")), Target::ORGANIZATION),
+        0
+    );
 }
 
 #[test]

@@ -142,7 +142,7 @@ pub fn grant(facts: &mut Facts, members: &[MemberId], permissions: &[Permission]
 }
 
 /// Returns the sample directory in which each cluster has `label` as the environment name for policy conditions.
-pub fn directory_with_label(label: Option<&str>) -> Directory {
+pub fn directory_with_cluster_environment(label: Option<&str>) -> Directory {
     let directory = directory();
     let clusters = directory.clusters().cloned().map(|mut cluster| {
         cluster.environment = label.map(str::to_owned);

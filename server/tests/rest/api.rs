@@ -13,12 +13,12 @@ use server::state::AppState;
 use service::{Caller, System, tokens};
 use uuid::Uuid;
 
-use crate::world::{Cast, PASSWORD, World, world_with_cast};
+use crate::world::{PASSWORD, SampleOrganization, World, world_with_cast};
 
 /// A test server with the standard members and resources of [`World`].
 pub struct Api {
     pub world: World,
-    pub cast: Cast,
+    pub cast: SampleOrganization,
     pub server: TestServer,
     pub state: AppState,
 }

@@ -119,7 +119,6 @@ pub async fn mail_new_logins(system: &System, login: LoginId, enabled: bool) -> 
     tx.commit().await
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::accounts_browsers::*;
 
 #[cfg(test)]

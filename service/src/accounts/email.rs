@@ -184,5 +184,4 @@ pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str)
     account_mails::enqueue(tx, Some(login.id), &login.email, &about, now).await
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::accounts_email::*;

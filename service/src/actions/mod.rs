@@ -43,5 +43,4 @@ async fn schema_errors(system: &System, body: &ActionBody) -> Result<FieldErrors
     system.schemas().check_schema("payloadSchema", body).await
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::actions::*;

@@ -47,5 +47,4 @@ pub async fn list(
     Ok(Page { items: page.events, next: page.next.map(|next| next.to_string()) })
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::audit::*;

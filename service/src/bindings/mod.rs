@@ -176,5 +176,4 @@ pub(crate) fn resolve_place(body: &PlaceBody, directory: &Directory) -> Result<P
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::bindings::*;

@@ -80,5 +80,4 @@ async fn session_view(
     Ok(view.with_bypasses(&bypassed))
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::break_glass::*;

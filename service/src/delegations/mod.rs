@@ -51,5 +51,4 @@ async fn close(
     record_event(tx, system, organization, actor, delegation, roster, ended).await
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::delegations::*;

@@ -2,6 +2,7 @@
 #![allow(deprecated)]
 
 mod outbox;
+#[rustfmt::skip]
 mod renamed;
 
 pub use outbox::{executor_sending, mail_sending, webhook_sending};

@@ -3,19 +3,16 @@
 //! Each module here holds the aliases of one public module, which re-exports them. Aliases of methods follow.
 #![allow(deprecated, clippy::wrong_self_convention, clippy::type_complexity, clippy::should_implement_trait)]
 
-#[rustfmt::skip]
 pub mod accounts_browsers {
     #[deprecated = "use `KNOWN_BROWSER_TTL`"] pub const KNOWN: chrono::TimeDelta = crate::accounts::browsers::KNOWN_BROWSER_TTL;
     #[deprecated = "use `new_browser_id`"] pub fn new_mark() -> String { crate::accounts::browsers::new_browser_id() }
     #[deprecated = "use `record_login`"] pub async fn note_login(system: &crate::System, login: governance::ids::LoginId, browser: &crate::accounts::browsers::Browser, browser_id: Option<&str>) -> Result<(), crate::Error> { crate::accounts::browsers::record_login(system, login, browser, browser_id).await }
 }
 
-#[rustfmt::skip]
 pub mod accounts_email {
     #[deprecated = "use `is_member_verified`"] pub async fn is_verified_of(system: &crate::System, caller: &crate::Caller, member: governance::ids::MemberId) -> Result<bool, crate::Error> { crate::accounts::email::is_member_verified(system, caller, member).await }
 }
 
-#[rustfmt::skip]
 pub mod accounts_factors {
     #[deprecated = "use `list`"] pub async fn own(system: &crate::System, login: governance::ids::LoginId) -> Result<crate::accounts::factors::OwnFactors, crate::Error> { crate::accounts::factors::list(system, login).await }
     #[deprecated = "use `enforce_requirement`"] pub async fn admit(system: &crate::System, caller: &crate::Caller, login: governance::ids::LoginId) -> Result<bool, crate::Error> { crate::accounts::factors::enforce_requirement(system, caller, login).await }
@@ -26,33 +23,28 @@ pub mod accounts_factors {
     #[deprecated = "use `verify_second_step`"] pub async fn prove(system: &crate::System, login: governance::ids::LoginId, answer: crate::accounts::factors::FactorResponse<'_>) -> Result<Option<governance::Confirmation>, crate::Error> { crate::accounts::factors::verify_second_step(system, login, answer).await }
 }
 
-#[rustfmt::skip]
 pub mod accounts_providers {
     #[deprecated = "use `ProviderLinkStatus`"] pub use crate::accounts::providers::ProviderLinkStatus as Linked;
     #[deprecated = "use `count_attempt`"] pub fn attempt(system: &crate::System, address: std::net::IpAddr) -> Result<(), crate::Error> { crate::accounts::providers::count_attempt(system, address) }
     #[deprecated = "use `ProviderManagedFields`"] pub use crate::accounts::providers::ProviderManagedFields as Managed;
 }
 
-#[rustfmt::skip]
 pub mod actions {
     #[deprecated = "use `list`"] pub async fn known(system: &crate::System, caller: &crate::Caller) -> Result<governance::action::Actions, crate::Error> { crate::actions::list(system, caller).await }
     #[deprecated = "use `policy_counts`"] pub async fn protected(system: &crate::System, caller: &crate::Caller) -> Result<std::collections::BTreeMap<governance::Action, usize>, crate::Error> { crate::actions::policy_counts(system, caller).await }
     #[deprecated = "use `protecting_policies`"] pub async fn protecting(system: &crate::System, caller: &crate::Caller, action: governance::Action) -> Result<Vec<governance::ids::Ref>, crate::Error> { crate::actions::protecting_policies(system, caller, action).await }
 }
 
-#[rustfmt::skip]
 pub mod audit {
     #[deprecated = "use `AuditFilter`"] pub use crate::audit::AuditFilter as Filter;
     #[deprecated = "use `SigningKeyUnavailable`"] pub use crate::audit::SigningKeyUnavailable as Keyless;
     #[deprecated = "use `try_signing_key`"] pub async fn signer(system: &crate::System) -> Result<Result<governance::audit::SigningKey, crate::audit::SigningKeyUnavailable>, crate::Error> { crate::audit::try_signing_key(system).await }
 }
 
-#[rustfmt::skip]
 pub mod bindings {
     #[deprecated = "use `BindingFilter`"] pub use crate::bindings::BindingFilter as Filter;
 }
 
-#[rustfmt::skip]
 pub mod break_glass {
     #[deprecated = "use `BreakGlassFilter`"] pub use crate::break_glass::BreakGlassFilter as Filter;
     #[deprecated = "use `OwnActiveSession`"] pub use crate::break_glass::OwnActiveSession as Mine;
@@ -65,45 +57,37 @@ pub mod break_glass {
     #[deprecated = "use `pending_starts`"] pub async fn waiting(system: &crate::System, caller: &crate::Caller, only_own: bool) -> Result<Vec<governance::wire::requests::RequestView>, crate::Error> { crate::break_glass::pending_starts(system, caller, only_own).await }
 }
 
-#[rustfmt::skip]
 pub mod clock {
     #[deprecated = "use `ManualClock`"] pub use crate::clock::ManualClock as SetClock;
 }
 
-#[rustfmt::skip]
 pub mod copy {
     #[deprecated = "use `copy_installation`"] pub async fn installation(from: &crate::store::Store, to: &crate::store::Store) -> Result<u64, crate::Error> { crate::copy::copy_installation(from, to).await }
 }
 
-#[rustfmt::skip]
 pub mod delegations {
     #[deprecated = "use `list_for_member`"] pub async fn of_member(system: &crate::System, caller: &crate::Caller, member: governance::ids::MemberId) -> Result<Vec<governance::wire::delegations::DelegationView>, crate::Error> { crate::delegations::list_for_member(system, caller, member).await }
     #[deprecated = "use `list_own`"] pub async fn own(system: &crate::System, caller: &crate::Caller) -> Result<crate::delegations::OwnDelegations, crate::Error> { crate::delegations::list_own(system, caller).await }
 }
 
-#[rustfmt::skip]
 pub mod directory_duplicates {
     #[deprecated = "use `make_primary`"] pub async fn keep(system: &crate::System, caller: &crate::Caller, id: governance::ids::MemberId, confirmed: Option<governance::Digest>) -> Result<governance::wire::directory::MemberView, crate::Error> { crate::directory::duplicates::make_primary(system, caller, id, confirmed).await }
 }
 
-#[rustfmt::skip]
 pub mod directory_members {
     #[deprecated = "use `MemberFilter`"] pub use crate::directory::members::MemberFilter as Filter;
 }
 
-#[rustfmt::skip]
 pub mod executors {
     #[deprecated = "use `find_for_place`"] pub async fn of(system: &crate::System, caller: &crate::Caller, place: governance::Place) -> Result<Option<governance::wire::executors::ExecutorView>, crate::Error> { crate::executors::find_for_place(system, caller, place).await }
 }
 
-#[rustfmt::skip]
 pub mod home {
     #[deprecated = "use `SetupProgress`"] pub use crate::home::SetupProgress as SetUp;
     #[deprecated = "use `setup_progress`"] pub async fn set_up(system: &crate::System, caller: &crate::Caller) -> Result<Option<crate::home::SetupProgress>, crate::Error> { crate::home::setup_progress(system, caller).await }
     #[deprecated = "use `recent_failures`"] pub async fn troubles(system: &crate::System, caller: &crate::Caller, since: governance::Timestamp) -> Result<Vec<governance::wire::requests::RequestView>, crate::Error> { crate::home::recent_failures(system, caller, since).await }
 }
 
-#[rustfmt::skip]
 pub mod insights {
     #[deprecated = "use `PeriodComparison`"] pub use crate::insights::PeriodComparison as Compared;
     #[deprecated = "use `RecentFigures`"] pub use crate::insights::RecentFigures as Recent;
@@ -115,18 +99,15 @@ pub mod insights {
     #[deprecated = "use `export_csv`"] pub async fn table(system: &crate::System, caller: &crate::Caller, period: governance::insights::Period, until: Option<chrono::NaiveDate>) -> Result<crate::insights::InsightsCsv, crate::Error> { crate::insights::export_csv(system, caller, period, until).await }
 }
 
-#[rustfmt::skip]
 pub mod live {
     #[deprecated = "use `load_update`"] pub async fn news(system: &crate::System, caller: &crate::Caller, since: i64) -> Result<governance::wire::live::LiveUpdate, crate::Error> { crate::live::load_update(system, caller, since).await }
     #[deprecated = "use `LiveSubscription`"] pub use crate::live::LiveSubscription as Follow;
 }
 
-#[rustfmt::skip]
 pub mod mail {
     #[deprecated = "use `MailOverview`"] pub use crate::mail::MailOverview as Overview;
 }
 
-#[rustfmt::skip]
 pub mod notifications {
     #[deprecated = "use `mark_session_alerts_read`"] pub async fn open_session(system: &crate::System, caller: &crate::Caller, session: governance::ids::BreakGlassSessionId) -> Result<(), crate::Error> { crate::notifications::mark_session_alerts_read(system, caller, session).await }
     #[deprecated = "use `mark_alerts_read`"] pub async fn read_alerts(system: &crate::System, caller: &crate::Caller, body: &governance::wire::notifications::AlertsReadBody) -> Result<governance::wire::notifications::Unread, crate::Error> { crate::notifications::mark_alerts_read(system, caller, body).await }
@@ -135,13 +116,11 @@ pub mod notifications {
     #[deprecated = "use `mark_request_read`"] pub async fn open_request(system: &crate::System, caller: &crate::Caller, request: governance::ids::RequestId) -> Result<(), crate::Error> { crate::notifications::mark_request_read(system, caller, request).await }
 }
 
-#[rustfmt::skip]
 pub mod page {
     #[deprecated = "use `MAX_PAGE_SIZE`"] pub const MOST: u64 = crate::page::MAX_PAGE_SIZE;
     #[deprecated = "use `PageRequest`"] pub use crate::page::PageRequest as Seek;
 }
 
-#[rustfmt::skip]
 pub mod policies {
     #[deprecated = "use `findings_for_new_policy`"] pub async fn findings_of_new(system: &crate::System, caller: &crate::Caller, body: &governance::policy::PolicyBody) -> Result<Vec<governance::analysis::PolicyFinding>, crate::Error> { crate::policies::findings_for_new_policy(system, caller, body).await }
     #[deprecated = "use `pending_changes`"] pub async fn pending(system: &crate::System, caller: &crate::Caller) -> Result<Vec<crate::policies::PendingChange>, crate::Error> { crate::policies::pending_changes(system, caller).await }
@@ -152,13 +131,11 @@ pub mod policies {
     #[deprecated = "use `editor_facts`"] pub async fn studio(system: &crate::System, caller: &crate::Caller) -> Result<governance::wire::studio::StudioFacts, crate::Error> { crate::policies::editor_facts(system, caller).await }
 }
 
-#[rustfmt::skip]
 pub mod replay {
     #[deprecated = "use `replay_policy`"] pub async fn of_policy(system: &crate::System, caller: &crate::Caller, id: governance::ids::TemplateId, body: &governance::wire::replays::ReplayBody) -> Result<governance::wire::replays::ReplayView, crate::Error> { crate::replay::replay_policy(system, caller, id, body).await }
     #[deprecated = "use `replay_draft`"] pub async fn of_draft(system: &crate::System, caller: &crate::Caller, body: &governance::wire::replays::DraftReplayBody) -> Result<governance::wire::replays::ReplayView, crate::Error> { crate::replay::replay_draft(system, caller, body).await }
 }
 
-#[rustfmt::skip]
 pub mod requests {
     #[deprecated = "use `InboxCounts`"] pub use crate::requests::InboxCounts as Counts;
     #[deprecated = "use `RequestListFilter`"] pub use crate::requests::RequestListFilter as Filter;
@@ -173,83 +150,69 @@ pub mod requests {
     #[deprecated = "use `MAX_WAIT`"] pub const LONGEST_WAIT: std::time::Duration = crate::requests::MAX_WAIT;
 }
 
-#[rustfmt::skip]
 pub mod retention {
     #[deprecated = "use `ExpiredPayloads`"] pub use crate::retention::ExpiredPayloads as Outdated;
     #[deprecated = "use `next_expired_batch`"] pub async fn outdated(system: &crate::System) -> Result<Option<crate::retention::ExpiredPayloads>, crate::Error> { crate::retention::next_expired_batch(system).await }
     #[deprecated = "use `PayloadExport`"] pub use crate::retention::PayloadExport as Export;
 }
 
-#[rustfmt::skip]
 pub mod search {
     #[deprecated = "use `MAX_RESULTS_PER_KIND`"] pub const MOST: usize = crate::search::MAX_RESULTS_PER_KIND;
     #[deprecated = "use `SearchResults`"] pub use crate::search::SearchResults as Found;
     #[deprecated = "use `SearchTerms`"] pub use crate::search::SearchTerms as Words;
 }
 
-#[rustfmt::skip]
 pub mod service_accounts_job {
     #[deprecated = "use `count_failed_attempt`"] pub fn attempt(system: &crate::System, address: std::net::IpAddr) -> Result<(), crate::Error> { crate::service_accounts::job::count_failed_attempt(system, address) }
     #[deprecated = "use `is_trusted_issuer`"] pub async fn trusts(system: &crate::System, issuer: &str) -> Result<bool, crate::Error> { crate::service_accounts::job::is_trusted_issuer(system, issuer).await }
     #[deprecated = "use `RequestedServiceAccount`"] pub use crate::service_accounts::job::RequestedServiceAccount as Wanted;
 }
 
-#[rustfmt::skip]
 pub mod simulations {
     #[deprecated = "use `body_from_request`"] pub async fn of_request(system: &crate::System, caller: &crate::Caller, id: governance::ids::RequestId) -> Result<governance::wire::simulations::SimulationBody, crate::Error> { crate::simulations::body_from_request(system, caller, id).await }
 }
 
-#[rustfmt::skip]
 pub mod webhooks {
     #[deprecated = "use `MAX_WEBHOOKS`"] pub const MOST: usize = crate::webhooks::MAX_WEBHOOKS;
 }
 
-#[rustfmt::skip]
 impl crate::Caller {
     #[deprecated = "use `require_scope`"] pub fn scope(&self, needed: governance::wire::directory::TokenScope) -> Result<(), crate::Error> { Self::require_scope(self, needed) }
     #[deprecated = "use `require_in_person`"] pub fn in_person(&self, action: &str) -> Result<(), crate::Error> { Self::require_in_person(self, action) }
 }
 
-#[rustfmt::skip]
 impl crate::Idempotency {
     #[deprecated = "use `for_form`"] pub fn of_form(form: &str, kind: &str, body: &impl serde::Serialize) -> Result<Option<Self>, crate::Error> { Self::for_form(form, kind, body) }
     #[deprecated = "use `created_id`"] pub async fn made(&self, system: &crate::System, caller: &crate::Caller) -> Result<Option<uuid::Uuid>, crate::Error> { Self::created_id(self, system, caller).await }
 }
 
-#[rustfmt::skip]
 impl crate::accounts::browsers::Browser {
     #[deprecated = "use `describe`"] pub fn in_words(&self) -> String { Self::describe(self) }
 }
 
-#[rustfmt::skip]
 impl crate::accounts::factors::Proof {
     #[deprecated = "use `is_recent`"] pub fn counts(&self, now: governance::Timestamp) -> bool { Self::is_recent(self, now) }
 }
 
-#[rustfmt::skip]
 impl crate::audit::export::Format {
     #[deprecated = "use `key`"] pub const fn word(self) -> &'static str { Self::key(self) }
 }
 
-#[rustfmt::skip]
 impl crate::break_glass::SessionFilter {
     #[deprecated = "use `key`"] pub const fn word(self) -> &'static str { Self::key(self) }
 }
 
-#[rustfmt::skip]
 impl crate::page::PageRequest {
     #[deprecated = "use `parse_cursor`"] pub fn place<T: std::str::FromStr>(&self) -> Result<Option<T>, crate::Error> { Self::parse_cursor(self) }
     #[deprecated = "use `truncate_to_page`"] pub fn cut<T>(&self, items: &mut Vec<T>, cursor: impl Fn(&T) -> String) -> Option<String> { Self::truncate_to_page(self, items, cursor) }
 }
 
-#[rustfmt::skip]
 impl crate::search::SearchTerms {
     #[deprecated = "use `parse`"] pub fn of(text: &str) -> Self { Self::parse(text) }
     #[deprecated = "use `matches`"] pub fn are_in(&self, text: &str) -> bool { Self::matches(self, text) }
     #[deprecated = "use `matches_across`"] pub fn are_in_any(&self, texts: &[&str]) -> bool { Self::matches_across(self, texts) }
 }
 
-#[rustfmt::skip]
 impl crate::store::Store {
     #[deprecated = "use `statement_count`"] pub fn statements(&self) -> u64 { Self::statement_count(self) }
 }

@@ -108,5 +108,4 @@ async fn load_view(tx: &Tx, caller: &Caller, member: &Member, roster: &Roster) -
     Ok(views::member_view(member, roster, joined.get(&member.id).copied().unwrap_or_default()))
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::directory_duplicates::*;

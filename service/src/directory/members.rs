@@ -265,5 +265,4 @@ pub(crate) fn describe_membership_changes(before: &Member, after: &Member, roste
     descriptions
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::directory_members::*;

@@ -47,5 +47,4 @@ fn view(system: &System, executor: Executor, directory: &Directory) -> ExecutorV
     views::executor_view(executor, directory, system.now())
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::executors::*;

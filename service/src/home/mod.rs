@@ -9,5 +9,4 @@ pub use follow_ups::{OwnFollowUp, follow_ups};
 pub use recent_failures::recent_failures;
 pub use setup_progress::{SetupProgress, setup_progress};
 
-#[allow(deprecated)]
 pub use crate::deprecated::home::*;

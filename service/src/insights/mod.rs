@@ -241,5 +241,4 @@ fn segment_id(segment: Option<RequestSegment>, organization: OrganizationId) -> 
     }
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::insights::*;

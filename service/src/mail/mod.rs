@@ -8,5 +8,4 @@ mod settings;
 pub use crate::deprecated::mail_sending as sending;
 pub use settings::{FailedMail, MailOverview, overview, retry, test};
 
-#[allow(deprecated)]
 pub use crate::deprecated::mail::*;

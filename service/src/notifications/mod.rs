@@ -20,5 +20,4 @@ fn reject_tokens(caller: &Caller) -> Result<(), Error> {
     caller.require_in_person(t!(errors.have_notifications))
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::notifications::*;

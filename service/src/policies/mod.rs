@@ -33,5 +33,4 @@ pub use save::{PolicySaveResult, save, save_and_bind};
 pub use show::{list, names, production_policies_not_covering, show};
 pub use versions::{compare, compare_draft, version, versions};
 
-#[allow(deprecated)]
 pub use crate::deprecated::policies::*;

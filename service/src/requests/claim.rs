@@ -35,7 +35,7 @@ pub async fn claim(
         if let Some(claimed) = find_created(&tx, caller, key).await? {
             return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }
-        if let Some(execution) = executions::find_if_attached(&tx, id, &loaded.attachments).await? {
+        if let Some(execution) = executions::find_if_hinted(&tx, id, &loaded.hints).await? {
             loaded.request.check_can_manage(caller.member, &facts)?;
             return Err(Refusal::ExecutorInCharge(execution.executor_label).into());
         }

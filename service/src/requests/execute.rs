@@ -9,7 +9,7 @@ use super::gated::frozen_environment;
 use crate::break_glass;
 use crate::policies::change::{ChangeAuthor, write_changes};
 use crate::store::requests::{self, LoadedRequest};
-use crate::store::{RequestAttachments, Tx, effects, events, facts, policies};
+use crate::store::{RelatedRowHints, Tx, effects, events, facts, policies};
 use crate::{Error, System};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
@@ -21,13 +21,13 @@ use governance::{Action, Executor, Facts, Payload};
 /// A request and the facts, as they are after Countersign has run the request or left it unchanged.
 pub(crate) struct RequestAndFacts {
     pub request: Request,
-    pub attached: RequestAttachments,
+    pub hints: RelatedRowHints,
     pub facts: Facts,
 }
 
 impl RequestAndFacts {
     fn new(loaded: LoadedRequest, facts: Facts) -> Self {
-        Self { request: loaded.request, attached: loaded.attachments, facts }
+        Self { request: loaded.request, hints: loaded.hints, facts }
     }
 }
 

@@ -14,12 +14,12 @@ pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<Gat
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let now = system.now();
-    let (request, attached) = requests::read_with_attachments(&tx, caller.organization, id, now).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.organization, id, now).await?;
     let state = request.state_at(now);
     if state != StateName::Approved {
         return Ok(GateAnswer::new(state, Vec::new()));
     }
-    let violations = match executions::find_if_attached(&tx, id, &attached).await? {
+    let violations = match executions::find_if_hinted(&tx, id, &hints).await? {
         Some(execution) => vec![Violation::executor_in_charge(&execution.executor_label)],
         None => request.claim_violations(&facts::load(&tx, caller.organization).await?, now),
     };

@@ -63,5 +63,4 @@ pub use show::{RequestDetail, RequestPreview, ResubmittedRequest, detail, payloa
 pub use wait::{KnownState, MAX_WAIT, wait};
 pub(crate) use watcher::LongPollWatcher;
 
-#[allow(deprecated)]
 pub use crate::deprecated::requests::*;

@@ -83,9 +83,8 @@ async fn try_open(
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = find_created(&tx, caller, key).await? {
-        let (request, attached) =
-            requests::read_with_attachments(&tx, caller.organization, RequestId(id), system.now()).await?;
-        let context = ViewContext::load(&tx, system, caller, &request, attached).await?;
+        let (request, hints) = requests::read_with_hints(&tx, caller.organization, RequestId(id), system.now()).await?;
+        let context = ViewContext::load(&tx, system, caller, &request, hints).await?;
         drop(tx);
         return Ok(Ok(OpenedRequest { request: requester_view(context, request, facts).await?, created: false }));
     }
@@ -105,7 +104,7 @@ async fn try_open(
     authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
     let done = open_in_transaction(&tx, system, caller, new, facts).await?;
     record_created(&tx, caller, key, done.request.id.0, system.now()).await?;
-    let context = ViewContext::load(&tx, system, caller, &done.request, done.attached).await?;
+    let context = ViewContext::load(&tx, system, caller, &done.request, done.hints).await?;
     tx.commit().await?;
     Ok(Ok(OpenedRequest { request: requester_view(context, done.request, done.facts).await?, created: true }))
 }

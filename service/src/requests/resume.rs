@@ -39,7 +39,7 @@ pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<R
     executions::update(&tx, &execution).await?;
     let outcome = loaded.request.clone().resume(&facts, caller.actor(), system.now())?;
     let resumed = requests::record(&tx, &loaded, &outcome, &facts).await?;
-    let context = ViewContext::load(&tx, system, caller, &resumed.request, resumed.attachments).await?;
+    let context = ViewContext::load(&tx, system, caller, &resumed.request, resumed.hints).await?;
     tx.commit().await?;
     blocking(move || context.build_view(&resumed.request, &facts)).await
 }

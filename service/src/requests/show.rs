@@ -67,9 +67,9 @@ pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<Req
     require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, attached) = requests::read_with_attachments(&tx, caller.organization, id, system.now()).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let context = ViewContext::load(&tx, system, caller, &request, attached).await?;
+    let context = ViewContext::load(&tx, system, caller, &request, hints).await?;
     drop(tx);
     context.build_view_async(request, facts).await
 }
@@ -85,7 +85,7 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<R
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, attached) = requests::read_with_attachments(&tx, caller.organization, id, system.now()).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let payload = requests::payload(&tx, id).await?;
     let bound = bound_inputs::read(&tx, id).await?;
@@ -93,7 +93,7 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<R
     let earlier = load_resubmitted_request(&tx, caller, &request, system.now()).await?;
     let resubmissions = requests::resubmissions(&tx, caller.organization, id).await?;
     let silent_since = pipeline_idle_since(&tx, &request, system.now()).await?;
-    let context = ViewContext::load(&tx, system, caller, &request, attached).await?;
+    let context = ViewContext::load(&tx, system, caller, &request, hints).await?;
     drop(tx);
     let compose = move || RequestDetail {
         changes: planned_policy_changes(&request, payload.as_ref(), &facts, context.now),

@@ -5,7 +5,7 @@ use crate::blocking::blocking_if_many_members;
 use crate::executors;
 use crate::store::executions::{self, Execution};
 use crate::store::executors::{self as store, Executor};
-use crate::store::{RequestAttachments, Tx, log, retention};
+use crate::store::{RelatedRowHints, Tx, log, retention};
 use crate::{Caller, Error, System};
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
@@ -35,18 +35,18 @@ impl ViewContext {
         system: &System,
         caller: &Caller,
         request: &Request,
-        attached: RequestAttachments,
+        hints: RelatedRowHints,
     ) -> Result<Self, Error> {
         let id = request.id;
-        let payload_can_be_removed = attached.media_type.is_none() && request.state.name().is_final();
+        let payload_can_be_removed = hints.media_type.is_none() && request.state.name().is_final();
         let cancelled = match request.state.name() {
             StateName::Cancelled => log::cancellation_reason(tx, caller.organization, id).await?,
             _ => String::new(),
         };
         Ok(Self {
             payload_removal: if payload_can_be_removed { retention::find_removal(tx, id).await? } else { None },
-            execution: executions::find_if_attached(tx, id, &attached).await?,
-            media_type: attached.media_type,
+            execution: executions::find_if_hinted(tx, id, &hints).await?,
+            media_type: hints.media_type,
             cancellation_comment: cancelled,
             executors: store::list(tx, caller.organization).await?,
             viewer: caller.viewer(),

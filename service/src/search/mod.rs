@@ -126,7 +126,6 @@ fn top_results<T>(results: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, S
     results
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::search::*;
 
 #[cfg(test)]

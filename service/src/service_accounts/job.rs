@@ -145,5 +145,4 @@ fn id_token_used_error() -> Error {
     Error::IdToken(t!(tokens.id_token_used).to_owned())
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::service_accounts_job::*;

@@ -79,7 +79,7 @@ pub use connect::Store;
 pub use group_commit::wait_until_durable;
 pub use lease::Attempted;
 pub use outage::Outage;
-pub use related::RequestAttachments;
+pub use related::RelatedRowHints;
 pub use statements::TxConnection;
 pub use tx::Tx;
 

@@ -22,9 +22,9 @@ pub(super) struct RequestRelations {
     pub superseded_by: Option<(RequestId, u64)>,
 }
 
-/// A summary of a request's payload and execution.
+/// Hints about a request's payload and execution, which save queries for rows that don't exist.
 #[derive(Clone, Debug, Default)]
-pub struct RequestAttachments {
+pub struct RelatedRowHints {
     /// The media type of the payload, if the request has one.
     pub media_type: Option<String>,
     /// `false` only if the request has no execution. The flag can stay `true` after an execution is withdrawn.
@@ -44,12 +44,12 @@ pub(super) async fn load_many(
     group_by_request(&tx.query_all(&select(ids, Expr::value(now))).await?)
 }
 
-/// Loads the relations and attachments of one request.
+/// Loads the relations of one request, and hints about its other rows.
 pub(super) async fn load_one(
     tx: &Tx,
     row: &requests::Model,
     now: Timestamp,
-) -> Result<(RequestRelations, RequestAttachments), Error> {
+) -> Result<(RequestRelations, RelatedRowHints), Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| {
         select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
             .column((payloads::Entity, payloads::Column::MediaType))
@@ -61,9 +61,8 @@ pub(super) async fn load_one(
     let found = QUERY.rows(tx, [row.id.into(), now.into()]).await?;
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
-    let attached =
-        RequestAttachments { media_type: first.try_get_by("media_type")?, has_execution: execution.is_some() };
-    Ok((group_by_request(&found)?.remove(&row.id).unwrap_or_default(), attached))
+    let hints = RelatedRowHints { media_type: first.try_get_by("media_type")?, has_execution: execution.is_some() };
+    Ok((group_by_request(&found)?.remove(&row.id).unwrap_or_default(), hints))
 }
 
 /// Builds a query with one row per review of the matching requests, and one row for a request without reviews.

@@ -4,7 +4,7 @@
 use super::entities::{claims, events as log, payloads, requests, reviews};
 use super::notifications::OutcomeActors;
 use super::prepared::{PreparedQuery, parameter};
-use super::related::{self, RequestAttachments, RequestRelations};
+use super::related::{self, RelatedRowHints, RequestRelations};
 use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
 use super::{Tx, actions, events, facts, json, reactions, reminders, superseding};
 use crate::{Error, OrInternal};
@@ -28,7 +28,7 @@ use uuid::Uuid;
 pub struct LoadedRequest {
     pub request: Request,
     pub organization: OrganizationId,
-    pub attachments: RequestAttachments,
+    pub hints: RelatedRowHints,
     version: i32,
     /// The members whose actions were recorded since loading. They aren't notified of later outcomes.
     actors: OutcomeActors,
@@ -64,22 +64,22 @@ pub async fn load_with_facts(
 
 /// Reads a request without locking it.
 pub async fn read(tx: &Tx, organization: OrganizationId, id: RequestId, now: Timestamp) -> Result<Request, Error> {
-    Ok(read_with_attachments(tx, organization, id, now).await?.0)
+    Ok(read_with_hints(tx, organization, id, now).await?.0)
 }
 
-/// Reads a request and its attachments without locking it.
-pub async fn read_with_attachments(
+/// Reads a request without locking it, with hints about its payload and execution.
+pub async fn read_with_hints(
     tx: &Tx,
     organization: OrganizationId,
     id: RequestId,
     now: Timestamp,
-) -> Result<(Request, RequestAttachments), Error> {
+) -> Result<(Request, RelatedRowHints), Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
     let row = QUERY.first_model(tx, [id.0.into(), organization.0.into()]).await?;
-    let LoadedRequest { mut request, attachments: attached, .. } =
+    let LoadedRequest { mut request, hints, .. } =
         from_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
     request.ran_since = superseding::find_newer_run(tx, organization, &request).await?;
-    Ok((request, attached))
+    Ok((request, hints))
 }
 
 /// Selects a request by its id (parameter 1) and organization (parameter 2).
@@ -92,13 +92,13 @@ fn select_one() -> Select<requests::Entity> {
 /// Builds a request from its row. To record an outcome for the request, the row must be locked.
 pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
-    let (related, attached) = related::load_one(tx, &row, now).await?;
+    let (related, hints) = related::load_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
     let request = build_requests(tx, vec![row], related)
         .await?
         .pop()
         .ok_or_else(|| Error::internal("failed to build a request from its row"))?;
-    Ok(LoadedRequest { request, organization, attachments: attached, version, actors: OutcomeActors::default() })
+    Ok(LoadedRequest { request, organization, hints, version, actors: OutcomeActors::default() })
 }
 
 /// The JSON key that marks a stored policy with reminders. Most policies have none, so loading their requests skips the
@@ -188,9 +188,10 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
         action,
-        // `names_host` has no column: it only affects superseding, so the supersede key (`aim`) is enough to derive it.
+        // `names_host` has no column: it only affects superseding, so the supersede key is enough to derive it.
         // The key ends with a dash in place of the cluster if that cluster merely hosts the target's environment.
-        names_host: row.cluster_id.is_some() && row.aim.is_some_and(|aim| aim.ends_with('-')),
+        names_host: row.cluster_id.is_some()
+            && row.supersede_key.is_some_and(|supersede_key| supersede_key.ends_with('-')),
         definition: definition.into(),
         target: Target {
             project: row.project_id.map(ProjectId),
@@ -261,7 +262,7 @@ pub async fn insert(
         opened_at: Set(request.opened_at),
         resubmission_of: Set(request.resubmission_of.map(|(id, _)| id.0)),
         resubmission_number: Set(request.resubmission_of.and_then(|(_, number)| i64::try_from(number).ok())),
-        aim: Set(request.supersede_key()),
+        supersede_key: Set(request.supersede_key()),
         nudged_at: Set(request.nudged_at),
         reopened_at: Set(request.reopened_at),
         next_reminder_at: Set(request.next_reminder_check()),
@@ -279,13 +280,13 @@ pub async fn insert(
     }
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events = events::append(tx, organization, outcome.events()).await?;
-    let acting = OutcomeActors::default().with_outcome(outcome);
-    let execution = reactions::on_request_outcome(tx, organization, None, outcome, &events, &acting, facts).await?;
-    let attached = RequestAttachments {
+    let actors = OutcomeActors::default().with_outcome(outcome);
+    let execution = reactions::on_request_outcome(tx, organization, None, outcome, &events, &actors, facts).await?;
+    let hints = RelatedRowHints {
         media_type: payload.map(|payload| payload.media_type().to_owned()),
         has_execution: execution,
     };
-    Ok(LoadedRequest { request: request.clone(), organization, attachments: attached, version: 1, actors: acting })
+    Ok(LoadedRequest { request: request.clone(), organization, hints, version: 1, actors })
 }
 
 /// Records an outcome: the request's new state, reviews, claim, events and notifications.
@@ -330,17 +331,11 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     }
     let organization = loaded.organization;
     let events = events::append(tx, organization, outcome.events()).await?;
-    let acting = loaded.actors.clone().with_outcome(outcome);
+    let actors = loaded.actors.clone().with_outcome(outcome);
     let execution =
-        reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &acting, facts).await?;
-    let attached = RequestAttachments { has_execution: execution, ..loaded.attachments.clone() };
-    Ok(LoadedRequest {
-        request: request.clone(),
-        organization,
-        attachments: attached,
-        version: loaded.version + 1,
-        actors: acting,
-    })
+        reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &actors, facts).await?;
+    let hints = RelatedRowHints { has_execution: execution, ..loaded.hints.clone() };
+    Ok(LoadedRequest { request: request.clone(), organization, hints, version: loaded.version + 1, actors })
 }
 
 async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<(), Error> {

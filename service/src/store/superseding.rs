@@ -22,9 +22,9 @@ pub async fn load_superseded(
     mode: Superseding,
     now: Timestamp,
 ) -> Result<Vec<LoadedRequest>, Error> {
-    let Some(aim) = new.supersede_key() else { return Ok(Vec::new()) };
+    let Some(supersede_key) = new.supersede_key() else { return Ok(Vec::new()) };
     let number = i64::try_from(new.number).or_internal()?;
-    let waiting = select_superseded(organization, aim, number, now);
+    let waiting = select_superseded(organization, supersede_key, number, now);
     let rows = match mode {
         // The older pending requests were already marked as superseded, and there can be thousands.
         Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
@@ -42,13 +42,13 @@ pub async fn load_superseded(
 /// Builds the query for [`load_superseded`].
 pub fn select_superseded(
     organization: OrganizationId,
-    aim: String,
+    supersede_key: String,
     number: i64,
     now: Timestamp,
 ) -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(requests::Column::Aim.eq(aim))
+        .filter(requests::Column::SupersedeKey.eq(supersede_key))
         .filter(requests::Column::Number.lt(number))
         .filter(requests::Column::State.eq(StateName::Pending.word()))
         .filter(requests::Column::Deadline.gt(now))
@@ -61,7 +61,7 @@ pub(super) async fn find_newer_run(
     organization: OrganizationId,
     request: &Request,
 ) -> Result<Option<(RequestId, u64)>, Error> {
-    let Some((aim, since)) = request.supersede_key().zip(request.outdatable_since()) else { return Ok(None) };
+    let Some((supersede_key, since)) = request.supersede_key().zip(request.outdatable_since()) else { return Ok(None) };
     let of_request = Expr::col((claims::Entity, claims::Column::RequestId));
     let claimed = Query::select()
         .from(claims::Entity)
@@ -73,7 +73,7 @@ pub(super) async fn find_newer_run(
         .select_only()
         .columns([requests::Column::Id, requests::Column::Number])
         .filter(requests::Column::OrganizationId.eq(organization.0))
-        .filter(requests::Column::Aim.eq(aim))
+        .filter(requests::Column::SupersedeKey.eq(supersede_key))
         .filter(requests::Column::Number.gt(i64::try_from(request.number).or_internal()?))
         .filter(requests::Column::State.is_in(has_run))
         .filter(correlated_exists(claimed))
@@ -97,7 +97,7 @@ pub(super) fn join_superseding_request(query: &mut SelectStatement, now: Expr) {
         .from_as(requests::Entity, "ahead")
         .and_where(outer(C::State).eq(StateName::Pending.word()))
         .and_where(candidate(C::OrganizationId).eq(outer(C::OrganizationId)))
-        .and_where(candidate(C::Aim).eq(outer(C::Aim)))
+        .and_where(candidate(C::SupersedeKey).eq(outer(C::SupersedeKey)))
         .and_where(candidate(C::Number).gt(outer(C::Number)))
         .and_where(candidate(C::State).is_in(superseding_states))
         .and_where(candidate(C::Deadline).is_null().or(candidate(C::Deadline).gt(now)))

@@ -83,5 +83,4 @@ async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<Webhoo
     views.pop().ok_or(Error::NotFound(t!(errors.webhook)))
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::webhooks::*;

@@ -1,7 +1,7 @@
 //! Tampering raises one alert for the members who receive security alerts, and doesn't block other work.
 
 use crate::audit_chain::helpers::{open_deployment, protect_production, review, run_sql, tampering_connection};
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::Digest;
 use governance::event::EventKind;
 use governance::request::Verdict;
@@ -13,7 +13,7 @@ use service::page::PageRequest;
 use service::{Caller, audit, directory, notifications, requests};
 
 /// Returns the `audit.broken` events.
-async fn tampering_events(world: &World, cast: &Cast) -> Vec<EventView> {
+async fn tampering_events(world: &World, cast: &SampleOrganization) -> Vec<EventView> {
     let filter = audit::AuditFilter { kinds: vec![EventKind::AuditBroken], ..audit::AuditFilter::default() };
     audit::list(&world.system, &cast.di, &filter, &PageRequest::first()).await.unwrap().items
 }

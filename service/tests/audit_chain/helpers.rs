@@ -1,6 +1,6 @@
 //! Shared helpers that generate audit events and tamper with the database directly.
 
-use crate::support::{Cast, World};
+use crate::support::{SampleOrganization, World};
 use governance::ids::RequestId;
 use governance::policy::PolicyBody;
 use governance::policy::draft::QuorumBody;
@@ -12,7 +12,7 @@ use sea_orm::{ConnectOptions, ConnectionTrait, Database, DatabaseBackend, Databa
 use service::{Caller, bindings, policies, requests};
 
 /// Binds a policy that requires one approval for production.
-pub async fn protect_production(world: &World, cast: &Cast) {
+pub async fn protect_production(world: &World, cast: &SampleOrganization) {
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     let body = PolicyBody { quorum, ..production_gate_body() };
     let policy = policies::create(&world.system, &cast.di, &body, None).await.unwrap();

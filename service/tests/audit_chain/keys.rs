@@ -1,7 +1,7 @@
 //! The key that signs audit checkpoints: generation, replacement and loss.
 
 use crate::audit_chain::helpers::{run_sql, tampering_connection};
-use crate::support::{Cast, World, field_error, world, world_with_cast};
+use crate::support::{SampleOrganization, World, field_error, world, world_with_cast};
 use governance::audit::{FaultKind, SigningKey};
 use governance::wire::audit::VerificationStatus;
 use service::audit::AuditFilter;
@@ -43,7 +43,7 @@ async fn key_file_replaces_the_stored_key_and_old_checkpoints_still_verify() {
 }
 
 /// Asserts that the log is verified but not signed, and that operations that need the key fail with `reason`.
-async fn assert_works_without_key(world: &World, cast: &Cast, reason: &str) {
+async fn assert_works_without_key(world: &World, cast: &SampleOrganization, reason: &str) {
     let before = audit::verification(&world.system, &cast.di).await.unwrap();
     world.create_team(&cast.di, &format!("team {}", before.count), &[]).await;
     audit::upkeep::run(&world.system).await.unwrap();

@@ -1,7 +1,7 @@
 //! The migration that hashes events recorded before the hash chain existed.
 
 use crate::audit_chain::helpers::{open_deployment, protect_production, review};
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::request::Verdict;
 use governance::wire::audit::VerificationStatus;
 use sea_orm::{EntityTrait, QueryOrder};
@@ -15,7 +15,7 @@ async fn event_hashes(world: &World) -> Vec<String> {
     rows.into_iter().map(|row| row.hash).collect()
 }
 
-async fn create_rejected_request(world: &World, cast: &Cast) {
+async fn create_rejected_request(world: &World, cast: &SampleOrganization) {
     protect_production(world, cast).await;
     let id = open_deployment(world, &cast.ana, "api", "production").await;
     review(world, &cast.bo, id, Verdict::Reject).await;
@@ -39,7 +39,7 @@ async fn migration_hashes_old_events_and_new_events_extend_the_chain() {
     }
 }
 
-async fn create_approved_request(world: &World, cast: &Cast) {
+async fn create_approved_request(world: &World, cast: &SampleOrganization) {
     let id = open_deployment(world, &cast.ana, "api", "production").await;
     review(world, &cast.bo, id, Verdict::Approve).await;
 }

@@ -1,7 +1,7 @@
 //! Verification detects and classifies each kind of tampering with the database.
 
 use crate::audit_chain::helpers::{open_deployment, protect_production, review, run_sql, tampering_connection};
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::audit::FaultKind::{self, CheckpointMismatch, Cut, Edited, ForgedCheckpoint, Inserted, Missing};
 use governance::audit::FaultKind::{Reordered, UnknownKey, Unreadable};
 use governance::request::Verdict;
@@ -12,7 +12,7 @@ use service::{Caller, audit};
 /// A database with audit history, and a connection that can tamper with it.
 struct TamperingFixture {
     world: World,
-    cast: Cast,
+    cast: SampleOrganization,
     zoe: Caller,
     intruder: DatabaseConnection,
     /// The number of events in the organization Acme.

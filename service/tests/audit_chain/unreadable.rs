@@ -1,7 +1,7 @@
 //! An unreadable event is marked as such, and doesn't hide other events.
 
 use crate::audit_chain::helpers::{open_deployment, protect_production, review, run_sql, tampering_connection};
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use governance::audit::{FaultKind, Header, Verifier};
 use governance::event::EventKind;
 use governance::ids::RequestId;
@@ -14,7 +14,7 @@ use service::page::PageRequest;
 use service::{audit, live, notifications, requests};
 
 /// Creates a log with three unreadable events: the seventh one, a request's approval, and a tampering alert.
-async fn world_with_unreadable_events() -> (World, Cast, RequestId, DatabaseConnection) {
+async fn world_with_unreadable_events() -> (World, SampleOrganization, RequestId, DatabaseConnection) {
     let (world, cast) = world_with_cast().await;
     protect_production(&world, &cast).await;
     let id = open_deployment(&world, &cast.ana, "api", "production").await;
@@ -39,7 +39,7 @@ fn unreadable_events(events: &[EventView]) -> Vec<&EventView> {
     events
 }
 
-async fn list_events(world: &World, cast: &Cast) -> Vec<EventView> {
+async fn list_events(world: &World, cast: &SampleOrganization) -> Vec<EventView> {
     let seek = PageRequest { limit: Some(200), ..PageRequest::first() };
     audit::list(&world.system, &cast.di, &AuditFilter::default(), &seek).await.unwrap().items
 }

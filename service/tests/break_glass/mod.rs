@@ -11,7 +11,7 @@ mod revoke;
 mod start;
 mod tenancy;
 
-use crate::support::{Cast, World, world_with_cast};
+use crate::support::{SampleOrganization, World, world_with_cast};
 use chrono::TimeDelta;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, RequestId};
@@ -30,7 +30,7 @@ use service::{Caller, Error, bindings, break_glass, directory, policies, request
 /// `security.alerts`, Cy can review sessions, and El can end other members' sessions.
 pub struct BreakGlassFixture {
     pub world: World,
-    pub cast: Cast,
+    pub cast: SampleOrganization,
 }
 
 pub async fn break_glass_fixture() -> BreakGlassFixture {

@@ -6,7 +6,7 @@ use crate::break_glass::one_hour_session;
 use crate::support::codes::totp_code;
 use crate::support::mails::{lease_mails, settle_mail};
 use crate::support::{
-    Cast, PASSWORD, World, error_text, field_error, link_secret as secret_of, password, world_with_cast,
+    PASSWORD, SampleOrganization, World, error_text, field_error, link_secret as secret_of, password, world_with_cast,
 };
 use chrono::TimeDelta;
 use governance::ids::{LoginId, RequestId};
@@ -337,7 +337,7 @@ async fn an_organization_can_require_a_second_factor() {
 }
 
 /// Opens a production request under a policy that requires one approval with step-up confirmation.
-async fn open_step_up_request(world: &World, cast: &Cast) -> RequestId {
+async fn open_step_up_request(world: &World, cast: &SampleOrganization) -> RequestId {
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     let policy = PolicyBody { name: "Strict".into(), quorum, require_step_up: true, ..production_gate_body() };
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();

@@ -132,7 +132,7 @@ impl History<'_> {
             opened_at: Set(opened_at),
             resubmission_of: Set(None),
             resubmission_number: Set(None),
-            aim: Set(None),
+            supersede_key: Set(None),
             nudged_at: Set(None),
             reopened_at: Set(None),
             next_reminder_at: Set(None),

@@ -47,7 +47,7 @@ pub async fn world() -> World {
 }
 
 /// The sample organization: the members, teams and resources of [`governance::samples`].
-pub struct Cast {
+pub struct SampleOrganization {
     pub organization: OrganizationId,
     /// A member of SRE with the role tech-lead, which has no permissions.
     pub ana: Caller,
@@ -71,7 +71,7 @@ pub struct Cast {
 }
 
 /// Creates an installation with the sample organization.
-pub async fn world_with_cast() -> (World, Cast) {
+pub async fn world_with_cast() -> (World, SampleOrganization) {
     let world = world().await;
     let cast = world.create_cast().await;
     (world, cast)
@@ -110,7 +110,7 @@ impl World {
     }
 
     /// Completes the first-run setup and creates the sample organization.
-    pub async fn create_cast(&self) -> Cast {
+    pub async fn create_cast(&self) -> SampleOrganization {
         let system = &self.system;
         let (signed_in, di) = self.set_up().await;
         let lead = OrgRoleBody { name: "tech-lead".into(), permissions: Vec::new() };
@@ -127,7 +127,21 @@ impl World {
         let staging = self.create_environment(&di, "api", "staging", None).await;
         let production = self.create_environment(&di, "api", "production", Some("eu-1")).await;
         let organization = signed_in.organization;
-        Cast { organization, ana, bo, cy, di, el, sre, platform, security, api, staging, production, eu_1 }
+        SampleOrganization {
+            organization,
+            ana,
+            bo,
+            cy,
+            di,
+            el,
+            sre,
+            platform,
+            security,
+            api,
+            staging,
+            production,
+            eu_1,
+        }
     }
 
     /// Creates a second organization, "Other", and returns its owner Zoe.

@@ -31,7 +31,7 @@ pub fn FactorsCard(
     has_password: bool,
     moment: Moment,
 ) -> impl IntoView {
-    let ways = AvailableFactors::from(&user_factors);
+    let available = AvailableFactors::from(&user_factors);
     let rejected_form = FormHandle::new(refused_form());
     let remaining_codes = user_factors.recovery_codes;
     let rows: Vec<_> =
@@ -51,7 +51,7 @@ pub fn FactorsCard(
     let change = if can_change {
         Either::Left(view! { <AddFactor has_passkeys /> })
     } else {
-        Either::Right(view! { <ConfirmIdentity ways has_password next=FACTORS_CARD_PATH.to_owned() /> })
+        Either::Right(view! { <ConfirmIdentity available has_password next=FACTORS_CARD_PATH.to_owned() /> })
     };
     view! {
         <Card
@@ -200,14 +200,14 @@ pub fn AddFactor(
 #[component]
 pub fn ConfirmIdentity(
     /// The kinds of second factor that the user has.
-    ways: AvailableFactors,
+    available: AvailableFactors,
     /// Whether the user has a password. A user with neither a password nor a second factor must log in again.
     has_password: bool,
     /// The path to redirect to after confirmation.
     next: String,
 ) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<Confirm>());
-    if ways == AvailableFactors::default() && !has_password {
+    if available == AvailableFactors::default() && !has_password {
         return view! {
             <div>
                 <ErrorSummary title=t!(second_factor.not_confirmed) errors=form.problems(&[]) />
@@ -217,19 +217,19 @@ pub fn ConfirmIdentity(
         }
         .into_any();
     }
-    let fields = if ways == AvailableFactors::default() {
+    let fields = if available == AvailableFactors::default() {
         Either::Left(view! {
             <Field name="password" label=t!(second_factor.current_password) required=true error=form.error("password")>
                 <TextInput kind="password" autocomplete="current-password" />
             </Field>
         })
     } else {
-        Either::Right(view! { <SecondFactorFields ways form /> })
+        Either::Right(view! { <SecondFactorFields available form /> })
     };
     view! {
         <Form action={form::action::<Confirm>()}>
             <p>{t!(second_factor.confirm_first)}</p>
-            <ErrorSummary errors=form.problems(&[("password", t!(second_factor.current_password)), ("code", code_label(ways))]) />
+            <ErrorSummary errors=form.problems(&[("password", t!(second_factor.current_password)), ("code", code_label(available))]) />
             <input type="hidden" name="next" value=next />
             {fields}
             <div class="actions"><Button>{t!(second_factor.confirm_submit)}</Button></div>

@@ -12,13 +12,13 @@ use crate::session::AvailableFactors;
 #[component]
 pub fn StepUp(
     /// The kinds of second factor that the user can confirm with.
-    ways: AvailableFactors,
+    available: AvailableFactors,
     /// If set, prompts for a passkey only when the form is submitted by the button with this value.
     #[prop(into, optional)]
     only: String,
     form: FormState,
 ) -> impl IntoView {
-    if ways == AvailableFactors::default() {
+    if available == AvailableFactors::default() {
         return view! {
             <Notice tone=Tone::Warn>
                 <p>
@@ -28,18 +28,21 @@ pub fn StepUp(
         }
         .into_any();
     }
-    let hint =
-        if ways.passkey { t!(second_factor.step_up_hint_app_and_passkey) } else { t!(second_factor.step_up_hint_app) };
-    let code = ways.code.then(|| {
+    let hint = if available.passkey {
+        t!(second_factor.step_up_hint_app_and_passkey)
+    } else {
+        t!(second_factor.step_up_hint_app)
+    };
+    let code = available.code.then(|| {
         view! {
             <Field name="code" label=t!(second_factor.code) hint error=form.error("code")>
                 <TextInput autocomplete="one-time-code" attr:inputmode="numeric" />
             </Field>
         }
     });
-    let passkey = ways.passkey.then(|| {
+    let passkey = available.passkey.then(|| {
         let passkey_hint =
-            (!ways.code).then(|| view! { <p class="field-hint">{t!(second_factor.step_up_hint_passkey)}</p> });
+            (!available.code).then(|| view! { <p class="field-hint">{t!(second_factor.step_up_hint_passkey)}</p> });
         view! {
             {passkey_hint}
             <PasskeyStep only error=form.error("passkey") />

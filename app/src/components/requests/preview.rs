@@ -58,7 +58,7 @@ pub fn RequestPreviewFragment(
             </p>
         }
         .into_any(),
-        Some(Ok(foreseen)) => view! { <RequestPreviewResult foreseen /> }.into_any(),
+        Some(Ok(preview)) => view! { <RequestPreviewResult preview /> }.into_any(),
         Some(Err(refused)) => {
             let messages: Vec<String> =
                 if refused.errors.is_empty() { vec![refused.message] } else { refused.errors.into_values().collect() };

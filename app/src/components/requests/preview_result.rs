@@ -15,23 +15,22 @@ const MAX_LISTED_NAMES: usize = 8;
 
 /// Shows whether the request would be blocked, approved at once or need approval, and lists its policies.
 #[component]
-pub fn RequestPreviewResult(foreseen: GatePreview) -> impl IntoView {
-    let (tone, title, text) = match (foreseen.gate, foreseen.policies.iter().filter(|policy| !policy.observed).count())
-    {
-        (Gate::Blocked, _) => (Tone::Danger, t!(new_request.blocked_title).to_owned(), foreseen.violations.join(". ")),
+pub fn RequestPreviewResult(preview: GatePreview) -> impl IntoView {
+    let (tone, title, text) = match (preview.gate, preview.policies.iter().filter(|policy| !policy.observed).count()) {
+        (Gate::Blocked, _) => (Tone::Danger, t!(new_request.blocked_title).to_owned(), preview.violations.join(". ")),
         (Gate::Allowed, _) => {
             (Tone::Ok, t!(new_request.no_approval_title).to_owned(), t!(new_request.no_policy_applies).to_owned())
         }
         (Gate::Bypassed, policies) => {
-            (Tone::Hazard, t!(new_request.no_approval_title).to_owned(), describe_bypass(policies, &foreseen.freezes))
+            (Tone::Hazard, t!(new_request.no_approval_title).to_owned(), describe_bypass(policies, &preview.freezes))
         }
         (Gate::Pending, count) => {
             (Tone::Info, t!(new_request.approval_title).to_owned(), t!(new_request.policies_apply, count))
         }
     };
-    let others = (!foreseen.unmatched_policies.is_empty()).then(|| {
-        let count = foreseen.unmatched_policies.len();
-        let lines = foreseen
+    let others = (!preview.unmatched_policies.is_empty()).then(|| {
+        let count = preview.unmatched_policies.len();
+        let lines = preview
             .unmatched_policies
             .into_iter()
             .map(|(policy, why)| view! { <li>{policy} ": " {why}</li> })
@@ -43,16 +42,16 @@ pub fn RequestPreviewResult(foreseen: GatePreview) -> impl IntoView {
             </div>
         }
     });
-    let runs = (foreseen.gate != Gate::Blocked && !foreseen.executor_description.is_empty()).then(|| {
-        let runner_text = reveal_hidden(&foreseen.executor_description).0;
+    let runs = (preview.gate != Gate::Blocked && !preview.executor_description.is_empty()).then(|| {
+        let runner_text = reveal_hidden(&preview.executor_description).0;
         view! { <p class="flex gap-2 px-4 pb-4"><Icon glyph=Glyph::Play class="icon mt-0.5 text-muted" /> <span>{runner_text}</span></p> }
     });
     view! {
         <div class="p-4">
-            <Notice tone title><p>{text}</p>{foreseen.finish.map(|finish| view! { <SuggestedApproversLine finish /> })}</Notice>
+            <Notice tone title><p>{text}</p>{preview.finish.map(|finish| view! { <SuggestedApproversLine finish /> })}</Notice>
         </div>
         {runs}
-        {foreseen.policies.into_iter().map(policy_preview).collect_view()}
+        {preview.policies.into_iter().map(policy_preview).collect_view()}
         {others}
     }
 }

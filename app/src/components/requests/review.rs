@@ -66,7 +66,7 @@ pub fn ReviewForm(
             <div class="form decision-fields" data-unsent="">
                 <ApproveOlderField number newer=superseded_by />
                 {name}
-                {step_up.map(|ways| view! { <StepUp ways only="approve" form=form.clone() /> })}
+                {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}
                 <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
                     <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=submitted_text(&form) />
                 </Field>
@@ -117,7 +117,7 @@ pub fn BulkReviewForm(
                 <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
                     <TextArea rows=1 placeholder=t!(decision.comment_each_placeholder) value=comment />
                 </Field>
-                {step_up.map(|ways| view! { <StepUp ways only="approve" form=form.clone() /> })}
+                {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}
                 <div class="review-buttons">
                     <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">
                         {approve}

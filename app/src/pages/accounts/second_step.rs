@@ -42,7 +42,7 @@ impl SecondStep {
     /// Renders the step's page, which redirects to `next` on success.
     pub(super) fn view(self, next: String) -> AnyView {
         match self {
-            Self::VerifyFactor(ways) => view! { <VerifyFactorForm ways next /> }.into_any(),
+            Self::VerifyFactor(available) => view! { <VerifyFactorForm available next /> }.into_any(),
             Self::EnrollFactor(second_factors, others) => {
                 view! { <EnrollFactorForm second_factors others next /> }.into_any()
             }
@@ -51,7 +51,7 @@ impl SecondStep {
 }
 
 #[component]
-fn VerifyFactorForm(ways: AvailableFactors, next: String) -> impl IntoView {
+fn VerifyFactorForm(available: AvailableFactors, next: String) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<FinishLogin>());
     view! {
         <Title text=t!(second_factor.login_title) />
@@ -59,9 +59,9 @@ fn VerifyFactorForm(ways: AvailableFactors, next: String) -> impl IntoView {
             <Card>
                 <h1 class="mb-4">{t!(second_factor.login_title)}</h1>
                 <Form action={form::action::<FinishLogin>()}>
-                    <ErrorSummary title=t!(login.failed) errors=form.problems(&[("code", code_label(ways))]) />
+                    <ErrorSummary title=t!(login.failed) errors=form.problems(&[("code", code_label(available))]) />
                     <input type="hidden" name="next" value=next />
-                    <SecondFactorFields ways form autofocus=true />
+                    <SecondFactorFields available form autofocus=true />
                     <Button variant=Variant::Primary size=Size::Large wide=true>{t!(second_factor.login_submit)}</Button>
                 </Form>
                 <CancelLoginButton />
@@ -77,7 +77,7 @@ fn EnrollFactorForm(second_factors: SecondFactors, others: Vec<Membership>, next
     let change = if can_change {
         view! { <AddFactor has_passkeys /> }.into_any()
     } else {
-        view! { <ConfirmIdentity ways=AvailableFactors::from(&own) has_password next=page::login_url(&next) /> }
+        view! { <ConfirmIdentity available=AvailableFactors::from(&own) has_password next=page::login_url(&next) /> }
             .into_any()
     };
     view! {

@@ -229,7 +229,7 @@ fn StartForm(
                             <p class="field-error"><Icon glyph=Glyph::CircleAlert class="icon-sm" /> <span>{error}</span></p>
                         })}
                     </div>
-                    {step_up.map(|ways| view! { <StepUp ways form={form::state_for::<StartSession>()} /> })}
+                    {step_up.map(|available| view! { <StepUp available form={form::state_for::<StartSession>()} /> })}
                     <div class="actions">
                         <Button variant=Variant::Danger size=Size::Large icon=Glyph::Siren>{submit}</Button>
                         <LinkButton href="/break-glass" variant=Variant::Ghost size=Size::Large>{t!(break_glass_start.cancel)}</LinkButton>

@@ -110,5 +110,4 @@ pub(super) fn solve(problem: &CoverProblem) -> Option<(SearchState, bool)> {
     search::solve(problem, &SearchBudget::default())
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::evaluation_smallest::*;

@@ -10,5 +10,4 @@ pub use conversions::target_body;
 pub use gate::{GateAnswer, GateData};
 pub use views::*;
 
-#[allow(deprecated)]
 pub use crate::deprecated::wire_requests::*;

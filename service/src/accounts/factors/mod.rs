@@ -200,5 +200,4 @@ enum FactorActor {
     Administrator,
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::accounts_factors::*;

@@ -105,5 +105,4 @@ pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error
     Ok(login.is_some_and(|login| password::is_usable(system, &login)))
 }
 
-#[allow(deprecated)]
 pub use crate::deprecated::accounts_providers::*;

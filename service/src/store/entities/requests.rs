@@ -45,7 +45,8 @@ pub struct Model {
     /// The number of that earlier request.
     pub resubmission_number: Option<i64>,
     /// The supersede key, made of the action and the target. A newer request supersedes older ones with the same key.
-    pub aim: Option<String>,
+    #[sea_orm(column_name = "aim")]
+    pub supersede_key: Option<String>,
     pub nudged_at: Option<DateTimeUtc>,
     /// The time when the request last returned to pending.
     pub reopened_at: Option<DateTimeUtc>,

@@ -24,7 +24,7 @@ pub(in crate::store) async fn sync_with_request(
     facts: &Facts,
 ) -> Result<bool, Error> {
     let request = &outcome.request;
-    let had_execution = before.is_some_and(|before| before.attachments.has_execution);
+    let had_execution = before.is_some_and(|before| before.hints.has_execution);
     if request.action.executor() != Executor::Caller {
         return Ok(had_execution);
     }

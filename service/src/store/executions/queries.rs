@@ -2,7 +2,7 @@
 
 use super::{C, Execution, from_row, rows, to_row};
 use crate::store::entities::requests;
-use crate::store::{RequestAttachments, Tx, actions};
+use crate::store::{RelatedRowHints, Tx, actions};
 use crate::{Error, OrInternal};
 use governance::Action;
 use governance::ids::{ExecutionId, ExecutorId, RequestId};
@@ -14,13 +14,9 @@ pub async fn find_by_request(tx: &Tx, request: RequestId) -> Result<Option<Execu
     rows::Entity::find().filter(C::RequestId.eq(request.0)).one(&**tx).await?.map(from_row).transpose()
 }
 
-/// Like [`find_by_request`], but skips the query if `attached` shows that the request has no execution, as most don't.
-pub async fn find_if_attached(
-    tx: &Tx,
-    request: RequestId,
-    attached: &RequestAttachments,
-) -> Result<Option<Execution>, Error> {
-    if attached.has_execution { find_by_request(tx, request).await } else { Ok(None) }
+/// Like [`find_by_request`], but skips the query if `hints` shows that the request has no execution, as most don't.
+pub async fn find_if_hinted(tx: &Tx, request: RequestId, hints: &RelatedRowHints) -> Result<Option<Execution>, Error> {
+    if hints.has_execution { find_by_request(tx, request).await } else { Ok(None) }
 }
 
 pub async fn find_by_callback_hash(tx: &Tx, hash: &str) -> Result<Option<Execution>, Error> {

@@ -5,10 +5,12 @@ use super::labels::RequiredLabels;
 use super::next_days::LocalTime;
 use crate::Timestamp;
 use crate::finding::{Finding, Rule};
+use crate::labels::EffectiveLabels;
 use crate::letters::lower;
 use crate::resources::{Directory, Target};
 use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
+use std::borrow::Borrow;
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
@@ -264,8 +266,27 @@ impl Conditions {
 
     /// Whether the environment and label conditions match a target. Ignores time.
     pub fn matches_target(&self, target: &Target, directory: &Directory) -> bool {
-        self.matches_environment(directory.environment_name(target))
-            && (self.labels.is_empty() || self.labels.matches(&directory.labels_at(target)))
+        self.matches_attributes(directory.environment_name(target), || directory.labels_at(target))
+    }
+
+    /// Like [`Self::matches_target`], given the target's attributes. Calls `target_labels` only for a label condition.
+    pub(crate) fn matches_attributes<'d, L: Borrow<EffectiveLabels<'d>>>(
+        &self,
+        environment: Option<&str>,
+        target_labels: impl FnOnce() -> L,
+    ) -> bool {
+        // No `..`, so that a new condition doesn't compile until it's evaluated.
+        let Self {
+            environments: _,
+            labels,
+            weekdays: _,
+            hours: _,
+            timezone: _,
+            time_match: _,
+            require_reason: _,
+            unknown_trigger: _,
+        } = self;
+        self.matches_environment(environment) && (labels.is_empty() || labels.matches(target_labels().borrow()))
     }
 
     /// Whether there's an environment or label condition.
@@ -301,8 +322,18 @@ impl Conditions {
     /// Returns findings that explain the results of [`Self::matches_environment`] and [`Self::matches_time`]. Labels
     /// have [their own check](RequiredLabels::check).
     pub fn check(&self, at: Timestamp, environment: Option<&str>, organization_zone: Tz) -> Vec<Finding> {
+        let Self {
+            environments,
+            labels: _,
+            weekdays: _,
+            hours: _,
+            timezone: _,
+            time_match: _,
+            require_reason: _,
+            unknown_trigger: _,
+        } = self;
         let mut findings = Vec::new();
-        if !self.environments.is_empty() {
+        if !environments.is_empty() {
             findings.push(self.check_environment(environment));
         }
         findings.extend(self.check_time(at, organization_zone));

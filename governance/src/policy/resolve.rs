@@ -123,9 +123,8 @@ struct TargetContext<'d> {
 }
 
 impl TargetContext<'_> {
-    /// Equivalent to [`Conditions::matches_target`].
     fn satisfies(&self, conditions: &Conditions) -> bool {
-        conditions.matches_environment(self.environment) && conditions.labels.matches(&self.labels)
+        conditions.matches_attributes(self.environment, || &self.labels)
     }
 }
 

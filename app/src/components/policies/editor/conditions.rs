@@ -1,6 +1,7 @@
 //! The editor's optional sections: approvers, conditions and reminders. Only sections in use start expanded.
 
 use governance::policy::PolicyBody;
+use governance::policy::draft::ConditionsBody;
 use leptos::prelude::*;
 use words::view;
 
@@ -27,17 +28,26 @@ impl ExpandedSections {
     pub(super) fn from_form(form: &FormState, stored: &PolicyBody) -> Self {
         let typed = || PolicyForm { applies_to: String::new(), ..PolicyForm::from(form) }.into_body();
         let body = if form.refused.is_some() { typed() } else { stored.clone() };
-        let (quorum, conditions) = (&body.quorum, &body.conditions);
+        let quorum = &body.quorum;
+        let ConditionsBody {
+            environments,
+            labels,
+            weekdays,
+            start_hour,
+            end_hour,
+            timezone,
+            time_match: _,
+            require_reason,
+            unknown_trigger,
+        } = &body.conditions;
         let has_error = |fields: &[&str]| {
             let mut errors = form.refused.iter().flat_map(|refused| refused.errors.keys());
             errors.any(|name| fields.iter().any(|field| name.starts_with(field)))
         };
         let has_required_approvers =
             [&quorum.required_user_ids, &quorum.required_org_roles].iter().any(|names| !names.is_empty());
-        let has_hours =
-            conditions.start_hour.is_some() || conditions.end_hour.is_some() || conditions.timezone.is_some();
-        let has_filters = [&conditions.environments, &conditions.weekdays].iter().any(|names| !names.is_empty())
-            || !conditions.labels.is_empty();
+        let has_hours = start_hour.is_some() || end_hour.is_some() || timezone.is_some();
+        let has_filters = !environments.is_empty() || !weekdays.is_empty() || !labels.is_empty();
         let approver_fields =
             ["approvers", "quorum.minDistinctTeams", "quorum.requiredUserIds", "quorum.requiredOrgRoles"];
         Self {
@@ -50,8 +60,8 @@ impl ExpandedSections {
                 || has_error(&approver_fields),
             conditions: has_hours
                 || has_filters
-                || conditions.require_reason
-                || conditions.unknown_trigger.is_some()
+                || *require_reason
+                || unknown_trigger.is_some()
                 || has_error(&["conditions."]),
             reminders: body.reminders.is_some() || has_error(&["reminders."]),
         }

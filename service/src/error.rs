@@ -142,6 +142,9 @@ impl std::error::Error for InternalError {
 /// Turns any error into an [`Error::Internal`] that captures the calling line.
 pub trait OrInternal<T> {
     fn or_internal(self) -> Result<T, Error>;
+
+    /// Like `or_internal`, but puts `context` before the causes in the log.
+    fn or_internal_in(self, context: impl std::fmt::Display) -> Result<T, Error>;
 }
 
 impl<T, E: Into<Cause>> OrInternal<T> for Result<T, E> {
@@ -153,7 +156,16 @@ impl<T, E: Into<Cause>> OrInternal<T> for Result<T, E> {
             Err(cause) => Err(Error::internal(cause)),
         }
     }
+
+    #[track_caller]
+    fn or_internal_in(self, context: impl std::fmt::Display) -> Result<T, Error> {
+        self.map_err(|cause| WithContext(context.to_string(), cause.into())).or_internal()
+    }
 }
+
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct WithContext(String, #[source] Cause);
 
 #[cfg(test)]
 mod tests {
@@ -182,6 +194,13 @@ mod tests {
         assert_eq!(error_line(Err("failed").or_internal()), line!());
         let (query, line) = (|| Ok(Err(DbErr::Custom("failed".into()))?), line!());
         assert_eq!(error_line(query()), line);
+    }
+
+    #[test]
+    fn context_comes_before_the_causes() {
+        let (result, line) = (Err(std::io::Error::other("disk on fire")).or_internal_in("/exports"), line!());
+        assert_eq!(result.as_ref().unwrap_err().causes(), "/exports: disk on fire");
+        assert_eq!(error_line(result), line);
     }
 
     #[test]

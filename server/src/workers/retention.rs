@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use service::retention::{self, ExpiredPayloads};
-use service::{Error, System};
+use service::{Error, OrInternal, System};
 
 /// The file in the export folder that a server locks while it writes exports.
 const LOCK_FILE_NAME: &str = ".countersign-payloads.lock";
@@ -32,12 +32,11 @@ pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
 
 /// Locks the folder until the returned file is dropped. Returns `None` if another server holds the lock.
 fn try_lock_folder(folder: &Path) -> Result<Option<File>, Error> {
-    let failed = |error: io::Error| Error::internal(format!("{}: {error}", folder.display()));
-    let lock = create_private_file(&folder.join(LOCK_FILE_NAME)).map_err(failed)?;
+    let lock = create_private_file(&folder.join(LOCK_FILE_NAME)).or_internal_in(folder.display())?;
     match lock.try_lock() {
         Ok(()) => Ok(Some(lock)),
         Err(TryLockError::WouldBlock) => Ok(None),
-        Err(TryLockError::Error(error)) => Err(failed(error)),
+        Err(TryLockError::Error(error)) => Err(error).or_internal_in(folder.display()),
     }
 }
 
@@ -45,16 +44,15 @@ fn try_lock_folder(folder: &Path) -> Result<Option<File>, Error> {
 async fn write_export(system: &System, expired: &ExpiredPayloads, folder: &Path) -> Result<(), Error> {
     let file = folder.join(expired.file_name());
     let part = file.with_extension("part");
-    let failed = |error: io::Error| Error::internal(format!("{}: {error}", file.display()));
-    let mut out = create_private_file(&part).map_err(failed)?;
+    let mut out = create_private_file(&part).or_internal_in(file.display())?;
     let mut lines = expired.export();
     while let Some(line) = lines.next(system).await? {
-        out.write_all(line.as_bytes()).map_err(failed)?;
+        out.write_all(line.as_bytes()).or_internal_in(file.display())?;
     }
-    out.sync_all().map_err(failed)?;
-    fs::rename(&part, &file).map_err(failed)?;
+    out.sync_all().or_internal_in(file.display())?;
+    fs::rename(&part, &file).or_internal_in(file.display())?;
     // Sync the folder, so that the rename is durable too.
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)
+    File::open(folder).and_then(|folder| folder.sync_all()).or_internal_in(file.display())
 }
 
 /// Creates or truncates a file that only its owner can read.

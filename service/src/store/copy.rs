@@ -4,11 +4,11 @@
 
 use super::entities::{self, audit_keys, organizations, setup_links, web_sessions};
 use super::{MAX_ROWS_PER_STATEMENT, Tx};
-use crate::Error;
+use crate::{Error, OrInternal};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, DatabaseBackend, DbErr, EntityTrait, IdenStatic, IntoActiveModel, Iterable,
-    ModelTrait, PaginatorTrait, PrimaryKeyToColumn, QueryFilter, QueryOrder, QuerySelect,
+    ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, IdenStatic, IntoActiveModel, Iterable, ModelTrait,
+    PaginatorTrait, PrimaryKeyToColumn, QueryFilter, QueryOrder, QuerySelect,
 };
 
 /// Slightly below SQLite's limit on bind parameters.
@@ -143,7 +143,7 @@ where
     if E::find().count(&**to).await? > 0 {
         return Err(Error::Conflict(t!(database.table_not_empty, table = name)));
     }
-    let copy_error = |error: DbErr| Error::internal(format!("failed to copy the table {name}: {error}"));
+    let context = format!("failed to copy the table {name}");
     let primary: Vec<_> = E::PrimaryKey::iter().map(PrimaryKeyToColumn::into_column).collect();
     let key: &[E::Column] = if key.is_empty() { &primary } else { key };
     let sort_key = || Expr::tuple(key.iter().map(|column| Expr::col(column.as_column_ref())));
@@ -157,12 +157,12 @@ where
         for column in key {
             query = query.order_by_asc(*column);
         }
-        let rows = query.limit(batch_size as u64).all(&**from).await.map_err(copy_error)?;
+        let rows = query.limit(batch_size as u64).all(&**from).await.or_internal_in(&context)?;
         let Some(last) = rows.last() else { break };
         let last = Expr::tuple(key.iter().map(|column| Expr::val(last.get(*column))));
         query = E::find().filter(sort_key().gt(last));
         let rows = rows.into_iter().map(|row| -> E::ActiveModel { row.into_active_model() });
-        E::insert_many(rows).exec_without_returning(&**to).await.map_err(copy_error)?;
+        E::insert_many(rows).exec_without_returning(&**to).await.or_internal_in(&context)?;
     }
     let (before, now) = (E::find().count(&**from).await?, E::find().count(&**to).await?);
     if before != now {

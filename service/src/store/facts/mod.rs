@@ -74,7 +74,7 @@ pub async fn policy_set(tx: &Tx, organization: OrganizationId) -> Result<Shared<
 
 fn settings_from_row(row: &organizations::Model) -> Result<Settings, Error> {
     Ok(Settings {
-        timezone: row.timezone.parse().map_err(|_| Error::internal("unknown time zone in the database"))?,
+        timezone: row.timezone.parse().or_internal_in("unknown time zone in the database")?,
         request_ttl: TimeDelta::seconds(row.request_ttl_seconds),
         approval_ttl: TimeDelta::seconds(row.approval_ttl_seconds),
         superseding: json::parse_variant(&row.superseding)?,

@@ -9,13 +9,17 @@ use service::outbox::{DueList, Limits, Outbox};
 use service::store::Tx;
 use service::{Error, System};
 use tokio::sync::{Semaphore, watch};
-use tokio::time::timeout;
-use tokio_util::sync::CancellationToken;
+use tokio::time::{Instant, timeout};
+use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::site::site;
 
 /// The only receiver that responds immediately. All others hang until they are released.
 const RESPONSIVE_RECEIVER: u32 = 0;
+
+/// Leasing `BATCH[0]` yields all these messages at once.
+const BATCH: [u32; 3] = [100, LATE_MESSAGE, 102];
+const LATE_MESSAGE: u32 = 101;
 
 #[derive(Debug, Default)]
 struct Progress {
@@ -34,15 +38,15 @@ struct MemoryOutboxState {
 }
 
 #[derive(Clone, Copy)]
-struct MemoryOutbox(&'static MemoryOutboxState);
+struct MemoryOutbox<const MAX_ACTIVE: usize>(&'static MemoryOutboxState);
 
-impl Outbox for MemoryOutbox {
+impl<const MAX_ACTIVE: usize> Outbox for MemoryOutbox<MAX_ACTIVE> {
     const NAME: &'static str = "memory";
     const LIMITS: Limits = Limits {
         poll_interval: Duration::from_millis(5),
         max_per_receiver: 3,
         max_shared: 6,
-        max_active: 100,
+        max_active: MAX_ACTIVE,
         max_in_flight: 10,
     };
 
@@ -60,7 +64,12 @@ impl Outbox for MemoryOutbox {
     async fn lease(self, _: &System, receiver: u32) -> Result<Vec<u32>, Error> {
         let mut queue = self.0.queue.lock().unwrap();
         let index = queue.iter().position(|queued| *queued == receiver);
-        Ok(index.map(|index| queue.remove(index)).into_iter().collect())
+        let leased = index.map(|index| queue.remove(index));
+        Ok(if leased == Some(BATCH[0]) { BATCH.into() } else { leased.into_iter().collect() })
+    }
+
+    fn is_late(message: &u32, _: Timestamp) -> bool {
+        *message == LATE_MESSAGE
     }
 
     async fn postpone(self, _: &Tx, _: u32, _: Timestamp, _: Timestamp) -> Result<(), Error> {
@@ -76,7 +85,7 @@ impl Outbox for MemoryOutbox {
     }
 }
 
-impl Transport<u32> for MemoryOutbox {
+impl<const MAX_ACTIVE: usize> Transport<u32> for MemoryOutbox<MAX_ACTIVE> {
     type Attempt = ();
 
     async fn send(&self, _: &System, receiver: &u32) {
@@ -90,7 +99,19 @@ impl Transport<u32> for MemoryOutbox {
     }
 }
 
-impl MemoryOutbox {
+impl<const MAX_ACTIVE: usize> MemoryOutbox<MAX_ACTIVE> {
+    /// Starts the loop on an empty outbox. The loop stops when the returned guard is dropped.
+    fn start(system: &System) -> (Self, DropGuard) {
+        let state = MemoryOutboxState {
+            queue: Mutex::default(),
+            progress: watch::Sender::default(),
+            release: Semaphore::new(0),
+        };
+        let (memory, shutdown) = (Self(Box::leak(Box::new(state))), CancellationToken::new());
+        tokio::spawn(outbox::run(memory, memory, system.clone(), shutdown.clone()));
+        (memory, shutdown.drop_guard())
+    }
+
     /// Queues five messages for each receiver.
     fn enqueue(self, receivers: impl IntoIterator<Item = u32>) {
         self.0.queue.lock().unwrap().extend(receivers.into_iter().flat_map(|receiver| [receiver; 5]));
@@ -115,11 +136,7 @@ impl MemoryOutbox {
 #[tokio::test]
 async fn loop_keeps_its_limits_and_hanging_receivers_delay_no_other() {
     let site = site().await;
-    let state =
-        MemoryOutboxState { queue: Mutex::default(), progress: watch::Sender::default(), release: Semaphore::new(0) };
-    let memory = MemoryOutbox(Box::leak(Box::new(state)));
-    let closing = CancellationToken::new();
-    let worker = tokio::spawn(outbox::run(memory, memory, site.system.clone(), closing.clone()));
+    let (memory, _running) = MemoryOutbox::<100>::start(&site.system);
 
     memory.enqueue(1..=4);
     assert_eq!(memory.steady_calls().await, [1, 1, 1, 2, 2, 2, 3, 4], "three each, and one each beyond six");
@@ -133,6 +150,29 @@ async fn loop_keeps_its_limits_and_hanging_receivers_delay_no_other() {
     memory.0.release.add_permits(1);
     memory.wait_for(|progress| progress.settled.len() == 21 * 5).await;
     assert_eq!(memory.0.progress.borrow().peak_in_flight, 10);
-    closing.cancel();
-    worker.await.unwrap();
+}
+
+#[tokio::test]
+async fn only_stalled_calls_make_room_beyond_the_active_limit() {
+    let site = site().await;
+    let (memory, _running) = MemoryOutbox::<2>::start(&site.system);
+    let started = Instant::now();
+    memory.0.queue.lock().unwrap().extend([1, 2, RESPONSIVE_RECEIVER]);
+
+    memory.wait_for(|progress| progress.settled == [RESPONSIVE_RECEIVER]).await;
+    assert!(started.elapsed() >= outbox::STALL_THRESHOLD);
+    assert_eq!(memory.steady_calls().await, [1, 2]);
+}
+
+#[tokio::test]
+async fn messages_of_one_lease_are_sent_in_turn_and_late_ones_are_left() {
+    let site = site().await;
+    let (memory, _running) = MemoryOutbox::<100>::start(&site.system);
+    memory.0.queue.lock().unwrap().push(BATCH[0]);
+    assert_eq!(memory.steady_calls().await, [BATCH[0]]);
+
+    memory.0.release.add_permits(1);
+    memory.wait_for(|progress| progress.settled.len() >= 2).await;
+    assert!(memory.steady_calls().await.is_empty());
+    assert_eq!(memory.0.progress.borrow().settled, [BATCH[0], BATCH[2]]);
 }

@@ -412,7 +412,7 @@ async fn failure_to_compose_one_members_mail_does_not_block_others() {
 }
 
 #[tokio::test]
-async fn urgent_mail_is_sent_first_then_the_longest_waiting() {
+async fn urgent_mail_has_its_own_queue_and_the_longest_waiting_is_due_first() {
     let (world, cast) = world_with_mail().await;
     open_deployment(&world, &cast.el).await;
     world.clock.advance(TimeDelta::seconds(30));

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
 /// A call that takes longer than this keeps running, but no longer counts toward [`Limits::max_active`].
-const STALL_THRESHOLD: Duration = Duration::from_secs(3);
+pub const STALL_THRESHOLD: Duration = Duration::from_secs(3);
 
 /// Sends messages of type `M` over some protocol.
 pub trait Transport<M>: Clone + Send + Sync + 'static {
@@ -46,8 +46,9 @@ where
         tokio::select! {
             () = shutdown.cancelled() => break,
             Some(done) = tasks.join_next_with_id() => {
-                // A task that panicked frees its slot, too.
+                // A task that panicked frees its slot, too. The lease's next message takes over the slot.
                 if let Some((receiver, mut rest)) = in_flight.remove(done.map_or_else(|error| error.id(), |(task, ())| task))
+                    && !shutdown.is_cancelled()
                     && let Some(message) = next_in_time(&mut rest)
                 {
                     in_flight.insert(send(&mut tasks, message), receiver, rest);

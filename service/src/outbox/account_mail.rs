@@ -16,7 +16,8 @@ pub struct AccountMails;
 
 impl Outbox for AccountMails {
     const NAME: &'static str = "account mails";
-    const LIMITS: Limits = Mails::LIMITS;
+    // These mails are rare, and share the mail server with the other two mail outboxes.
+    const LIMITS: Limits = Limits { max_shared: 8, max_active: 2, max_in_flight: 8, ..Mails::LIMITS };
 
     /// An email address.
     type Receiver = String;

@@ -122,8 +122,11 @@ impl Outbox for Mails {
         tx.commit().await
     }
 
-    /// Purges both urgent and ordinary mails, and gives up on mails that have been due for longer than `UNSENT_TTL`.
+    /// Also gives up on mails that have been due for longer than `UNSENT_TTL`. `Ordinary` purges urgent mails, too.
     async fn purge(self, system: &System) -> Result<u64, Error> {
+        if self == Self::Urgent {
+            return Ok(0);
+        }
         let tx = system.store.write().await?;
         mails::fail_overdue(&tx, system.now() - UNSENT_TTL).await?;
         let deleted = mails::purge(&tx, system.now() - RETENTION, PURGE_BATCH_SIZE).await?;

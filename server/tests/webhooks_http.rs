@@ -260,7 +260,7 @@ async fn hanging_receivers_do_not_delay_other_webhooks() {
     const HANGING_RECEIVERS: usize = 20;
     let (site, owner) = site_allowing_loopback().await;
     let receiver = start_mock_receiver().await;
-    for number in 0..HANGING {
+    for number in 0..HANGING_RECEIVERS {
         let hook = create_webhook(&site, &owner, &format!("{}/hanging?{number}", receiver.url)).await;
         for _ in 0..4 {
             webhooks::test(&site.system, &owner, hook.webhook.id).await.unwrap();

@@ -69,7 +69,7 @@ pub async fn load_quiet_hours(tx: &Tx, member: MemberId) -> Result<Option<QuietH
     let hour = |hour: i32| u8::try_from(hour).or_internal();
     let zone = row.timezone.parse().or_internal()?;
     let hours = QuietHours::new("quietHours", hour(row.from_hour)?, hour(row.to_hour)?, zone);
-    hours.map(Some).or_internal_in("the stored quiet hours are invalid")
+    hours.map(Some).map_err(|errors| Error::internal(format!("invalid stored quiet hours: {errors:?}")))
 }
 
 pub async fn set_quiet_hours(tx: &Tx, caller: &Caller, hours: Option<&QuietHours>) -> Result<(), Error> {

@@ -29,8 +29,9 @@ pub async fn create_cluster(
 
 /// Updates a cluster. `labels` and `aliases` have one entry per line.
 ///
-/// If a binding applies to the cluster, changing its labels or environment needs `policies.manage`. If a target would
-/// leave a policy, fails unless `confirmed` is that warning's digest and policy changes aren't protected there.
+/// If a binding applies to the cluster, changing its labels or environment needs `policies.manage`. If a policy would
+/// stop applying to a target, the first call fails with a warning. To go on, call again with the warning's digest in
+/// `confirmed`. That's refused if changes to the policy require approval.
 #[server(endpoint = "clusters/update")]
 pub async fn update_cluster(
     id: ClusterId,

@@ -32,8 +32,9 @@ pub async fn create_environment(
 /// Updates an environment. `labels` and `aliases` have one entry per line. An empty `cluster` detaches it from its
 /// cluster.
 ///
-/// Needs `policies.manage` if a binding applies to the environment. If it would leave a policy, fails unless
-/// `confirmed` is that warning's digest and policy changes aren't protected there.
+/// Needs `policies.manage` if a binding applies to the environment. If a policy would stop applying to it, the first
+/// call fails with a warning. To go on, call again with the warning's digest in `confirmed`. That's refused if changes
+/// to the policy require approval.
 #[server(endpoint = "environments/update")]
 pub async fn update_environment(
     id: EnvironmentId,

@@ -85,8 +85,8 @@ pub struct Request {
     pub target: Target,
     /// The target's cluster when the request was opened.
     pub cluster: Option<ClusterId>,
-    /// Whether the target explicitly names the cluster that hosted its environment at the time. Such a target is
-    /// equivalent to the one without the cluster.
+    /// Whether `target` names both an environment and the cluster that it runs on. If so, superseding ignores the
+    /// cluster, because a request that names only the environment changes the same thing.
     pub names_host: bool,
     /// All targets that the request affects, if there are more than `target`. A policy applies if it matches any.
     pub touches: BTreeSet<Target>,
@@ -101,10 +101,12 @@ pub struct Request {
     pub opened_by: Option<MemberId>,
     pub reason: String,
     pub digest: Digest,
+    /// Whether the request needed approval when it was opened, needed none, or was bypassed.
     pub gate: Gate,
     /// The break-glass session that bypassed the request's policies, if any.
     pub session: Option<BreakGlassSessionId>,
-    /// The policies and freezes bypassed at opening, and any more at the claim. Loaded from the bypass events.
+    /// The policies and freezes that break-glass skipped when the request was opened or started running.
+    /// Loaded from the bypass events.
     pub bypassed: Vec<BypassRecord>,
     /// A snapshot of the policy versions that applied when the request was opened.
     pub matched: Vec<PolicyMatch>,

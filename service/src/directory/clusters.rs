@@ -80,13 +80,13 @@ pub async fn create(
 
 /// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it.
 ///
-/// Fails with [`Error::Conflict`] if a target would leave a policy whose changes require approval.
+/// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to a target.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
     update_with_consent(system, caller, id, body, Consent::Implied).await
 }
 
-/// Like [`update`], but for web pages, which ask for confirmation before a target leaves a policy.
+/// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
 ///
 /// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
 #[tracing::instrument(skip_all)]

@@ -76,7 +76,7 @@ pub async fn create(
 
 /// Updates an environment's name, aliases, labels and hosting cluster. A body without a cluster clears the cluster.
 ///
-/// Fails with [`Error::Conflict`] if the environment would leave a policy whose changes require approval.
+/// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to the environment.
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
@@ -87,7 +87,7 @@ pub async fn update(
     update_with_consent(system, caller, id, body, Consent::Implied).await
 }
 
-/// Like [`update`], but for web pages, which ask for confirmation before a target leaves a policy.
+/// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
 ///
 /// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
 #[tracing::instrument(skip_all)]

@@ -130,5 +130,6 @@ pub struct Limits {
     /// The limit on in-flight sends that began in the last few seconds. Protects a server that handles all sends, such
     /// as a mail server.
     pub max_active: usize,
+    /// The limit on all sends in flight, including stalled ones.
     pub max_in_flight: usize,
 }

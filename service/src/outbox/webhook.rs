@@ -110,7 +110,7 @@ impl Outbox for Webhooks {
     async fn settle(self, system: &System, delivery: &OutgoingDelivery, attempt: &HttpAttempt) -> Result<(), Error> {
         let now = system.now();
         let next = attempt.outcome.next_step(delivery.counted_attempts, now, rand::random());
-        let attempted = Attempted::from(next);
+        let next_step = Attempted::from(next);
         let view = AttemptView {
             at: attempt.at,
             status: attempt.status,
@@ -121,7 +121,7 @@ impl Outbox for Webhooks {
         let mut pause = attempt.outcome.paused_until(delivery.format, attempt.status, next, now);
         let in_order = delivery.format.is_ordered();
         let tx = system.store.write().await?;
-        let gives_up = attempted == Attempted::GiveUp;
+        let gives_up = next_step == Attempted::GiveUp;
         if gives_up {
             // Disabling the webhook records an event, and the organization must be locked before the webhook.
             organizations::lock(&tx, delivery.organization).await?;
@@ -133,7 +133,7 @@ impl Outbox for Webhooks {
                 pause = pause.max(earlier);
             }
         }
-        let is_current = deliveries::settle(&tx, delivery.id, delivery.number, attempted, now, &view).await?;
+        let is_current = deliveries::settle(&tx, delivery.id, delivery.number, next_step, now, &view).await?;
         // For an ordered webhook, this also ends the pause that the lease began.
         if is_current && (in_order || pause.is_some()) {
             webhooks::pause(&tx, delivery.webhook, pause).await?;

@@ -131,9 +131,9 @@ pub async fn postpone(tx: &Tx, id: Uuid, now: Timestamp, until: Timestamp) -> Re
 }
 
 /// Stores the result of attempt `number`, unless a later attempt has begun.
-pub async fn settle(tx: &Tx, id: Uuid, number: u32, attempted: Attempted) -> Result<(), Error> {
-    if let Attempted::RetryAt(_) = attempted {
-        lease::settle::<account_mails::Entity>(id, number, attempted).exec(&**tx).await?;
+pub async fn settle(tx: &Tx, id: Uuid, number: u32, next_step: Attempted) -> Result<(), Error> {
+    if let Attempted::RetryAt(_) = next_step {
+        lease::settle::<account_mails::Entity>(id, number, next_step).exec(&**tx).await?;
     } else {
         account_mails::Entity::delete_many().filter(lease::is_leased_by(id, number)).exec(&**tx).await?;
     }

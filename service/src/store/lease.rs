@@ -72,8 +72,8 @@ pub(super) async fn postpone<E: EntityTrait>(
 }
 
 /// Builds the update that ends a lease. The caller adds the columns that only its table has.
-pub(super) fn settle<E: EntityTrait>(id: Uuid, attempt: u32, attempted: Attempted) -> UpdateMany<E> {
-    let next_at = if let Attempted::RetryAt(at) = attempted { Some(at) } else { None };
+pub(super) fn settle<E: EntityTrait>(id: Uuid, attempt: u32, next_step: Attempted) -> UpdateMany<E> {
+    let next_at = if let Attempted::RetryAt(at) = next_step { Some(at) } else { None };
     E::update_many().col_expr("next_at", Expr::value(next_at)).filter(is_leased_by(id, attempt))
 }
 

@@ -9,7 +9,8 @@ use crate::AppError;
 /// Records the viewer's review on several requests that have the same action and payload. A refused review doesn't
 /// affect the others, and the next page shows each result.
 ///
-/// If this function fails, such as when a request isn't found, no review was recorded.
+/// `reason` comes from the rejection dialog, and is put before `comment`. If this function fails, such as when a request
+/// isn't found, no review was recorded.
 #[server(endpoint = "requests/review-many")]
 pub async fn review_requests(
     #[server(default)] requests: Vec<RequestId>,

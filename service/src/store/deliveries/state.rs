@@ -14,16 +14,16 @@ pub async fn settle(
     tx: &Tx,
     id: DeliveryId,
     number: u32,
-    attempted: Attempted,
+    next_step: Attempted,
     now: Timestamp,
     attempt: &AttemptView,
 ) -> Result<bool, Error> {
-    let (state, delivered_at) = match attempted {
+    let (state, delivered_at) = match next_step {
         Attempted::Done => (DeliveryState::Delivered, Some(now)),
         Attempted::RetryAt(_) => (DeliveryState::Waiting, None),
         Attempted::GiveUp => (DeliveryState::Dead, None),
     };
-    let is_settled = lease::settle::<rows::Entity>(id.0, number, attempted)
+    let is_settled = lease::settle::<rows::Entity>(id.0, number, next_step)
         .col_expr(C::State, Expr::value(state.key()))
         .col_expr(C::DeliveredAt, Expr::value(delivered_at))
         .filter(C::State.eq(DeliveryState::Waiting.key()))

@@ -14,16 +14,16 @@ pub async fn settle(
     tx: &Tx,
     id: Uuid,
     number: u32,
-    attempted: Attempted,
+    next_step: Attempted,
     now: Timestamp,
     error: Option<&str>,
 ) -> Result<(), Error> {
-    let (state, sent_at) = match attempted {
+    let (state, sent_at) = match next_step {
         Attempted::Done => (SENT, Some(now)),
         Attempted::RetryAt(_) => (WAITING, None),
         Attempted::GiveUp => (FAILED, None),
     };
-    lease::settle::<rows::Entity>(id, number, attempted)
+    lease::settle::<rows::Entity>(id, number, next_step)
         .col_expr(C::State, Expr::value(state))
         .col_expr(C::SentAt, Expr::value(sent_at))
         .col_expr(C::LastError, Expr::value(error.map(str::to_owned)))

@@ -47,7 +47,8 @@ fn build_import_graph(src: &Path) -> ImportGraph {
     for entry in fs::read_dir(src).unwrap() {
         let path = entry.unwrap().path();
         let module = path.file_stem().unwrap().to_str().unwrap().to_owned();
-        if module != "lib" {
+        // `deprecated` holds only aliases, which the modules that they point to re-export.
+        if module != "lib" && module != "deprecated" {
             // A file such as `resources.rs` and its folder `resources` count as one module.
             imports.entry(module).or_default().extend(imported_names(&read_source(&path)));
         }

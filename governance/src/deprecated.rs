@@ -834,3 +834,16 @@ impl<'a> crate::labels::EffectiveLabels<'a> {
 impl<'a> crate::replay::Replay<'a> {
     #[deprecated = "use `add_request`"] pub fn see(&mut self, past: &crate::replay::PastRequest) -> Option<crate::replay::Difference> { Self::add_request(self, past) }
 }
+
+impl crate::event::Happening {
+    #[deprecated = "use `system_actor_name`"] pub fn doer(&self) -> String { self.system_actor_name() }
+}
+
+impl crate::event::EventKind {
+    #[deprecated = "use `is_delegation_event`"] pub const fn is_of_delegation(self) -> bool { self.is_delegation_event() }
+    #[deprecated = "use `resulting_state`"] pub const fn brings(self) -> Option<crate::state::StateName> { self.resulting_state() }
+}
+
+impl crate::Permission {
+    #[deprecated = "use `description`"] pub const fn says(self) -> &'static str { self.description() }
+}

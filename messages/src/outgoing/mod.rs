@@ -50,6 +50,12 @@ pub use executor::ExecutorSettings;
 pub use filter::{EventFilter, event_categories};
 pub use secret::{ParseSecretError, WebhookMessage, WebhookSecret, WebhookSignatureError};
 
+// Former names of types that operations of `service` take or return.
+#[deprecated = "use `DeliveryOutcome`"]
+pub type Outcome = DeliveryOutcome;
+#[deprecated = "use `AllowedNetwork`"]
+pub type Network = AllowedNetwork;
+
 use serde::{Deserialize, Serialize};
 
 /// The format in which a webhook receives events.

@@ -54,7 +54,7 @@ release() {
   rm "$started"
 }
 
-# The rest serves from source. It needs neither cargo-leptos nor LTO, which take longer to compile than the server itself.
+# The functions below serve from source. They use neither cargo-leptos nor LTO, because each adds minutes to the build.
 
 # build_first_server: builds an unoptimized server into $FIRST. It reads its site from a folder.
 build_first_server() {

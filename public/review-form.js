@@ -5,6 +5,7 @@
 //     for each verdict
 //     [data-unsent]                     hidden while the decision is being submitted
 //     a dialog, with its own [role=status], asks for the reason for a rejection. The comment moves there while it's open
+//     another dialog can ask to confirm an approval
 //   </review-form>
 
 /** How long until the form is re-enabled if no page loads, for example because the user pressed Escape. */
@@ -17,7 +18,7 @@ class ReviewForm extends HTMLElement {
 
   connectedCallback() {
     this.addEventListener("submit", this);
-    this.querySelector("dialog")?.addEventListener("beforetoggle", this);
+    this.querySelector("dialog:has(textarea)")?.addEventListener("beforetoggle", this);
     window.addEventListener("pageshow", this);
   }
 

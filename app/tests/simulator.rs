@@ -84,6 +84,7 @@ fn replay() -> ReplayView {
         requests,
     };
     ReplayView {
+        in_doubt: 0,
         days: 30,
         since: noon() - TimeDelta::days(30),
         until: noon(),

@@ -41,7 +41,7 @@ test("a Terraform plan is shown to two approvers and runs once after both approv
       await page.goto(address);
       await expect(page.getByRole("heading", { level: 1 })).toHaveText("Apply Terraform plan to api / production");
       await expect(main(page)).toContainText("aws_db_instance.main will be updated in-place");
-      await page.getByRole("button", { name: "Approve", exact: true }).click();
+      await page.getByRole("button", { name: /^Approve #/ }).click();
       await expect(main(page)).toContainText(`${name} approved`);
     }
     await expectExit(running, 0, /Ana approved[^]*Bo approved[^]*succeeded/);

@@ -188,7 +188,7 @@ test("a session that requires approval starts when it's approved", async ({ rest
   await expect(card(owner, "Waiting for approval").getByRole("link")).toHaveAttribute("href", request);
   await visit(bo, request);
   await expect(card(bo, "Requested session")).toContainText("30 minutes");
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expect(main(bo)).toContainText("The session is active for 30 minutes.");
   await visit(owner, "/break-glass");
   await expect(owner.getByRole("row").filter({ hasText: "the organization" })).toContainText("Active");

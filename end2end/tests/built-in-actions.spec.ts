@@ -13,7 +13,7 @@ const DEPLOY_POLICY = { name: "Deploys", scope: "environment", actions: ["releas
 
 async function approve(page: Page, visit: (page: Page, path: string) => Promise<void>, path: string) {
   await visit(page, path);
-  await page.getByRole("button", { name: "Approve", exact: true }).click();
+  await page.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(page, "Countersign has run it.");
 }
 

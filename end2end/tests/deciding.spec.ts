@@ -32,14 +32,14 @@ test("each decision opens the next request, until none is left", { tag: "@also-w
   await expect(beside.getByRole("link", { name: "The third" })).toHaveAttribute("aria-current", "page");
   await axe(bo);
 
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expect(bo).toHaveURL(`/approvals/${two.id}`);
   const confirmation = bo.getByRole("status").filter({ hasText: `You approved #${three.number}.` });
   await expect(confirmation).toBeFocused();
   await expect(confirmation.getByRole("link", { name: "View it" })).toHaveAttribute("href", `/approvals/${three.id}`);
   await reject(bo, "Not this one.");
   await expect(bo).toHaveURL(`/approvals/${one.id}`);
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${one.number}.`);
   await expect(bo).toHaveURL(`/approvals/${one.id}`);
   await expect(beside).toHaveCount(0);
@@ -56,7 +56,7 @@ test("the list beside a request keeps its filters", async ({ rest, join, visit }
   await expect(beside.getByRole("listitem")).toHaveCount(2);
   await card(bo, "What will change").getByRole("link", { name: "Side by side" }).click();
   await expect(beside.getByRole("listitem")).toHaveCount(2);
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expect(bo).toHaveURL(/\?q=fix$/);
   await expect(main(bo)).toContainText("Fix checkout");
 });
@@ -83,10 +83,10 @@ test("on a phone the change and the decision are on the first screen", async ({ 
   await main(bo).getByRole("link", { name: "Retry failed webhooks" }).click();
   await expect(bo.getByRole("navigation", { name: "Requests" })).toBeHidden();
   await expect(main(bo).getByText("replicas: 6")).toBeInViewport();
-  await expect(bo.getByRole("button", { name: "Approve", exact: true })).toBeInViewport();
+  await expect(bo.getByRole("button", { name: /^Approve #/ })).toBeInViewport();
   await expect(field(bo, "Comment")).toBeInViewport();
   await axe(bo);
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${one.number}.`);
 });
 

@@ -42,7 +42,7 @@ test("a delegate approves for an absent member, and the request shows for whom",
   await expandCard(bo, "Policies");
   await expect(card(bo, "Policies")).toContainText("Bo can approve for Ana.");
   await axe(bo);
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${request.number} for Ana.`);
 
   await visit(owner, `/approvals/${request.id}`);
@@ -64,6 +64,6 @@ test("a delegate who is also an approver chooses whom to decide for", { tag: "@a
   const name = bo.getByRole("combobox", { name: "Decide for" });
   await expect(name.locator("option:checked")).toHaveText("For myself");
   await name.selectOption({ label: "For Ana" });
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${request.number} for Ana.`);
 });

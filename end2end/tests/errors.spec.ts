@@ -50,7 +50,7 @@ test("403 you are not an eligible approver for this request", async ({ rest, joi
   await visit(ana, `/approvals/${id}`);
   const members = (await rest.get("/members")).items;
   await rest.patch(`/members/${members.find((member: { name: string }) => member.name === "Ana").id}`, { teams: [] });
-  await ana.getByRole("button", { name: "Approve", exact: true }).click();
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
   await expect(ana.getByRole("alert")).toContainText("you are not an eligible approver for this request");
 });
 
@@ -66,7 +66,7 @@ test("409 already reviewed", async ({ rest, join, visit }) => {
   const second = await ana.context().newPage();
   await visit(ana, `/approvals/${id}`);
   await visit(second, `/approvals/${id}`);
-  await ana.getByRole("button", { name: "Approve", exact: true }).click();
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(ana, "1 more approval needed.");
   await reject(second, "Not today.");
   await expect(second.getByRole("alert")).toContainText("You already approved this request");
@@ -87,7 +87,7 @@ test("404 request not found", { tag: "@also-without-script" }, async ({ rest, ow
   await visit(ana, `/approvals/${id}`);
   await field(ana, "Comment").fill("Looks right.");
   await rest.post(`/requests/${id}/cancellation`, { comment: "Not needed any more" });
-  await ana.getByRole("button", { name: "Approve", exact: true }).click();
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
   await expect(ana.getByRole("alert")).toContainText("cancelled this request just now. Your text is still here");
 
   const cancelled = await review(ana, id);

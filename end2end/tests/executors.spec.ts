@@ -29,7 +29,7 @@ test("an approved request is sent to the executor once, which reports the result
   const request = await rest.post("/requests", deployRequest());
   const ana = await join({ name: "Ana" });
   await visit(ana, `/approvals/${request.id}`);
-  await ana.getByRole("button", { name: "Approve", exact: true }).click();
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
   const execution = verifyWebhook(secret, await receiver.waitForWebhook(1));
   expect(execution).toMatchObject({ type: "dev.countersign.execution.requested", data: { action: "release.deploy", request: { number: request.number } } });
   /** Waits for a live update to show the text. */

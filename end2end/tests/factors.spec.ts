@@ -108,7 +108,7 @@ test("an approval is confirmed with a code in the same form", { tag: "@also-with
   await signIn(desk, { ...BO, code: codes[0] });
   await visit(desk, `/approvals/${first.id}`);
   await axe(desk);
-  const approve = () => card(desk, "Your review").getByRole("button", { name: "Approve" }).click();
+  const approve = () => card(desk, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await approve();
   await expect(main(desk)).toContainText("Confirm this with a passkey, or a code from your authenticator app.");
   await field(desk, "Code").fill(await app.code());
@@ -200,7 +200,7 @@ test.describe("passkeys", () => {
     await signIn(bo, { ...BO, code: codes[0] });
     await visit(bo, `/approvals/${id}`);
     await expect(main(bo)).toContainText("You'll confirm this with your passkey.");
-    await card(bo, "Your review").getByRole("button", { name: "Approve" }).click();
+    await card(bo, "Your review").getByRole("button", { name: /^Approve #/ }).click();
     await expectNotice(bo, `You approved #${number}`);
     expect((await rest.get(`/requests/${id}`)).reviews).toMatchObject([{ confirmed: "passkey" }]);
   });
@@ -223,7 +223,7 @@ test.describe("passkeys", () => {
     await bo.getByRole("button", { name: "Continue" }).click();
     await expect(bo.getByRole("button", { name: /Account of/ })).toBeVisible();
     await visit(bo, `/approvals/${id}`);
-    await card(bo, "Your review").getByRole("button", { name: "Approve" }).click();
+    await card(bo, "Your review").getByRole("button", { name: /^Approve #/ }).click();
     await expect(main(bo)).toContainText("no passkey found that checks your fingerprint, face or PIN");
     expect((await rest.get(`/requests/${id}`)).reviews).toEqual([]);
   });

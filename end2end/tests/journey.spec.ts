@@ -84,7 +84,7 @@ test("an action is requested, approved by two people, run once and audited", { t
     await expect(main(bo)).toContainText("image: api:1.4.2");
     await axe(bo);
     await field(bo, "Comment").fill("Canary is clean.");
-    await bo.getByRole("button", { name: "Approve", exact: true }).click();
+    await bo.getByRole("button", { name: /^Approve #/ }).click();
     await expectNotice(bo, `You approved #${request.number}. 1 more approval needed.`);
     await expect(main(bo)).toContainText("Canary is clean.");
   });
@@ -99,7 +99,7 @@ test("an action is requested, approved by two people, run once and audited", { t
     await visit(ana, "/approvals");
     await expect(ana.getByRole("listitem").filter({ hasText: "Deploy api / production" })).toContainText("1 of 2");
     await visit(ana, address);
-    await ana.getByRole("button", { name: "Approve", exact: true }).click();
+    await ana.getByRole("button", { name: /^Approve #/ }).click();
     await expectNotice(ana, `You approved #${request.number}. It was the last approval needed.`);
     await inbox();
     await expect(row).toHaveCount(0);

@@ -42,7 +42,7 @@ test("the requester and two approvers see each other's actions without reloading
 
   // Ana approves while Bo is typing. His text stays, and everyone sees the approval.
   await field(bo, "Comment").fill("Looks right to me");
-  await card(ana, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await expect(ana.getByText(`You approved #${number}. 1 more approval needed.`)).toBeVisible();
   for (const page of [owner, bo]) {
     await expect(page.getByRole("status").filter({ hasText: "Ana approved · just now" })).toBeVisible();
@@ -52,7 +52,7 @@ test("the requester and two approvers see each other's actions without reloading
   }
   await expect(field(bo, "Comment")).toHaveValue("Looks right to me");
 
-  await card(bo, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(bo, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   for (const page of [owner, ana]) await expect(main(page).getByText("Approved", { exact: true }).first()).toBeVisible();
   await expectNoReload(owner);
   await expect(ana).not.toHaveTitle(/^\(/);
@@ -65,7 +65,7 @@ test("a confirmation stays while others act, until the user dismisses it", async
   const [ana, bo] = [await join(ANA), await join(BO)];
   const { id, number } = await rest.post("/requests", deployRequest());
   await visit(ana, `/approvals/${id}`);
-  await card(ana, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   const confirmation = ana.getByRole("status").filter({ hasText: `You approved #${number}.` });
   await expect(confirmation).toContainText("1 more approval needed.");
   await waitForLiveConnection(ana);
@@ -90,7 +90,7 @@ test("a page catches up on missed events after reconnecting", async ({ owner, jo
   await context.setOffline(true);
   // Chromium's offline mode leaves open streams connected, so fire `pagehide` to disconnect.
   await owner.evaluate(() => window.dispatchEvent(new Event("pagehide")));
-  await card(ana, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await expect(ana.getByText(/You approved #\d+\. 1 more approval needed/)).toBeVisible();
   await expect(card(owner, "Activity")).not.toContainText("Ana approved");
   await context.setOffline(false);
@@ -207,7 +207,7 @@ test("a page falls back to polling if the event stream is blocked", async ({ own
   await visit(owner, `/approvals/${id}`);
   await expect(owner.locator('#live[data-state="polling"]')).toBeAttached({ timeout: 30_000 });
   await visit(ana, `/approvals/${id}`);
-  await card(ana, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await expect(card(owner, "Activity")).toContainText("Ana approved", { timeout: 30_000 });
 });
 
@@ -269,7 +269,7 @@ test("a late review shows who decided first, and keeps its text", async ({ join,
   await expect(main(bo).getByText("Rejected", { exact: true }).first()).toBeVisible();
 
   await field(ana, "Comment").fill("Ship it");
-  await card(ana, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(ana, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await expect(ana.getByRole("alert")).toContainText(/Bo rejected this request just now\. Your text is still here/);
   await expect(field(ana, "Add a comment")).toHaveValue("Ship it");
   await context.close();

@@ -73,7 +73,7 @@ test("a Slack channel is notified of a request and its approval, and its URL isn
   expect(pendingMessage.headers["webhook-signature"]).toBeUndefined();
   expect(pendingMessage.event.text).toContain(`#${request.number} needs approval`);
   await visit(ana, `/approvals/${request.id}`);
-  await ana.getByRole("button", { name: "Approve", exact: true }).click();
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
   expect((await receiver.waitForWebhook(2)).event.text).toContain(`#${request.number} is approved`);
   await receiver.close();
 });

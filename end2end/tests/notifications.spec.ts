@@ -42,7 +42,7 @@ test("approvers are notified, and their notification is resolved when someone el
   // Opening the request marked the notification as read.
   await expect(bo.getByRole("banner").getByRole("button", { name: "Notifications", exact: true })).toBeVisible();
 
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${number}`);
   await visit(cy, "/notifications");
   await expect(notificationRows(cy)).toHaveCount(1);

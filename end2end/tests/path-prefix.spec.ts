@@ -24,7 +24,7 @@ test("pages, forms, islands and live updates work under a path prefix", { tag: "
   await visit(bo, `/sign/approvals/${id}`);
   if (hydrated) await expect(bo.locator('#live[data-state="following"]')).toBeAttached();
   await field(bo, "Comment").fill("Fine");
-  await card(bo, "Your review").getByRole("button", { name: "Approve" }).click();
+  await card(bo, "Your review").getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${number}`);
   await expect(bo).toHaveURL(`${server.url}/sign/approvals/${id}`);
   await bo.getByRole("navigation", { name: "Main" }).getByRole("link", { name: "Policies" }).click();

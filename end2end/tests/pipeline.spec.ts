@@ -39,7 +39,7 @@ async function decide(page: Page, address: string, verdict: "Approve" | "Reject"
   await page.goto(address);
   if (verdict === "Approve") {
     await field(page, "Comment").fill(comment);
-    await page.getByRole("button", { name: "Approve", exact: true }).click();
+    await page.getByRole("button", { name: /^Approve #/ }).click();
   } else {
     await reject(page, comment);
   }

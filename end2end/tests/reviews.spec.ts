@@ -99,7 +99,7 @@ test("requesting changes notifies the requester, and the reviewer can still deci
   await expect(owner.getByRole("link", { name: "Resubmit with changes" })).toHaveAttribute("href", `/requests/new?from=${id}`);
   await axe(owner);
 
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${number}.`);
   await visit(owner, `/approvals/${id}`);
   await expect(owner.getByRole("link", { name: "Resubmit with changes" })).toHaveCount(0);
@@ -109,14 +109,14 @@ test("an approval can be withdrawn while the request is pending", async ({ rest,
   const { id, number } = await openRequest(rest, TWO_APPROVALS);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${number}.`);
   await expect(main(bo)).toContainText("1 of 2");
   await bo.getByRole("button", { name: "Withdraw approval" }).click();
   await expectNotice(bo, `You withdrew your approval of #${number}.`);
   await expect(main(bo)).toContainText("0 of 2");
   await expect(main(bo)).toContainText("withdrew their approval");
-  await expect(bo.getByRole("button", { name: "Approve", exact: true })).toBeVisible();
+  await expect(bo.getByRole("button", { name: /^Approve #/ })).toBeVisible();
 });
 
 test("a comment appears in the timeline and isn't a decision", async ({ rest, join, visit }) => {
@@ -152,7 +152,7 @@ test("after the requester cancels, no one can approve", async ({ rest, owner, jo
   await expect(main(owner)).toContainText("Another release comes first.");
 
   await visit(bo, `/approvals/${id}`);
-  await expect(bo.getByRole("button", { name: "Approve", exact: true })).toHaveCount(0);
+  await expect(bo.getByRole("button", { name: /^Approve #/ })).toHaveCount(0);
   await visit(bo, "/approvals");
   await expect(main(bo)).toContainText("No pending requests");
 });

@@ -51,10 +51,10 @@ test("a pipeline's request belongs to the member who triggered it, who can't app
   expect([request.requester.name, request.openedBy.name]).toEqual(["Ana", "Deployments"]);
   await visit(ana, `/approvals/${request.id}`);
   await expect(main(ana)).toContainText("Deployments");
-  await expect(ana.getByRole("button", { name: "Approve", exact: true })).toHaveCount(0);
+  await expect(ana.getByRole("button", { name: /^Approve #/ })).toHaveCount(0);
   await visit(bo, `/approvals/${request.id}`);
   await field(bo, "Comment").fill("Fine.");
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expect(main(bo)).toContainText("Bo approved");
 
   // Members can also be identified by their GitHub or GitLab user name.

@@ -225,7 +225,7 @@ test.describe("the full provisioning workflow", () => {
     await fi.getByRole("button", { name: "Add passkey" }).click();
     await fi.getByRole("link", { name: "I've saved my codes" }).click();
     await visit(fi, `/approvals/${id}`);
-    await card(fi, "Your review").getByRole("button", { name: "Approve" }).click();
+    await card(fi, "Your review").getByRole("button", { name: /^Approve #/ }).click();
     await expectNotice(fi, "1 more approval needed");
     expect((await rest.get(`/requests/${id}`)).reviews).toMatchObject([{ confirmed: "passkey" }]);
     await visit(owner, `/approvals/${id}`);

@@ -32,11 +32,11 @@ test("approving a superseded request needs confirmation, and keeps the comment",
   await expect(main(bo)).toContainText(`opened #${newer.number}, a newer request that replaces this one`);
   await axe(bo);
   await field(bo, "Comment").fill("The older build is the right one.");
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expect(bo.getByRole("alert").filter({ hasText: `A newer request replaces this one: #${newer.number}` }).first()).toBeVisible();
   await expect(field(bo, "Comment")).toHaveValue("The older build is the right one.");
   await bo.getByRole("checkbox", { name: `Approve older request #${older.number} anyway` }).check();
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${older.number}. It was the last approval needed.`);
 });
 
@@ -56,12 +56,12 @@ test("a stale page must confirm again if an even newer request exists", async ({
   await visit(bo, `/approvals/${older.id}`);
   const newest = await rest.post("/requests", deployRequest({ reason: "And once more" }));
   await bo.getByRole("checkbox", { name: /^Approve / }).check();
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expect(bo.getByRole("alert").filter({ hasText: `#${newest.number}` }).first()).toBeVisible();
   const confirmation = bo.getByRole("checkbox", { name: `Approve older request #${older.number} anyway` });
   await expect(confirmation).not.toBeChecked();
   await confirmation.check();
-  await bo.getByRole("button", { name: "Approve", exact: true }).click();
+  await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${older.number}.`);
 });
 

@@ -15,6 +15,7 @@ pub enum Rule {
     Weekdays,
     Hours,
     TimeMatch,
+    Changes,
     Quorum,
     MinApprovals,
     MinDistinctTeams,

@@ -3,9 +3,10 @@
 use crate::Timestamp;
 use crate::action::Action;
 use crate::actor::Actor;
+use crate::danger::Assessment;
 use crate::facts::Facts;
 use crate::finding::Finding;
-use crate::policy::{PolicyMatch, UnknownTrigger, resolve_over};
+use crate::policy::{PolicyMatch, UnknownTrigger, resolve_assessed};
 use crate::refusal::Violation;
 use crate::resources::Target;
 use crate::sessions::Session;
@@ -60,15 +61,12 @@ pub struct Bypass {
     pub freezes: Vec<Violation>,
 }
 
-/// Decides the gate for a request by `by` for an action on one target.
+/// Decides the gate for a request by `by` for an action on one target, without a payload.
 pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
     decide_over(facts, by, action, &[*target], reason, at)
 }
 
 /// Like [`decide`], for an action that affects several targets at once.
-///
-/// A break-glass session bypasses only approvals and freezes, so its holder must still give a reason if a policy
-/// requires one. A request that needs no approval and hits no freeze doesn't count as bypassed.
 pub fn decide_over(
     facts: &Facts,
     by: &Actor,
@@ -77,7 +75,24 @@ pub fn decide_over(
     reason: &str,
     at: Timestamp,
 ) -> GateDecision {
-    let resolution = resolve_over(&facts.policies, action, targets, &facts.directory, facts.settings.timezone, at);
+    decide_assessed(facts, by, action, targets, Assessment::NO_PAYLOAD, reason, at)
+}
+
+/// Like [`decide_over`], for a request whose payload was read.
+///
+/// A break-glass session bypasses only approvals and freezes, so its holder must still give a reason if a policy
+/// requires one. A request that needs no approval and hits no freeze doesn't count as bypassed.
+pub fn decide_assessed(
+    facts: &Facts,
+    by: &Actor,
+    action: Action,
+    targets: &[Target],
+    assessment: Assessment,
+    reason: &str,
+    at: Timestamp,
+) -> GateDecision {
+    let resolution =
+        resolve_assessed(&facts.policies, action, targets, assessment, &facts.directory, facts.settings.timezone, at);
     let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
     let mut violations = reasons_required(&enforced, reason);
     let freezes = freezes(facts, action, targets);

@@ -30,7 +30,8 @@
 //! | [`markdown`] | converting Markdown to plain text |
 //! | [`machine_text`] | sanitizing text from pipelines and executors for storage |
 //! | [`visible`], [`terminal`] | deceptive characters, and terminal colours and progress output |
-//! | [`difference`] | text diffs and secret redaction |
+//! | [`difference`] | text diffs, the reader of payloads, and secret redaction |
+//! | [`danger`], [`change_summary`] | the dangers in a payload, and the summary that approvers read |
 //! | [`refusal`] | all reasons for refusing an operation, with their messages |
 //! | [`single_sign_on`], [`scim`] | joining through an identity provider, group mappings and provisioning |
 //! | [`wire`] | JSON types shared by the web app, the REST API and the CLI |
@@ -61,7 +62,9 @@ pub mod audit;
 pub mod break_glass;
 #[cfg(feature = "cases")]
 pub mod cases;
+pub mod change_summary;
 pub mod changes;
+pub mod danger;
 #[rustfmt::skip]
 mod deprecated;
 #[cfg(feature = "difference")]

@@ -2,6 +2,7 @@
 //! [`Request::review`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;
+use crate::danger::Assessment;
 use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict, evaluate, feasibility};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision};
@@ -28,9 +29,21 @@ pub struct DryRun {
 /// Opens the request and applies the reviews in order, all at the same instant. Ignores whether the requester is active
 /// and has the permissions to open it: see [`missing_permission`].
 pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> DryRun {
-    let decision = gate::decide(facts, &input.actor(), input.action, &input.target, &input.reason, at);
-    let mut opened =
-        Request::open(input.clone(), &facts_with_authorized_requester(input, facts), at).map(|outcome| outcome.request);
+    dry_run_assessed(input, input.default_assessment(), reviews, facts, at)
+}
+
+/// Like [`dry_run`], for a request whose payload was read.
+pub fn dry_run_assessed(
+    input: &RequestInput,
+    assessment: Assessment,
+    reviews: &[(MemberId, Verdict)],
+    facts: &Facts,
+    at: Timestamp,
+) -> DryRun {
+    let decision =
+        gate::decide_assessed(facts, &input.actor(), input.action, &[input.target], assessment, &input.reason, at);
+    let authorized = facts_with_authorized_requester(input, facts);
+    let mut opened = Request::open_assessed(input.clone(), assessment, &authorized, at).map(|outcome| outcome.request);
     let mut results = Vec::new();
     for (by, verdict) in reviews {
         let reviewed = opened.clone().and_then(|request| request.review(facts, *by, *verdict, "", at));
@@ -110,7 +123,18 @@ pub struct SimulatedPolicyStatus {
 
 /// Simulates a request and its reviews, and explains the result for each policy.
 pub fn simulate(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> Simulation {
-    let played = dry_run(input, reviews, facts, at);
+    simulate_assessed(input, input.default_assessment(), reviews, facts, at)
+}
+
+/// Like [`simulate`], for a request whose payload was read.
+pub fn simulate_assessed(
+    input: &RequestInput,
+    assessment: Assessment,
+    reviews: &[(MemberId, Verdict)],
+    facts: &Facts,
+    at: Timestamp,
+) -> Simulation {
+    let played = dry_run_assessed(input, assessment, reviews, facts, at);
     let requester = Some(input.requester);
     let roster = &facts.roster;
     let approved: BTreeSet<Approval> = played.opened.iter().flat_map(Request::approvals).collect();

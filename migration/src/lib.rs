@@ -64,6 +64,7 @@ mod m0046_message_settings;
 mod m0047_duplicate_members;
 mod m0048_user_verification;
 mod m0049_code_host_ids;
+mod m0050_change_summaries;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
 /// append-only triggers.
@@ -123,6 +124,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0047_duplicate_members::Migration),
             Box::new(m0048_user_verification::Migration),
             Box::new(m0049_code_host_ids::Migration),
+            Box::new(m0050_change_summaries::Migration),
         ]
     }
 }

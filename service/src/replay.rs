@@ -6,6 +6,7 @@ use crate::bindings::resolve_place;
 use crate::store::{Tx, facts, policies, replay};
 use crate::{Caller, Error, OrInternal, System};
 use chrono::TimeDelta;
+use governance::danger::Assessment;
 use governance::ids::{MemberId, TemplateId};
 use governance::policy::{Binding, Mode, Policy, Template};
 use governance::replay::{PastRequest, Replay, ReplayTally};
@@ -147,15 +148,15 @@ impl ReplayJob {
         let since = until - TimeDelta::days(self.days.into());
         let period = replay::ReplayPeriod::find(tx, caller.organization, since).await?;
         let mut reader = replay::ReplayReader::new(period, self.stored_id);
-        let (send, mut batches) = mpsc::channel::<Vec<PastRequest>>(1);
+        let (send, mut batches) = mpsc::channel::<Vec<(PastRequest, Assessment)>>(1);
         // Evaluate one batch on a blocking thread while the next one is loaded.
         let evaluation = tokio::task::spawn_blocking(move || {
             let places: Vec<Place> = self.places.iter().copied().collect();
             let tally = {
                 let mut replay = Replay::new(&self.policy, &places, &facts);
                 while let Some(batch) = batches.blocking_recv() {
-                    for past in &batch {
-                        replay.add_request(past);
+                    for (past, assessment) in &batch {
+                        replay.add_assessed(past, *assessment);
                     }
                 }
                 replay.tally
@@ -183,6 +184,7 @@ impl ReplayJob {
             gone: tally.gone,
             gated_then: tally.gated_then,
             gated_now: tally.gated_now,
+            in_doubt: tally.in_doubt,
             waiting: pace.map(|pace| WaitingView::estimate(&pace, &tally)),
             differences: build_difference_groups(tx, &tally, &facts).await?,
         })

@@ -1,9 +1,11 @@
 //! Simulates a request to show what would happen. Nothing is written.
 
 use crate::blocking::blocking;
+use crate::requests::summarize::summarize;
 use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, System};
 use governance::break_glass::Sessions;
+use governance::danger::Assessment;
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 use governance::wire::simulations::{SimulationBody, SimulationView};
@@ -12,6 +14,19 @@ use governance::{Facts, Permission};
 /// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) -> Result<SimulationView, Error> {
+    let summary = summarize(body.payload.as_ref()).await?;
+    simulate_assessed(system, caller, body, summary.map_or(Assessment::NO_PAYLOAD, |summary| summary.assessment()))
+        .await
+}
+
+/// Like [`simulate`], but assumes the dangers in `assessment` instead of reading the payload.
+#[tracing::instrument(skip_all)]
+pub async fn simulate_assessed(
+    system: &System,
+    caller: &Caller,
+    body: SimulationBody,
+    assessment: Assessment,
+) -> Result<SimulationView, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
     // Ignore break-glass sessions: the current ones don't apply to a simulated time.
@@ -19,7 +34,8 @@ pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) ->
     drop(tx);
     let (member, now) = (caller.member, system.now());
     // Finding the smallest set of approvers that completes the request can be slow.
-    let work = move || Ok(SimulationView::from_scenario(&body.check(&facts, member, now)?, &facts));
+    let work =
+        move || Ok(SimulationView::from_assessed_scenario(&body.check(&facts, member, now)?, assessment, &facts));
     blocking(work).await?
 }
 

@@ -1,12 +1,14 @@
 //! Short descriptions of a request's state, for progress output.
 
-use crate::output::{format_detail, format_duration, join_names, sanitize};
+use crate::output::{RED, format_detail, format_duration, join_names, sanitize};
 use governance::execution::ExecutionState;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutionView;
 use governance::wire::requests::{CancellationView, RequestView, ReviewView};
 use governance::{StateName, Timestamp};
 use std::time::Duration;
+
+const MAX_CHANGE_LINES: usize = 12;
 
 /// A difference between two polls of a request.
 #[derive(Debug, PartialEq, Eq)]
@@ -65,6 +67,13 @@ pub fn changes_between(before: &RequestView, after: &RequestView) -> Vec<Progres
         changes.push(ProgressChange::MissingApprovals);
     }
     changes
+}
+
+/// Returns the summary of the payload, with dangerous changes in red.
+pub fn change_lines(request: &RequestView) -> Vec<String> {
+    let lines = request.payload.summary.iter().flat_map(|summary| summary.to_text(MAX_CHANGE_LINES));
+    let highlight = |line: String| if line.starts_with('[') { format!("{RED}{line}{RED:#}") } else { line };
+    lines.map(|line| highlight(sanitize(&line))).collect()
 }
 
 /// Returns a notice if a newer request supersedes this one.

@@ -2,7 +2,7 @@
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_duration, join_names, quote_line, sanitize, sanitize_lines};
 use crate::progress::{
-    blocked_reason, describe_execution, describe_state, superseded_notice, token_not_covered_notice,
+    blocked_reason, change_lines, describe_execution, describe_state, superseded_notice, token_not_covered_notice,
 };
 use anstyle::Style;
 use governance::request::Verdict;
@@ -44,6 +44,7 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
             t!(requests.payload, media_type = sanitize(media_type), digest = payload.digest)
         )?;
     }
+    change_lines(request).iter().try_for_each(|line| writeln!(out, "  {line}"))?;
     request.policies.iter().try_for_each(|policy| print_policy(policy, out))?;
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
     if let Some(finish) = request.finish.as_ref().filter(|finish| !finish.members.is_empty()) {
@@ -96,6 +97,9 @@ pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<(
     print_heading(request, out)?;
     let reason = if request.reason.is_empty() { String::new() } else { format!(": {}", sanitize(&request.reason)) };
     writeln!(out, "  {DIM}{}{DIM:#}{reason}", sanitize(&request.requester.name))?;
+    if !request.payload.dangers.is_empty() {
+        writeln!(out, "  {RED}[{}]{RED:#}", request.payload.dangers.words().join(", "))?;
+    }
     print_superseded(request, out)?;
     let mut unsatisfied =
         request.policies.iter().filter(|policy| request.state == StateName::Pending && !policy.satisfied);
@@ -129,6 +133,9 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
         "  {}",
         t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = join_names(missing))
     )?;
+    if let Some(reason) = &policy.applies_because {
+        writeln!(out, "    {DIM}{}{DIM:#}", t!(requests.applies_because, reason = sanitize(reason)))?;
+    }
     for approval in uncounted {
         writeln!(
             out,

@@ -5,7 +5,7 @@ use super::interrupts::WaitResult;
 use crate::client::CliFailure;
 use crate::exit;
 use crate::output::{BOLD, YELLOW, sanitize};
-use crate::progress::{superseded_notice, token_not_covered_notice};
+use crate::progress::{change_lines, superseded_notice, token_not_covered_notice};
 use governance::StateName;
 use governance::wire::requests::RequestView;
 
@@ -47,6 +47,12 @@ impl RunContext<'_> {
     fn handle_opened(&mut self, request: RequestView) {
         let RequestView { number, url, action, target, finish, state, .. } = &request;
         self.progress.log(&t!(run.opened, number, action, target = sanitize(&target.name), BOLD, url));
+        change_lines(&request).iter().for_each(|line| self.progress.log(line));
+        for policy in &request.policies {
+            if let Some(reason) = &policy.applies_because {
+                self.progress.log(&t!(run.policy_applies, policy = sanitize(&policy.name), reason = sanitize(reason)));
+            }
+        }
         let finish = finish.as_ref().filter(|finish| !finish.members.is_empty());
         if let (StateName::Pending, Some(finish)) = (state, finish) {
             self.progress.log(&t!(requests.can_be_approved_by, approvers = sanitize(&finish.says)));

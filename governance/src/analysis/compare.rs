@@ -251,17 +251,21 @@ fn find_gap(
         }))
     };
     let quorum = &strict.template.quorum;
-    if let Some(cell) = space.first_outside(&strict.coverage, &lenient.coverage) {
+    let outside = space.first_outside(&strict.coverage, &lenient.coverage).map(|cell| (cell, None)).or_else(|| {
+        let dangers = strict.template.conditions.changes.change_outside(lenient.template.conditions.changes)?;
+        Some((space.first(&strict.coverage)?, Some(dangers)))
+    });
+    if let Some((cell, dangers)) = outside {
         if !quorum.asks_for_nothing() {
             return gap(
                 cell,
-                ExampleScenario::default(),
+                ExampleScenario { dangers, ..ExampleScenario::default() },
                 t!(analysis.does_not_apply),
                 t!(analysis.needs, approvals = quorum.sentence(roster)),
             );
         }
         if strict.template.conditions.require_reason {
-            let scenario = ExampleScenario { without_reason: true, ..ExampleScenario::default() };
+            let scenario = ExampleScenario { without_reason: true, dangers, ..ExampleScenario::default() };
             return gap(cell, scenario, t!(analysis.does_not_apply), t!(analysis.blocks).to_owned());
         }
     }
@@ -281,7 +285,7 @@ fn find_gap(
         }
     }
     let Some(cell) = space.first(&both) else { return GapSearchResult::None };
-    // The conditions bound to `_` are already part of each version's coverage, which was compared above.
+    // The conditions bound to `_` decide which requests a version covers, which was compared above.
     let Conditions {
         environments: _,
         labels: _,
@@ -289,6 +293,7 @@ fn find_gap(
         hours: _,
         timezone: _,
         time_match: _,
+        changes: _,
         require_reason,
         unknown_trigger,
     } = strict.template.conditions;

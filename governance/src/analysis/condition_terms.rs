@@ -29,6 +29,7 @@ impl ConditionTerms {
                 hours: _,
                 timezone: _,
                 time_match: _,
+                changes: _,
                 require_reason: _,
                 unknown_trigger: _,
             } = conditions;

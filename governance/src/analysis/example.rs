@@ -3,6 +3,7 @@
 use super::space::Cell;
 use crate::Timestamp;
 use crate::action::Action;
+use crate::danger::Dangers;
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::people::Member;
@@ -22,6 +23,8 @@ pub struct Example {
     pub requester: Option<MemberId>,
     /// The members who approved.
     pub approvals: BTreeSet<MemberId>,
+    /// The dangers in the payload, if the versions differ only for such a change. `None` stands for no payload.
+    pub dangers: Option<Dangers>,
     /// The example in one sentence.
     pub says: String,
 }
@@ -79,12 +82,13 @@ impl<'a> ExampleBuilder<'a> {
             t!(analysis.when, day = local.format("%A"), time = local.format("%H:%M"), zone)
         });
         let approvals = self.describe_approvals(&scenario);
+        let change = scenario.dangers.map(|dangers| t!(dangers.example, dangers = dangers.phrase_for_all()));
         let says = t!(
             analysis.example,
             requester = requester_name,
             action = self.directory.actions().name(cell.action),
             target = target_name,
-            labels = self.describe_labels(&cell.target),
+            labels = self.describe_labels(&cell.target) + &change.unwrap_or_default(),
             when = when.unwrap_or_default(),
             reason = if scenario.without_reason { t!(analysis.without_reason) } else { "" },
             approvals,
@@ -92,7 +96,16 @@ impl<'a> ExampleBuilder<'a> {
             new
         );
         let Cell { at, target, action } = cell;
-        Example { action, target, target_name, at, requester, approvals: scenario.approvals, says }
+        Example {
+            action,
+            target,
+            target_name,
+            at,
+            requester,
+            approvals: scenario.approvals,
+            dangers: scenario.dangers,
+            says,
+        }
     }
 
     /// Describes the target's values for the labels that either version requires: " (tier: standard, no team)".
@@ -133,6 +146,8 @@ pub(super) struct ExampleScenario {
     /// The member who must be the requester for the versions to differ. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
     pub(super) without_reason: bool,
+    /// See [`Example::dangers`].
+    pub(super) dangers: Option<Dangers>,
     /// Whether the approvers confirmed with neither a passkey nor a code.
     pub(super) unconfirmed: bool,
     /// Whether all approvals came from delegates.

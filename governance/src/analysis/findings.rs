@@ -271,6 +271,7 @@ fn shadows(
         hours: _,
         timezone: _,
         time_match: _,
+        changes,
         require_reason,
         unknown_trigger,
     } = shadow.policy.template.conditions;
@@ -280,6 +281,7 @@ fn shadows(
         && (step_up(shadow) || !step_up(shadowed) || shadowed.policy.template.quorum.asks_for_nothing())
         && (delegates(shadowed) || !delegates(shadow))
         && UnknownTrigger::covers(unknown_trigger, shadowed.policy.template.conditions.unknown_trigger)
+        && shadowed.policy.template.conditions.changes.change_outside(changes).is_none()
         && conditions_subsume(&shadow.policy.template.conditions, &shadowed.policy.template.conditions)
         && space.first_outside(&shadowed.enforced_coverage, &shadow.enforced_coverage).is_none()
         && !budget.is_exhausted()

@@ -4,6 +4,7 @@ use super::DocumentIssue;
 use super::facts::{not_found_message, unknown_cluster, unknown_project};
 use super::file::{CaseEntry, CaseExpectations, ExpectedReviewResult, ReviewEntry, TargetEntry, TestDocument};
 use crate::Timestamp;
+use crate::danger::{Assessment, Danger};
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId};
 use crate::names;
@@ -19,6 +20,7 @@ pub(super) struct ResolvedCase {
     pub path: Path,
     pub name: String,
     pub input: RequestInput,
+    pub assessment: Assessment,
     pub at: Timestamp,
     pub reviews: Vec<ResolvedReview>,
     pub expect: CaseExpectations,
@@ -63,7 +65,16 @@ fn resolve_case(
     let reviews: Vec<Option<ResolvedReview>> = (entry.reviews.iter().enumerate())
         .map(|(number, review)| resolve_review(review, &path.key("reviews").index(number), facts, errors))
         .collect();
+    let assessment = entry.request.changes.as_ref().map_or(Assessment::NO_PAYLOAD, |words| {
+        let parse = |word: &String| {
+            word.parse::<Danger>()
+                .map_err(|message| errors.push(DocumentIssue::new(request_path.key("changes"), message)))
+                .ok()
+        };
+        Assessment::certain(words.iter().filter_map(parse).collect())
+    });
     Some(ResolvedCase {
+        assessment,
         input: RequestInput {
             id: RequestId(Uuid::from_u128(1)),
             number: 1,

@@ -116,6 +116,9 @@ pub(super) struct RequestEntry {
     pub target: TargetEntry,
     #[serde(default)]
     pub reason: String,
+    /// The dangers in the payload. If absent, the request has no payload.
+    #[serde(default)]
+    pub changes: Option<Vec<String>>,
     #[serde(deserialize_with = "deserialize_timestamp")]
     pub at: Timestamp,
 }

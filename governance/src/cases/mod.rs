@@ -20,7 +20,8 @@
 //! | `cases` | at least one: `name`, `request`, `reviews`, `expect` |
 //!
 //! A `request` has `requester`, `action`, `target` (`project`, `environment`, `cluster`, or none for the organization),
-//! `reason` and `at`, the RFC 3339 time of the request and all its reviews. Policy tests don't check that the requester
+//! `reason`, `changes` (the dangers in its payload; omit it for no payload) and `at`, the RFC 3339 time of the request
+//! and all its reviews. Policy tests don't check that the requester
 //! is active and has permission, or that the target is valid for the action. A review has `by`, `verdict` (approve or
 //! reject) and optionally `expect`: recorded, not-eligible, already-reviewed or closed.
 //!
@@ -53,7 +54,7 @@ pub use crate::yaml::Problem;
 pub use report::{CaseReport, Difference, Report, ReportValue};
 
 use crate::policy_file::empty_approvers_warnings;
-use crate::simulation::dry_run;
+use crate::simulation::dry_run_assessed;
 use crate::yaml::{Path, locate, parse_documents};
 use file::TestDocument;
 
@@ -92,7 +93,7 @@ pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
         report.warnings.extend(empty_approvers_warnings(text, number, &read.tree));
         for case in cases {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();
-            let actual = dry_run(&case.input, &reviews, &facts, case.at);
+            let actual = dry_run_assessed(&case.input, case.assessment, &reviews, &facts, case.at);
             let differences = compare::differences(&case, &actual, &facts);
             // Finding the line parses the file again, so do it only for failed cases.
             let line = (!differences.is_empty()).then(|| locate(text, number, &case.path).0);

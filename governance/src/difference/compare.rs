@@ -9,7 +9,7 @@ use similar::{Algorithm, DiffOp, capture_diff_slices_deadline};
 use super::language::Language;
 use super::lines::{LineEnding, LineIndex};
 use super::pairs::{MAX_COMPARISONS_PER_DIFF, pair_lines};
-use super::secrets::secrets_in_line;
+use super::reader::secrets_in_line;
 
 /// A line on one side of a diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

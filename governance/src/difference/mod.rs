@@ -1,4 +1,4 @@
-//! Line diffs of payloads, with secret redaction. Pages show the full diff, and notifications show a short summary.
+//! Line diffs of payloads, and the reader that finds their changes, dangers and secrets.
 //!
 //! | item | purpose |
 //! |---|---|
@@ -6,6 +6,7 @@
 //! | [`pretty_print_json`] | formats JSON with one value per line |
 //! | [`compare()`], [`patch`] | diffs two texts side by side, or parses an existing diff |
 //! | [`changed_ranges`] | finds the changed words within a line |
+//! | [`read_changes`] | reads a payload by its structure, as a list of changes |
 //! | [`find_secrets`] | finds secrets, which stay masked until someone reveals them |
 //! | [`summarize_changes`] | builds a summary without secrets, for email and chat |
 
@@ -15,16 +16,16 @@ mod lines;
 mod pairs;
 pub mod patch;
 mod pretty_json;
-mod secrets;
-mod summary;
-mod terraform;
+mod reader;
 mod word_diff;
 
 pub use compare::{DiffLine, Row, Rows, TextComparison, compare};
 pub use language::{Language, quoted_string_end};
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
-pub use secrets::{SECRET_MASK, find_secrets, secrets_in_line};
-pub use summary::summarize_changes;
+pub use reader::{
+    ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, SECRET_MASK, Section,
+    find_secrets, read_changes, secrets_in_line, summarize_changes,
+};
 pub use word_diff::changed_ranges;
 
 pub use crate::deprecated::difference::*;

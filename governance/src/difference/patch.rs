@@ -56,7 +56,7 @@ fn parse_unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
 /// then old lines after `<` and new lines after `>`).
 fn parse_without_hunks(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     // Don't parse Terraform plans: their signs are indented, and `-/+` isn't a removed line.
-    if super::terraform::totals(&crate::terminal::strip_colours(text)).next().is_some() {
+    if super::reader::is_text_plan(&crate::terminal::strip_colours(text)) {
         return None;
     }
     let is_helm_heading = |line: &str| {
@@ -122,7 +122,7 @@ fn is_file_header(old: &str, new: &str) -> bool {
 }
 
 /// Whether a line is a `diff` change command, such as `12c12`, `3,4d2` or `7a8,9`.
-fn is_change_command(line: &str) -> bool {
+pub(super) fn is_change_command(line: &str) -> bool {
     let range = |text: &str| {
         let mut numbers = text.split(',');
         let number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());

@@ -4,6 +4,7 @@ use super::clocks::ZoneDatabase;
 use super::labels::RequiredLabels;
 use super::next_days::LocalTime;
 use crate::Timestamp;
+use crate::danger::Dangers;
 use crate::finding::{Finding, Rule};
 use crate::labels::EffectiveLabels;
 use crate::letters::lower;
@@ -173,6 +174,9 @@ pub struct Conditions {
     /// The time zone for weekdays and hours. Defaults to the organization's.
     pub timezone: Option<Tz>,
     pub time_match: TimeMatch,
+    /// The dangers of which the payload must have one. See [`crate::danger::Assessment::meets`].
+    #[serde(default, skip_serializing_if = "Dangers::is_empty")]
+    pub changes: Dangers,
     /// Whether requests under the policy must give a reason. Doesn't affect whether the policy applies.
     pub require_reason: bool,
     /// The handling of requests from jobs that no known member started. If absent, only service accounts are blocked.
@@ -220,7 +224,7 @@ impl UnknownTrigger {
 impl Conditions {
     /// Whether no condition restricts when the policy applies.
     pub fn always(&self) -> bool {
-        !self.limits_targets() && !self.limits_time()
+        !self.limits_targets() && !self.limits_time() && self.changes.is_empty()
     }
 
     /// Whether there's a weekday or hour condition.
@@ -232,6 +236,7 @@ impl Conditions {
             hours,
             timezone: _,
             time_match: _,
+            changes: _,
             require_reason: _,
             unknown_trigger: _,
         } = self;
@@ -283,6 +288,7 @@ impl Conditions {
             hours: _,
             timezone: _,
             time_match: _,
+            changes: _,
             require_reason: _,
             unknown_trigger: _,
         } = self;
@@ -298,6 +304,7 @@ impl Conditions {
             hours: _,
             timezone: _,
             time_match: _,
+            changes: _,
             require_reason: _,
             unknown_trigger: _,
         } = self;
@@ -320,7 +327,7 @@ impl Conditions {
     }
 
     /// Returns findings that explain the results of [`Self::matches_environment`] and [`Self::matches_time`]. Labels
-    /// have [their own check](RequiredLabels::check).
+    /// and changes have their own checks: [`RequiredLabels::check`], [`crate::danger::Assessment::check`].
     pub fn check(&self, at: Timestamp, environment: Option<&str>, organization_zone: Tz) -> Vec<Finding> {
         let Self {
             environments,
@@ -329,6 +336,7 @@ impl Conditions {
             hours: _,
             timezone: _,
             time_match: _,
+            changes: _,
             require_reason: _,
             unknown_trigger: _,
         } = self;
@@ -410,7 +418,13 @@ impl Conditions {
         if let Some(time) = time {
             parts.push(format!("{time} ({})", self.zone(organization_zone)));
         }
+        parts.extend(self.describe_changes());
         if parts.is_empty() { t!(policy.always).to_owned() } else { parts.join(", ") }
+    }
+
+    /// Describes the `changes` condition, if there is one: "if the change destroys something".
+    pub fn describe_changes(&self) -> Option<String> {
+        (!self.changes.is_empty()).then(|| t!(dangers.condition, dangers = self.changes.phrase_for_any()))
     }
 }
 

@@ -7,6 +7,7 @@ use super::protects::every_action;
 use super::reminders::format_hours as in_hours;
 use super::{Approvers, Conditions, Escalation, Hours, Quorum, Template, TimeMatch, UnknownTrigger};
 use crate::action::Actions;
+use crate::danger::Danger;
 use crate::letters::capital;
 use crate::names::sort_key;
 use crate::people::Roster;
@@ -62,6 +63,7 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
         hours: hour_range,
         timezone,
         time_match,
+        changes: dangers,
         require_reason,
         unknown_trigger,
     } = conditions;
@@ -116,6 +118,7 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
         (t!(policy.field_delegates), yes_no(*allow_delegates)),
         (t!(policy.field_environments), join_or_placeholder(environments.iter().map(String::as_str), t!(policy.any))),
         (t!(policy.field_labels), join_or_placeholder(labels.texts().iter().map(String::as_str), t!(policy.any))),
+        (t!(dangers.field), join_or_placeholder(dangers.iter().map(Danger::title), t!(policy.any))),
         (t!(policy.field_weekdays), join_or_placeholder(weekdays.iter().map(|day| day.title()), t!(policy.any))),
         (t!(policy.field_hours), hour_range.map_or_else(|| t!(policy.any).to_owned(), format_hour_range)),
         (t!(policy.field_zone), zone.to_owned()),

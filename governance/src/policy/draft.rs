@@ -104,6 +104,10 @@ pub struct ConditionsBody {
     /// Whether both weekdays and hours must match (`all`), or just one of them (`any`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_match: Option<String>,
+    /// The payload must have one of these dangers: `destroy`, `privilege`, `exposure`, `secret`. The policy also
+    /// applies if the payload is missing or can't be read in full.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub changes: Vec<String>,
     pub require_reason: bool,
     /// The handling of requests from jobs whose starter is unknown: `block`, `block-unproved` or `allow`. Omit to block
     /// only service accounts. With `block-unproved`, jobs must prove who started them with an ID token.
@@ -173,8 +177,17 @@ impl PolicyBody {
     /// Converts a template to the input format, with members and teams as IDs and org roles as names.
     pub fn from_template(template: &Template, roster: &Roster) -> Self {
         let role_names = |ids: &BTreeSet<_>| ids.iter().map(|id| roster.role_name(*id).to_owned()).collect();
-        let Conditions { environments, labels, weekdays, hours, timezone, time_match, require_reason, unknown_trigger } =
-            &template.conditions;
+        let Conditions {
+            environments,
+            labels,
+            weekdays,
+            hours,
+            timezone,
+            time_match,
+            changes,
+            require_reason,
+            unknown_trigger,
+        } = &template.conditions;
         Self {
             name: template.name.clone(),
             description: template.description.clone(),
@@ -201,6 +214,7 @@ impl PolicyBody {
                 end_hour: hours.map(|hours| hours.end().into()),
                 timezone: timezone.map(|zone| zone.name().to_owned()),
                 time_match: (*time_match == TimeMatch::Any).then(|| "any".to_owned()),
+                changes: changes.words(),
                 require_reason: *require_reason,
                 unknown_trigger: unknown_trigger.map(|asked| asked.word().to_owned()),
             },
@@ -284,8 +298,19 @@ impl ConditionsBody {
                 None
             }
         };
+        let changes = parse_each(errors, "conditions.changes", &self.changes, str::parse).into_iter().collect();
         let require_reason = self.require_reason;
-        Conditions { environments, labels, weekdays, hours, timezone, time_match, require_reason, unknown_trigger }
+        Conditions {
+            environments,
+            labels,
+            weekdays,
+            hours,
+            timezone,
+            time_match,
+            changes,
+            require_reason,
+            unknown_trigger,
+        }
     }
 }
 

@@ -7,6 +7,7 @@ use super::protects::every_action;
 use super::{Binding, Conditions, Mode, Place, Policy, PolicySet};
 use crate::Timestamp;
 use crate::action::Action;
+use crate::danger::Assessment;
 use crate::finding::{Finding, Rule};
 use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
@@ -47,7 +48,7 @@ impl Resolution {
     }
 }
 
-/// Resolves the bindings for an action on a target at an instant.
+/// Resolves the bindings for an action on a target at an instant, for a request without a payload.
 pub fn resolve(
     set: &PolicySet,
     action: Action,
@@ -59,11 +60,7 @@ pub fn resolve(
     resolve_over(set, action, std::slice::from_ref(target), directory, zone, at)
 }
 
-/// Resolves the bindings for an action that affects several targets at once. A policy matches if it matches any target,
-/// and lists the matching bindings of all targets. Its finding describes the first matching target, or the first target
-/// if none matches.
-///
-/// Takes policies × targets steps, because at most four resources contain a target and only their bindings count.
+/// Like [`resolve_assessed`], for a request without a payload.
 pub fn resolve_over(
     set: &PolicySet,
     action: Action,
@@ -72,6 +69,24 @@ pub fn resolve_over(
     zone: Tz,
     at: Timestamp,
 ) -> Resolution {
+    resolve_assessed(set, action, targets, Assessment::NO_PAYLOAD, directory, zone, at)
+}
+
+/// Resolves the bindings for an action that affects several targets at once. A policy matches if it matches any target,
+/// and lists the matching bindings of all targets. Its finding describes the first matching target, or the first target
+/// if none matches.
+///
+/// Takes policies × targets steps, because at most four resources contain a target and only their bindings count.
+pub fn resolve_assessed(
+    set: &PolicySet,
+    action: Action,
+    targets: &[Target],
+    assessment: Assessment,
+    directory: &Directory,
+    zone: Tz,
+    at: Timestamp,
+) -> Resolution {
+    let assessment = assessment.for_action(action);
     let mut resolution = Resolution::default();
     let bound = BindingIndex::new(set);
     let contexts = targets.iter().map(|target| TargetContext {
@@ -84,7 +99,9 @@ pub fn resolve_over(
     let Some(first) = contexts.first() else { return resolution };
     for policy in set.by_name() {
         let Policy { id, template, .. } = policy;
-        let can_match = template.protects(action) && template.conditions.matches_time(at, zone);
+        let can_match = template.protects(action)
+            && template.conditions.matches_time(at, zone)
+            && assessment.meets(template.conditions.changes);
         let (mut causes, mut first_match) = (BTreeMap::new(), None);
         for context in contexts.iter().filter(|context| can_match && context.satisfies(&template.conditions)) {
             causes
@@ -98,6 +115,7 @@ pub fn resolve_over(
         ];
         why.extend(template.conditions.labels.check(&context.labels, context.noun));
         why.extend(template.conditions.check(at, context.environment, zone));
+        why.extend(assessment.check(template.conditions.changes));
         let message = if first_match.is_some() {
             t!(evaluation.applies, policy = template.name)
         } else {

@@ -24,7 +24,12 @@ impl Template {
             return t!(policy.never_applies, what);
         }
         let approvals = self.describe_approvals(roster);
-        let when = describe_schedule(&self.conditions, organization_zone);
+        let schedule = describe_schedule(&self.conditions, organization_zone);
+        let when = match self.conditions.describe_changes() {
+            Some(changes) if self.conditions.limits_time() => format!("{schedule}, {changes}"),
+            Some(changes) => changes,
+            None => schedule,
+        };
         let requester = if self.requester_can_approve {
             t!(policy.requester_can_approve)
         } else {
@@ -120,6 +125,7 @@ fn describe_schedule(conditions: &Conditions, organization_zone: Tz) -> String {
         hours,
         timezone: _,
         time_match,
+        changes: _,
         require_reason: _,
         unknown_trigger: _,
     } = conditions;

@@ -13,6 +13,7 @@ pub use decision_times::DecisionTimes;
 
 use crate::Timestamp;
 use crate::action::Action;
+use crate::danger::Assessment;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId, TemplateId};
 use crate::policy::{Place, Policy, PolicyMatch};
@@ -142,6 +143,8 @@ pub struct ReplayTally {
     pub gated_then: u64,
     /// The number of requests for which the replayed version would have required approval.
     pub gated_now: u64,
+    /// The number of those that count only because a danger in their payload can't be ruled out.
+    pub in_doubt: u64,
     pub groups: BTreeMap<Difference, DifferenceGroup>,
 }
 
@@ -166,13 +169,21 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Replays one request and updates the tally. Returns `None` if nothing changes or the target was deleted.
+    /// Like [`Self::add_assessed`], for a request whose payload wasn't read.
     pub fn add_request(&mut self, past: &PastRequest) -> Option<Difference> {
+        self.add_assessed(past, Assessment::NOT_READ)
+    }
+
+    /// Replays one request and updates the tally. Returns `None` if nothing changes or the target was deleted.
+    pub fn add_assessed(&mut self, past: &PastRequest, assessment: Assessment) -> Option<Difference> {
         self.tally.seen += 1;
         let Some(applies_now) = self.coverage.applies_to_request(past) else {
             self.tally.gone += 1;
             return None;
         };
+        let condition = self.coverage.template.conditions.changes;
+        let applies_now = applies_now && assessment.meets(condition);
+        self.tally.in_doubt += u64::from(applies_now && assessment.meets_only_by_doubt(condition));
         self.tally.gated_then += u64::from(past.then.is_some());
         self.tally.gated_now += u64::from(applies_now);
         let difference = match (&past.then, applies_now) {

@@ -7,7 +7,7 @@ use crate::execution::GiveUpReason;
 use crate::facts::Facts;
 use crate::ids::ClaimId;
 use crate::payload::Digest;
-use crate::policy::{PolicyMatch, resolve_over};
+use crate::policy::{PolicyMatch, resolve_assessed};
 use crate::refusal::{Refusal, Violation};
 
 /// The result of an attempt to claim a request.
@@ -241,7 +241,9 @@ impl Request {
     /// Returns the enforced policies that apply now but didn't when the request was opened.
     pub(super) fn added_policies(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyMatch> {
         let (targets, zone) = (self.targets(), facts.settings.timezone);
-        let current = resolve_over(&facts.policies, self.action, &targets, &facts.directory, zone, now).matched;
+        let current =
+            resolve_assessed(&facts.policies, self.action, &targets, self.assessment, &facts.directory, zone, now)
+                .matched;
         let was_enforced = |matched: &PolicyMatch| self.enforced().any(|frozen| frozen.policy.id == matched.policy.id);
         current.into_iter().filter(|matched| matched.enforced() && !was_enforced(matched)).collect()
     }

@@ -40,6 +40,7 @@ pub use resubmission::{MatchedPolicyDiff, ResubmissionChanges};
 use crate::Timestamp;
 use crate::action::{Action, Definition};
 use crate::actor::Actor;
+use crate::danger::Assessment;
 use crate::evaluation::{ApproverSuggestion, PolicyVerdict, evaluate, suggest_approvers};
 use crate::factor::Factor;
 use crate::facts::Facts;
@@ -101,6 +102,8 @@ pub struct Request {
     pub opened_by: Option<MemberId>,
     pub reason: String,
     pub digest: Digest,
+    /// The dangers that were found in the payload when the request was opened.
+    pub assessment: Assessment,
     /// Whether the request needed approval when it was opened, needed none, or was bypassed.
     pub gate: Gate,
     /// The break-glass session that bypassed the request's policies, if any.

@@ -3,11 +3,12 @@
 use super::{Basis, BypassRecord, Outcome, Request, State, bypass, targets};
 use crate::Timestamp;
 use crate::action::Action;
+use crate::danger::Assessment;
 use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
 use crate::facts::Facts;
 use crate::gate::{self, Gate, GateDecision, JobStarter};
 use crate::ids::{MemberId, RequestId, TokenId};
-use crate::payload::Digest;
+use crate::payload::{self, Digest};
 use crate::people::Permission;
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
@@ -41,6 +42,11 @@ impl RequestInput {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
     }
 
+    /// Returns the assessment of a request whose payload, if it has one, isn't read.
+    pub(crate) fn default_assessment(&self) -> Assessment {
+        if self.digest == payload::digest(None) { Assessment::NO_PAYLOAD } else { Assessment::NOT_READ }
+    }
+
     /// Returns a violation for each policy that blocks the request because the job's starter is unknown, or isn't
     /// proved by an ID token. Returns none under break-glass, which needs no approval.
     fn trigger_violations(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
@@ -57,9 +63,20 @@ impl RequestInput {
 }
 
 impl Request {
+    /// Like [`Self::open_assessed`], without reading the payload. Every `changes` condition then holds.
+    pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+        let assessment = input.default_assessment();
+        Self::open_assessed(input, assessment, facts, now)
+    }
+
     /// Opens a request as allowed, bypassed or pending. Fails with [`Refusal::MayNot`] if a permission is missing, and
     /// with all violations at once if governance checks fail.
-    pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
+    pub fn open_assessed(
+        input: RequestInput,
+        assessment: Assessment,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Outcome, Refusal> {
         let actor = input.actor();
         let has_permission =
             |needed: Permission| actor.member_id().is_some_and(|id| facts.roster.has_permission(id, needed));
@@ -67,7 +84,7 @@ impl Request {
             return Err(Refusal::MayNot(*missing));
         }
         let targets = targets(input.target, &input.touches);
-        let decision = gate::decide_over(facts, &actor, input.action, &targets, &input.reason, now);
+        let decision = gate::decide_assessed(facts, &actor, input.action, &targets, assessment, &input.reason, now);
         let unknown = input.trigger_violations(&decision, facts);
         if !unknown.is_empty() {
             return Err(Refusal::Violations(decision.violations.into_iter().chain(unknown).collect()));
@@ -93,6 +110,7 @@ impl Request {
             opened_by: input.opened_by,
             reason: input.reason.trim().to_owned(),
             digest: input.digest,
+            assessment: assessment.for_action(input.action),
             gate: decision.gate,
             session: decision.bypass.as_ref().map(|bypass| bypass.session.id),
             bypassed: Vec::new(),

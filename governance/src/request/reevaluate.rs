@@ -8,7 +8,7 @@ use crate::facts::Facts;
 use crate::gate::{JobStarter, known_triggers_required};
 use crate::ids::TemplateId;
 use crate::people::Permission;
-use crate::policy::resolve_over;
+use crate::policy::resolve_assessed;
 use crate::refusal::{Refusal, Violation};
 
 impl Request {
@@ -43,8 +43,16 @@ impl Request {
         }
         let targets = self.targets();
         let zone = facts.settings.timezone;
-        let current =
-            resolve_over(&facts.policies, self.action, &targets, &facts.directory, zone, self.opened_at).matched;
+        let current = resolve_assessed(
+            &facts.policies,
+            self.action,
+            &targets,
+            self.assessment,
+            &facts.directory,
+            zone,
+            self.opened_at,
+        )
+        .matched;
         let (mut policies, mut dropped) = (Vec::new(), Vec::new());
         for id in newer {
             let Some(index) = self.matched.iter().position(|matched| matched.policy.id == id) else { continue };

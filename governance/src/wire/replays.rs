@@ -81,6 +81,9 @@ pub struct ReplayView {
     pub gated_then: u64,
     /// The number of requests that would have needed approval for the replayed version.
     pub gated_now: u64,
+    /// The number of those that meet a `changes` condition only because their payload is missing or unreadable.
+    #[serde(default)]
+    pub in_doubt: u64,
     /// The affected requests, grouped by the kind of difference.
     pub differences: Vec<ReplayGroup>,
     /// The estimated waiting times. Absent if there is nothing to compare with.

@@ -3,6 +3,7 @@
 use super::Ref;
 use super::requests::{BindingRef, FinishView, PayloadBody, TargetBody, TargetView, check_text, target_body};
 use crate::action::Action;
+use crate::danger::Assessment;
 use crate::evaluation::Finding;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
@@ -14,7 +15,7 @@ use crate::people::{Permission, Roster};
 use crate::policy::{Mode, Policy};
 use crate::refusal::{Refusal, Violation};
 use crate::request::{RequestInput, StateName, Verdict};
-use crate::simulation::{PolicySimulation, SimulatedPolicyStatus, Simulation, simulate};
+use crate::simulation::{PolicySimulation, SimulatedPolicyStatus, Simulation, simulate_assessed};
 use crate::{Request, Timestamp};
 use chrono::Datelike;
 use serde::{Deserialize, Serialize};
@@ -38,7 +39,7 @@ pub struct SimulationBody {
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Timestamp>,
-    /// An optional payload. It doesn't affect the result, but the response includes its digest.
+    /// An optional payload, for policies with a `changes` condition. The response includes its digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payload: Option<PayloadBody>,
     /// Reviews, in order.
@@ -230,8 +231,13 @@ pub struct ReceivedReview {
 impl SimulationView {
     /// Simulates the scenario and builds the view of its result.
     pub fn from_scenario(scenario: &Scenario, facts: &Facts) -> Self {
+        Self::from_assessed_scenario(scenario, scenario.input.default_assessment(), facts)
+    }
+
+    /// Like [`Self::from_scenario`], for a request whose payload was read.
+    pub fn from_assessed_scenario(scenario: &Scenario, assessment: Assessment, facts: &Facts) -> Self {
         let Scenario { input, reviews, at } = scenario;
-        let simulation = simulate(input, reviews, facts, *at);
+        let simulation = simulate_assessed(input, assessment, reviews, facts, *at);
         let roster = &facts.roster;
         let mut policies: Vec<_> =
             simulation.policies.iter().map(|simulated| SimulatedPolicy::new(simulated, facts)).collect();

@@ -56,8 +56,7 @@ impl RequestBrief {
     /// Summarizes a request as of `now`. `payload` can be `None` unless [`PayloadBrief::is_required_for`] returns true.
     /// `token` is the name of the API token that opened the request. `base_url` has no trailing slash.
     ///
-    /// Can be slow, because it compares the payload with the current version and checks whether policy changes weaken a
-    /// policy.
+    /// Can be slow, because it checks whether policy changes weaken a policy.
     pub fn new(
         request: &Request,
         payload: Option<&Payload>,

@@ -3,7 +3,7 @@
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::action::Action;
-use governance::difference::summarize_changes;
+use governance::change_summary::ChangeSummary;
 use governance::evaluation::SearchBudget;
 use governance::facts::Facts;
 use governance::payload::Payload;
@@ -16,7 +16,7 @@ use governance::wire::break_glass::SessionPayload;
 /// below the default, because a slow summary delays the emails and chat messages queued behind it.
 const COMPARISON_BUDGET: usize = 40_000;
 
-/// The maximum number of lines in [`PayloadBrief::Difference`].
+/// The maximum number of changes in [`PayloadBrief::Difference`].
 const MAX_DIFFERENCES: usize = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub enum PayloadBrief {
     Session(RequestedSession),
     /// Changes to policies and bindings, one per line, with whether each weakens approvals.
     Changes(Vec<String>),
-    /// Differences from the current version, one per line, most significant first: "image 1.5.0 → 1.5.1".
+    /// The lines of a [`ChangeSummary`], dangers first: "Destroys 1, changes 2", "image 1.5.0 → 1.5.1".
     Difference(Vec<String>),
 }
 
@@ -42,20 +42,21 @@ pub struct RequestedSession {
 }
 
 impl PayloadBrief {
-    /// Returns whether the summary needs the payload, however large it is. That's the case for break-glass and policy
+    /// Returns whether the summary needs the payload itself. That's the case for break-glass and policy
     /// changes, where the action and target alone don't say what is requested.
     pub const fn is_required_for(action: Action) -> bool {
         matches!(action, Action::BreakGlassInitiate | Action::EnvironmentPolicyUpdate)
     }
 
-    /// Summarizes the payload as of `now`. Returns `None` if there is nothing to list.
+    /// Returns `None` if there is nothing to list.
+    pub fn from_summary(summary: &ChangeSummary) -> Option<Self> {
+        Some(summary.to_text(MAX_DIFFERENCES)).filter(|lines| !lines.is_empty()).map(Self::Difference)
+    }
+
+    /// Summarizes a requested session or policy change as of `now`. Returns `None` if there is nothing to list.
     pub(super) fn from_payload(request: &Request, payload: &Payload, facts: &Facts, now: Timestamp) -> Option<Self> {
         if let Some(session) = SessionPayload::read(request.action, payload) {
             return Some(Self::Session(RequestedSession::from_payload(session)));
-        }
-        if !Self::is_required_for(request.action) {
-            let lines = summarize_changes(payload, MAX_DIFFERENCES);
-            return (!lines.is_empty()).then_some(Self::Difference(lines));
         }
         let set = request.requested_changes(payload, now)?;
         let lines: Vec<String> =

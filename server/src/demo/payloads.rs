@@ -42,6 +42,16 @@ pub fn command(line: &str) -> PayloadBody {
     }
 }
 
+/// Builds a plan that does more than its reason says: it also destroys a bucket and opens a port.
+pub fn terraform_plan() -> PayloadBody {
+    PayloadBody { text: Some(include_str!("files/plan.txt").to_owned()), ..PayloadBody::default() }
+}
+
+/// Builds manifests with five dangers among routine changes.
+pub fn cleanup_manifests() -> PayloadBody {
+    yaml_change(include_str!("files/manifests-before.yaml"), include_str!("files/manifests.yaml"))
+}
+
 fn yaml_change(before: &str, after: &str) -> PayloadBody {
     PayloadBody { before: Some(before.into()), ..manifest(after) }
 }

@@ -1,7 +1,8 @@
-//! The policies of the demo organization: the first three presets, a policy for cluster commands, and a policy in
-//! observe mode.
+//! The policies of the demo organization: the first three presets, a policy for cluster commands, a policy for dangerous
+//! changes, and a policy in observe mode.
 
 use chrono::TimeDelta;
+use governance::action::{ActionBody, ready_made};
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::presets::presets;
 use governance::policy::{Mode, PolicyBody};
@@ -18,8 +19,10 @@ const CHANGE_REASON: &str = "Roll-out of the new change policy";
 pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let olivia = world.person("olivia")?.clone();
     let mut policies: Vec<PolicyBody> = presets().into_iter().take(3).map(|preset| preset.body).collect();
-    policies.extend([cluster_command_policy(), trial_policy()]);
-    let file = PolicyFile { actions: None, policies, bindings: binding_entries() };
+    policies.extend([cluster_command_policy(), dangerous_change_policy(), trial_policy()]);
+    let terraform = ready_made().into_iter().filter(|definition| definition.action.key() == "terraform.apply");
+    let actions = Some(terraform.map(|definition| ActionBody::from(&definition)).collect());
+    let file = PolicyFile { actions, policies, bindings: binding_entries() };
     let options = ApplyOptions { reason: CHANGE_REASON.to_owned(), ..ApplyOptions::default() };
     world.clock.advance(TimeDelta::minutes(3));
     files::apply(&world.system, &olivia, &file, &options, None).await.map(drop)
@@ -48,6 +51,21 @@ fn cluster_command_policy() -> PolicyBody {
         require_step_up: false,
         allow_delegates: false,
         reminders: None,
+    }
+}
+
+fn dangerous_change_policy() -> PolicyBody {
+    PolicyBody {
+        name: "Dangerous Terraform Plans".to_owned(),
+        description: "Plans that destroy something or affect privileges need someone from security.".to_owned(),
+        scope: "organization".to_owned(),
+        actions: vec!["terraform.apply".to_owned()],
+        quorum: QuorumBody { required_team_ids: vec!["security".to_owned()], ..QuorumBody::default() },
+        conditions: ConditionsBody {
+            changes: ["destroy", "privilege"].map(str::to_owned).to_vec(),
+            ..ConditionsBody::default()
+        },
+        ..trial_policy()
     }
 }
 
@@ -81,6 +99,7 @@ fn binding_entries() -> Vec<BindingEntry> {
         gate("checkout/production"),
         BindingEntry { project: Some("checkout".to_owned()), ..policy("Production Release Approval") },
         BindingEntry { organization: Some(true), ..policy("Off-Hours Change Gate") },
+        BindingEntry { organization: Some(true), ..policy("Dangerous Terraform Plans") },
         on_cluster("eu-1"),
         on_cluster("us-1"),
         BindingEntry {

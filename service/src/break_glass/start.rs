@@ -45,6 +45,7 @@ pub async fn start(
         let json = serde_json::to_value(SessionPayload::from_new_session(&new_session, token_refs, &facts.directory))
             .or_internal()?;
         let new = NewRequest {
+            summary: None,
             action: Action::BreakGlassInitiate,
             target: Target::ORGANIZATION,
             touches: BTreeSet::new(),

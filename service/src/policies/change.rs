@@ -111,6 +111,7 @@ fn build_policy_update_request(
     let json = serde_json::to_value(set).or_internal()?;
     let before = set.with_current_versions(facts).map(serde_json::to_value).transpose().or_internal()?;
     Ok(NewRequest {
+        summary: None,
         action: Action::EnvironmentPolicyUpdate,
         target,
         touches: if affected_targets.len() == 1 { BTreeSet::new() } else { affected_targets },

@@ -109,6 +109,7 @@ async fn open_resource_request(
     authorize_end_of_bindings(&tx, caller, action, &target, &facts).await?;
     let touches = BTreeSet::new();
     let new = NewRequest {
+        summary: None,
         action,
         target,
         touches,

@@ -3,12 +3,14 @@
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::execute;
 use super::gated::authorize_end_of_bindings;
+use super::summarize::summarize;
 use super::superseding::supersede;
 use super::trigger::RequesterAttribution;
 use super::view::ViewContext;
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::{Tx, bound_inputs, events, executors, facts, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
+use governance::change_summary::ChangeSummary;
 use governance::ids::RequestId;
 use governance::payload::{self, BoundInputs, Payload};
 use governance::request::{Request, RequestInput};
@@ -48,7 +50,8 @@ pub async fn open_bound(
     bound: &BoundInputs,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
-    retry_on_conflict(key, || validate_and_open(system, caller, &body, bound, key)).await
+    let summary = summarize(body.payload.as_ref()).await?;
+    retry_on_conflict(key, || validate_and_open(system, caller, &body, bound, summary.as_ref(), key)).await
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
@@ -57,11 +60,12 @@ async fn validate_and_open(
     caller: &Caller,
     body: &OpenBody,
     bound: &BoundInputs,
+    summary: Option<&ChangeSummary>,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
     let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
     loop {
-        match try_open(system, caller, body, bound, &payload, key).await? {
+        match try_open(system, caller, body, bound, &payload, summary, key).await? {
             Ok(opened) => return Ok(opened),
             Err(SchemaChanged(schema)) => payload = CheckedPayload::with_schema(system, body, schema).await?,
         }
@@ -77,6 +81,7 @@ async fn try_open(
     body: &OpenBody,
     bound: &BoundInputs,
     payload: &CheckedPayload,
+    summary: Option<&ChangeSummary>,
     key: Option<&Idempotency>,
 ) -> Result<Result<OpenedRequest, SchemaChanged>, Error> {
     let tx = system.store.write_as(caller).await?;
@@ -94,6 +99,7 @@ async fn try_open(
     }
     let new = NewRequest {
         bound: bound.clone(),
+        summary: summary.cloned(),
         ..validate(&tx, system, caller, body, payload.result.clone(), &facts).await?
     };
     check_bound_inputs(&tx, caller, &new, &facts).await?;
@@ -123,6 +129,8 @@ pub(crate) struct NewRequest {
     pub touches: BTreeSet<Target>,
     pub reason: String,
     pub payload: Option<Payload>,
+    /// The summary of the payload, if it was read.
+    pub summary: Option<ChangeSummary>,
     pub bound: BoundInputs,
     /// The ID and number of the earlier request that this one resubmits.
     pub resubmission_of: Option<(RequestId, u64)>,
@@ -180,7 +188,17 @@ async fn validate(
     match (action, target, reason, payload) {
         (Ok(action), Ok(target), Ok(reason), Ok(payload)) => {
             let (touches, bound) = (BTreeSet::new(), BoundInputs::default());
-            Ok(NewRequest { action, target, touches, reason, payload, bound, resubmission_of, triggered_by })
+            Ok(NewRequest {
+                action,
+                target,
+                touches,
+                reason,
+                payload,
+                summary: None,
+                bound,
+                resubmission_of,
+                triggered_by,
+            })
         }
         _ => Err(Error::internal("a validated request lacks a required field")),
     }
@@ -226,8 +244,14 @@ pub(crate) async fn open_in_transaction(
         digest: new.bound.digest_with(payload::digest(new.payload.as_ref())),
         resubmission_of: new.resubmission_of,
     };
-    let outcome = Request::open(input, &facts, system.now())?;
-    let recorded = requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), &facts).await?;
+    // A payload says nothing about an action that Countersign runs itself.
+    let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
+    let outcome = match &summary {
+        Some(summary) => Request::open_assessed(input, summary.assessment(), &facts, system.now())?,
+        None => Request::open(input, &facts, system.now())?,
+    };
+    let recorded =
+        requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;
     supersede(tx, &recorded, &facts, system.now()).await?;
     execute::run_if_approved(tx, system, recorded, facts).await

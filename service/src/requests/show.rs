@@ -226,7 +226,11 @@ fn build_preview(
     let policies = decision.matched.iter().map(|matched| PreviewPolicy {
         policy: Ref::new(matched.policy.id.0, &matched.policy.template.name),
         mode: matched.mode,
-        quorum: matched.policy.template.quorum.sentence(&facts.roster),
+        // A preview has no payload, so say that the policy depends on it.
+        quorum: std::iter::once(matched.policy.template.quorum.sentence(&facts.roster))
+            .chain(matched.policy.template.conditions.describe_changes())
+            .collect::<Vec<_>>()
+            .join(", "),
         eligible: eligible(&matched.policy, requester, &facts.roster)
             .map(|(member, _)| Ref::new(member.id.0, &member.name))
             .collect(),

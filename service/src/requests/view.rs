@@ -7,6 +7,7 @@ use crate::store::executions::{self, Execution};
 use crate::store::executors::{self as store, Executor};
 use crate::store::{RelatedRowHints, Tx, log, retention};
 use crate::{Caller, Error, System};
+use governance::change_summary::ChangeSummary;
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
 use governance::wire::privacy::PayloadRemoved;
@@ -16,6 +17,7 @@ use governance::{Facts, StateName, Timestamp};
 /// The data needed for a request's view, besides the request and the facts.
 pub(super) struct ViewContext {
     media_type: Option<String>,
+    summary: Option<ChangeSummary>,
     /// The record of the payload's removal, if it was removed.
     payload_removal: Option<PayloadRemoved>,
     /// The request's execution, if it was handed to an executor.
@@ -46,6 +48,7 @@ impl ViewContext {
         Ok(Self {
             payload_removal: if payload_can_be_removed { retention::find_removal(tx, id).await? } else { None },
             execution: executions::find_if_hinted(tx, id, &hints).await?,
+            summary: hints.summary()?,
             media_type: hints.media_type,
             cancellation_comment: cancelled,
             executors: store::list(tx, caller.organization).await?,
@@ -65,6 +68,7 @@ impl ViewContext {
     pub(super) fn build_view(self, request: &Request, facts: &Facts) -> RequestView {
         let Self {
             media_type,
+            summary,
             payload_removal: removed,
             execution,
             cancellation_comment: cancelled,
@@ -76,6 +80,7 @@ impl ViewContext {
         let view = RequestView::new(request, media_type, facts, viewer, &base_url, now);
         let mut view = view.with_finish(request, viewer.member, &facts.roster).with_violations(request, facts, now);
         view.payload.removed = removed;
+        view.payload.summary = summary;
         if let Some(cancellation) = &mut view.cancellation {
             cancellation.comment = cancelled;
         }

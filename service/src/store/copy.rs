@@ -86,6 +86,7 @@ tables! {
     payloads,
     removed_payloads,
     bound_inputs,
+    change_summaries,
     request_policies,
     request_places,
     request_reminders,

@@ -1,10 +1,10 @@
-//! Queries that select request payloads by size.
+//! Queries for the size and the summary of a payload, which avoid loading it.
 
-use super::entities::{payloads, requests};
+use super::entities::{change_summaries, payloads, requests};
 use super::{Tx, json};
 use crate::Error;
+use governance::change_summary::ChangeSummary;
 use governance::ids::{OrganizationId, RequestId};
-use governance::payload::Payload;
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
@@ -31,10 +31,9 @@ pub async fn has_large(tx: &Tx, organization: OrganizationId, id: RequestId, min
     Ok(large.is_some())
 }
 
-/// Returns a request's payload if it has one that is smaller than `limit_bytes`.
-pub async fn find_if_small(tx: &Tx, id: RequestId, limit_bytes: i64) -> Result<Option<Payload>, Error> {
-    let row = payloads::Entity::find_by_id(id.0).filter(size_in_bytes().lt(limit_bytes)).one(&**tx).await?;
-    row.map(|row| json::deserialize(&row.payload)).transpose()
+pub async fn summary(tx: &Tx, id: RequestId) -> Result<Option<ChangeSummary>, Error> {
+    let row = change_summaries::Entity::find_by_id(id.0).one(&**tx).await?;
+    row.map(|row| json::deserialize(&row.summary)).transpose()
 }
 
 /// Builds the expression for a stored payload's size. A payload can include a previous version for showing a diff.

@@ -1,11 +1,12 @@
 //! Loads the data that other tables hold about requests. Uses one statement, because a round trip costs more than the
 //! joins.
 
-use super::entities::{executions, payloads, requests, reviews};
+use super::entities::{change_summaries, executions, payloads, requests, reviews};
 use super::prepared::{PreparedQuery, parameter};
 use super::{Tx, json, superseding};
 use crate::Error;
 use governance::Timestamp;
+use governance::change_summary::ChangeSummary;
 use governance::ids::{MemberId, RequestId};
 use governance::request::Review;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
@@ -29,6 +30,14 @@ pub struct RelatedRowHints {
     pub media_type: Option<String>,
     /// `false` only if the request has no execution. The flag can stay `true` after an execution is withdrawn.
     pub has_execution: bool,
+    /// The payload's summary as JSON. Most callers don't need it parsed.
+    pub(super) summary: Option<String>,
+}
+
+impl RelatedRowHints {
+    pub fn summary(&self) -> Result<Option<ChangeSummary>, Error> {
+        self.summary.as_deref().map(json::deserialize).transpose()
+    }
 }
 
 /// Loads the relations of these requests, by request id.
@@ -53,15 +62,21 @@ pub(super) async fn load_one(
     static QUERY: PreparedQuery = PreparedQuery::new(|| {
         select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
             .column((payloads::Entity, payloads::Column::MediaType))
+            .column((change_summaries::Entity, change_summaries::Column::Summary))
             .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
             .left_join(payloads::Entity, joins_request(payloads::Column::RequestId))
+            .left_join(change_summaries::Entity, joins_request(change_summaries::Column::RequestId))
             .left_join(executions::Entity, joins_request(executions::Column::RequestId))
             .take()
     });
     let found = QUERY.rows(tx, [row.id.into(), now.into()]).await?;
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
-    let hints = RelatedRowHints { media_type: first.try_get_by("media_type")?, has_execution: execution.is_some() };
+    let hints = RelatedRowHints {
+        media_type: first.try_get_by("media_type")?,
+        summary: first.try_get_by("summary")?,
+        has_execution: execution.is_some(),
+    };
     Ok((group_by_request(&found)?.remove(&row.id).unwrap_or_default(), hints))
 }
 

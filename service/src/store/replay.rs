@@ -4,6 +4,7 @@
 use super::entities::{events, request_policies, requests};
 use super::{Tx, actions, json};
 use crate::{Error, OrInternal};
+use governance::danger::Assessment;
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
@@ -107,8 +108,8 @@ struct MatchedPolicySummary {
     past_effect: Option<Arc<PastEnforcement>>,
 }
 
-/// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate decision
-/// and matched policies of a request.
+/// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate decision,
+/// matched policies and assessment of a request.
 type PastRequestRow = (
     Uuid,
     i64,
@@ -121,6 +122,7 @@ type PastRequestRow = (
     Timestamp,
     String,
     Option<String>,
+    Option<String>,
 );
 
 impl ReplayReader {
@@ -130,9 +132,9 @@ impl ReplayReader {
     }
 
     /// Returns the next batch, which is empty at the end.
-    pub async fn next_batch(&mut self, tx: &Tx) -> Result<Vec<PastRequest>, Error> {
+    pub async fn next_batch(&mut self, tx: &Tx) -> Result<Vec<(PastRequest, Assessment)>, Error> {
         let rows: Vec<PastRequestRow> = self.select_batch().into_tuple().all(&**tx).await?;
-        if let Some((_, number, .., at, _, _)) = rows.last() {
+        if let Some((_, number, .., at, _, _, _)) = rows.last() {
             self.cursor = Some((*at, *number));
         }
         rows.into_iter().map(|row| self.parse_row(row)).collect()
@@ -152,6 +154,7 @@ impl ReplayReader {
             .expr(affected_environments_column())
             .columns([requests::Column::RequesterId, requests::Column::OpenedAt, requests::Column::Gate])
             .expr(self.matched_policies_column())
+            .column(requests::Column::Assessment)
             .filter(requests::Column::OrganizationId.eq(self.period.organization.0))
             .filter(requests::Column::OpenedAt.gte(self.period.since));
         if let Some((at, number)) = self.cursor {
@@ -174,10 +177,11 @@ impl ReplayReader {
         Expr::case(condition, Expr::col((requests::Entity, requests::Column::Matched))).into()
     }
 
-    fn parse_row(&mut self, row: PastRequestRow) -> Result<PastRequest, Error> {
-        let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, stored) = row;
+    fn parse_row(&mut self, row: PastRequestRow) -> Result<(PastRequest, Assessment), Error> {
+        let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, stored, assessment) =
+            row;
         let stored = stored.map(|text| self.summarize_policies(text)).transpose()?;
-        Ok(PastRequest {
+        let request = PastRequest {
             id: RequestId(id),
             action: action.parse().or_internal()?,
             target: Target {
@@ -190,7 +194,8 @@ impl ReplayReader {
             opened_at,
             gated: gate == Gate::Pending.word() && stored.as_ref().is_none_or(|stored| stored.has_enforced_policy),
             then: stored.and_then(|stored| stored.past_effect),
-        })
+        };
+        Ok((request, super::requests::parse_assessment(assessment.as_deref())?))
     }
 
     fn summarize_policies(&mut self, text: String) -> Result<MatchedPolicySummary, Error> {

@@ -1,7 +1,7 @@
 //! Stores requests. Only [`insert`] and [`record`] write a request. Both also notify members and update the request's
 //! execution.
 
-use super::entities::{claims, events as log, payloads, requests, reviews};
+use super::entities::{change_summaries, claims, events as log, payloads, requests, reviews};
 use super::notifications::OutcomeActors;
 use super::prepared::{PreparedQuery, parameter};
 use super::related::{self, RelatedRowHints, RequestRelations};
@@ -9,6 +9,8 @@ use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews}
 use super::{Tx, actions, events, facts, json, reactions, reminders, superseding};
 use crate::{Error, OrInternal};
 use governance::action::Definition;
+use governance::change_summary::ChangeSummary;
+use governance::danger::Assessment;
 use governance::event::{EventKind, Happening};
 use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TokenId,
@@ -206,6 +208,7 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         opened_by: row.opened_by_id.map(MemberId),
         reason: row.reason,
         digest: row.digest.parse().or_internal()?,
+        assessment: parse_assessment(row.assessment.as_deref())?,
         gate: json::parse_variant(&row.gate)?,
         session: row.session_id.map(BreakGlassSessionId),
         bypassed: Vec::new(),
@@ -225,12 +228,17 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
     })
 }
 
-/// Inserts a request with its payload, appends its events, and notifies members.
+pub(super) fn parse_assessment(stored: Option<&str>) -> Result<Assessment, Error> {
+    stored.map_or(Ok(Assessment::NOT_READ), json::deserialize)
+}
+
+/// Inserts a request with its payload and summary, appends its events, and notifies members.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
     outcome: &Outcome,
     payload: Option<&Payload>,
+    summary: Option<&ChangeSummary>,
     facts: &Facts,
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
@@ -268,6 +276,7 @@ pub async fn insert(
         next_reminder_at: Set(request.next_reminder_check()),
         version: Set(1),
         opened_by_id: Set(request.opened_by.map(|id| id.0)),
+        assessment: Set(Some(json::serialize(&request.assessment)?)),
     };
     requests::Entity::insert(row).exec_without_returning(&**tx).await?;
     if let Some(payload) = payload {
@@ -278,12 +287,18 @@ pub async fn insert(
         };
         payloads::Entity::insert(row).exec_without_returning(&**tx).await?;
     }
+    let summary = summary.map(json::serialize).transpose()?;
+    if let Some(summary) = summary.clone() {
+        let row = change_summaries::ActiveModel { request_id: Set(request.id.0), summary: Set(summary) };
+        change_summaries::Entity::insert(row).exec_without_returning(&**tx).await?;
+    }
     lookup_tables::insert(tx, organization, request, &facts.directory).await?;
     let events = events::append(tx, organization, outcome.events()).await?;
     let actors = OutcomeActors::default().with_outcome(outcome);
     let execution = reactions::on_request_outcome(tx, organization, None, outcome, &events, &actors, facts).await?;
     let hints = RelatedRowHints {
         media_type: payload.map(|payload| payload.media_type().to_owned()),
+        summary,
         has_execution: execution,
     };
     Ok(LoadedRequest { request: request.clone(), organization, hints, version: 1, actors })

@@ -1,7 +1,7 @@
 //! Stores the retention period of payloads, and purges old payloads.
 
 use super::Tx;
-use super::entities::{deliveries, events, organizations, payloads, removed_payloads, requests};
+use super::entities::{change_summaries, deliveries, events, organizations, payloads, removed_payloads, requests};
 use super::facts::snapshot;
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
@@ -61,7 +61,7 @@ pub async fn payload_json(tx: &Tx, id: RequestId) -> Result<Option<String>, Erro
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
-/// Deletes payloads, and clears the bodies of their requests' finished webhook deliveries. Returns the number of
+/// Deletes payloads with their summaries, and clears the bodies of their requests' finished webhook deliveries. Returns the number of
 /// deleted payloads.
 pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
@@ -70,6 +70,10 @@ pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: 
     if removed == 0 {
         return Ok(0);
     }
+    change_summaries::Entity::delete_many()
+        .filter(change_summaries::Column::RequestId.is_in(ids()))
+        .exec(&**tx)
+        .await?;
     let after_months = i32::try_from(after_months).or_internal()?;
     let rows = ids().map(|request_id| removed_payloads::Model { request_id, at: now, after_months });
     let keep_existing = OnConflict::column(removed_payloads::Column::RequestId).do_nothing().to_owned();

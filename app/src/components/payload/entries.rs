@@ -1,6 +1,8 @@
 //! Selects the diff rows to show: the changes and a few lines of context.
 
-use governance::difference::Rows;
+use std::collections::HashMap;
+
+use governance::difference::{Rows, Section};
 
 /// The number of unchanged lines shown before and after a change.
 const CONTEXT_LINES: usize = 3;
@@ -49,6 +51,24 @@ pub fn diff_entries(rows: &Rows<'_>, show_all: bool) -> Vec<DiffEntry> {
         at = end;
     }
     entries
+}
+
+/// Returns the names of objects by the index of the entry that they stand above. That's the first visible row of each
+/// object, because the row with its name can be folded away.
+pub fn row_headings<'a>(rows: &Rows<'_>, entries: &[DiffEntry], sections: &'a [Section]) -> HashMap<usize, &'a str> {
+    let titles: HashMap<_, _> =
+        sections.iter().map(|section| ((section.line.side, section.line.number), &*section.title)).collect();
+    let (mut headings, mut waiting) = (HashMap::new(), None);
+    for (index, entry) in entries.iter().enumerate().filter(|_| !titles.is_empty()) {
+        let covered = match *entry {
+            DiffEntry::Row(row) | DiffEntry::Folded(row) => row..row + 1,
+            DiffEntry::Gap { first, count } => first..first + count,
+        };
+        let starts = covered.flat_map(|row| rows.row(row).sides()).filter_map(|side| titles.get(&side.anchor));
+        waiting = starts.last().copied().or(waiting);
+        headings.extend(waiting.take_if(|_| matches!(entry, DiffEntry::Row(_))).map(|title| (index, title)));
+    }
+    headings
 }
 
 #[cfg(test)]

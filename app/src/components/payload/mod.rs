@@ -6,7 +6,7 @@
 //!
 //! | step | module |
 //! |---|---|
-//! | format JSON, compute the diff and find secrets | [`governance::difference`] |
+//! | format JSON, compute the diff, and find objects and secrets | [`governance::difference`] |
 //! | fold or omit unchanged rows | `entries` |
 //! | split into parts of limited rows and bytes, and split long lines | `parts` |
 //! | highlight syntax and changes, reveal invisible characters, mask secrets | `syntax`, `segments`, `row_renderer` |
@@ -29,4 +29,4 @@ pub use concurrency::{RenderPermit, render_cached};
 pub use options::{PayloadLayout, ViewerOptions};
 pub use rendered::RenderedPayload;
 pub use resubmission::{RenderedResubmissionDiff, ResubmissionCard};
-pub use view::PayloadCard;
+pub use view::{ChangeSummaryCard, DangerBadge, LinkedSummary, PayloadCard};

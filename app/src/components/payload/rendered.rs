@@ -1,16 +1,19 @@
 //! Prepares one part (page) of a payload for display. The result has a bounded size, however large the payload is.
 
 use std::borrow::Cow;
+use std::collections::HashMap;
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use governance::Payload;
+use governance::change_summary::{ChangeSummary, PayloadFormat};
 use governance::difference::{
-    Language, Rows, compare, find_secrets, normalize_json_pair, patch, pretty_print_json, secrets_in_line,
+    Language, PayloadChanges, PlanSign, Rows, compare, find_secrets, normalize_json_pair, patch, pretty_print_json,
+    read_changes, secrets_in_line,
 };
 use governance::terminal::{TerminalStyle, strip_colours};
 
-use super::entries::{DiffEntry, diff_entries};
+use super::entries::{DiffEntry, diff_entries, row_headings};
 use super::folds::{fold_ends, line_depths};
 use super::options::{LineRef, PayloadLayout, ViewerOptions};
 use super::parts::{LineSize, PartBoundaries, RowPosition, piece_count, piece_range};
@@ -43,6 +46,8 @@ pub struct RenderedPayload {
     pub line_ends: Option<(&'static str, &'static str)>,
     /// Whether the payload contains secrets. They are masked unless the options reveal them.
     pub has_secrets: bool,
+    /// The summary of the payload as it reads now. `None` for a diff between two payloads.
+    pub summary: Option<ChangeSummary>,
 }
 
 /// The content of one part.
@@ -66,6 +71,11 @@ pub struct RenderedLine {
     pub fold_end: usize,
     /// Whether the URL points to this line.
     pub is_target: bool,
+    /// The name of the object that starts at this line.
+    pub heading: Option<String>,
+    pub sign: Option<PlanSign>,
+    /// Whether the lines below start folded, because they describe no change.
+    pub is_preamble: bool,
 }
 
 /// Consecutive diff rows that are either all folded or all visible.
@@ -83,6 +93,8 @@ pub enum RenderedDiffRow {
     Note(DiffCell),
     /// The number of omitted unchanged lines, and the URL that shows them.
     Gap(usize, String),
+    /// The name of the object that the following rows belong to.
+    Heading(String),
 }
 
 impl RenderedDiffRow {
@@ -93,7 +105,7 @@ impl RenderedDiffRow {
             Self::Same(one, other) => is(one) || is(other),
             Self::Changed(one, other) => one.iter().chain(other).any(is),
             Self::Note(cell) => is(cell),
-            Self::Gap(..) => false,
+            Self::Gap(..) | Self::Heading(_) => false,
         }
     }
 }
@@ -151,22 +163,33 @@ impl RenderedPayload {
         if views.len() == 1 {
             views.clear();
         }
+        let changes = read_changes(payload);
         let empty = Self {
+            summary: Some(changes.summary()),
             invisible_chars: count_hidden_chars(text) + before.map_or(0, count_hidden_chars),
             layouts: views,
             has_before: before.is_some(),
             ..Self::empty(payload.media_type(), options)
         };
         let read_as = if patch.is_some() { Language::Patch } else { language };
+        // The reader's line numbers don't fit JSON that is formatted in another way.
+        let is_reformatted = empty.options.view == PayloadLayout::AsSubmitted
+            || empty.options.view == PayloadLayout::Whole && language == Language::Json;
+        let changes = &if is_reformatted { PayloadChanges::default() } else { changes };
         match (empty.options.view, before, patch) {
-            (PayloadLayout::Changes | PayloadLayout::Split, Some(before), _) => empty.with_diff(before, text, language),
-            (PayloadLayout::Changes | PayloadLayout::Split, None, Some(rows)) => {
-                empty.with_rows(&Rows::Patch(rows), [Vec::new(), find_secrets(&plain, Language::Patch)])
+            (PayloadLayout::Changes | PayloadLayout::Split, Some(before), _) => {
+                empty.with_diff(before, text, language, changes)
             }
-            (PayloadLayout::AsSubmitted, ..) => empty.with_lines(text, Language::Text, &find_secrets(text, read_as)),
+            (PayloadLayout::Changes | PayloadLayout::Split, None, Some(rows)) => {
+                empty.with_rows(&Rows::Patch(rows), [Vec::new(), find_secrets(&plain, Language::Patch)], changes)
+            }
+            (PayloadLayout::AsSubmitted, ..) => {
+                empty.with_lines(text, Language::Text, &find_secrets(text, read_as), changes)
+            }
             _ => {
-                let text = laid_out.as_deref().unwrap_or(if read_as == Language::Patch { &plain } else { text });
-                empty.with_lines(text, language, &find_secrets(text, read_as))
+                let has_own_colours = read_as == Language::Patch || changes.format == PayloadFormat::Plan;
+                let text = laid_out.as_deref().unwrap_or(if has_own_colours { &plain } else { text });
+                empty.with_lines(text, language, &find_secrets(text, read_as), changes)
             }
         }
     }
@@ -187,7 +210,7 @@ impl RenderedPayload {
             has_before: true,
             ..Self::empty(media_type, options)
         };
-        empty.with_diff(old, new, Language::from_media_type(media_type))
+        empty.with_diff(old, new, Language::from_media_type(media_type), &PayloadChanges::default())
     }
 
     fn empty(media_type: &str, options: ViewerOptions) -> Self {
@@ -203,29 +226,39 @@ impl RenderedPayload {
             too_large_to_diff: false,
             line_ends: None,
             has_secrets: false,
+            summary: None,
             options,
         }
     }
 
     /// Diffs two texts. JSON is normalized first, so that key order doesn't count as a change.
-    fn with_diff(self, before: &str, after: &str, language: Language) -> Self {
+    fn with_diff(self, before: &str, after: &str, language: Language, changes: &PayloadChanges) -> Self {
         let laid_out = normalize_json_pair(before, after, language);
         let (old, new) = laid_out.as_ref().map_or((before, after), |(old, new)| (old, new));
         if old == new {
             return Self { body: RenderedPayloadBody::Same { formatting_differs: before != after }, ..self };
         }
         if exceeds_diff_limit(old) || exceeds_diff_limit(new) {
-            return Self { too_large_to_diff: true, ..self.with_lines(new, language, &find_secrets(new, language)) };
+            return Self {
+                too_large_to_diff: true,
+                ..self.with_lines(new, language, &find_secrets(new, language), changes)
+            };
         }
         let texts = compare(old, new, language, Some(Instant::now() + DIFF_TIMEOUT));
         let rendered = Self { line_ends: texts.line_ending_change(), ..self };
         if !texts.has_changes() {
             return Self { body: RenderedPayloadBody::Same { formatting_differs: true }, ..rendered };
         }
-        rendered.with_rows(&Rows::Texts(texts), [find_secrets(old, language), find_secrets(new, language)])
+        rendered.with_rows(&Rows::Texts(texts), [find_secrets(old, language), find_secrets(new, language)], changes)
     }
 
-    fn with_lines(mut self, text: &str, language: Language, secrets: &[Range<usize>]) -> Self {
+    fn with_lines(
+        mut self,
+        text: &str,
+        language: Language,
+        secrets: &[Range<usize>],
+        changes: &PayloadChanges,
+    ) -> Self {
         self.has_secrets = !secrets.is_empty();
         let secrets: &[Range<usize>] = if self.options.reveal_secrets { &[] } else { secrets };
         // Progress output overwrites its line with `\r`. Show each state on its own line, so that no text is hidden.
@@ -244,6 +277,8 @@ impl RenderedPayload {
         let start = |line: usize| lines.get(line).map_or(0, |line| line.as_ptr().addr() - text.as_ptr().addr());
         let mut ink = TerminalStyle::default().apply_codes_in(&text[..start(first)]);
         let mut inked = first;
+        let sections = changes.sections.iter().filter(|section| section.line.side != 'B');
+        let headings: HashMap<usize, &String> = sections.map(|section| (section.line.number, &section.title)).collect();
         let draw = |(index, at): (usize, &RowPosition)| {
             let line = lines[at.line];
             while inked < at.line {
@@ -253,10 +288,16 @@ impl RenderedPayload {
             let tokens = tokenize(language, line, blocks.get(at.line - first).copied().unwrap_or(false));
             let secrets = secrets_in_line(secrets, start(at.line), line);
             let annotations = LineAnnotations { tokens: &tokens, secrets: &secrets, ink, ..LineAnnotations::default() };
+            let number = (at.piece == 0).then_some(at.line + 1);
+            let preamble = changes.preamble.iter().find(|lines| Some(lines.start) == number);
+            let preamble_end = preamble.map_or(0, |lines| rows.partition_point(|at| at.line + 1 < lines.end));
             RenderedLine {
-                number: (at.piece == 0).then_some(at.line + 1),
+                heading: number.and_then(|number| headings.get(&number)).map(|title| (*title).clone()),
+                sign: changes.signs.get(&(at.line + 1)).copied(),
+                is_preamble: preamble.is_some(),
+                number,
                 segments: styled_segments(line, piece_range(line, at.piece), annotations),
-                fold_end: ends[index],
+                fold_end: ends[index].max(preamble_end),
                 is_target: target == Some(at.line) && at.piece == 0,
             }
         };
@@ -265,7 +306,7 @@ impl RenderedPayload {
     }
 
     /// Fills the body with diff rows. `secrets` holds the ranges to mask in the old and the new text.
-    fn with_rows(mut self, rows: &Rows<'_>, secrets: [Vec<Range<usize>>; 2]) -> Self {
+    fn with_rows(mut self, rows: &Rows<'_>, secrets: [Vec<Range<usize>>; 2], changes: &PayloadChanges) -> Self {
         self.has_secrets = secrets.iter().any(|secrets| !secrets.is_empty());
         let secrets = if self.options.reveal_secrets { [Vec::new(), Vec::new()] } else { secrets };
         let patch = matches!(rows, Rows::Patch(_));
@@ -296,19 +337,52 @@ impl RenderedPayload {
         let mut renderer = DiffRowRenderer::new(&self.options, target_line, secrets);
         let mut groups: Vec<DiffRowGroup> = Vec::new();
         let at = parts.rows(part, |index| piece_count(weight(index).longest_side_bytes));
+        let headings = row_headings(rows, &displayed, &changes.sections);
         for at in &at {
             let (folded, drawn) = match displayed[at.line] {
                 DiffEntry::Gap { first, count } => (false, renderer.render_gap(rows, first, count)),
                 DiffEntry::Row(row) => (false, renderer.render_piece(rows, row, at.piece)),
                 DiffEntry::Folded(row) => (true, renderer.render_piece(rows, row, at.piece)),
             };
+            let heading = headings.get(&at.line).filter(|_| at.piece == 0);
+            let drawn = heading.map(|title| RenderedDiffRow::Heading((*title).to_owned())).into_iter().chain([drawn]);
             match groups.last_mut().filter(|group| group.folded == folded) {
-                Some(group) => group.rows.push(drawn),
-                None => groups.push(DiffRowGroup { folded, rows: vec![drawn] }),
+                Some(group) => group.rows.extend(drawn),
+                None => groups.push(DiffRowGroup { folded, rows: drawn.collect() }),
             }
         }
         let lines = (at.first().map_or(0, |at| at.line + 1), at.last().map_or(0, |at| at.line + 1), displayed.len());
         Self { body: RenderedPayloadBody::Rows(groups), part, part_count: parts.count(), lines, ..self }
+    }
+
+    /// Returns the URL of a line of the summary, such as `A12`. For a line on this page, it's only a fragment, so that
+    /// following it keeps a typed comment.
+    pub fn link_to(&self, line: &str) -> String {
+        let Ok(target) = line.parse::<LineRef>() else { return self.options.href() };
+        let id = self.options.line_id(target.side, target.line);
+        let has_id = |cell: &DiffCell| cell.id.as_ref() == Some(&id);
+        let is_on_page = match &self.body {
+            RenderedPayloadBody::Same { .. } => false,
+            RenderedPayloadBody::Lines(lines) => {
+                target.side == 'L'
+                    && self.options.view == PayloadLayout::Changes
+                    && lines.iter().any(|line| line.number == Some(target.line))
+            }
+            RenderedPayloadBody::Rows(groups) => groups.iter().flat_map(|group| &group.rows).any(|row| match row {
+                RenderedDiffRow::Same(old, new) => has_id(old) || has_id(new),
+                RenderedDiffRow::Changed(old, new) => old.iter().chain(new).any(has_id),
+                RenderedDiffRow::Note(cell) => has_id(cell),
+                RenderedDiffRow::Gap(..) | RenderedDiffRow::Heading(_) => false,
+            }),
+        };
+        if is_on_page {
+            return format!("#{id}");
+        }
+        let is_split = self.options.view == PayloadLayout::Split;
+        let mut options =
+            self.options.with_layout(if is_split { PayloadLayout::Split } else { PayloadLayout::Changes });
+        options.line = Some(target);
+        options.href()
     }
 
     /// Returns the part that contains `line` if given, or else the requested part.

@@ -82,6 +82,9 @@ fn describe_caveats(replay: &ReplayView) -> String {
     if replay.gone > 0 {
         sentences.push(t!(replay.caveat_gone, count = replay.gone));
     }
+    if replay.in_doubt > 0 {
+        sentences.push(t!(replay.caveat_in_doubt, count = replay.in_doubt));
+    }
     if replay.observed > 0 {
         sentences.push(t!(replay.caveat_test_mode, count = replay.observed));
     }

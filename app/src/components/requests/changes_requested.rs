@@ -13,17 +13,18 @@ use super::is_in_request_form;
 use crate::kit::{Glyph, LinkButton, Notice, Size, Tone};
 use crate::moment::Moment;
 
+pub fn requests_changes(event: &EventView) -> bool {
+    event.kind == Some(EventKind::RequestCommented) && event.detail["changesRequested"] == true
+}
+
 /// Finds the newest comment that requests changes and whose author hasn't reviewed. Returns `None` unless the request
 /// is pending.
 pub fn find_change_request<'a>(request: &RequestView, timeline: &'a [EventView]) -> Option<&'a EventView> {
-    let requests_changes = |event: &&EventView| {
-        event.kind == Some(EventKind::RequestCommented) && event.detail["changesRequested"] == true
-    };
     let has_reviewed = |event: &EventView| {
         request.reviews.iter().any(|review| event.actor.as_ref().is_some_and(|by| by.id == review.by.id))
     };
     let pending = request.state == StateName::Pending;
-    timeline.iter().rev().filter(requests_changes).find(|event| pending && !has_reviewed(event))
+    timeline.iter().rev().filter(|event| requests_changes(event)).find(|event| pending && !has_reviewed(event))
 }
 
 /// Shows who requested changes, and offers the requester a button to resubmit.

@@ -7,6 +7,7 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
+use super::approve::ApprovalContext;
 use super::reject::is_rejecting;
 use super::review::{AfterReviewRedirect, ReviewForm};
 use crate::form::{self, FormState};
@@ -21,6 +22,7 @@ pub fn DecisionCard(
     me: MemberId,
     /// The state of the review form.
     form: FormState,
+    #[prop(optional)] context: ApprovalContext,
     /// The page to open after the decision.
     #[prop(optional)]
     after: AfterReviewRedirect,
@@ -35,16 +37,7 @@ pub fn DecisionCard(
         return view! {
             <section class=class id="review">
                 <h2 class="sr-only">{t!(decision.title)}</h2>
-                <ReviewForm
-                    request=request.id
-                    number=request.number
-                    superseded_by=request.superseded_by
-                    names=request.can_approve.names
-                    me
-                    form
-                    after
-                    step_up
-                />
+                <ReviewForm request context me form after step_up />
             </section>
         }
         .into_any();

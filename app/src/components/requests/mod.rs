@@ -1,5 +1,6 @@
 //! Components for request lists and for the sections of a request's page.
 
+pub mod approve;
 pub mod badges;
 pub mod blocked;
 pub mod bound_inputs;
@@ -7,6 +8,7 @@ pub mod bulk_review;
 pub mod byline;
 pub mod changes_requested;
 pub mod collapsible;
+pub mod comments;
 pub mod decision;
 pub mod details;
 pub mod dialogs;

@@ -138,6 +138,7 @@ fn describe_applicability(policy: &PolicyProgress) -> String {
         "always" => t!(request.always_applies).to_owned(),
         conditions => t!(request.applies_when, conditions),
     };
+    let when = policy.applies_because.iter().fold(when, |when, reason| format!("{when} ({reason})"));
     t!(request.bound_to, places = bound, when)
 }
 

@@ -115,6 +115,15 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
         })
         .collect();
     let held_back = request.superseded_by.is_some() && request.policies.iter().all(|policy| policy.satisfied);
+    let reasons = request.policies.iter().filter_map(|policy| {
+        let text = t!(
+            request.policy_applies,
+            policy = reveal_hidden(&policy.name).0,
+            reason = policy.applies_because.as_ref()?
+        );
+        Some(view! { <p class="text-sm text-muted">{text}</p> })
+    });
+    let reasons: Vec<_> = reasons.collect();
     ApprovalProgress::from_request(&request).map(|ApprovalProgress { done, total, brief, .. }| {
         let progress_text = t!(request.approvals_progress, done, count = total);
         view! {
@@ -124,6 +133,7 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
                 {approved}
                 {(!brief.is_empty()).then(|| view! { <span class="needs text-muted">{brief}</span> })}
             </p>
+            {reasons}
             {held_back.then(|| view! { <p class="text-sm text-muted">{t!(request.satisfied_but_replaced)}</p> })}
         }
     })

@@ -1,11 +1,11 @@
 //! Forms to approve or reject one request, or several at once.
 
 use governance::ids::{MemberId, RequestId};
-use governance::wire::Ref;
-use governance::wire::requests::RequestRef;
+use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
+use super::approve::{ApprovalContext, ApprovalStatus, ApproveButton};
 use super::on_behalf_of::on_behalf_of_field;
 use super::reject::{InlineRejectFields, REJECT_DIALOG_ID, RejectDialog, RejectionSubject, is_rejecting};
 use super::superseded::ApproveOlderField;
@@ -43,20 +43,18 @@ impl AfterReviewRedirect {
 /// refused, the form shows the error and keeps the typed text.
 #[component]
 pub fn ReviewForm(
-    request: RequestId,
-    number: u64,
-    /// The newer request that supersedes this one, if any.
-    superseded_by: Option<RequestRef>,
-    /// The members on whose behalf the user can review, with the default first. Empty if the user isn't a delegate.
-    names: Vec<Ref>,
+    request: RequestView,
+    context: ApprovalContext,
     me: MemberId,
     form: FormState,
     after: AfterReviewRedirect,
     /// The user's second factors, if approving requires one.
     step_up: Option<AvailableFactors>,
 ) -> impl IntoView {
+    let (id, number, superseded_by) = (request.id, request.number, request.superseded_by.clone());
+    let (is_last, comments) = (request.can_approve.last, context.comments);
     let (rejected, problem) = (RejectionSubject::One(number), error_notice(&form));
-    let name = on_behalf_of_field(&names, me, &form, is_rejecting(&form));
+    let name = on_behalf_of_field(&request.can_approve.names, me, &form, is_rejecting(&form));
     let fields = if is_rejecting(&form) {
         view! { {name} <InlineRejectFields subject=rejected form /> }.into_any()
     } else {
@@ -64,6 +62,7 @@ pub fn ReviewForm(
             <div role="status"></div>
             {submitting_template("approve", Glyph::CircleCheck, Tone::Ok, t!(decision.sending_approval))}
             <div class="form decision-fields" data-unsent="">
+                <ApprovalStatus is_last comments />
                 <ApproveOlderField number newer=superseded_by />
                 {name}
                 {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}
@@ -71,9 +70,7 @@ pub fn ReviewForm(
                     <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=submitted_text(&form) />
                 </Field>
                 <div class="review-buttons">
-                    <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">
-                        {t!(decision.approve)}
-                    </Button>
+                    <ApproveButton request context />
                     <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT_DIALOG_ID>{t!(decision.reject)}</Button>
                 </div>
             </div>
@@ -85,7 +82,7 @@ pub fn ReviewForm(
         <review-form>
             <Form action={form::action::<ReviewRequest>()}>
                 {problem}
-                <input type="hidden" name="request" value=request.to_string() />
+                <input type="hidden" name="request" value=id.to_string() />
                 {after.hidden_fields()}
                 <IdempotencyKeyInput />
                 {fields}

@@ -6,6 +6,7 @@ use governance::request::Verdict;
 use governance::wire::requests::{RequestView, TargetView};
 use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
+use service::requests::Discussion;
 use words::view;
 
 use super::badges::{RiskBadge, StaleBadge, StateBadge, action_glyph};
@@ -15,6 +16,7 @@ use super::progress::{ApprovalProgress, ProgressLine};
 use super::selection::SELECTION_FORM_ID;
 use super::superseded::SupersededBadge;
 use crate::components::break_glass::BypassBadge;
+use crate::components::payload::DangerBadge;
 use crate::components::plain_text::one_line;
 use crate::kit::{Badge, Glyph, Icon, Tone};
 use crate::moment::Moment;
@@ -40,6 +42,7 @@ pub fn RequestRow(
     /// Overrides the link to the request's page, for example to preserve the list's filters.
     #[prop(into, optional)]
     href: String,
+    #[prop(optional)] discussion: Discussion,
 ) -> impl IntoView {
     let pending = request.state == StateName::Pending;
     let standing = pending.then(|| ApprovalProgress::from_request(&request)).flatten();
@@ -63,6 +66,11 @@ pub fn RequestRow(
             Some(view! { <span class="row-what">{action_and_target}</span> }),
         )
     };
+    let has_reviewed = |member: &MemberId| request.reviews.iter().any(|review| review.by.id == member.0);
+    let changes_requested = (!discussion.changes_requested_by.iter().all(has_reviewed))
+        .then(|| view! { <Badge tone=Tone::Warn icon=Glyph::MessageSquare>{t!(inbox.changes_requested)}</Badge> });
+    let comments =
+        (discussion.comments > 0).then(|| view! { <span>{t!(inbox.comments, count = discussion.comments)}</span> });
     let emergency = request.bypass.is_some() || request.action == Action::BreakGlassInitiate;
     let through = match &request.opened_by {
         Some(owner) => t!(inbox.through_owner, owner = reveal_hidden(&owner.name).0),
@@ -77,6 +85,8 @@ pub fn RequestRow(
                 <p class="row-title">
                     <a href=href>{title}</a>
                     {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
+                    <DangerBadge dangers=request.payload.dangers />
+                    {changes_requested}
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}
                     {request.stale.then(|| view! { <StaleBadge /> })}
                     {request.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
@@ -87,6 +97,7 @@ pub fn RequestRow(
                     <span>{format!("#{}", request.number)}</span>
                     <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
                     <span>{moment.ago(request.created_at)}</span>
+                    {comments}
                     {expiry_warning(&request, moment)}
                 </p>
             </div>

@@ -3,7 +3,7 @@
 use crate::app_error::{backticks_to_quotes, to_sentence};
 
 /// The name and label of each field that can have an error, in form order. Labels must match those in the form.
-pub const EDITOR_FIELD_LABELS: [(&str, &str); 26] = [
+pub const EDITOR_FIELD_LABELS: [(&str, &str); 27] = [
     ("name", t!(editor.name_label)),
     ("description", t!(editor.description_label)),
     ("scope", t!(editor.scope_label)),
@@ -20,6 +20,7 @@ pub const EDITOR_FIELD_LABELS: [(&str, &str); 26] = [
     ("quorum.requiredUserIds", t!(editor.required_people_label)),
     ("conditions.environments", t!(editor.environments_label)),
     ("conditions.labels", t!(editor.labels_label)),
+    ("conditions.changes", t!(editor.changes_label)),
     ("conditions.weekdays", t!(editor.weekdays_label)),
     ("conditions.startHour", t!(editor.start_hour_label)),
     ("conditions.endHour", t!(editor.end_hour_label)),

@@ -8,7 +8,10 @@ use leptos_meta::Title;
 use service::requests;
 use words::view;
 
-use crate::components::payload::{PayloadCard, PayloadLayout, RenderPermit, RenderedPayload, ViewerOptions};
+use crate::components::payload::{
+    ChangeSummaryCard, DangerBadge, LinkedSummary, PayloadCard, PayloadLayout, RenderPermit, RenderedPayload,
+    ViewerOptions,
+};
 use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::bulk_review::{BulkRequestItem, BulkResultsCard, MismatchNotice};
 use crate::components::requests::hidden_chars::reveal_hidden;
@@ -21,6 +24,7 @@ use crate::moment::Moment;
 use crate::server_functions::requests::ReviewRequests;
 use crate::session::{AvailableFactors, caller, step_up_factors, system};
 use crate::{AppError, page};
+use governance::Executor;
 use governance::payload::BoundInputs;
 
 struct BulkPageData {
@@ -102,7 +106,9 @@ async fn load_shared_payload(first_request: Option<&RequestView>) -> Result<Opti
         let reading = ViewerOptions::from_query(&format!("/approvals/{id}"), "", |_| None);
         let view = if payload.before().is_some() { PayloadLayout::Whole } else { PayloadLayout::Changes };
         let shown = RenderedPayload::new(&payload, reading.with_layout(view));
-        Some(RenderedPayload { layouts: Vec::new(), has_before: false, ..shown })
+        // For the same reason, only the summary of a payload without a previous version holds for all requests.
+        let summary = shown.summary.clone().filter(|_| !shown.has_before);
+        Some(RenderedPayload { layouts: Vec::new(), has_before: false, summary, ..shown })
     };
     turn.run(work).await
 }
@@ -137,7 +143,10 @@ fn page_content(data: BulkPageData) -> AnyView {
     let is_submitted = reviewed.is_some();
     let change = (!is_submitted).then(|| {
         let (id, digest) = (requests[0].id, requests[0].payload.digest);
-        view! { <BoundInputsCard bound /> <PayloadCard rendered=payload digest download_url=format!("/approvals/{id}/payload") /> }
+        let summary = payload.as_ref().filter(|_| requests[0].action.executor() != Executor::Countersign);
+        let summary = summary.and_then(|payload| Some(LinkedSummary::new(payload.summary.clone()?, payload)));
+        let summary = summary.map(|summary| view! { <ChangeSummaryCard summary /> });
+        view! { {summary} <BoundInputsCard bound /> <PayloadCard rendered=payload digest download_url=format!("/approvals/{id}/payload") /> }
     });
     // If some reviews were refused, preserve the comment: prefill the form with it, or show it for copying.
     let comment =
@@ -182,10 +191,13 @@ fn decision_section(
 fn reviewable_requests_card(reviewable: Vec<RequestView>, moment: Moment) -> AnyView {
     let title = t!(decision.review_requests, count = reviewable.len());
     let items = reviewable.into_iter().map(|request| {
-        let mark = request.superseded_by.as_ref().map(|newer| {
+        let dangers = request.payload.dangers;
+        let superseded = request.superseded_by.as_ref().map(|newer| {
             let why = t!(decision.newer_exists, number = newer.number);
-            view! { <SupersededBadge /> <span>{why}</span> }.into_any()
+            view! { <SupersededBadge /> <span>{why}</span> }
         });
+        let has_mark = superseded.is_some() || !dangers.is_empty();
+        let mark = has_mark.then(|| view! { <DangerBadge dangers /> {superseded} }.into_any());
         view! { <BulkRequestItem request moment status=mark /> }
     });
     let items: Vec<_> = items.collect();

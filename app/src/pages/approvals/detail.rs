@@ -1,8 +1,9 @@
-//! The request page: the reason, the changes, the missing approvals and the review form. Other sections are collapsed.
+//! The request page: the reason, the summary, progress and comments, the change, and the review form. Other sections
+//! are collapsed.
 
 use governance::event::EventKind;
 use governance::ids::{MemberId, RequestId};
-use governance::{Action, Permission, Risk, StateName};
+use governance::{Action, Executor, Permission, Risk, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
@@ -13,19 +14,22 @@ use super::sidebar::InboxSidebar;
 use crate::components::break_glass::{BypassBadge, BypassNotice, RequestedSession};
 use crate::components::events::EventItem;
 use crate::components::payload::{
-    PayloadCard, RenderPermit, RenderedPayload, RenderedResubmissionDiff, ResubmissionCard, ViewerOptions,
-    render_cached,
+    ChangeSummaryCard, LinkedSummary, PayloadCard, RenderPermit, RenderedPayload, RenderedResubmissionDiff,
+    ResubmissionCard, ViewerOptions, render_cached,
 };
 use crate::components::plain_text::PlainText;
+use crate::components::requests::approve::ApprovalContext;
 use crate::components::requests::badges::{RiskBadge, StaleBadge, StateBadge, headline};
 use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::byline::Byline;
-use crate::components::requests::changes_requested::{ChangesRequestedNotice, find_change_request};
+use crate::components::requests::changes_requested::{ChangesRequestedNotice, find_change_request, requests_changes};
 use crate::components::requests::collapsible::CollapsibleCard;
+use crate::components::requests::comments::{RecentComments, find_comments};
 use crate::components::requests::decision::DecisionCard;
 use crate::components::requests::details::RequestFacts;
 use crate::components::requests::dialogs::{CANCEL_DIALOG_ID, CancelDialog, CommentForm};
 use crate::components::requests::executor;
+use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::inactive_pipeline::InactivePipelineNotice;
 use crate::components::requests::newer_versions::NewerVersionsNotice;
 use crate::components::requests::outcome::OutcomeCard;
@@ -152,7 +156,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let badges = view! {
         <span class="text-xl text-muted">{format!("#{}", request.number)}</span>
         {(!pending).then(|| view! { <StateBadge state=request.state large=true /> })}
-        {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical large=true /> })}
+        {(request.risk != Risk::Medium).then(|| view! { <RiskBadge risk=request.risk large=true /> })}
         {request.bypass.is_some().then(|| view! { <BypassBadge large=true /> })}
         {request.stale.then(|| view! { <StaleBadge large=true /> })}
         {request.superseded_by.is_some().then(|| view! { <SupersededBadge large=true /> })}
@@ -174,8 +178,20 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         t!(request.payload_removed, day, count = removed.after_months)
     });
     let removed = removed.unwrap_or_default();
+    let summary = payload.as_ref().filter(|_| request.action.executor() != Executor::Countersign).and_then(|payload| {
+        // A request of an earlier release has no stored summary.
+        let summary = request.payload.summary.clone().or_else(|| payload.summary.clone())?;
+        Some(view! { <ChangeSummaryCard summary=LinkedSummary::new(summary, payload) /> })
+    });
     let card = view! { <PayloadCard rendered=payload digest=request.payload.digest download_url=download removed /> };
     let changes_requested = find_change_request(&request, &timeline).cloned();
+    let comments = if pending { find_comments(&timeline, changes_requested.as_ref()) } else { Vec::new() };
+    let context = ApprovalContext {
+        follows_decision: form::notice_link().is_some(),
+        changes_requested_by: changes_requested.as_ref().map(|comment| reveal_hidden(&comment.actor_name()).0),
+        change_requests: timeline.iter().filter(|event| requests_changes(event)).count(),
+        comments: comments.len(),
+    };
     let changes_requested =
         changes_requested.map(|by| view! { <ChangesRequestedNotice request=request.clone() comment=by me can_open_requests=may_open moment /> });
     let upcoming = request.upcoming.clone();
@@ -198,7 +214,8 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let superseded = request.superseded_by.clone().filter(|_| !can_decide);
     let (review, refused_review) =
         if can_decide { (review, FormState::default()) } else { (FormState::default(), review) };
-    let decision = pending.then(|| view! { <DecisionCard request=request.clone() me form=review after step_up /> });
+    let decision =
+        pending.then(|| view! { <DecisionCard request=request.clone() me form=review context after step_up /> });
     // A member who started the run in person also reports its result. If a token claimed it, the pipeline reports.
     let started = by(EventKind::RequestClaimed).filter(|event| event.actor.is_some() && event.token.is_none());
     let running = started.is_some() && (request.requester.id == me.0 || may_manage);
@@ -248,8 +265,14 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <div id="asked" data-live="">{why}</div>
                 <div id="bypassed" data-live="">{bypassed}</div>
                 <div id="result" data-live="" data-live-again=again>{outcome}</div>
+                {summary}
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>
+                <div id="standing" class="request-standing" data-live="">
+                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> })}
+                    {silent_since.map(|since| view! { <InactivePipelineNotice since moment /> })}
+                </div>
+                <div id="comments" data-live=""><RecentComments comments moment /></div>
                 {since.map(|since| view! { <ResubmissionCard diff=since /> })}
                 <PolicyChangesCard changes />
                 <BoundInputsCard bound earlier=earlier.map(|earlier| earlier.bound) />
@@ -259,11 +282,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 } else {
                     card.into_any()
                 }}
-                <div id="standing" class="stack" data-live="">
-                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> })}
-                    {silent_since.map(|since| view! { <InactivePipelineNotice since moment /> })}
-                    <StaleCard request=request.clone() can_open_requests=may_open moment />
-                </div>
+                <div id="waiting" class="stack" data-live=""><StaleCard request=request.clone() can_open_requests=may_open moment /></div>
                 <div class="folds">
                     <div id="policies" data-live="">
                         <NewerVersionsNotice request=request.clone() can_reevaluate=may_reevaluate />

@@ -1,7 +1,11 @@
 //! The inbox, which lists pending, own and decided requests.
 
+use std::collections::BTreeMap;
+
 use governance::Permission;
+use governance::StateName;
 use governance::ids::MemberId;
+use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
@@ -27,6 +31,8 @@ use crate::{AppError, page};
 struct InboxPageData {
     query: InboxQuery,
     results: Page<RequestView>,
+    /// The discussions of the pending requests.
+    discussions: BTreeMap<RequestId, requests::Discussion>,
     choices: InboxFilterChoices,
     me: MemberId,
     context: InboxContext,
@@ -49,6 +55,9 @@ pub fn InboxPage() -> impl IntoView {
             let caller = &viewer.caller;
             let seek = PageRequest { after: query.after.clone(), limit: None };
             let results = requests::list(&system, caller, &query.filter(), &seek).await?;
+            let pending = results.items.iter().filter(|request| request.state == StateName::Pending);
+            let pending: Vec<RequestId> = pending.map(|request| request.id).collect();
+            let discussions = requests::discussions(&system, caller, &pending).await?;
             let first_page = PageRequest::first();
             let policies = policies::names(&system, caller).await?.into_iter();
             let choices = InboxFilterChoices {
@@ -65,14 +74,14 @@ pub fn InboxPage() -> impl IntoView {
                 needs_first_resource: has_no_resources && viewer.can(Permission::ResourcesManage),
             };
             let (me, moment) = (caller.member, Moment::load().await?);
-            Ok::<_, AppError>(InboxPageData { query, results, choices, me, context, moment })
+            Ok::<_, AppError>(InboxPageData { query, results, discussions, choices, me, context, moment })
         },
         render_page,
     )
 }
 
 fn render_page(data: InboxPageData) -> impl IntoView {
-    let InboxPageData { query, results, choices, me, context, moment } = data;
+    let InboxPageData { query, results, mut discussions, choices, me, context, moment } = data;
     let tabs = InboxTab::ALL.into_iter().filter(|view| view.is_visible(query.view)).map(|view| {
         let tab = Tab::new(view.title(), query.tab_url(view), view == query.view);
         match view {
@@ -105,7 +114,8 @@ fn render_page(data: InboxPageData) -> impl IntoView {
         let needed = query.view == InboxTab::Waiting;
         let rows = results.items.into_iter().map(|request| {
             let href = query.request_url(request.id);
-            view! { <RequestRow request me moment selectable=choose all_need_user=needed href /> }
+            let discussion = discussions.remove(&request.id).unwrap_or_default();
+            view! { <RequestRow request me moment discussion selectable=choose all_need_user=needed href /> }
         });
         let class = if choose { "rows rows-choose" } else { "rows" };
         view! { <ul class=class id=LIST_ID>{rows.collect_view()}</ul> }.into_any()

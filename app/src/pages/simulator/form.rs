@@ -2,14 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use governance::danger::Danger;
 use governance::wire::directory::{ClusterView, MemberView, ProjectView};
 use governance::zone::Tz;
 use leptos::prelude::*;
 use words::view;
 
-use super::input::SimulatorInput;
+use super::input::{ROUTINE, SimulatorInput};
 use crate::components::people::PeopleList;
-use crate::kit::{Button, Card, Choice, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea, TextInput, Variant};
+use crate::kit::{
+    Button, Card, CheckboxGroup, Choice, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea, TextInput, Variant,
+};
 use crate::pages::requests::fields;
 
 /// The data for the form's pickers.
@@ -38,6 +41,8 @@ pub fn SimulatorForm(
     let active = members.into_iter().filter(|member| member.active);
     let people: Vec<_> = active.map(|member| (member.name, member.email)).collect();
     let rows = review_rows(&input, &errors).collect_view();
+    let dangers = Danger::ALL.map(|danger| Choice::new(danger.word(), danger.title()));
+    let kinds: Vec<_> = std::iter::once(Choice::new(ROUTINE, t!(simulator.routine))).chain(dangers).collect();
     let when = input.local_time(zone);
     view! {
         <form method="get" action="/simulator" class="form" id="simulation">
@@ -69,6 +74,7 @@ pub fn SimulatorForm(
                     <Field name="reason" label=t!(simulator.reason_label) error=reason_error hint=t!(simulator.reason_hint)>
                         <TextArea rows=2 value=input.reason />
                     </Field>
+                    <CheckboxGroup name="changes" legend=t!(simulator.changes_label) choices=kinds selected=input.changes hint=t!(simulator.changes_hint) />
                 </div>
             </Card>
             <Card title=t!(simulator.reviews_title) description=t!(simulator.reviews_description)>

@@ -2,6 +2,7 @@
 
 use chrono::{DateTime, NaiveDateTime, TimeDelta, TimeZone};
 use governance::Timestamp;
+use governance::danger::{Assessment, Doubt};
 use governance::request::Verdict;
 use governance::wire::directory::ProjectView;
 use governance::wire::requests::TargetBody;
@@ -22,6 +23,8 @@ pub struct SimulatorInput {
     pub environment: String,
     pub cluster: String,
     pub reason: String,
+    /// The dangers in the payload, or [`ROUTINE`]. Empty for a request without a payload.
+    pub changes: Vec<String>,
     /// A local time in the organization's time zone, or an RFC 3339 timestamp.
     pub at: String,
     /// The reviews, as (reviewer, verdict).
@@ -29,6 +32,9 @@ pub struct SimulatorInput {
     /// The number of empty review rows to add to the form.
     pub blank_rows: usize,
 }
+
+/// The choice for a payload that has no danger.
+pub const ROUTINE: &str = "routine";
 
 const MAX_REVIEW_ROWS: usize = 30;
 
@@ -51,6 +57,7 @@ impl SimulatorInput {
             environment: text("environment"),
             cluster: text("cluster"),
             reason: text("reason"),
+            changes: all("changes"),
             at: text("at"),
             reviews: remaining.map(|(_, review)| review).collect(),
             blank_rows: if page::query("add").is_some() { 2 } else { 1 },
@@ -67,6 +74,7 @@ impl SimulatorInput {
             environment: body.target.environment.unwrap_or_default(),
             cluster: body.target.cluster.unwrap_or_default(),
             reason: body.reason,
+            changes: Vec::new(),
             at: body.at.map(|at| at.with_timezone(&zone).format(LOCAL_TIME_FORMAT).to_string()).unwrap_or_default(),
             reviews: body.reviews.into_iter().map(|review| (review.by, word(review.verdict).to_owned())).collect(),
             blank_rows: 1,
@@ -88,6 +96,27 @@ impl SimulatorInput {
         }
         self.project.clone_from(&project.slug);
         self
+    }
+
+    /// Chooses the kinds of change that meet the same conditions as `assessment`.
+    #[must_use]
+    pub fn with_assessment(self, assessment: Assessment) -> Self {
+        let dangers = match assessment.doubt {
+            Some(Doubt::NoPayload | Doubt::NotRead) => return self,
+            Some(doubt) => assessment.dangers | doubt.possible_dangers(),
+            None => assessment.dangers,
+        };
+        Self { changes: if dangers.is_empty() { vec![ROUTINE.to_owned()] } else { dangers.words() }, ..self }
+    }
+
+    pub fn assessment(&self) -> Assessment {
+        let dangers = self.changes.iter().filter_map(|word| word.parse().ok()).collect();
+        let assessment = Assessment::certain(dangers);
+        if dangers.is_empty() && !self.changes.iter().any(|word| word == ROUTINE) {
+            Assessment::NO_PAYLOAD
+        } else {
+            assessment
+        }
     }
 
     /// Builds the simulation body. Fails with a message for the user if the time is invalid.

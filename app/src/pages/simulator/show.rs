@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use governance::Permission;
+use governance::danger::Assessment;
 use governance::ids::{RequestId, TemplateId};
 use governance::wire::simulations::SimulationView;
 use governance::zone::Tz;
@@ -75,7 +76,9 @@ async fn load_input(system: &System, caller: &Caller, zone: Tz) -> Result<Simula
     let id = |name: &str| page::query(name);
     if let Some(request) = id("request") {
         let id: RequestId = request.parse().map_err(|_| AppError::not_found())?;
-        return Ok(SimulatorInput::from_body(simulations::body_from_request(system, caller, id).await?, zone));
+        let input = SimulatorInput::from_body(simulations::body_from_request(system, caller, id).await?, zone);
+        let payload = service::requests::show(system, caller, id).await?.payload;
+        return Ok(input.with_assessment(Assessment { dangers: payload.dangers, doubt: payload.doubt }));
     }
     if let Some(policy) = id("policy") {
         let id: TemplateId = policy.parse().map_err(|_| AppError::not_found())?;
@@ -118,7 +121,7 @@ async fn run_simulation(
         Ok(body) => body,
         Err(message) => return Ok(Err(BTreeMap::from([("at".to_owned(), message.to_owned())]))),
     };
-    match simulations::simulate(system, caller, body).await.map_err(AppError::from) {
+    match simulations::simulate_assessed(system, caller, body, input.assessment()).await.map_err(AppError::from) {
         Ok(simulation) => Ok(Ok(simulation)),
         Err(refused) if !refused.errors.is_empty() => Ok(Err(refused.errors)),
         Err(refused) => Err(refused),

@@ -70,6 +70,8 @@ pub struct PolicyForm {
     /// The required labels, one per line.
     #[serde(rename = "conditions.labels")]
     pub labels: String,
+    #[serde(rename = "conditions.changes")]
+    pub changes: Vec<String>,
     #[serde(rename = "conditions.weekdays")]
     pub weekdays: Vec<String>,
     #[serde(rename = "conditions.startHour")]
@@ -127,6 +129,7 @@ impl PolicyForm {
             environments: many("conditions.environments"),
             more_environments: one("conditions.environments.more"),
             labels: one("conditions.labels"),
+            changes: many("conditions.changes"),
             weekdays: many("conditions.weekdays"),
             start_hour: one("conditions.startHour"),
             end_hour: one("conditions.endHour"),
@@ -176,6 +179,7 @@ impl PolicyForm {
             conditions: ConditionsBody {
                 environments: append_names(append_names(self.environments, &self.more_environments), &named.join(",")),
                 labels: parse_multi_valued(&self.labels).into_iter().map(label_condition).collect(),
+                changes: self.changes,
                 weekdays: self.weekdays,
                 start_hour: parse_number(&self.start_hour),
                 end_hour: parse_number(&self.end_hour),

@@ -23,6 +23,7 @@ pub enum ReviewChoice {
 ///
 /// - `reason` is required to reject or to request changes.
 /// - `superseded_by` must be the newer request's number to approve a superseded request.
+/// - `change_requests` is the number of requests for changes that the page showed.
 /// - `on_behalf_of` is the member for whom a delegate decides.
 /// - `once` is the idempotency key of a request for changes.
 /// - `next` is the number of the request to show next, if it still needs the viewer's review.
@@ -40,6 +41,9 @@ pub async fn review_request(
     #[server(default)]
     #[server(rename = "onBehalfOf")]
     on_behalf_of: Option<String>,
+    #[server(default)]
+    #[server(rename = "changeRequests")]
+    change_requests: Option<usize>,
     #[server(default)] once: String,
     #[server(default)] next: Option<u64>,
     #[server(default)] list: String,
@@ -67,6 +71,12 @@ pub async fn review_request(
         return Ok(());
     }
     let (verdict, comment) = parse_decision(verdict, &reason, comment)?;
+    if let (Verdict::Approve, Some(shown)) = (verdict, change_requests) {
+        let discussions = service::requests::discussions(&system, &caller, &[request]).await?;
+        if discussions.get(&request).is_some_and(|discussion| discussion.changes_requested_by.len() > shown) {
+            return Err(AppError::new(409, t!(decision.changes_requested_meanwhile)));
+        }
+    }
     let caller = match verdict {
         Verdict::Approve => confirmed_caller(SecondFactorInput { code: &code, passkey: &passkey }).await?,
         Verdict::Reject => caller,

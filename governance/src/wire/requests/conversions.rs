@@ -136,7 +136,14 @@ impl RequestView {
                 _ => None,
             },
             blocked_by: Vec::new(),
-            payload: PayloadView { media_type, digest: request.digest, removed: None },
+            payload: PayloadView {
+                media_type,
+                digest: request.digest,
+                removed: None,
+                dangers: request.assessment.dangers,
+                doubt: request.assessment.doubt,
+                summary: None,
+            },
             created_at: request.opened_at,
             expires_at: request.state.deadline().filter(|_| !state.is_final()),
             since: state_entered_at(request, now),
@@ -182,7 +189,9 @@ impl RequestView {
         let pending = self.state == StateName::Pending;
         let finish = pending.then(|| request.smallest_approver_set(roster)).flatten();
         let nudge = self.nudge.clone().map(|nudge| nudge.with_recipients(request, viewer, roster));
-        Self { finish: finish.map(|finish| FinishView::new(&finish, roster)), nudge, ..self }
+        let last = self.can_approve.eligible && is_last_approval(request, viewer, roster);
+        let can_approve = CanApprove { last, ..self.can_approve };
+        Self { finish: finish.map(|finish| FinishView::new(&finish, roster)), nudge, can_approve, ..self }
     }
 }
 
@@ -252,6 +261,7 @@ impl PolicyProgress {
             needed,
             quorum: quorum.sentence(roster),
             conditions: policy.template.conditions.sentence(facts.settings.timezone),
+            applies_because: request.assessment.check(policy.template.conditions.changes).map(|finding| finding.says),
             finding: verdict.finding,
             uncounted: uncounted_approvals(policy, request, roster),
             eligible: Vec::new(),
@@ -398,7 +408,8 @@ fn claim_state(request: &Request) -> Option<ClaimState> {
 }
 
 fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateName) -> CanApprove {
-    let refuse = |reason: &str| CanApprove { eligible: false, reason: Some(reason.to_owned()), names: Vec::new() };
+    let refuse =
+        |reason: &str| CanApprove { eligible: false, reason: Some(reason.to_owned()), names: Vec::new(), last: false };
     if state != StateName::Pending {
         return refuse(&t!(requests.needs_no_review, state = state.phrase()));
     }
@@ -420,7 +431,16 @@ fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateNam
     }
     let only_own = !names.iter().any(|name| name.is_delegated());
     let names = names.iter().filter(|_| !only_own).map(|name| Ref::new(name.of.0, roster.member_name(name.of)));
-    CanApprove { eligible: true, reason: None, names: names.collect() }
+    CanApprove { eligible: true, reason: None, names: names.collect(), last: false }
+}
+
+/// Whether the viewer's approval, in their default name, would satisfy every enforced policy.
+fn is_last_approval(request: &Request, viewer: MemberId, roster: &Roster) -> bool {
+    let approval = request.review_options(viewer, roster).first().copied();
+    let is_satisfied = |matched: &PolicyMatch| {
+        evaluate(&matched.policy, request.approvals().chain(approval), request.requesters(), roster).satisfied
+    };
+    request.enforced().all(is_satisfied)
 }
 
 impl From<&RequestView> for BulkReviewKey {

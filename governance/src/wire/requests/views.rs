@@ -2,6 +2,8 @@
 
 use crate::Timestamp;
 use crate::action::{Action, ActionType, Risk};
+use crate::change_summary::ChangeSummary;
+use crate::danger::{Dangers, Doubt};
 use crate::evaluation::Finding;
 use crate::factor::Factor;
 use crate::gate::Gate;
@@ -182,7 +184,7 @@ pub struct ResourceRef {
     pub id: uuid::Uuid,
 }
 
-/// The type and digest of a payload.
+/// The type, digest and summary of a payload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -192,6 +194,16 @@ pub struct PayloadView {
     /// Present if the payload was removed after the organization's retention period. Left out in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removed: Option<PayloadRemoved>,
+    /// The dangers that were found when the request was opened. They stay after the payload is removed.
+    #[serde(default)]
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::danger::Danger>))]
+    pub dangers: Dangers,
+    /// The reason why there can be more dangers. Absent if the payload was read in full.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<Doubt>,
+    /// Left out in lists, and if the payload is missing or wasn't read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub summary: Option<ChangeSummary>,
 }
 
 /// A payload: `json` or `text`. If given, `before` is in the same format.
@@ -252,6 +264,9 @@ pub struct PolicyProgress {
     pub quorum: String,
     /// A description of the conditions under which the policy applies.
     pub conditions: String,
+    /// For a policy with a `changes` condition, the reason why it applies, such as "the change destroys something".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applies_because: Option<String>,
     /// An explanation of why the policy is or isn't satisfied.
     pub finding: Finding,
     /// Approvals that don't count for the policy, or no longer do.
@@ -338,6 +353,9 @@ pub struct CanApprove {
     /// default. Left out if you can only decide in your own name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<Ref>,
+    /// Whether your approval would be the last one that the request needs. Left out in lists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub last: bool,
 }
 
 /// The claim of a request. The requester and members with `requests.manage` can report on it. If an executor runs the

@@ -4,7 +4,9 @@ use governance::wire::requests::ResultStatus::Succeeded;
 use serde_json::json;
 
 use super::{DemoCalendar, DemoScenario, cluster_target, environment_target, production};
-use crate::demo::payloads::{command, image, manifest, promotion, replicas, settings};
+use crate::demo::payloads::{
+    cleanup_manifests, command, image, manifest, promotion, replicas, settings, terraform_plan,
+};
 use crate::demo::scenario::ScenarioStep::{Claim, Comment, Report};
 use crate::demo::scenario::approve;
 
@@ -98,6 +100,24 @@ spec:
             "The exporter restarts every ten minutes since this morning",
         )
         .with_payload(settings(json!({ "exporter": "2.4.0" }), json!({ "exporter": "2.3.2" }))),
+        DemoScenario::request(
+            calendar.minutes_ago(44),
+            "daniel",
+            "manifest.apply",
+            cluster_target("us-1"),
+            "Release 1.5.1, and some tidying up",
+        )
+        .with_payload(cleanup_manifests())
+        .then(4, Comment("tomas", "Careful: this drops the customer-uploads volume.")),
+        DemoScenario::request(
+            calendar.minutes_ago(40),
+            "lena",
+            "terraform.apply",
+            production("checkout"),
+            "Encrypt the orders database",
+        )
+        .with_payload(terraform_plan())
+        .then(6, Comment("jonas", "Is there a snapshot of the database from today?")),
         DemoScenario::freeze(
             calendar.minutes_ago(35),
             "marcus",

@@ -11,6 +11,7 @@ pub mod bindings;
 pub mod bound_inputs;
 pub mod break_glass_follow_ups;
 pub mod break_glass_sessions;
+pub mod change_summaries;
 pub mod claims;
 pub mod clusters;
 pub mod code_host_ids;

@@ -56,6 +56,8 @@ pub struct Model {
     pub version: i32,
     /// The owner of the API token, if a CI job opened the request and the job's starter is the requester.
     pub opened_by_id: Option<Uuid>,
+    /// The dangers in the payload, as JSON. `None` if an earlier release opened the request.
+    pub assessment: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

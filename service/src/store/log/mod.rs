@@ -86,6 +86,26 @@ pub async fn cancellation_reason(tx: &Tx, organization: OrganizationId, request:
     Ok(happening.as_ref().and_then(Happening::text).unwrap_or_default().to_owned())
 }
 
+/// Returns the comments on these requests, each with its request and author.
+pub async fn comments(
+    tx: &Tx,
+    organization: OrganizationId,
+    requests: &[RequestId],
+) -> Result<Vec<(RequestId, MemberId, Happening)>, Error> {
+    if requests.is_empty() {
+        return Ok(Vec::new());
+    }
+    let rows = events::Entity::find()
+        .filter(super::search::likely(events::Column::OrganizationId.eq(organization.0)))
+        .filter(events::Column::RequestId.is_in(requests.iter().map(|id| id.0)))
+        // Scan the requests' events instead of all comments.
+        .filter(super::search::likely(events::Column::Kind.eq(EventKind::RequestCommented.key())));
+    let comment = |row: events::Model| {
+        Some((RequestId(row.request_id?), MemberId(row.actor_id?), json::deserialize(&row.happening).ok()?))
+    };
+    Ok(rows::read(tx, rows.as_query()).await?.into_iter().filter_map(comment).collect())
+}
+
 /// Returns all events of a break-glass session, the oldest first.
 pub async fn for_session(
     tx: &Tx,

@@ -9,7 +9,7 @@ use super::super::rendered::{RenderedPayload, RenderedPayloadBody};
 use super::lines::FoldableLines;
 use super::notes::render_notices;
 use super::rows::DiffTable;
-use super::toolbar::{render_pagination, render_toolbar};
+use super::toolbar::{render_line_form, render_pagination, render_toolbar};
 use crate::kit::{Badge, Card, Code, EmptyState, Glyph, Tab, Tabs, non_empty};
 
 /// Shows the payload as a diff if it has an earlier text or is a patch, and as plain content otherwise.
@@ -82,6 +82,7 @@ pub fn PayloadViewer(
         .collect();
     let notes = render_notices(&rendered);
     let (tools, links) = (render_toolbar(&rendered), render_pagination(&rendered));
+    let line_form = render_line_form(&rendered);
     let body = match rendered.body {
         RenderedPayloadBody::Same { formatting_differs: layout } => {
             let (title, text) = match (layout, rendered.line_ends) {
@@ -106,5 +107,6 @@ pub fn PayloadViewer(
         {tools}
         {body}
         {links}
+        {line_form}
     }
 }

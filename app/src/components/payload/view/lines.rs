@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use governance::difference::PlanSign;
 use leptos::prelude::*;
 
 use super::super::options::ViewerOptions;
@@ -28,6 +29,9 @@ fn render_line_range(
     let mut views = Vec::new();
     let mut at = range.start;
     while at < range.end {
+        views.extend(
+            lines[at].heading.clone().map(|title| view! { <h3 class="object-heading">{title}</h3> }.into_any()),
+        );
         let end = lines[at].fold_end.min(range.end);
         if end <= at + 1 || level >= MAX_FOLD_DEPTH {
             let (number, code) = (number_link(&lines[at], options), line_code(&lines[at]));
@@ -37,7 +41,9 @@ fn render_line_range(
         }
         let has_target = lines[at..end].iter().any(|line| line.is_target);
         // Keep a fold open if it contains the whole text, or there would be nothing to read.
-        let open = !options.folded || has_target || (level == 0 && end + 1 >= lines.len() && at == 0);
+        let open = !(options.folded || lines[at].is_preamble)
+            || has_target
+            || (level == 0 && end + 1 >= lines.len() && at == 0 && !lines[at].is_preamble);
         let folded = format_line_count(end - at - 1);
         let body = render_line_range(lines, at + 1..end, level + 1, options);
         views.push(
@@ -62,7 +68,14 @@ fn render_line_range(
 }
 
 fn line_class(line: &RenderedLine) -> &'static str {
-    if line.is_target { "line line-sought" } else { "line" }
+    match line.sign {
+        _ if line.is_target => "line line-sought",
+        Some(PlanSign::Heading) => "line plan-heading",
+        Some(PlanSign::Add) => "line plan-add",
+        Some(PlanSign::Change) => "line plan-change",
+        Some(PlanSign::Remove) => "line plan-remove",
+        None => "line",
+    }
 }
 
 fn number_link(line: &RenderedLine, options: &ViewerOptions) -> impl IntoView + use<> {

@@ -5,9 +5,11 @@ mod card;
 mod lines;
 mod notes;
 mod rows;
+mod summary;
 mod toolbar;
 
 pub use card::{PayloadCard, PayloadViewer};
+pub use summary::{ChangeSummaryCard, DangerBadge, LinkedSummary};
 
 use leptos::prelude::*;
 

@@ -47,6 +47,7 @@ fn unified_table(rows: Vec<RenderedDiffRow>) -> AnyView {
                     RenderedDiffRow::Same(old, new) => unified_row("", Some(old), Some(new), " ", ""),
                     RenderedDiffRow::Note(cell) => note_row(4, cell),
                     RenderedDiffRow::Gap(count, href) => gap_row(4, count, href),
+                    RenderedDiffRow::Heading(title) => heading_row(title),
                     RenderedDiffRow::Changed(..) => ().into_any(),
                 });
             }
@@ -99,6 +100,7 @@ fn split_table(rows: Vec<RenderedDiffRow>, with_header: bool) -> AnyView {
             RenderedDiffRow::Changed(old, new) => split_row("diff-removed", old, "diff-added", new),
             RenderedDiffRow::Note(cell) => note_row(4, cell),
             RenderedDiffRow::Gap(count, href) => gap_row(4, count, href),
+            RenderedDiffRow::Heading(title) => heading_row(title),
         })
         .collect();
     let with_header = with_header.then(|| {
@@ -132,6 +134,10 @@ fn split_row(
 fn note_row(columns: usize, cell: DiffCell) -> AnyView {
     view! { <tr class="diff-note"><td colspan=columns.to_string() id=cell.id>{render_segments(cell.segments)}</td></tr> }
         .into_any()
+}
+
+fn heading_row(title: String) -> AnyView {
+    view! { <tr><td colspan="4" class="object-heading"><h3>{title}</h3></td></tr> }.into_any()
 }
 
 fn gap_row(columns: usize, count: usize, href: String) -> AnyView {

@@ -12,8 +12,7 @@ const MAX_SHORT_TEXT_LINES: usize = 40;
 
 /// Renders the controls above the text.
 pub fn render_toolbar(rendered: &RenderedPayload) -> impl IntoView + use<> {
-    let options = rendered.options.clone();
-    let long = rendered.part_count > 1 || rendered.lines.2 > MAX_SHORT_TEXT_LINES;
+    let (options, long) = (rendered.options.clone(), is_long(rendered));
     let folds = match &rendered.body {
         RenderedPayloadBody::Lines(lines) => lines.iter().enumerate().any(|(index, line)| line.fold_end > index + 1),
         _ => false,
@@ -29,6 +28,17 @@ pub fn render_toolbar(rendered: &RenderedPayload) -> impl IntoView + use<> {
     let mut changes_only = options.clone();
     (changes_only.show_all_lines, changes_only.part, changes_only.line) = (false, 0, None);
     let context = options.show_all_lines.then(|| toggle(changes_only.href(), t!(payload.only_changes)));
+    let any = fold.is_some() || context.is_some();
+    any.then(|| view! { <div class="reader-tools"><div class="actions">{fold} {context}</div></div> })
+}
+
+fn is_long(rendered: &RenderedPayload) -> bool {
+    rendered.part_count > 1 || rendered.lines.2 > MAX_SHORT_TEXT_LINES
+}
+
+/// Renders the "go to line" form below a long text.
+pub fn render_line_form(rendered: &RenderedPayload) -> impl IntoView + use<> {
+    let options = rendered.options.clone();
     let settings: Vec<_> = options
         .query_params()
         .into_iter()
@@ -40,18 +50,17 @@ pub fn render_toolbar(rendered: &RenderedPayload) -> impl IntoView + use<> {
     } else {
         (t!(payload.line_label), t!(payload.line_placeholder))
     };
-    let find = long.then(|| {
+    is_long(rendered).then(|| {
         let key = options.query_key("line");
         view! {
             <form method="get" action=format!("{}#{}", options.page(), options.card_id()) class="reader-find">
                 {settings}
                 <TextInput name=key.clone() id=format!("{key}-sought") label placeholder=example autocomplete="off" mono=true />
                 <Button size=Size::Small>{t!(payload.go_to_line)}</Button>
+                {two_texts.then(|| view! { <span class="text-sm text-muted" aria-hidden="true">{t!(payload.line_hint_in_diff)}</span> })}
             </form>
         }
-    });
-    let any = fold.is_some() || context.is_some() || find.is_some();
-    any.then(|| view! { <div class="reader-tools">{find} <div class="actions">{fold} {context}</div></div> })
+    })
 }
 
 /// Renders the pagination below the text, if there is more than one part.

@@ -6,7 +6,7 @@ use governance::policy::labels::LabelValues;
 use leptos::prelude::*;
 use words::view;
 
-use super::choices::{PolicyEditorOptions, weekday_choices};
+use super::choices::{PolicyEditorOptions, danger_choices, weekday_choices};
 use super::form_state::FormHandle;
 use super::picker::{PickedItem, Picker, PickerKind};
 use crate::components::zones::ZoneList;
@@ -17,7 +17,7 @@ use crate::kit::{
 /// The number of existing labels that the hint lists as examples.
 const MAX_LABEL_EXAMPLES: usize = 5;
 
-/// Fields for environments, labels, weekdays, hours, the required reason and requests with an unknown initiator.
+/// Fields for environments, labels, kinds of change, weekdays, hours, the required reason and requests with an unknown initiator.
 #[component]
 pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
     let stored = stored.conditions;
@@ -64,6 +64,14 @@ pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: Pol
                 <Field name="conditions.labels" label=t!(editor.labels_label) hint=labels_hint error=form.error("conditions.labels")>
                     <TextArea rows=2 value=labels placeholder=t!(editor.labels_placeholder) mono=true />
                 </Field>
+                <CheckboxGroup
+                    name="conditions.changes[]"
+                    legend=t!(editor.changes_label)
+                    choices=danger_choices()
+                    selected=form.values("conditions.changes", &stored.changes)
+                    hint=t!(editor.changes_hint)
+                    error=form.error("conditions.changes")
+                />
                 <CheckboxGroup
                     name="conditions.weekdays[]"
                     legend=t!(editor.weekdays_label)

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use governance::action::{Actions, Definition, Risk};
+use governance::danger::Danger;
 use governance::names::sort_key;
 use governance::policy::presets::recovery_action_keys;
 use governance::policy::production::production_names;
@@ -176,6 +177,10 @@ pub(super) fn protected_choices(selected: &str, known: &Actions) -> Vec<Choice> 
         choices.push(Choice::new(selected, capital(&every_action_but(&except, known))));
     }
     choices
+}
+
+pub fn danger_choices() -> Vec<Choice> {
+    Danger::ALL.map(|danger| Choice::new(danger.word(), danger.title()).hint(danger.description())).into()
 }
 
 /// Returns an option for each weekday, with abbreviated labels.

@@ -37,6 +37,7 @@ impl ExpandedSections {
             end_hour,
             timezone,
             time_match: _,
+            changes,
             require_reason,
             unknown_trigger,
         } = &body.conditions;
@@ -47,7 +48,7 @@ impl ExpandedSections {
         let has_required_approvers =
             [&quorum.required_user_ids, &quorum.required_org_roles].iter().any(|names| !names.is_empty());
         let has_hours = start_hour.is_some() || end_hour.is_some() || timezone.is_some();
-        let has_filters = !environments.is_empty() || !weekdays.is_empty() || !labels.is_empty();
+        let has_filters = !environments.is_empty() || !weekdays.is_empty() || !labels.is_empty() || !changes.is_empty();
         let approver_fields =
             ["approvers", "quorum.minDistinctTeams", "quorum.requiredUserIds", "quorum.requiredOrgRoles"];
         Self {

@@ -11,26 +11,115 @@ const MAX_UNEXPLAINED_DIGITS: usize = 3;
 const MAX_QUANTITY_DIGITS: usize = 12;
 
 /// Values that are shown under any key, because they can't be secrets.
-const ALWAYS_SAFE_VALUES: &str = "true false yes no on off null none read write enabled disabled * [] {}";
+const ALWAYS_SAFE_VALUES: &[&str] = &[
+    "true", "false", "yes", "no", "on", "off", "null", "none", "read", "write", "enabled", "disabled", "*", "[]", "{}",
+];
 /// Values that are shown unless they're part of a secret.
-const KEYWORDS: &str = "allow deny always never ifnotpresent clusterip nodeport loadbalancer get list watch create update patch \
-    delete debug info warn error 0.0.0.0/0 ::/0";
-const KUBERNETES_KINDS: &str = "deployment statefulset daemonset job cronjob pod service ingress networkpolicy configmap secret namespace \
-    persistentvolume persistentvolumeclaim serviceaccount role rolebinding clusterrole clusterrolebinding";
-const UNITS: &str = "% m k ki mi gi ti g kb mb gb ms s h d";
-const QUANTITY_WORDS: &str = "port replica size limit timeout max min count second milli millisecond byte memory cpu ttl rate interval capacity \
-    storage version weight percent threshold retention duration delay period worker connection";
+const KEYWORDS: &[&str] = &[
+    "allow",
+    "deny",
+    "always",
+    "never",
+    "ifnotpresent",
+    "clusterip",
+    "nodeport",
+    "loadbalancer",
+    "get",
+    "list",
+    "watch",
+    "create",
+    "update",
+    "patch",
+    "delete",
+    "debug",
+    "info",
+    "warn",
+    "error",
+    "0.0.0.0/0",
+    "::/0",
+];
+const KUBERNETES_KINDS: &[&str] = &[
+    "deployment",
+    "statefulset",
+    "daemonset",
+    "job",
+    "cronjob",
+    "pod",
+    "service",
+    "ingress",
+    "networkpolicy",
+    "configmap",
+    "secret",
+    "namespace",
+    "persistentvolume",
+    "persistentvolumeclaim",
+    "serviceaccount",
+    "role",
+    "rolebinding",
+    "clusterrole",
+    "clusterrolebinding",
+];
+const UNITS: &[&str] = &["%", "m", "k", "ki", "mi", "gi", "ti", "g", "kb", "mb", "gb", "ms", "s", "h", "d"];
+const QUANTITY_WORDS: &[&str] = &[
+    "port",
+    "replica",
+    "size",
+    "limit",
+    "timeout",
+    "max",
+    "min",
+    "count",
+    "second",
+    "milli",
+    "millisecond",
+    "byte",
+    "memory",
+    "cpu",
+    "ttl",
+    "rate",
+    "interval",
+    "capacity",
+    "storage",
+    "version",
+    "weight",
+    "percent",
+    "threshold",
+    "retention",
+    "duration",
+    "delay",
+    "period",
+    "worker",
+    "connection",
+];
 /// Substrings that mark a key as sensitive. No number, version or image is shown under such a key.
-const SECRET_NAME_PARTS: &str =
-    "pass pwd pw secret token key pin auth cred cert salt otp cvv cvc code seed private sensitive";
+const SECRET_NAME_PARTS: &[&str] = &[
+    "pass",
+    "pwd",
+    "pw",
+    "secret",
+    "token",
+    "key",
+    "pin",
+    "auth",
+    "cred",
+    "cert",
+    "salt",
+    "otp",
+    "cvv",
+    "cvc",
+    "code",
+    "seed",
+    "private",
+    "sensitive",
+];
 
-fn is_listed(list: &str, word: &str) -> bool {
-    list.split_whitespace().any(|listed| listed.eq_ignore_ascii_case(word))
+pub(super) fn is_listed(list: &[&str], word: &str) -> bool {
+    list.iter().any(|listed| listed.eq_ignore_ascii_case(word))
 }
 
-fn contains_listed_part(list: &str, name: &str) -> bool {
+fn contains_listed_part(list: &[&str], name: &str) -> bool {
     let name = name.to_ascii_lowercase();
-    list.split_whitespace().any(|part| name.contains(part))
+    list.iter().any(|part| name.contains(part))
 }
 
 /// Whether a text looks like the name of a setting rather than a token or Base64.
@@ -53,7 +142,9 @@ pub(super) fn is_setting_name(text: &str) -> bool {
 
 /// Whether this key names a collection, such as `apiKeys`, whose child keys can themselves be secrets.
 pub(super) fn is_secret_list(name: &str) -> bool {
-    split_words(name).last().is_some_and(|word| is_listed("keys tokens passwords secrets credentials", word))
+    split_words(name)
+        .last()
+        .is_some_and(|word| is_listed(&["keys", "tokens", "passwords", "secrets", "credentials"], word))
 }
 
 /// Whether values under this key, or in a list item with this name, can be secrets.
@@ -77,6 +168,32 @@ pub(super) fn is_harmless(name: &str, value: &str) -> bool {
         || names_release && is_tag(value)
 }
 
+/// Whether a value names a permission, a role or a path on the host: `secrets`, `s3:GetObject`, `/var/run`. `key` has
+/// no capitals or underscores.
+pub(super) fn is_permission(key: &str, value: &str) -> bool {
+    let keys = [
+        "resources",
+        "verbs",
+        "apigroups",
+        "action",
+        "effect",
+        "name",
+        "role",
+        "path",
+        "add",
+        "drop",
+        "serviceaccountname",
+    ];
+    keys.contains(&key)
+        && value.len() <= MAX_NAME_BYTES
+        && value.split([':', '*']).all(|part| part.is_empty() || part == "/" || is_setting_name(part))
+}
+
+/// Whether a key selects a release or a size, which means the same in any kind of object.
+pub(super) fn is_release_or_size(key: &str) -> bool {
+    is_image_key(key) || is_listed(&["tag", "newTag", "replicas", "replicaCount", "cpu", "memory"], key)
+}
+
 pub(super) fn is_image_key(key: &str) -> bool {
     key.to_ascii_lowercase().ends_with("image")
 }
@@ -98,7 +215,7 @@ fn is_quantity_name(name: &str) -> bool {
 }
 
 /// Splits `maxOpen_FILES` into `max`, `Open` and `FILES`.
-fn split_words(name: &str) -> impl Iterator<Item = &str> {
+pub(super) fn split_words(name: &str) -> impl Iterator<Item = &str> {
     let is_one_word = |last: &u8, next: &u8| {
         last.is_ascii_alphabetic()
             && (next.is_ascii_lowercase() || last.is_ascii_uppercase() && next.is_ascii_uppercase())
@@ -113,7 +230,7 @@ fn is_version(value: &str) -> bool {
     let stage = suffix.trim_end_matches(|character: char| character.is_ascii_digit()).trim_end_matches('.');
     (parts.len() == 3 || parts.len() == 2 && release.starts_with('v'))
         && parts.iter().all(|part| is_digits(part, 4))
-        && is_listed("rc alpha beta snapshot", stage)
+        && is_listed(&["rc", "alpha", "beta", "snapshot"], stage)
         && suffix.len() <= stage.len() + 1 + MAX_UNEXPLAINED_DIGITS
 }
 

@@ -1,0 +1,99 @@
+//! The summary of a payload's changes, with its dangers first.
+
+use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
+use governance::danger::{Danger, Dangers, Doubt};
+use leptos::prelude::*;
+use words::view;
+
+use super::super::rendered::RenderedPayload;
+use crate::kit::{Badge, Glyph, Icon, Tone, VisuallyHidden};
+
+/// Further dangers are folded, because they wouldn't fit on the screen of a phone.
+const MAX_DANGER_LINES: usize = 12;
+/// Ordinary changes fill the list up to this length.
+const MIN_LINES: usize = 4;
+
+/// A summary with the URL of each line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LinkedSummary(ChangeSummary);
+
+impl LinkedSummary {
+    pub fn new(mut summary: ChangeSummary, payload: &RenderedPayload) -> Self {
+        summary.lines.iter_mut().for_each(|line| line.line = payload.link_to(&line.line));
+        Self(summary)
+    }
+}
+
+#[component]
+pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
+    let LinkedSummary(summary) = summary;
+    let is_unreadable = summary.doubt == Some(Doubt::Unreadable);
+    let notes = summary.notes.iter().map(|note| {
+        let class = if is_unreadable { "changes-note changes-warning" } else { "changes-note" };
+        view! { <p class=class><Icon glyph=if is_unreadable { Glyph::CircleAlert } else { Glyph::Info } /><span>{note.clone()}</span></p> }
+    });
+    let notes: Vec<_> = notes.collect();
+    if summary.format == PayloadFormat::Text {
+        return view! { <div id="summary" class="changes-plain">{notes}</div> }.into_any();
+    }
+    let dangerous = summary.lines.iter().filter(|line| !line.dangers.is_empty()).count();
+    let (first, rest) = summary.split_lines(dangerous.clamp(MIN_LINES, MAX_DANGER_LINES));
+    let unlisted =
+        (summary.more > 0).then(|| view! { <p class="changes-note">{t!(payload.and_more, count = summary.more)}</p> });
+    let more = if rest.is_empty() {
+        unlisted.into_any()
+    } else {
+        let count = summary.more + rest.iter().map(|line| line.count).sum::<usize>();
+        let warning = (dangerous > MAX_DANGER_LINES).then_some(t!(payload.more_dangerous));
+        view! {
+            <details>
+                <summary><Icon glyph=Glyph::ChevronRight /><span>{t!(payload.more_changes, count)} {warning}</span></summary>
+                {line_list(&rest)}
+                {unlisted}
+            </details>
+        }
+        .into_any()
+    };
+    view! {
+        <section id="summary" class=if summary.dangers.is_empty() { "changes" } else { "changes changes-dangerous" }>
+            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()}</h2>
+            {notes}
+            {line_list(&first)}
+            {more}
+        </section>
+    }
+    .into_any()
+}
+
+fn line_list(lines: &[&SummaryLine]) -> Option<impl IntoView + use<>> {
+    let item = |line: &&SummaryLine| {
+        let label = |danger: Danger| view! { <span class=format!("changes-danger {}", danger_look(danger).0.class())>{danger.title()}</span> " " };
+        let labels: Vec<_> = line.dangers.iter().map(label).collect();
+        view! { <li><a href=line.line.clone()>{labels} <bdi>{line.text.clone()}</bdi></a></li> }
+    };
+    let items: Vec<_> = lines.iter().map(item).collect();
+    (!items.is_empty()).then(|| view! { <ul>{items}</ul> })
+}
+
+const fn danger_look(danger: Danger) -> (Tone, Glyph) {
+    match danger {
+        Danger::Destroy => (Tone::Danger, Glyph::Trash2),
+        Danger::Privilege => (Tone::Warn, Glyph::ShieldCheck),
+        Danger::Exposure => (Tone::Warn, Glyph::Eye),
+        Danger::Secret => (Tone::Info, Glyph::KeyRound),
+    }
+}
+
+/// One badge for a row in a list. It names the first danger and counts the others: "Destroy +2".
+#[component]
+pub fn DangerBadge(dangers: Dangers) -> impl IntoView {
+    dangers.first().map(|first| {
+        let (tone, icon) = danger_look(first);
+        let others: Vec<_> = dangers.iter().skip(1).map(Danger::title).collect();
+        let others = (!others.is_empty()).then(|| {
+            let (count, names) = (format!(" +{}", others.len()), format!(", {}", others.join(", ")));
+            view! { <span aria-hidden="true">{count}</span><VisuallyHidden>{names}</VisuallyHidden> }
+        });
+        view! { <Badge tone icon>{first.title()} {others}</Badge> }
+    })
+}

@@ -1,0 +1,141 @@
+//! The summary of a payload that pages, emails, chat messages, the CLI and the API share. It leaves Countersign, so it
+//! holds only names and values that are known to be harmless. `difference::read_changes` builds it.
+
+use crate::danger::{Assessment, Danger, Dangers, Doubt};
+use serde::{Deserialize, Serialize};
+
+/// The format in which a payload was read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum PayloadFormat {
+    /// A Terraform or OpenTofu plan as text.
+    Plan,
+    /// A Terraform or OpenTofu plan as JSON.
+    PlanJson,
+    /// Kubernetes manifests.
+    Kubernetes,
+    Sql,
+    /// Other JSON or YAML, or lines of `NAME=value`.
+    Values,
+    /// A unified diff, or the output of `helm diff` or `kubectl diff`.
+    Diff,
+    /// Any other text. It isn't read.
+    #[default]
+    Text,
+}
+
+/// The number of objects that are affected in each way. A replaced object is both destroyed and added.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(default)]
+pub struct ChangeCounts {
+    pub destroy: usize,
+    pub add: usize,
+    pub change: usize,
+    /// Objects that are added or changed. Without `before`, it's unknown which.
+    pub apply: usize,
+    pub import: usize,
+    #[serde(rename = "move")]
+    pub moves: usize,
+    pub forget: usize,
+}
+
+/// A summary of what a payload changes. It has no secrets.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ChangeSummary {
+    pub format: PayloadFormat,
+    /// The counts in words, such as "Destroys 2, adds 1, changes 30".
+    pub headline: String,
+    pub counts: ChangeCounts,
+    /// All dangers that were found, including those of omitted lines.
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<Danger>))]
+    pub dangers: Dangers,
+    /// The reason why there can be more dangers. Absent if the payload was read in full.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<Doubt>,
+    /// Sentences about what couldn't be read or known.
+    pub notes: Vec<String>,
+    /// The changes, dangerous ones first.
+    pub lines: Vec<SummaryLine>,
+    /// The number of changes that no line covers.
+    pub more: usize,
+}
+
+/// One or more changes to the same object.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct SummaryLine {
+    /// A description such as "Deployment api/worker: replicas 4 → 0".
+    pub text: String,
+    #[cfg_attr(feature = "openapi", schema(value_type = Vec<Danger>))]
+    pub dangers: Dangers,
+    /// The line on the request's page: `A12` in the payload and `B12` in `before`, or `L12` if there is no `before`.
+    pub line: String,
+    /// The number of changes that this line covers.
+    pub count: usize,
+}
+
+impl ChangeSummary {
+    pub const fn assessment(&self) -> Assessment {
+        Assessment { dangers: self.dangers, doubt: self.doubt }
+    }
+
+    /// Splits the lines into the `max_lines` most important ones and the rest. The kinds of danger take turns, so that
+    /// many lines of one kind can't push out another kind.
+    pub fn split_lines(&self, max_lines: usize) -> (Vec<&SummaryLine>, Vec<&SummaryLine>) {
+        let mut seen = [0_usize; Danger::ALL.len()];
+        let mut turn = |line: &SummaryLine| {
+            line.dangers.first().map_or(usize::MAX, |danger| {
+                seen[danger as usize] += 1;
+                seen[danger as usize]
+            })
+        };
+        let mut order: Vec<_> = self.lines.iter().enumerate().map(|(index, line)| (turn(line), index)).collect();
+        order.sort_unstable();
+        let (first, rest) = order.split_at_mut(max_lines.min(self.lines.len()));
+        let lines = |part: &mut [(usize, usize)]| {
+            part.sort_unstable_by_key(|(_, index)| *index);
+            part.iter().map(|(_, index)| &self.lines[*index]).collect()
+        };
+        (lines(first), lines(rest))
+    }
+
+    /// Keeps the `max_lines` most important lines, and counts the others in `more`.
+    #[must_use]
+    pub fn truncated(&self, max_lines: usize) -> Self {
+        let (first, rest) = self.split_lines(max_lines);
+        Self {
+            headline: self.headline.clone(),
+            notes: self.notes.clone(),
+            lines: first.into_iter().cloned().collect(),
+            more: self.more + rest.iter().map(|line| line.count).sum::<usize>(),
+            ..*self
+        }
+    }
+
+    /// Returns the summary as plain text: the headline, up to `max_lines` changes, "and 2 more", and the first note.
+    /// Returns nothing for text that wasn't read and has no danger.
+    pub fn to_text(&self, max_lines: usize) -> Vec<String> {
+        if self.format == PayloadFormat::Text && self.dangers.is_empty() {
+            return Vec::new();
+        }
+        let Self { format, headline, notes, lines, more, .. } = self.truncated(max_lines);
+        // A count of values adds nothing to the list of them.
+        let headline = (format != PayloadFormat::Values || lines.is_empty()).then_some(headline);
+        let more = (more > 0 && !lines.is_empty()).then(|| t!(payloads.and_more, count = more));
+        let lines = lines.iter().map(SummaryLine::to_text);
+        headline.into_iter().chain(lines).chain(more).chain(notes.into_iter().next()).collect()
+    }
+}
+
+impl SummaryLine {
+    /// Returns the text after its dangers: "[privilege] Deployment api: privileged false → true".
+    pub fn to_text(&self) -> String {
+        if self.dangers.is_empty() {
+            return self.text.clone();
+        }
+        format!("[{}] {}", self.dangers.words().join(", "), self.text)
+    }
+}

@@ -1,0 +1,338 @@
+//! Reads unified diffs, `kubectl diff` and `helm diff`. The old and the new lines of each hunk are parsed as fragments
+//! of their file.
+
+use std::ops::Range;
+
+use super::super::compare::{DiffLine, Row};
+use super::super::patch;
+use super::dangers::ObjectKind;
+use super::documents::{compare_documents, mark_secrets, object_name, parse_variables};
+use super::fields::{Subject, compare_fields};
+use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
+use super::tree::Value;
+use super::yaml::{self, Documents};
+use super::{secrets, sql};
+use crate::change_summary::PayloadFormat;
+use crate::danger::{Danger, Dangers};
+
+/// Longer diffs aren't read, because each line takes about 200 bytes of memory.
+const MAX_LINES: usize = 400_000;
+
+/// The starts of lines that diff tools print between hunks, and that describe no change.
+const METADATA: &[&str] = &[
+    "index ",
+    "old mode ",
+    "new mode ",
+    "similarity index ",
+    "dissimilarity index ",
+    "copy from ",
+    "copy to ",
+    "\\ ",
+    "Comparing release=",
+    "********",
+    "\tRelease was not present",
+    "Index: ",
+];
+
+/// Reads a diff. Returns `false` if the text isn't one. See [`patch::parse`] for `strict`.
+pub(super) fn read(text: &str, strict: bool, changes: &mut PayloadChanges) -> bool {
+    let is_too_long = text.bytes().filter(|byte| *byte == b'\n').count() > MAX_LINES;
+    let Some(rows) = (!is_too_long).then(|| patch::parse(text, strict)).flatten() else { return false };
+    changes.format = PayloadFormat::Diff;
+    let mut file = File::default();
+    for row in rows {
+        match row {
+            Row::Same(old, new) => file.add_lines(Some(old), Some(new), false),
+            Row::Changed(old, new) => file.add_lines(old, new, true),
+            Row::Note(note) => {
+                let (text, line) = (note.text.trim_end(), note.anchor.1);
+                let starts_file = text.starts_with("diff ") || text.starts_with("--- ") && !file.hunks.is_empty();
+                if starts_file || helm_heading(text).is_some() {
+                    std::mem::replace(&mut file, File { line, ..File::default() }).read(changes);
+                }
+                if !file.read_header(text, line) {
+                    changes.add_note(t!(reader.not_in_diff, line));
+                }
+            }
+        }
+    }
+    file.read(changes);
+    true
+}
+
+/// A file of a diff, or an object of `helm diff`.
+#[derive(Default)]
+struct File<'a> {
+    /// The first line of the header.
+    line: usize,
+    old_path: Option<&'a str>,
+    path: &'a str,
+    /// The kind and the full name, if the header names a Kubernetes object.
+    object: Option<(&'a str, String)>,
+    /// `None` for an update.
+    action: Option<ChangeAction>,
+    is_renamed: bool,
+    is_helm: bool,
+    /// Whether the lines name the Helm releases that own the object, and aren't YAML.
+    is_ownership: bool,
+    hunks: Vec<Hunk>,
+}
+
+#[derive(Default)]
+struct Hunk {
+    sides: [Side; 2],
+    first_change: Option<usize>,
+    changed_lines: usize,
+}
+
+/// The old or the new text of a hunk.
+#[derive(Default)]
+struct Side {
+    text: String,
+    /// For each line, its offset in `text`, and its offset and number in the diff.
+    lines: Vec<(usize, usize, usize)>,
+}
+
+impl Side {
+    fn line_in_diff(&self, line: usize) -> usize {
+        self.lines.get(line.saturating_sub(1)).or(self.lines.last()).map_or(1, |(.., number)| *number)
+    }
+
+    /// Converts a range within one line.
+    fn range_in_diff(&self, range: Range<usize>) -> Range<usize> {
+        let index = self.lines.partition_point(|(start, ..)| *start <= range.start).saturating_sub(1);
+        let shift = self.lines.get(index).map_or(0, |(start, start_in_diff, _)| start_in_diff - start);
+        range.start + shift..range.end + shift
+    }
+}
+
+impl<'a> File<'a> {
+    /// Returns `false` for a line that isn't known from any diff tool.
+    fn read_header(&mut self, text: &'a str, line: usize) -> bool {
+        let path = |prefix: &str| text.strip_prefix(prefix).map(|rest| rest.split('\t').next().unwrap_or_default());
+        if let Some((identity, verb)) = helm_heading(text) {
+            (self.object, self.is_helm) = (Some((identity.0, object_name(identity))), true);
+            self.is_ownership = verb == "changed ownership";
+            self.action = match verb {
+                "has been added" => Some(ChangeAction::Create),
+                "has been removed" => Some(ChangeAction::Destroy),
+                _ => None,
+            };
+        } else if let Some(path) = path("--- ").or(path("rename from ")) {
+            self.old_path = Some(path.strip_prefix("a/").unwrap_or(path));
+            self.line = if self.line == 0 { line } else { self.line };
+        } else if let Some(path) = path("+++ ").or(path("rename to ")) {
+            let path = path.strip_prefix("b/").unwrap_or(path);
+            self.path = self.old_path.filter(|_| path == "/dev/null").unwrap_or(path);
+            self.is_renamed |= text.starts_with("rename");
+            self.object = kubectl_identity(path).map(|identity| (identity.0, object_name(identity)));
+        } else if text.starts_with("@@ -")
+            || text == "..."
+            || text.starts_with(|c: char| c.is_ascii_digit()) && patch::is_change_command(text)
+        {
+            self.hunks.push(Hunk::default());
+            if text.starts_with("@@ -0,0 ") {
+                self.action = Some(ChangeAction::Create);
+            } else if text.starts_with("@@ -") && text.contains(" +0,0 @@") {
+                self.action = Some(ChangeAction::Destroy);
+            }
+        } else if text.starts_with("diff ") {
+            self.path = text.rsplit_once(" b/").map_or("", |(_, path)| path);
+        } else if text.starts_with("deleted file mode ") {
+            self.action = Some(ChangeAction::Destroy);
+        } else if text.starts_with("new file mode ") {
+            self.action = Some(ChangeAction::Create);
+        } else {
+            return text.is_empty() || METADATA.iter().any(|start| text.starts_with(start));
+        }
+        true
+    }
+
+    fn add_lines(&mut self, old: Option<DiffLine<'_>>, new: Option<DiffLine<'_>>, is_changed: bool) {
+        if self.hunks.is_empty() {
+            self.hunks.push(Hunk::default());
+        }
+        let Some(hunk) = self.hunks.last_mut() else { return };
+        for (side, line) in hunk.sides.iter_mut().zip([old, new]) {
+            let Some(line) = line else { continue };
+            // Helm puts a space after each sign.
+            let skipped = usize::from(self.is_helm && line.text.starts_with(' '));
+            side.lines.push((side.text.len(), line.start + skipped, line.anchor.1));
+            // A lone carriage return would start a line that the diff doesn't have.
+            side.text.extend([&line.text[skipped..].trim_end_matches('\r').replace('\r', " "), "\n"]);
+            if is_changed {
+                hunk.first_change.get_or_insert(line.anchor.1);
+                hunk.changed_lines += 1;
+            }
+        }
+    }
+
+    fn read(self, changes: &mut PayloadChanges) {
+        let first_change = self.hunks.iter().find_map(|hunk| hunk.first_change);
+        let action = self
+            .action
+            .or(first_change.map(|_| ChangeAction::Update))
+            .or(self.is_renamed.then_some(ChangeAction::Move));
+        let Some(action) = action else { return };
+        let name = match &self.object {
+            Some((_, name)) => name,
+            None if self.path.is_empty() => t!(reader.unnamed_file),
+            None => self.path,
+        };
+        let line = changes.line(self.line.max(1));
+        let kind = self.object.as_ref().map(|(kind, _)| ObjectKind::from_kubernetes(kind)).unwrap_or_default();
+        let mut object = ObjectChange { dangers: kind.action_dangers(action), ..ObjectChange::new(name, action, line) };
+        object.moved_from = self.old_path.filter(|_| self.is_renamed).map(short_name);
+        if self.object.is_some() && !self.is_helm {
+            changes.add_section(line, name);
+        }
+        // Objects and statements within the file replace the file in the list.
+        let mut has_parts = false;
+        for hunk in self.hunks.iter().filter(|_| !self.is_ownership) {
+            match self.read_hunk(hunk, &mut object, kind, changes) {
+                Some(parts) => {
+                    has_parts |= !parts.is_empty();
+                    parts.into_iter().for_each(|part| changes.add_object(part));
+                }
+                None if action == ChangeAction::Destroy => {}
+                None => {
+                    *object.field_counts.entry(Dangers::NONE).or_default() += hunk.changed_lines;
+                    hunk.first_change
+                        .into_iter()
+                        .for_each(|line| changes.add_note(t!(reader.file_unreadable, file = object.name, line)));
+                }
+            }
+        }
+        let has_only_server_fields = self.object.is_some() && !self.is_helm && action == ChangeAction::Update;
+        if object.field_count() > 0 || !has_parts && !has_only_server_fields {
+            changes.add_object(object);
+        }
+    }
+
+    /// Adds the hunk's fields to `object`, and returns the objects or statements that have a name of their own. Returns
+    /// `None` if the hunk can't be read.
+    fn read_hunk(
+        &self,
+        hunk: &Hunk,
+        object: &mut ObjectChange,
+        kind: ObjectKind,
+        changes: &mut PayloadChanges,
+    ) -> Option<Vec<ObjectChange>> {
+        let file_name = self.path.rsplit('/').next().unwrap_or_default().to_ascii_lowercase();
+        let extension = file_name.rsplit_once('.').map_or("", |(_, extension)| extension);
+        let extension = if self.object.is_some() { "yaml" } else { extension };
+        let is_whole = self.action.is_some();
+        if extension == "sql" {
+            return read_sql(hunk, is_whole, changes);
+        }
+        let as_yaml = (extension == "json" && !is_whole)
+            .then(|| hunk.sides.each_ref().map(|side| json_as_block_yaml(&side.text)));
+        let parse = |index: usize| {
+            let side = &hunk.sides[index];
+            let text = as_yaml.as_ref().map_or(&side.text, |texts| &texts[index]);
+            let mut documents = match extension {
+                "env" | "properties" => parse_variables(text)?,
+                "yaml" | "yml" | "json" | "" => yaml::parse_fragment(text),
+                _ => return None,
+            };
+            self.mark_secrets(&mut documents);
+            let mut found = Vec::new();
+            for document in documents.complete.iter_mut().chain(&mut documents.broken) {
+                secrets::collect(document, text, &mut found);
+                document.for_each_mut(&mut |node| node.line = side.line_in_diff(node.line));
+            }
+            changes.secrets.extend(found.into_iter().map(|range| side.range_in_diff(range)));
+            documents.error.is_none().then_some(documents)
+        };
+        let [Some(old), Some(new)] = [0, 1].map(parse) else { return None };
+        if self.object.is_some() {
+            let subject = Subject { kind, is_live: !self.is_helm, ..Subject::default() };
+            let ([] | [_], [] | [_]) = (&old.complete[..], &new.complete[..]) else { return None };
+            if object.action != ChangeAction::Destroy {
+                compare_fields(object, subject, old.complete.first(), new.complete.first());
+            }
+            return Some(Vec::new());
+        }
+        let is_unidentified = !is_whole && !matches!(extension, "env" | "properties");
+        let subject = Subject { is_unidentified, ..Subject::default() };
+        let mut parts = compare_documents(Some(&old), &new, &object.name, subject, changes);
+        for unnamed in parts.extract_if(.., |part| part.name == object.name).collect::<Vec<_>>() {
+            object.fields.extend(unnamed.fields);
+            unnamed
+                .field_counts
+                .into_iter()
+                .for_each(|(dangers, count)| *object.field_counts.entry(dangers).or_default() += count);
+        }
+        Some(parts)
+    }
+
+    fn mark_secrets(&self, documents: &mut Documents<'_>) {
+        mark_secrets(documents);
+        let Some(first) = documents.complete.first_mut() else { return };
+        match (&self.object, first.get("kind").is_some(), &mut first.value) {
+            (Some(("Secret", _)), _, Value::Map(entries)) => {
+                entries.iter_mut().for_each(|(key, node)| secrets::mark_secret_entry(key, node))
+            }
+            (None, false, _) if self.action.is_none() => secrets::mark_base64(first),
+            _ => {}
+        }
+    }
+}
+
+/// Reads the statements of a new file. In a part of a file, it's unknown where comments and strings begin.
+fn read_sql(hunk: &Hunk, is_whole: bool, changes: &mut PayloadChanges) -> Option<Vec<ObjectChange>> {
+    let [old, new] = hunk.sides.each_ref().map(|side| sql::read_statements(&side.text));
+    for (side, statements) in hunk.sides.iter().zip([&old, &new]) {
+        changes.secrets.extend(statements.secrets.iter().map(|range| side.range_in_diff(range.clone())));
+    }
+    let is_read = is_whole && new.notes.is_empty();
+    // Of an edited file, list only the dangerous statements that are new. A changed password keeps its statement's name.
+    let known: std::collections::BTreeSet<&str> = old.objects.iter().map(|object| object.name.as_str()).collect();
+    let is_listed = |object: &ObjectChange| {
+        is_whole
+            || !object.dangers.is_empty()
+                && (object.dangers.contains(Danger::Secret) || !known.contains(object.name.as_str()))
+    };
+    let statements = new.objects.into_iter().filter(is_listed).collect::<Vec<_>>();
+    changes.dangers |= if is_whole { new.dangers } else { Dangers::NONE };
+    let locate = |object: ObjectChange| ObjectChange {
+        line: changes.line(hunk.sides[1].line_in_diff(object.line.number)),
+        ..object
+    };
+    let statements: Vec<_> = statements.into_iter().map(locate).collect();
+    if is_read {
+        return Some(statements);
+    }
+    statements.into_iter().for_each(|statement| changes.add_object(statement));
+    None
+}
+
+/// Rewrites lines of indented JSON as YAML, so that they can be parsed without their brackets. Keeps all offsets.
+fn json_as_block_yaml(text: &str) -> String {
+    let rewrite = |line: &str| {
+        let content = line.trim();
+        let indent = line.len() - line.trim_start_matches(' ').len();
+        let value = content.trim_end_matches(',');
+        let value = if matches!(value, "}" | "]") { "" } else { value.trim_end_matches(['{', '[']) };
+        let is_item = indent >= 2 && !content.starts_with(['}', ']']) && !value.contains("\":");
+        let start = if is_item { format!("{}- ", " ".repeat(indent - 2)) } else { " ".repeat(indent) };
+        format!("{start}{value}{}\n", " ".repeat(line.len() - indent - value.len()))
+    };
+    text.lines().map(rewrite).collect()
+}
+
+/// Parses a line such as `default, api, Deployment (apps) has changed:`.
+fn helm_heading(line: &str) -> Option<((&str, &str, &str), &str)> {
+    let (object, verb) = line.strip_suffix(':')?.rsplit_once(") ")?;
+    let (namespace, rest) = object.split_once(", ")?;
+    let (name, kind) = rest.split_once(", ")?;
+    Some(((kind.split_once(" (")?.0, namespace, name), verb))
+}
+
+/// Parses a path such as `/tmp/MERGED-2/apps.v1.Deployment.shop.api`. The API group can have dots, but no capitals.
+fn kubectl_identity(path: &str) -> Option<(&str, &str, &str)> {
+    let (folder, name) = path.rsplit_once(['/', '\\'])?;
+    let start = name.find(|character: char| character.is_ascii_uppercase()).filter(|_| folder.contains("MERGED-"))?;
+    let mut parts = name[start..].splitn(3, '.');
+    Some((parts.next()?, parts.next()?, parts.next()?))
+}

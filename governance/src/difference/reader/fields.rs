@@ -1,0 +1,333 @@
+//! Compares the old and the new tree of an object, and records each changed value with its dangers.
+
+use std::collections::{BTreeMap, HashMap};
+
+use super::dangers::{Leaf, ObjectKind, Scope, field_dangers, normalize_key};
+use super::harmless::{self, is_always_safe, is_harmless, is_secret_list, is_setting_name, may_hold_secrets};
+use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
+use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
+use super::tree::{COMPUTED, Node, Value};
+use super::yaml::{self, UNKNOWN_PARENT};
+use crate::danger::{Danger, Dangers};
+
+/// Further fields with the same dangers and rank are only counted.
+const MAX_LISTED_FIELDS: usize = 25;
+/// Longer keys are cut, because the rules look at a key once for each value below it.
+const MAX_KEY_BYTES: usize = 128;
+
+/// Fields that the Kubernetes API server maintains. `kubectl diff` shows them, but no one changes them.
+const SERVER_FIELDS: [&str; 5] = ["generation", "resourceVersion", "creationTimestamp", "uid", LAST_APPLIED];
+
+/// The object whose fields are compared.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Subject {
+    pub kind: ObjectKind,
+    /// Whether the old tree is from `before`, and not from the payload.
+    pub is_old_in_before: bool,
+    /// Whether the trees come from a cluster, and have [`SERVER_FIELDS`].
+    pub is_live: bool,
+    /// Whether only a part of the object is known, without its kind.
+    pub is_unidentified: bool,
+}
+
+/// Adds the changed fields to `object`. For an unidentified object, returns the first line whose meaning depends on the
+/// object's kind.
+pub(super) fn compare_fields(
+    object: &mut ObjectChange,
+    subject: Subject,
+    old: Option<&Node<'_>>,
+    new: Option<&Node<'_>>,
+) -> Option<usize> {
+    let mut comparison = Comparison::new(object, subject, false);
+    comparison.compare(old, new, Context::default());
+    comparison.unclear_line
+}
+
+/// Pairs the items of two lists. Equal items cancel out, and the others are paired in their order.
+pub(super) fn pair_unequal<'n, 'a>(old: Vec<&'n Node<'a>>, new: Vec<&'n Node<'a>>) -> Vec<Pair<'n, 'a>> {
+    let without_equal = |items: &[&'n Node<'a>], others: &[&'n Node<'a>]| {
+        let mut counts: HashMap<u64, usize> = HashMap::new();
+        others.iter().for_each(|other| *counts.entry(other.hash).or_default() += 1);
+        let has_equal = |item: &&Node<'a>| {
+            counts.get_mut(&item.hash).filter(|count| **count > 0).map(|count| *count -= 1).is_some()
+        };
+        let mut has_equal = has_equal;
+        items.iter().copied().filter(|item| !has_equal(item)).collect::<Vec<_>>().into_iter()
+    };
+    let (mut old, mut new) = (without_equal(&old, &new), without_equal(&new, &old));
+    std::iter::from_fn(|| Some((old.next(), new.next())).filter(|(old, new)| old.is_some() || new.is_some())).collect()
+}
+
+pub(super) type Pair<'n, 'a> = (Option<&'n Node<'a>>, Option<&'n Node<'a>>);
+
+struct Comparison<'o> {
+    object: &'o mut ObjectChange,
+    subject: Subject,
+    /// Whether the trees were parsed from a string within a tree.
+    is_in_string: bool,
+    path: String,
+    listed: BTreeMap<(Dangers, FieldRank), usize>,
+    unclear_line: Option<usize>,
+}
+
+/// What a value inherits from the keys above it.
+#[derive(Clone, Copy, Default)]
+struct Context<'k> {
+    scope: Scope,
+    /// The nearest key and the one above it, after [`normalize_key`].
+    key: &'k str,
+    parent_key: &'k str,
+    /// The nearest key or item name and the one above it, as written.
+    name: &'k str,
+    parent_name: &'k str,
+    is_item: bool,
+    may_hold_secrets: bool,
+    /// The outermost key, such as `apiKeys`, whose child keys can be secrets themselves.
+    secret_list: Option<&'k str>,
+}
+
+impl<'o> Comparison<'o> {
+    fn new(object: &'o mut ObjectChange, subject: Subject, is_in_string: bool) -> Self {
+        Self { object, subject, is_in_string, path: String::new(), listed: BTreeMap::new(), unclear_line: None }
+    }
+
+    fn compare(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
+        let has_children = |node: Option<&Node<'_>>| node.is_some_and(Node::has_children);
+        let is_blank = |node: &&Node<'_>| node.is_null() || node.text().is_none() && !has_children(Some(node));
+        match (old, new) {
+            (None, None) => {}
+            (Some(old), Some(new)) if old.hash == new.hash => {}
+            _ if !has_children(old) && !has_children(new) || new.and_then(Node::text) == Some(COMPUTED) => {
+                if !self.compare_json_strings(old, new, context) {
+                    self.record(old, new, context, false);
+                }
+            }
+            // The children say all there is to say about a collection that was or becomes empty.
+            _ => match (old.filter(|node| !is_blank(node)), new.filter(|node| !is_blank(node))) {
+                (Some(old), Some(new)) if old.is_map() != new.is_map() || old.text().or(new.text()).is_some() => {
+                    self.compare(Some(old), None, context);
+                    self.compare(None, Some(new), context);
+                }
+                (old, new) if old.or(new).is_some_and(Node::is_map) => self.compare_maps(old, new, context),
+                (old, new) => self.compare_lists(old, new, context),
+            },
+        }
+    }
+
+    /// Compares strings that hold JSON objects, such as IAM policies, by their fields. Returns whether any differ.
+    fn compare_json_strings(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) -> bool {
+        fn parse<'n>(node: &'n Node<'_>, key: &str) -> Option<Node<'n>> {
+            let text = node.text().filter(|text| !node.is_secret && text.starts_with('{'))?;
+            let yaml::Documents { complete, error: None, .. } = yaml::parse(text) else { return None };
+            let [mut document] = <[Node<'_>; 1]>::try_from(complete).ok()?;
+            document.for_each_mut(&mut |inner| inner.line = node.line);
+            secrets::mark(&mut document, key);
+            Some(document)
+        }
+        if self.is_in_string || self.path.ends_with(LAST_APPLIED) {
+            return false;
+        }
+        let [old, new] =
+            [old, new].map(|side| side.filter(|node| !node.is_null()).map(|node| parse(node, context.name)));
+        if matches!(old, Some(None)) || matches!(new, Some(None)) {
+            return false;
+        }
+        let known = self.object.field_count();
+        self.is_in_string = true;
+        self.compare(old.flatten().as_ref(), new.flatten().as_ref(), context);
+        self.is_in_string = false;
+        self.object.field_count() > known
+    }
+
+    fn compare_maps(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
+        let entries = old.into_iter().chain(new).flat_map(Node::entries);
+        let mut keys: Vec<&str> = entries.map(|(key, _)| &**key).collect();
+        keys.sort();
+        keys.dedup();
+        let is_named_item = context.is_item && context.name != context.parent_name;
+        let has_value = is_named_item && keys.iter().any(|key| VALUE_KEYS.contains(key));
+        for full_key in keys {
+            let (old, new) = (old.and_then(|map| map.get(full_key)), new.and_then(|map| map.get(full_key)));
+            let key = &full_key[..full_key.floor_char_boundary(MAX_KEY_BYTES)];
+            let is_server_field = self.subject.is_live && SERVER_FIELDS.contains(&key) && context.key != "data";
+            // The name of a variable is part of the description of its value.
+            if is_server_field || has_value && key == "name" || old.map(|node| node.hash) == new.map(|node| node.hash) {
+                continue;
+            }
+            if key.starts_with(UNKNOWN_PARENT) {
+                self.compare(old, new, context);
+                continue;
+            }
+            let normalized = normalize_key(key);
+            let is_open_data = self.subject.kind.is_config_map && key == "data";
+            let (name, parent_name) = match key {
+                _ if VALUE_KEYS.contains(&key) && key != "default" && !context.name.is_empty() => (context.name, ""),
+                "name" if is_named_item => (context.parent_name, ""),
+                _ => (key, context.name),
+            };
+            let below = Context {
+                scope: context.scope.below_key(key, &normalized, context.key),
+                key: &normalized,
+                parent_key: context.key,
+                name,
+                parent_name,
+                is_item: is_named_item && key == "name",
+                may_hold_secrets: context.may_hold_secrets || may_hold_secrets(key) && !is_open_data,
+                secret_list: context.secret_list.or(Some(key).filter(|key| is_secret_list(key))),
+            };
+            let length = self.path.len();
+            self.path.extend([if length > 0 { "." } else { "" }, key]);
+            self.compare(old, new, below);
+            self.path.truncate(length);
+        }
+    }
+
+    fn compare_lists(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
+        // Items that have a name are matched by it. Scalars and empty items only match their equals.
+        let mut groups: BTreeMap<(bool, &str), [Vec<&Node<'_>>; 2]> = BTreeMap::new();
+        for (side, list) in [old, new].into_iter().enumerate() {
+            for item in list.map(Node::items).unwrap_or_default() {
+                let name = item.text_of("name").unwrap_or_default();
+                groups.entry((!item.has_children(), name)).or_default()[side].push(item);
+            }
+        }
+        let mut is_reordered = true;
+        for ((is_scalar, name), [old, new]) in groups {
+            let name = &name[..name.floor_char_boundary(MAX_KEY_BYTES)];
+            let below = Context {
+                name: if name.is_empty() { context.name } else { name },
+                parent_name: context.name,
+                is_item: true,
+                may_hold_secrets: context.may_hold_secrets || may_hold_secrets(name),
+                ..context
+            };
+            let length = self.path.len();
+            self.path.extend(["[", name, "]"]);
+            for (old, new) in pair_unequal(old, new) {
+                is_reordered = false;
+                let sides = if is_scalar { [(None, new), (old, None)] } else { [(old, new), (None, None)] };
+                for (old, new) in sides {
+                    self.compare(
+                        old,
+                        new,
+                        Context { scope: below.scope.below_item(below.key, new.is_none()), ..below },
+                    );
+                }
+            }
+            self.path.truncate(length);
+        }
+        if is_reordered {
+            self.record(old, new, context, true);
+        }
+    }
+
+    fn record(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>, is_reordered: bool) {
+        let leaf = Leaf { key: context.key, parent: context.parent_key, old, new };
+        let text = new.and_then(Node::text);
+        let rank = match (old.filter(|node| !node.is_null() || new.is_some()), new) {
+            _ if text == Some(COMPUTED) => FieldRank::Computed,
+            _ if is_reordered => FieldRank::Reordered,
+            _ if text == Some("*") => FieldRank::Wildcard,
+            _ if context.scope.is_label || context.name.contains('/') || context.name == "apiVersion" => {
+                FieldRank::Label
+            }
+            (Some(_), Some(_)) => FieldRank::Value,
+            _ if new
+                .or(old)
+                .is_some_and(|node| node.is_null() || node.text().map_or(!node.is_map(), str::is_empty)) =>
+            {
+                FieldRank::Label
+            }
+            (None, Some(_)) => FieldRank::Added,
+            (_, None) => FieldRank::Removed,
+        };
+        let is_secret_set = new.is_some_and(|node| node.is_secret && !node.is_null() && node.text().is_some());
+        let dangers = match self.object.action {
+            ChangeAction::Other => Dangers::NONE,
+            action => {
+                field_dangers(self.subject.kind, action, context.scope, &leaf)
+                    | Dangers::when(is_secret_set, Danger::Secret)
+                    | self.dangers_within_text(old.and_then(Node::text), text)
+            }
+        };
+        let line = match (new, old) {
+            (None, Some(old)) if self.subject.is_old_in_before => PayloadLine { side: 'B', number: old.line },
+            _ => PayloadLine { number: new.or(old).map_or(1, |node| node.line), ..self.object.line },
+        };
+        *self.object.field_counts.entry(dangers).or_default() += 1;
+        let is_routine =
+            rank == FieldRank::Value && harmless::is_release_or_size(context.name) || context.scope.is_label;
+        if self.subject.is_unidentified && !is_routine {
+            self.unclear_line.get_or_insert(line.number);
+        }
+        let listed = self.listed.entry((dangers, rank)).or_default();
+        *listed += 1;
+        if *listed > MAX_LISTED_FIELDS {
+            return;
+        }
+        let setting_name = |name: &str| is_setting_name(name).then(|| name.to_owned());
+        // Show quotes where only they changed, as from the string "80" to the number 80.
+        let shows_quotes = old.and_then(Node::text) == text;
+        let value = |node: &Node<'_>| describe_value(node, context, dangers, shows_quotes);
+        self.object.fields.push(FieldChange {
+            path: short_name(&self.path),
+            old: old.map(value),
+            new: new.map(value),
+            line,
+            dangers,
+            name: setting_name(context.secret_list.unwrap_or(context.name)),
+            parent: setting_name(context.parent_name).filter(|_| context.secret_list.is_none() && !context.is_item),
+            is_item: context.is_item,
+            rank,
+        });
+    }
+
+    /// Returns the dangers inside of a string: a new password, or those of a document such as an IAM policy.
+    fn dangers_within_text(&self, old: Option<&str>, new: Option<&str>) -> Dangers {
+        let (old, new) = (old.unwrap_or_default(), new.unwrap_or_default());
+        let mut known = inline_secrets(old);
+        known.sort_unstable();
+        let has_new_secret = inline_secrets(new).iter().any(|secret| known.binary_search(secret).is_err());
+        let mut dangers = Dangers::when(has_new_secret, Danger::Secret);
+        if self.is_in_string || self.path.ends_with(LAST_APPLIED) {
+            return dangers;
+        }
+        let [mut old, mut new] = [old, new].map(yaml::parse_embedded);
+        old.iter_mut().chain(&mut new).for_each(|document| secrets::mark(document, ""));
+        for (old, new) in pair_unequal(old.iter().collect(), new.iter().collect()) {
+            let kind = new.or(old).and_then(|document| document.text_of("kind")).map(ObjectKind::from_kubernetes);
+            let mut object = ObjectChange::new("", self.object.action, self.object.line);
+            let subject = Subject { kind: kind.unwrap_or_default(), ..Subject::default() };
+            Comparison::new(&mut object, subject, true).compare(old, new, Context::default());
+            dangers |= object.all_dangers();
+        }
+        dangers
+    }
+}
+
+fn inline_secrets(text: &str) -> Vec<&str> {
+    let mut ranges = Vec::new();
+    secrets::find_inline(text, 0, &mut ranges);
+    ranges.into_iter().map(|range| &text[range]).collect()
+}
+
+fn describe_value(node: &Node<'_>, context: Context<'_>, dangers: Dangers, shows_quotes: bool) -> FieldValue {
+    let (text, is_quoted) = match &node.value {
+        Value::Scalar { text, is_quoted } => (&**text, *is_quoted),
+        Value::List(items) => (if items.is_empty() { "[]" } else { "[…]" }, false),
+        Value::Map(entries) => (if entries.is_empty() { "{}" } else { "{…}" }, false),
+    };
+    let is_about_access = !(dangers & (Dangers::from(Danger::Privilege) | Danger::Exposure.into())).is_empty();
+    let can_be_shown = !node.is_secret && !context.may_hold_secrets && context.secret_list.is_none();
+    if is_always_safe(text)
+        || can_be_shown && context.is_item && context.key == "name" && is_setting_name(text)
+        || can_be_shown
+            && (is_harmless(context.name, text) || is_about_access && harmless::is_permission(context.key, text))
+    {
+        FieldValue::Harmless(if shows_quotes && is_quoted { format!("'{text}'") } else { text.to_owned() })
+    } else if node.is_secret || !inline_secrets(text).is_empty() {
+        FieldValue::Secret
+    } else {
+        FieldValue::Private(short_name(text))
+    }
+}

@@ -1,0 +1,144 @@
+//! Reads a payload by its structure, as a list of changes with their dangers (docs/changes.md).
+//!
+//! | step | module |
+//! |---|---|
+//! | parse a format into objects with an old and a new [`tree`] | [`documents`], [`plan`], [`diff`], and [`sql`] for statements |
+//! | mark the secrets in a tree | [`secrets`] |
+//! | compare the trees, field by field | [`fields`], with the rules in [`dangers`] |
+//! | describe the result with [`harmless`] values only | [`summary`] |
+//!
+//! Time and memory are linear in the size of the payload. Whatever isn't understood becomes a note, and policies then
+//! assume every danger.
+
+mod dangers;
+mod diff;
+mod documents;
+mod fields;
+mod harmless;
+mod model;
+mod plan;
+mod secrets;
+mod sql;
+mod summary;
+mod tree;
+mod yaml;
+
+use std::borrow::Cow;
+use std::ops::Range;
+
+use super::language::Language;
+use super::pretty_json::{normalize_json_pair, pretty_print_json};
+use crate::change_summary::PayloadFormat;
+use crate::payload::Payload;
+use crate::terminal::{strip_colours, style_code_len};
+pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
+pub use secrets::{SECRET_MASK, secrets_in_line};
+
+/// Reads a payload. Line numbers refer to the text that the request's page shows, in which JSON is formatted.
+pub fn read_changes(payload: &Payload) -> PayloadChanges {
+    let media_type = payload.media_type().to_ascii_lowercase();
+    let language = Language::from_media_type(&media_type);
+    let (text, before) = displayed_texts(payload, language);
+    let (text, before) = (strip_colours(&text), before.as_deref().map(strip_colours));
+    let syntax = match language {
+        _ if media_type.contains("sql") => Syntax::Sql,
+        Language::Text if media_type.contains("script") || media_type.ends_with("sh") => Syntax::Script,
+        language => Syntax::Detect(language),
+    };
+    read_text(&text, before.as_deref(), syntax)
+}
+
+/// Returns the summary of a payload as plain text, with up to `max_lines` changes. It has no secrets.
+pub fn summarize_changes(payload: &Payload, max_lines: usize) -> Vec<String> {
+    read_changes(payload).summary().to_text(max_lines)
+}
+
+/// Returns the sorted byte ranges of a text's secrets. No range spans a line break.
+pub fn find_secrets(text: &str, language: Language) -> Vec<Range<usize>> {
+    let plain = strip_colours(text);
+    let mut found = read_text(&plain, None, Syntax::Detect(language)).secrets;
+    found.sort_unstable_by_key(|range| (range.start, range.end));
+    found.dedup_by(|next, last| {
+        let overlaps = next.start < last.end;
+        if overlaps {
+            last.end = last.end.max(next.end);
+        }
+        overlaps
+    });
+    if plain.len() < text.len() {
+        restore_colour_offsets(text, &mut found);
+    }
+    found
+}
+
+/// Converts sorted ranges in the text without colour codes to ranges in `text`.
+fn restore_colour_offsets(text: &str, ranges: &mut [Range<usize>]) {
+    let codes = text.match_indices('\u{1b}').filter_map(|(at, _)| Some((at, style_code_len(&text[at..])?)));
+    let (mut codes, mut skipped) = (codes.peekable(), 0);
+    let mut restore = |offset: usize| {
+        while let Some((_, length)) = codes.next_if(|(at, _)| at - skipped <= offset) {
+            skipped += length;
+        }
+        offset + skipped
+    };
+    for range in ranges {
+        *range = restore(range.start)..restore(range.end - 1) + 1;
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Syntax {
+    Sql,
+    /// A script isn't read, even if it looks like another format.
+    Script,
+    Detect(Language),
+}
+
+fn displayed_texts(payload: &Payload, language: Language) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
+    fn strip_bom(text: &str) -> Cow<'_, str> {
+        text.strip_prefix('\u{feff}').unwrap_or(text).into()
+    }
+    let (text, before): (Cow<'_, str>, _) = match payload {
+        Payload::Text { text, before, .. } => (strip_bom(text), before.as_deref().map(strip_bom)),
+        Payload::Json { .. } => (payload.text().into(), payload.before().map(Cow::from)),
+    };
+    let formatted = match &before {
+        Some(before) => normalize_json_pair(before, &text, language).map(|(old, new)| (new, Some(old))),
+        None if language == Language::Json && matches!(payload, Payload::Text { .. }) => {
+            pretty_print_json(&text, false).map(|text| (text, None))
+        }
+        None => None,
+    };
+    formatted.map_or((text, before), |(text, before)| (text.into(), before.map(Cow::from)))
+}
+
+fn read_text(text: &str, before: Option<&str>, syntax: Syntax) -> PayloadChanges {
+    let mut changes = PayloadChanges::new(before.is_some());
+    match syntax {
+        Syntax::Sql => sql::read(text, before, &mut changes),
+        Syntax::Script => changes.add_note(t!(reader.unknown_format).to_owned()),
+        Syntax::Detect(Language::Json | Language::Yaml) => documents::read(text, before, &mut changes),
+        Syntax::Detect(_) if plan::is_text_plan(text) => plan::read_text(text, &mut changes),
+        Syntax::Detect(language) => {
+            if diff::read(text, language != Language::Patch, &mut changes) {
+                // The text was a diff.
+            } else if sql::looks_like_sql(text) {
+                sql::read(text, before, &mut changes);
+            } else if documents::looks_like_document(text) {
+                documents::read(text, before, &mut changes);
+            } else if !documents::read_variables(text, before, &mut changes) {
+                changes.add_note(t!(reader.unknown_format).to_owned());
+            }
+        }
+    }
+    if text.trim().is_empty() {
+        changes.notes = vec![t!(reader.empty).to_owned()];
+    }
+    // In SQL, only the tokenizer can tell a string from the statements around it.
+    if changes.format != PayloadFormat::Sql {
+        secrets::find_inline(text, 0, &mut changes.secrets);
+    }
+    changes
+}
+
+pub(super) use plan::is_text_plan;

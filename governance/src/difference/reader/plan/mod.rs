@@ -1,0 +1,37 @@
+//! Reads the plans of Terraform and OpenTofu.
+
+mod attributes;
+mod json;
+mod text;
+
+pub(super) use json::{is_json_plan, read_json};
+pub use text::is_text_plan;
+pub(super) use text::read_text;
+
+use super::dangers::ObjectKind;
+use super::fields::{Subject, compare_fields};
+use super::model::{ChangeAction, ObjectChange, PayloadChanges};
+use super::tree::Node;
+
+/// Adds a resource with its attributes before and after the change.
+fn add_resource(
+    mut object: ObjectChange,
+    resource_type: &str,
+    old: Option<&Node<'_>>,
+    new: Option<&Node<'_>>,
+    changes: &mut PayloadChanges,
+) {
+    let kind = ObjectKind::from_terraform(resource_type);
+    object.dangers = kind.action_dangers(object.action);
+    object.forced_by.sort_unstable();
+    object.forced_by.dedup();
+    let subject = Subject { kind, ..Subject::default() };
+    match object.action {
+        ChangeAction::Create => compare_fields(&mut object, subject, None, new),
+        ChangeAction::Update | ChangeAction::Replace | ChangeAction::Other => {
+            compare_fields(&mut object, subject, old, new)
+        }
+        _ => None,
+    };
+    changes.add_object(object);
+}

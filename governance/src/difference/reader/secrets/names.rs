@@ -1,0 +1,149 @@
+//! Decides from a name and a value whether the value is a secret.
+
+use super::super::harmless::{is_listed, split_words};
+use super::super::tree::COMPUTED;
+
+const MAX_NAME_BYTES: usize = 128;
+
+/// A word that ends like this names a secret, as in `PGPASSWORD`.
+const SECRET_ENDINGS: &[&str] = &[
+    "password",
+    "passwords",
+    "passwd",
+    "passphrase",
+    "secret",
+    "token",
+    "credential",
+    "credentials",
+    "apikey",
+    "accesskey",
+    "secretkey",
+    "privatekey",
+    "masterkey",
+    "authorization",
+    "dockerconfigjson",
+];
+/// A name that ends in one of these words describes a secret, and doesn't hold it: `passwordLength`.
+const DESCRIPTIONS: &[&str] = &[
+    "name",
+    "names",
+    "ref",
+    "refs",
+    "file",
+    "path",
+    "dir",
+    "id",
+    "ids",
+    "arn",
+    "url",
+    "uri",
+    "endpoint",
+    "length",
+    "size",
+    "ttl",
+    "type",
+    "policy",
+    "mode",
+    "enabled",
+    "expiry",
+    "expiration",
+    "lifetime",
+    "timeout",
+    "age",
+    "count",
+    "version",
+    "header",
+    "provider",
+    "namespace",
+    "days",
+    "hours",
+    "minutes",
+    "seconds",
+    "selector",
+    "store",
+    "class",
+    "stdin",
+    "usage",
+    "algorithm",
+    "prefix",
+    "at",
+];
+/// A name that starts with one of these words is a switch, a command or a reference: `existingSecret`.
+const NON_SECRET_STARTS: &[&str] =
+    &["no", "ask", "use", "with", "skip", "require", "enable", "rotate", "revoke", "existing", "proxy", "max", "min"];
+/// The kinds of key that aren't secret: `partitionKey`.
+const PUBLIC_KEYS: &[&str] = &[
+    "sort",
+    "partition",
+    "hash",
+    "range",
+    "primary",
+    "foreign",
+    "topology",
+    "public",
+    "cache",
+    "label",
+    "routing",
+    "idempotency",
+    "object",
+    "unique",
+    "tag",
+    "parameter",
+    "index",
+    "config",
+];
+const FLAGS: &[&str] = &[
+    "", "true", "false", "yes", "no", "on", "off", "null", "none", "read", "write", "enabled", "disabled", "required",
+    "optional", "auto", "{}", "[]",
+];
+
+/// Whether a name suggests that its value is a secret: `dbPassword`, `STRIPE_KEY`, `--client-secret`.
+pub fn is_secret_name(name: &str) -> bool {
+    let is_word = |word: &&str| word.starts_with(|character: char| character.is_ascii_alphabetic());
+    let ends_with =
+        |word: &str, end: &str| word.len() >= end.len() && word[word.len() - end.len()..].eq_ignore_ascii_case(end);
+    if name.len() > MAX_NAME_BYTES {
+        return false;
+    }
+    let (mut first, mut last, mut is_secret) = (None, "", false);
+    for word in split_words(name).filter(is_word) {
+        is_secret |= match word {
+            _ if is_listed(&["key", "keys"], word) => !last.is_empty() && !is_listed(PUBLIC_KEYS, last),
+            _ if is_listed(&["pwd"], word) => !last.is_empty(),
+            _ if is_listed(&["secret"], word) => !is_listed(&["pull", "tls"], last),
+            _ => is_listed(&["pass", "pw"], word) || SECRET_ENDINGS.iter().any(|end| ends_with(word, end)),
+        };
+        first.get_or_insert(word);
+        last = word;
+    }
+    is_secret && !is_listed(DESCRIPTIONS, last) && !is_listed(NON_SECRET_STARTS, first.unwrap_or_default())
+}
+
+/// Whether the value of a secret name is a secret, and not a flag, a placeholder or a reference.
+pub(super) fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
+    let is_enclosed = |start: &str, end: &str| value.starts_with(start) && value.ends_with(end);
+    let is_variable = value.strip_prefix('$').is_some_and(|name| {
+        let is_name = name
+            .bytes()
+            .all(|byte| byte.is_ascii_uppercase() || byte == b'_' || !is_quoted && byte.is_ascii_alphanumeric());
+        is_name && !name.starts_with(|character: char| character.is_ascii_digit())
+    });
+    let is_reference = is_variable
+        || [("${", "}"), ("$(", ")"), ("{{", "}}"), ("<", ">"), ("ENC[", "]")]
+            .iter()
+            .any(|(start, end)| is_enclosed(start, end));
+    // `secret: payments-admin` usually selects a stored secret, and the approver must see which.
+    let is_name_of_secret =
+        name == "secret" && value.contains('-') && value.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
+    !(is_flag(value) || is_placeholder(value) || is_reference || is_name_of_secret || value == COMPUTED)
+}
+
+pub(super) fn is_flag(value: &str) -> bool {
+    is_listed(FLAGS, value)
+}
+
+/// Whether a tool has already masked the value.
+pub(super) fn is_placeholder(value: &str) -> bool {
+    let masks = ["REDACTED", "++++++++", "-------- ", "••••", "*** (", "(sensitive", "(write-only", COMPUTED];
+    value == "***" || masks.iter().any(|mask| value.starts_with(mask))
+}

@@ -1,0 +1,185 @@
+//! Finds the action, dangers and secrets of one SQL statement. Keywords count anywhere in it, so that a `DELETE` in a
+//! `WITH` clause or after a missing semicolon is found too.
+
+use std::ops::Range;
+
+use super::super::model::ChangeAction;
+use super::super::secrets::{find_inline, is_secret_name};
+use super::tokens::{Token, TokenKind};
+use crate::danger::{Danger, Dangers};
+
+/// The first words of statements that are also shell commands.
+pub(super) const SHELL_WORDS: &[&str] = &["set", "do", "exec", "call", "copy", "reset", "start", "truncate"];
+const MAX_NAME_WORDS: usize = 12;
+
+/// Returns `None` for an unknown statement, and `Some(None)` for one that only controls the session.
+pub(super) fn action_of(first: &Token<'_>) -> Option<Option<ChangeAction>> {
+    let changes = [
+        "alter", "insert", "update", "delete", "merge", "replace", "upsert", "copy", "grant", "revoke", "deny",
+        "reassign", "rename", "comment", "refresh", "reindex", "vacuum", "cluster", "with", "do", "call", "exec",
+        "execute",
+    ];
+    let session = [
+        "begin",
+        "start",
+        "commit",
+        "end",
+        "rollback",
+        "savepoint",
+        "release",
+        "set",
+        "reset",
+        "use",
+        "lock",
+        "unlock",
+        "pragma",
+    ];
+    match first {
+        _ if first.is(&["drop", "truncate"]) => Some(Some(ChangeAction::Destroy)),
+        _ if first.is(&["create"]) => Some(Some(ChangeAction::Create)),
+        _ if first.is(&changes) => Some(Some(ChangeAction::Update)),
+        _ if first.is(&["select", "show", "explain", "analyze"]) => Some(Some(ChangeAction::Other)),
+        _ => first.is(&session).then_some(None),
+    }
+}
+
+/// The tokens of a statement, without comments.
+pub(super) struct Statement<'t, 'a>(pub &'t [Token<'a>]);
+
+impl Statement<'_, '_> {
+    fn is_at(&self, index: Option<usize>, words: &[&str]) -> bool {
+        index.and_then(|index| self.0.get(index)).is_some_and(|token| token.is(words))
+    }
+
+    /// Whether the statement runs code that can build further statements.
+    pub fn runs_code(&self) -> bool {
+        let runs = |(index, token): (usize, &Token<'_>)| {
+            // Triggers and grants only name a function.
+            let is_named = self.is_at(Some(index + 1), &["function", "procedure", "on", ","]);
+            token.is(&["exec", "execute", "call"])
+                && !is_named
+                && !self.is_at(Some(0), &["create", "alter", "insert", "update", "select"])
+                || token.is(&["\\"])
+        };
+        self.is_at(Some(0), &["do"]) || self.0.iter().enumerate().any(runs)
+    }
+
+    /// Returns the dangers, and whether a `DELETE` or an `UPDATE` affects all rows.
+    pub fn dangers(&self) -> (Dangers, bool) {
+        let is_grant = self.is_at(Some(0), &["grant", "revoke", "deny"]);
+        let (mut dangers, mut lacks_where) = (Dangers::NONE, false);
+        // For each open parenthesis, whether a `DELETE` or an `UPDATE` still waits for its `WHERE`.
+        let mut waiting = vec![false];
+        for (index, token) in self.0.iter().enumerate() {
+            let follows = |words: &[&str]| self.is_at(index.checked_sub(1), words);
+            let precedes = |words: &[&str]| self.is_at(Some(index + 1), words);
+            // These name an event or a privilege, as in `ON DELETE CASCADE`.
+            let is_mention = is_grant
+                || follows(&[
+                    "on", "before", "after", "or", "of", "for", "key", "do", "commit", "grant", "revoke", ".", "as",
+                ])
+                || precedes(&[",", ")", "(", "=", "."]);
+            if token.is(&["("]) {
+                waiting.push(false);
+            } else if token.is(&[")"]) && waiting.len() > 1 {
+                lacks_where |= waiting.pop() == Some(true);
+            } else if let Some(is_waiting) = waiting.last_mut() {
+                if token.is(&["where"]) && !self.is_always_true(index + 1) {
+                    *is_waiting = false;
+                } else if token.is(&["delete", "update", "select"]) && !is_mention {
+                    lacks_where |= *is_waiting;
+                    // The condition of a `MERGE` is in its `ON` clause.
+                    *is_waiting = !token.is(&["select"]) && !self.is_at(Some(0), &["merge"]);
+                }
+            }
+            let loses_data = token.is(&["drop"]) && !precedes(&["not", "default", "identity", "expression"])
+                || token.is(&["truncate"])
+                || token.is(&["table", "database", "schema"]) && follows(&["replace"]);
+            let is_mention = is_mention && !(token.is(&["drop"]) && precedes(&["("]));
+            let changes_access = token.is(&["grant", "revoke", "deny", "reassign"]) && !precedes(&[",", ")", "="])
+                || token.is(&["role", "user", "login", "policy", "group"])
+                    && follows(&["create", "alter", "drop"])
+                    && !self.only_sets_password(index)
+                    && !self.is_at(Some(1), &["table"])
+                || token.is(&["to"]) && follows(&["owner"])
+                || token.is(&["definer"]) && follows(&["security"])
+                || token.is(&["row"]) && follows(&["disable", "force"]);
+            dangers |= Dangers::when(loses_data && !is_mention, Danger::Destroy)
+                | Dangers::when(changes_access, Danger::Privilege);
+        }
+        lacks_where |= waiting.contains(&true);
+        (dangers | Dangers::when(lacks_where, Danger::Destroy), lacks_where)
+    }
+
+    /// Whether the condition at `start` is just `true`, `1` or `1 = 1`.
+    fn is_always_true(&self, start: usize) -> bool {
+        let rest = &self.0[start..];
+        let length = match rest {
+            [left, equals, right, ..] if equals.is(&["="]) && left.text == right.text => 3,
+            [only, ..] if only.is(&["true"]) || only.text == "1" => 1,
+            _ => return false,
+        };
+        rest.get(length).is_none_or(|next| next.is(&[")", "returning", "or"]))
+    }
+
+    /// Whether the statement is `ALTER ROLE name [WITH] PASSWORD '…'`, with `ROLE` at `index`.
+    fn only_sets_password(&self, index: usize) -> bool {
+        let is_password = |token: &Token<'_>| {
+            token.kind == TokenKind::String
+                || token.is(&["with", "encrypted", "password", "identified", "by", "=", "@"])
+        };
+        index == 1 && self.is_at(Some(0), &["alter"]) && self.0.iter().skip(3).all(is_password)
+    }
+
+    /// Appends the ranges of passwords, and returns whether there is one. Only strings are ever hidden.
+    pub fn find_secrets(&self, found: &mut Vec<Range<usize>>) -> bool {
+        let known = found.len();
+        for (index, token) in self.0.iter().enumerate() {
+            let before = |distance: usize| index.checked_sub(distance);
+            let name = before(2).map(|index| self.0[index].text.trim_matches(['"', '`']));
+            let is_password = self.is_at(before(1), &["password", "secret"])
+                || self.is_at(before(1), &["by", "as"])
+                    && (2..=4).any(|distance| self.is_at(before(distance), &["identified"]))
+                || self.is_at(before(1), &["("]) && self.is_at(before(2), &["password", "crypt"])
+                || self.is_at(before(1), &["="])
+                    && (name.is_some_and(is_secret_name) || self.is_at(Some(1), &["password"]));
+            let is_quoted_password = token.kind == TokenKind::QuotedName && self.is_at(before(2), &["identified"]);
+            if is_password
+                && (token.kind == TokenKind::String || is_quoted_password)
+                && token.text.len() > 2
+                && !token.text.contains('\n')
+            {
+                found.push(token.span());
+            } else if token.kind == TokenKind::String {
+                find_inline(token.text, token.start, found);
+            }
+        }
+        found.len() > known
+    }
+
+    /// Returns the first keywords and names, without any value: "ALTER TABLE users DROP COLUMN email".
+    pub fn name(&self) -> String {
+        let mut name = String::new();
+        for (count, token) in self.0.iter().enumerate() {
+            let is_name = matches!(token.kind, TokenKind::Word | TokenKind::QuotedName) || token.is(&[".", ",", "*"]);
+            let starts_values = token.is(&[
+                "set",
+                "values",
+                "where",
+                "as",
+                "select",
+                "with",
+                "password",
+                "identified",
+                "default",
+                "is",
+            ]);
+            if count > 0 && (!is_name || starts_values || self.0[0].is(&["select"])) || count > 2 * MAX_NAME_WORDS {
+                break;
+            }
+            let is_attached = name.is_empty() || name.ends_with('.') || token.is(&[".", ","]);
+            name.extend([if is_attached { "" } else { " " }, token.text]);
+        }
+        name
+    }
+}

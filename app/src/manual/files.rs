@@ -45,6 +45,7 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/getting-started.md" => t!(manual.getting_started),
         "docs/concepts.md" => t!(manual.concepts),
         "docs/approving.md" => t!(manual.approving),
+        "docs/changes.md" => t!(organization.changes_term),
         "docs/accounts.md" => t!(manual.accounts),
         "docs/second-factor.md" => t!(manual.second_factor),
         "docs/delegation.md" => t!(manual.delegation),

@@ -109,12 +109,12 @@ impl Dangers {
         self.iter().map(|danger| danger.word().to_owned()).collect()
     }
 
-    /// Returns a phrase such as "destroys something or changes privileges".
+    /// Returns a phrase such as "destroys something or affects privileges".
     pub fn phrase_for_any(self) -> String {
         self.phrase(t!(dangers.or))
     }
 
-    /// Returns a phrase such as "destroys something and changes privileges", or "has no danger".
+    /// Returns a phrase such as "destroys something and affects privileges", or "has no danger".
     pub fn phrase_for_all(self) -> String {
         self.phrase(t!(dangers.and))
     }

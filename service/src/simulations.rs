@@ -14,7 +14,8 @@ use governance::{Facts, Permission};
 /// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) -> Result<SimulationView, Error> {
-    let summary = summarize(body.payload.as_ref()).await?;
+    let summary =
+        summarize(body.payload.as_ref(), async { authorize(&system.store.read().await?, caller).await }).await?;
     simulate_assessed(system, caller, body, summary.map_or(Assessment::NO_PAYLOAD, |summary| summary.assessment()))
         .await
 }

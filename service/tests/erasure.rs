@@ -485,8 +485,8 @@ async fn deploy(system: &System, caller: &Caller, payload: &str) -> RequestId {
 async fn retention_removes_old_payloads_and_keeps_their_digests() {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
-    let old = deploy(system, &cast.el, r#"{"id":12345678901234567890123}"#).await;
-    requests::cancel(system, &cast.el, old, "").await.unwrap();
+    let old = deploy(system, &cast.el, r#"{"id":12345678901234567890123,"replicas":0}"#).await;
+    assert!(requests::cancel(system, &cast.el, old, "").await.unwrap().payload.summary.is_some());
     let digest = requests::show(system, di, old).await.unwrap().payload.digest;
     world.clock.advance(TimeDelta::days(40));
     let new = deploy(system, &cast.el, "1").await;
@@ -526,6 +526,8 @@ async fn retention_removes_old_payloads_and_keeps_their_digests() {
     assert_eq!(told.last().unwrap(), "Countersign removed the payloads of 1 request after 1 month [organization Acme]");
     retention::remove(system, &outdated).await.unwrap();
     assert_eq!(world.audit_lines(di).await, told, "another process was faster");
+    let kept = requests::show(system, di, old).await.unwrap().payload;
+    assert_eq!((kept.summary, kept.dangers.words()), (None, vec!["destroy".to_owned()]), "only the dangers stay");
 }
 
 /// Returns whether the files of a SQLite database contain the text.

@@ -177,7 +177,7 @@ async fn mail_summarizes_changes_and_redacts_secrets() {
     };
     open_with_payload(&world, &cast.el, Some(payload)).await;
     let text = lease_due_mails(&world).await.remove(0).letter.text;
-    let says = "\nChanges:      replicas 3 → 5\n              apiToken changed\n";
+    let says = "\nChanges:      [secret] apiToken changed\n              replicas 3 → 5\n";
     assert!(text.contains(says), "{text}");
 }
 

@@ -81,7 +81,7 @@ pub struct ReplayView {
     pub gated_then: u64,
     /// The number of requests that would have needed approval for the replayed version.
     pub gated_now: u64,
-    /// The number of those that meet a `changes` condition only because their payload is missing or unreadable.
+    /// The number of those that meet a `changes` condition only because a danger can't be ruled out.
     #[serde(default)]
     pub in_doubt: u64,
     /// The affected requests, grouped by the kind of difference.

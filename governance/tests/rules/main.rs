@@ -13,6 +13,7 @@ mod changes;
 mod claim;
 mod conditions;
 mod custom_actions;
+mod dangers;
 mod delegation;
 mod duplicates;
 mod duties;

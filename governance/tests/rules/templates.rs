@@ -201,6 +201,7 @@ fn template_round_trips_through_the_editor_body() {
     let body = PolicyBody {
         approvers: Some(ApproversBody { users: vec!["Ana".into()], teams: vec![], org_roles: vec!["owner".into()] }),
         conditions: ConditionsBody {
+            changes: vec!["destroy".into()],
             environments: vec!["production".into()],
             labels: BTreeMap::from([("tier".into(), LabelValues(vec!["critical".into()]))]),
             weekdays: vec!["sat".into()],

@@ -4,7 +4,7 @@ use governance::evaluation::GroupedNeed;
 use governance::ids::TeamId;
 use governance::policy::{Approvers, Quorum};
 use governance::samples::{SECURITY, SRE, facts_with, noon, policy, request_input};
-use governance::{Payload, Place, Policy, Request, Scope};
+use governance::{Place, Policy, Request, Scope};
 use messages::brief::RequestBrief;
 
 /// Returns an organization-wide policy that only members of `team` can approve.

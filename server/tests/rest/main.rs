@@ -11,6 +11,7 @@ mod break_glass;
 mod command;
 mod confirmation;
 mod coverage;
+mod dangers;
 mod delegations;
 mod errors;
 mod examples;

@@ -5,6 +5,7 @@ use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::{MemberId, RequestId};
 use governance::wire::directory::TokenScope;
+use governance::wire::requests::ReviewView;
 use std::collections::BTreeMap;
 
 /// The comments on a request, apart from those of reviews.
@@ -13,6 +14,13 @@ pub struct Discussion {
     pub comments: usize,
     /// The author of each comment that requests changes.
     pub changes_requested_by: Vec<MemberId>,
+}
+
+impl Discussion {
+    /// Whether someone requested changes and hasn't reviewed since.
+    pub fn has_open_change_request(&self, reviews: &[ReviewView]) -> bool {
+        self.changes_requested_by.iter().any(|member| reviews.iter().all(|review| review.by.id != member.0))
+    }
 }
 
 /// Returns the discussions of those requests that have a comment.

@@ -50,7 +50,8 @@ pub async fn open_bound(
     bound: &BoundInputs,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
-    let summary = summarize(body.payload.as_ref()).await?;
+    let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
+    let summary = summarize(body.payload.as_ref(), authorize).await?;
     retry_on_conflict(key, || validate_and_open(system, caller, &body, bound, summary.as_ref(), key)).await
 }
 

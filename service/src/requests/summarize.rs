@@ -15,15 +15,22 @@ const MAX_UNLIMITED_BYTES: usize = 256 * 1024;
 static LARGE_PAYLOAD_PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// Returns `None` if the payload is missing or invalid. The caller's validation reports the latter.
-pub(crate) async fn summarize(body: Option<&PayloadBody>) -> Result<Option<ChangeSummary>, Error> {
+/// `authorize` is awaited before a large payload takes a turn.
+pub(crate) async fn summarize(
+    body: Option<&PayloadBody>,
+    authorize: impl Future<Output = Result<(), Error>>,
+) -> Result<Option<ChangeSummary>, Error> {
     let Some(Ok(payload)) = body.cloned().map(PayloadBody::check) else { return Ok(None) };
     let size = payload.sizes().0 + payload.sizes().1;
     let read = move || Some(read_changes(&payload).summary());
     if size <= MAX_INLINE_BYTES {
         return Ok(read());
     }
-    let permit =
-        if size > MAX_UNLIMITED_BYTES { Some(LARGE_PAYLOAD_PERMITS.acquire().await.or_internal()?) } else { None };
+    let mut permit = None;
+    if size > MAX_UNLIMITED_BYTES {
+        authorize.await?;
+        permit = Some(LARGE_PAYLOAD_PERMITS.acquire().await.or_internal()?);
+    }
     // The thread holds the permit, because it goes on if the caller hangs up.
     blocking(move || {
         let _permit = permit;

@@ -1,15 +1,13 @@
-//! The button that approves one request. Where a tap could be a slip, it opens a dialog that asks once more.
+//! The button that approves. Where a tap could be a slip, it opens a dialog that asks once more.
 
 use governance::Risk;
-use governance::change_summary::ChangeSummary;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
 use super::badges::headline;
-use super::review::submitting_template;
 use crate::components::payload::DangerBadge;
-use crate::kit::{Button, Dialog, Glyph, Size, Tone, Variant};
+use crate::kit::{Button, Dialog, Glyph, Size, Variant};
 
 const DIALOG_ID: &str = "confirm-approval";
 
@@ -33,31 +31,19 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
         .map(|name| t!(decision.confirm_changes_requested, name))
         .chain((request.risk == Risk::Critical).then(|| t!(decision.confirm_critical).to_owned()))
         .collect();
-    let label = t!(decision.approve, number);
-    let button = if warnings.is_empty() && !context.follows_decision {
-        view! { <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">{label}</Button> }.into_any()
-    } else {
-        let dangers = request.payload.dangers;
-        let changes = request.payload.summary.as_ref().filter(|summary| !summary.lines.is_empty());
-        let changes = changes
-            .map(|ChangeSummary { headline, .. }| view! { <p>{headline.clone()} " " <DangerBadge dangers /></p> });
-        let subject = headline(&request);
-        view! {
-            <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check opens=DIALOG_ID>{label}</Button>
-            <Dialog id=DIALOG_ID title=t!(decision.confirm_title, number)>
-                <div role="status"></div>
-                {submitting_template("approve", Glyph::CircleCheck, Tone::Ok, t!(decision.sending_approval))}
-                <p class="font-medium">{subject}</p>
-                {changes}
-                {warnings.into_iter().map(|warning| view! { <p>{warning}</p> }).collect_view()}
-                <div class="dialog-footer">
-                    <Button closes=DIALOG_ID variant=Variant::Ghost>{t!(decision.cancel)}</Button>
-                    <Button variant=Variant::Primary name="verdict" value="approve">{t!(decision.confirm_button, number)}</Button>
-                </div>
-            </Dialog>
+    let dangers = request.payload.dangers;
+    let changes = request.payload.summary.as_ref().filter(|summary| !summary.lines.is_empty());
+    let changes = changes.map(|summary| view! { <p>{summary.headline.clone()} " " <DangerBadge dangers /></p> });
+    let question = (context.follows_decision || !warnings.is_empty()).then(|| {
+        let subject = view! { <p class="font-medium">{headline(&request)}</p> {changes} }.into_any();
+        Question {
+            title: t!(decision.confirm_title, number),
+            subject,
+            warnings,
+            answer: t!(decision.confirm_button, number),
         }
-        .into_any()
-    };
+    });
+    let button = approve_button(t!(decision.approve, number), question);
     // A live update replaces only the button, and only after a request for changes.
     view! {
         <div id="approve" data-live=context.change_requests.to_string()>
@@ -65,6 +51,34 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
             {button}
         </div>
     }
+}
+
+/// The content of the dialog that asks once more.
+pub(super) struct Question {
+    pub title: String,
+    pub subject: AnyView,
+    pub warnings: Vec<String>,
+    /// The label of the button that approves.
+    pub answer: String,
+}
+
+/// Renders a button that approves, or that opens a dialog if there is a question.
+pub(super) fn approve_button(label: String, question: Option<Question>) -> AnyView {
+    let Some(Question { title, subject, warnings, answer }) = question else {
+        return view! { <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">{label}</Button> }.into_any();
+    };
+    view! {
+        <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check opens=DIALOG_ID>{label}</Button>
+        <Dialog id=DIALOG_ID title>
+            {subject}
+            {warnings.into_iter().map(|warning| view! { <p>{warning}</p> }).collect_view()}
+            <div class="dialog-footer">
+                <Button closes=DIALOG_ID variant=Variant::Ghost>{t!(decision.cancel)}</Button>
+                <Button variant=Variant::Primary name="verdict" value="approve">{answer}</Button>
+            </div>
+        </Dialog>
+    }
+    .into_any()
 }
 
 /// Says whether this approval is the last one, and links to the comments.

@@ -5,7 +5,7 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
-use super::approve::{ApprovalContext, ApprovalStatus, ApproveButton};
+use super::approve::{ApprovalContext, ApprovalStatus, ApproveButton, Question, approve_button};
 use super::on_behalf_of::on_behalf_of_field;
 use super::reject::{InlineRejectFields, REJECT_DIALOG_ID, RejectDialog, RejectionSubject, is_rejecting};
 use super::superseded::ApproveOlderField;
@@ -98,6 +98,8 @@ pub fn BulkReviewForm(
     requests: Vec<RequestId>,
     /// The comment from the previous bulk review, prefilled to retry the requests that were refused.
     previous_comment: String,
+    /// Reasons to ask once more before approving.
+    warnings: Vec<String>,
     form: FormState,
     /// The user's second factors, if approving requires one.
     step_up: Option<AvailableFactors>,
@@ -108,6 +110,12 @@ pub fn BulkReviewForm(
     } else {
         let count = requests.len();
         let (approve, reject) = (t!(decision.approve_all, count), t!(decision.reject_all, count));
+        let question = (!warnings.is_empty()).then(|| Question {
+            title: t!(decision.confirm_all_title, count),
+            subject: ().into_any(),
+            warnings,
+            answer: t!(decision.confirm_all_button).to_owned(),
+        });
         let comment = if form.refused.is_some() { submitted_text(&form) } else { previous_comment };
         view! {
             <div class="form decision-fields">
@@ -116,9 +124,7 @@ pub fn BulkReviewForm(
                 </Field>
                 {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}
                 <div class="review-buttons">
-                    <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">
-                        {approve}
-                    </Button>
+                    {approve_button(approve, question)}
                     <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT_DIALOG_ID>{reject}</Button>
                 </div>
             </div>

@@ -66,8 +66,8 @@ pub fn RequestRow(
             Some(view! { <span class="row-what">{action_and_target}</span> }),
         )
     };
-    let has_reviewed = |member: &MemberId| request.reviews.iter().any(|review| review.by.id == member.0);
-    let changes_requested = (!discussion.changes_requested_by.iter().all(has_reviewed))
+    let changes_requested = discussion
+        .has_open_change_request(&request.reviews)
         .then(|| view! { <Badge tone=Tone::Warn icon=Glyph::MessageSquare>{t!(inbox.changes_requested)}</Badge> });
     let comments =
         (discussion.comments > 0).then(|| view! { <span>{t!(inbox.comments, count = discussion.comments)}</span> });

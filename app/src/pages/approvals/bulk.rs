@@ -24,13 +24,15 @@ use crate::moment::Moment;
 use crate::server_functions::requests::ReviewRequests;
 use crate::session::{AvailableFactors, caller, step_up_factors, system};
 use crate::{AppError, page};
-use governance::Executor;
 use governance::payload::BoundInputs;
+use governance::{Executor, Risk};
 
 struct BulkPageData {
     selection: BulkSelection,
     /// The requests' shared payload. Only loaded before the decision.
     payload: Option<RenderedPayload>,
+    /// Reasons to ask once more before approving.
+    warnings: Vec<String>,
     /// The command line and files that the digest covers. All requests share a digest, so these are the same too.
     bound_inputs: BoundInputs,
     /// The results of the decision that was just submitted.
@@ -61,6 +63,10 @@ pub fn BulkPage() -> impl IntoView {
             let must_confirm =
                 matches!(&chosen, BulkSelection::Requests(requests) if requests.iter().any(must_confirm));
             let reviewed = form::bulk_review_results();
+            let warnings = match &chosen {
+                BulkSelection::Requests(requests) => load_warnings(requests).await?,
+                _ => Vec::new(),
+            };
             let payload = match (&chosen, &reviewed) {
                 (BulkSelection::Requests(requests), None) => load_shared_payload(requests.first()).await?,
                 _ => None,
@@ -75,6 +81,7 @@ pub fn BulkPage() -> impl IntoView {
             Ok::<_, AppError>(BulkPageData {
                 selection: chosen,
                 payload,
+                warnings,
                 bound_inputs: bound,
                 results: reviewed,
                 step_up,
@@ -93,6 +100,19 @@ pub fn BulkPage() -> impl IntoView {
             }
         },
     )
+}
+
+async fn load_warnings(selected: &[RequestView]) -> Result<Vec<String>, AppError> {
+    let reviewable = || selected.iter().filter(|request| request.can_approve.eligible);
+    let ids: Vec<RequestId> = reviewable().map(|request| request.id).collect();
+    let discussions = requests::discussions(&system()?, &caller().await?, &ids).await?;
+    let is_contested = |request: &&RequestView| {
+        discussions.get(&request.id).is_some_and(|discussion| discussion.has_open_change_request(&request.reviews))
+    };
+    let contested =
+        reviewable().filter(is_contested).map(|request| t!(decision.confirm_changes_to, number = request.number));
+    let is_critical = reviewable().any(|request| request.risk == Risk::Critical);
+    Ok(contested.chain(is_critical.then(|| t!(decision.confirm_critical).to_owned())).collect())
 }
 
 /// Loads a request's payload for display. It omits the diff, because the previous version can differ between requests.
@@ -114,7 +134,8 @@ async fn load_shared_payload(first_request: Option<&RequestView>) -> Result<Opti
 }
 
 fn page_content(data: BulkPageData) -> AnyView {
-    let BulkPageData { selection: chosen, payload, bound_inputs: bound, results: reviewed, step_up, moment } = data;
+    let BulkPageData { selection: chosen, payload, warnings, bound_inputs: bound, results: reviewed, step_up, moment } =
+        data;
     let requests = match chosen {
         BulkSelection::TooMany => {
             let text = t!(decision.too_many_text, most = MAX_BULK_REVIEW_REQUESTS);
@@ -165,7 +186,7 @@ fn page_content(data: BulkPageData) -> AnyView {
         {(!is_submitted && !excluded.is_empty()).then(|| excluded_requests_card(excluded, moment))}
         {change}
         {is_submitted.then(|| view! { <div><LinkButton href="/approvals">{t!(decision.back_to_approvals)}</LinkButton></div> })}
-        {(!ids.is_empty()).then(|| decision_section(ids, comment.unwrap_or_default(), form, step_up))}
+        {(!ids.is_empty()).then(|| decision_section(ids, comment.unwrap_or_default(), warnings, form, step_up))}
     }
     .into_any()
 }
@@ -174,6 +195,7 @@ fn page_content(data: BulkPageData) -> AnyView {
 fn decision_section(
     ids: Vec<RequestId>,
     comment: String,
+    warnings: Vec<String>,
     form: FormState,
     step_up: Option<AvailableFactors>,
 ) -> AnyView {
@@ -181,7 +203,7 @@ fn decision_section(
     view! {
         <section class=class id="review">
             <h2 class="sr-only">{t!(decision.title)}</h2>
-            <BulkReviewForm requests=ids previous_comment=comment form step_up />
+            <BulkReviewForm requests=ids previous_comment=comment warnings form step_up />
         </section>
     }
     .into_any()

@@ -25,6 +25,7 @@ pub fn any_conditions() -> BoxedStrategy<Conditions> {
             timezone,
             time_match: if any { TimeMatch::Any } else { TimeMatch::All },
             require_reason,
+            changes: Default::default(),
             unknown_trigger: None,
         })
         .boxed()

@@ -26,6 +26,10 @@ const MESSAGES: &[&str] = &[
     "This is a refresh-only plan",
     "Either you have not created",
     "Your configuration already matches",
+    "Initializing ",
+    "has been successfully initialized",
+    "You may now begin working with",
+    "If you ever set or change modules",
     "Refreshing Terraform state in-memory",
 ];
 /// Parts of single lines that the tools print around a plan.
@@ -135,8 +139,11 @@ pub fn read_text(text: &str, changes: &mut PayloadChanges) {
     }
     first_unknown.into_iter().for_each(|line| changes.add_note(t!(reader.not_in_plan, line)));
     let first_heading = changes.signs.iter().find(|(_, sign)| **sign == PlanSign::Heading).map(|(line, _)| *line);
-    // Text that wasn't understood stays in view.
-    changes.preamble.extend(first_heading.filter(|_| changes.notes.is_empty()).map(|line| 1..line));
+    // Warnings and text that wasn't understood stay in view.
+    let has_warning = |end: &usize| text.lines().take(*end).any(|line| line.contains("Warning: "));
+    changes
+        .preamble
+        .extend(first_heading.filter(|end| changes.notes.is_empty() && !has_warning(end)).map(|line| 1..line));
     check_totals(totals, has_end, changes);
 }
 
@@ -217,7 +224,7 @@ fn skip_message(line: &str, message: &mut Message) -> bool {
         return false;
     }
     *message = match *message {
-        _ if line.starts_with("Warning: ") || line.starts_with("Initializing ") => Message::Warning,
+        _ if line.starts_with("Warning: ") => Message::Warning,
         _ if MESSAGES.iter().any(|part| line.contains(part)) => Message::Paragraph,
         Message::Paragraph if line.is_empty() => Message::None,
         Message::Warning if is_rule && !line.is_empty() => Message::None,

@@ -108,7 +108,7 @@ fn read_in_dialect(text: &str, dialect: &dyn Dialect) -> PayloadChanges {
 
 struct StatementReader<'d> {
     changes: PayloadChanges,
-    /// The lowercase names of functions that the text creates with a danger in their body.
+    /// The lowercase names of functions that the text creates with a dangerous or an unread body.
     dangerous_functions: BTreeSet<String>,
     dialect: &'d dyn Dialect,
 }
@@ -135,7 +135,7 @@ impl StatementReader<'_> {
         if statement.runs_code() || calls_danger && action != Some(ChangeAction::Destroy) {
             self.add_note(first.line, t!(reader.runs_code));
             dangers |= in_bodies;
-        } else if !in_bodies.is_empty() {
+        } else if !in_bodies.is_empty() || statement.has_quoted_body() {
             self.dangerous_functions.extend(
                 tokens.windows(2).find(|pair| pair[1].is(&["("])).map(|pair| pair[0].text.to_ascii_lowercase()),
             );

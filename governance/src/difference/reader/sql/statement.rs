@@ -64,6 +64,11 @@ impl Statement<'_, '_> {
         self.is_at(Some(0), &["do"]) || self.0.iter().enumerate().any(runs)
     }
 
+    /// Whether the statement has a function body in single quotes, which isn't read.
+    pub fn has_quoted_body(&self) -> bool {
+        self.0.windows(2).any(|pair| pair[0].is(&["as"]) && pair[1].kind == TokenKind::String)
+    }
+
     /// Returns the dangers, and whether a `DELETE` or an `UPDATE` affects all rows.
     pub fn dangers(&self) -> (Dangers, bool) {
         let is_grant = self.is_at(Some(0), &["grant", "revoke", "deny"]);
@@ -88,8 +93,9 @@ impl Statement<'_, '_> {
                     *is_waiting = false;
                 } else if token.is(&["delete", "update", "select"]) && !is_mention {
                     lacks_where |= *is_waiting;
-                    // The condition of a `MERGE` is in its `ON` clause.
-                    *is_waiting = !token.is(&["select"]) && !self.is_at(Some(0), &["merge"]);
+                    // The condition of a `MERGE` is in its `ON` clause, except for the rows that its source lacks.
+                    let is_matched = self.is_at(Some(0), &["merge"]) && !self.is_at(index.checked_sub(2), &["source"]);
+                    *is_waiting = !token.is(&["select"]) && !is_matched;
                 }
             }
             let loses_data = token.is(&["drop"]) && !precedes(&["not", "default", "identity", "expression"])

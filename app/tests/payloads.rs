@@ -59,7 +59,12 @@ fn secrets_are_masked_until_requested_and_changes_are_still_marked() {
     let payload = text_payload("application/yaml", &manifest("hunter2"), Some(&manifest("hunter1")));
     for query in ["", "diff=split", "as=whole"] {
         let page = render_payload_card(&payload, query);
-        assert!(!page.contains("hunter") && strip_tags(&page).contains("Secrets are hidden. Show secrets"), "{page}");
+        assert!(
+            !page.contains("hunter")
+                && strip_tags(&page)
+                    .contains("Values that look like secrets are hidden. Others can remain. Show secrets"),
+            "{page}"
+        );
         assert!(query == "as=whole" || page.contains(r#"<mark class="x">"#), "{page}");
     }
     let revealed = render_payload_card(&payload, "diff=split&secrets=show");

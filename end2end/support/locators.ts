@@ -32,6 +32,12 @@ export async function expandCard(page: Page, title: string) {
   if ((await details.getAttribute("open")) === null) await details.locator("summary").first().click();
 }
 
+/** Approves the displayed request where the page asks once more, as it does for a critical risk. */
+export async function approveAndConfirm(page: Page) {
+  const dialog = await openDialog(page, main(page).getByRole("button", { name: /^Approve #/ }), /^Approve #/);
+  await dialog.getByRole("button", { name: /^Yes, approve/ }).click();
+}
+
 /** Rejects the displayed request or requests with a reason. */
 export async function reject(page: Page, reason: string) {
   const dialog = await openDialog(page, main(page).getByRole("button", { name: /^Reject.*…$/ }), /^Reject /);

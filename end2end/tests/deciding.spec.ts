@@ -1,7 +1,7 @@
 // Deciding one request after another.
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { card, expectNotice, field, main, reject } from "../support/locators";
+import { approveAndConfirm, card, expectNotice, field, main, reject } from "../support/locators";
 import type { Rest } from "../support/rest";
 
 const PHONE = { width: 390, height: 844 };
@@ -39,7 +39,7 @@ test("each decision opens the next request, until none is left", { tag: "@also-w
   await expect(confirmation.getByRole("link", { name: "View it" })).toHaveAttribute("href", `/approvals/${three.id}`);
   await reject(bo, "Not this one.");
   await expect(bo).toHaveURL(`/approvals/${one.id}`);
-  await bo.getByRole("button", { name: /^Approve #/ }).click();
+  await approveAndConfirm(bo);
   await expectNotice(bo, `You approved #${one.number}.`);
   await expect(bo).toHaveURL(`/approvals/${one.id}`);
   await expect(beside).toHaveCount(0);

@@ -112,7 +112,7 @@ test("secrets are masked until revealed, but not in the download", async ({ rest
   const { id } = await openRequest(rest, { mediaType: "application/yaml", text: manifest("hunter2"), before: manifest("hunter1") });
   await visit(owner, `/approvals/${id}`);
   const viewer = card(owner, "What will change");
-  await expect(viewer).toContainText("Secrets are hidden.");
+  await expect(viewer).toContainText("Values that look like secrets are hidden.");
   expect(await owner.content()).not.toContain("hunter");
   await axe(owner);
   await viewer.getByRole("link", { name: "Show secrets" }).click();

@@ -65,7 +65,7 @@ pub fn BulkPage() -> impl IntoView {
             let reviewed = form::bulk_review_results();
             let warnings = match &chosen {
                 BulkSelection::Requests(requests) => load_warnings(requests).await?,
-                _ => Vec::new(),
+                BulkSelection::TooMany => Vec::new(),
             };
             let payload = match (&chosen, &reviewed) {
                 (BulkSelection::Requests(requests), None) => load_shared_payload(requests.first()).await?,

@@ -1,5 +1,6 @@
 //! The card that shows a request's payload.
 
+use governance::change_summary::PayloadFormat;
 use governance::payload::Digest;
 use leptos::prelude::*;
 use words::view;
@@ -45,7 +46,12 @@ pub fn PayloadCard(
             <span class="reader-digest">{rich!(payload.digest, digest = <Code>{digest.to_string()}</Code>)}</span>
         </div>
     };
-    let format = media_type_label(&rendered.media_type).to_owned();
+    let format = match rendered.summary.as_ref().map(|summary| summary.format) {
+        Some(PayloadFormat::Plan) => t!(payload.format_plan),
+        Some(PayloadFormat::Sql) => t!(payload.format_sql),
+        _ => media_type_label(&rendered.media_type),
+    };
+    let format = format.to_owned();
     let badge = view! { <Badge>{format}</Badge> };
     view! {
         <Card title=t!(payload.title) id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>

@@ -83,5 +83,8 @@ fn number_link(line: &RenderedLine, options: &ViewerOptions) -> impl IntoView + 
 }
 
 fn line_code(line: &RenderedLine) -> impl IntoView + use<> {
-    view! { <code>{render_segments(line.segments.clone())}</code> }
+    // A plan starts with a blank line, which would leave its fold without a label.
+    let label =
+        (line.is_preamble && line.segments.is_empty()).then(|| view! { <span class="c">{t!(payload.preamble)}</span> });
+    view! { <code>{render_segments(line.segments.clone())} {label}</code> }
 }

@@ -14,7 +14,9 @@ const MAX_SHORT_TEXT_LINES: usize = 40;
 pub fn render_toolbar(rendered: &RenderedPayload) -> impl IntoView + use<> {
     let (options, long) = (rendered.options.clone(), is_long(rendered));
     let folds = match &rendered.body {
-        RenderedPayloadBody::Lines(lines) => lines.iter().enumerate().any(|(index, line)| line.fold_end > index + 1),
+        RenderedPayloadBody::Lines(lines) => {
+            lines.iter().enumerate().any(|(index, line)| line.fold_end > index + 1 && !line.is_preamble)
+        }
         _ => false,
     };
     let toggle = |href: String, text: &'static str| {

@@ -142,3 +142,22 @@ test("warnings stand above the change, and approving despite them asks once more
   await expectNotice(bo, `You approved #${number}.`);
   expect((await rest.get(`/requests/${id}`)).reviews[0].comment).toBe("Checked the backup.");
 });
+
+test("a bulk review shows what each request removes, and asks once more if the risk is critical", async ({ rest, join, visit, axe }) => {
+  await createApiProject(rest);
+  await rest.post("/actions", { key: "stack.apply", risk: "critical" });
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, scope: "project", actions: ["stack.apply"] }, { project: "api" });
+  const open = (environment: string, before: string) => {
+    const payload = { mediaType: "application/yaml", text: read("kustomize/new.yaml"), before: read(before) };
+    return rest.post("/requests", deployRequest({ action: "stack.apply", target: { project: "api", environment }, payload }));
+  };
+  const [same, removing] = [await open("staging", "kustomize/new.yaml"), await open("production", "kustomize/old.yaml")];
+  const bo = await join({ name: "Bo" });
+  await visit(bo, `/approvals/bulk?request=${same.id}&request=${removing.id}`);
+  await expect(main(bo).getByRole("heading", { name: `No changes #${same.number}` })).toBeVisible();
+  await expect(main(bo).getByRole("link", { name: "Remove PersistentVolumeClaim" })).toHaveAttribute("href", new RegExp(removing.id));
+  await axe(bo);
+  const dialog = await openDialog(bo, bo.getByRole("button", { name: "Approve all 2" }), "Approve all 2 requests?");
+  await dialog.getByRole("button", { name: "Yes, approve" }).click();
+  await expect(main(bo)).toContainText("You approved 2 requests");
+});

@@ -34,9 +34,9 @@ async fn a_policy_applies_to_dangers_and_to_what_cannot_be_read() {
     for (text, reason) in [
         (Some(ROUTINE), None),
         (Some(&plan), Some("the change destroys something and affects privileges")),
-        (Some("make deploy"), Some("the payload couldn't be read in full, so no danger can be ruled out")),
+        (Some("make deploy"), Some("the payload couldn't be read in full, so the change could have any danger")),
         (Some("replicas: 2"), Some("the current version is missing, so removals can't be ruled out")),
-        (None, Some("the request has no payload, so no danger can be ruled out")),
+        (None, Some("the request has no payload, so the change could have any danger")),
     ] {
         let gate = if reason.is_some() { "pending" } else { "allowed" };
         let opened = open(&api, &el, text).await;
@@ -67,7 +67,7 @@ async fn the_command_and_the_api_have_the_same_summary() {
     let target = ["--action", "release.deploy", "--project", "api", "--environment", "production", "--payload", PLAN];
     let run =
         countersign(&url, &token, &[&["run"], &target[..], &["--timeout", "1s", "--", "true"]].concat()).await.unwrap();
-    let show = countersign(&url, &token, &["request", "show", "1"]).await.unwrap().expect(0);
+    let show = countersign(&url, &token, &["request", "show", "2"]).await.unwrap().expect(0);
 
     let ana = api.person("ana").await;
     let listed = &api.get(&ana, "/requests").await.expect(200)["items"][0];

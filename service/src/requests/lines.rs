@@ -5,6 +5,7 @@ use super::list::find;
 use crate::page::PageRequest;
 use crate::store::facts;
 use crate::{Caller, Error, System};
+use governance::danger::Dangers;
 use governance::ids::RequestId;
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
@@ -25,6 +26,7 @@ pub struct RequestLine {
     pub reason: String,
     /// Whether a break-glass session bypassed its approvals.
     pub bypassed: bool,
+    pub dangers: Dangers,
 }
 
 /// Returns the same requests as [`list`](super::list()), as one-line summaries.
@@ -46,6 +48,7 @@ pub async fn lines(
         action: request.action,
         verb: request.definition.verb.to_string(),
         requester: facts.roster.member_name(request.requester).to_owned(),
+        dangers: request.assessment.dangers,
         bypassed: request.session.is_some(),
         target: request.target_name,
         reason: request.reason,

@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use words::view;
 
 use super::badges::headline;
-use crate::components::payload::DangerBadge;
 use crate::kit::{Button, Dialog, Glyph, Size, Variant};
 
 const DIALOG_ID: &str = "confirm-approval";
@@ -30,11 +29,15 @@ pub fn ApproveButton(request: RequestView, context: ApprovalContext) -> impl Int
     let warnings: Vec<String> = (context.changes_requested_by.iter())
         .map(|name| t!(decision.confirm_changes_requested, name))
         .chain((request.risk == Risk::Critical).then(|| t!(decision.confirm_critical).to_owned()))
+        .chain(context.follows_decision.then(|| t!(decision.confirm_next).to_owned()))
         .collect();
-    let dangers = request.payload.dangers;
     let changes = request.payload.summary.as_ref().filter(|summary| !summary.lines.is_empty());
-    let changes = changes.map(|summary| view! { <p>{summary.headline.clone()} " " <DangerBadge dangers /></p> });
-    let question = (context.follows_decision || !warnings.is_empty()).then(|| {
+    let changes = changes.map(|summary| match summary.dangers {
+        dangers if dangers.is_empty() => t!(decision.confirm_summary, headline = summary.headline),
+        dangers => t!(decision.confirm_dangers, headline = summary.headline, dangers = dangers.phrase_for_all()),
+    });
+    let changes = changes.map(|text| view! { <p>{text}</p> });
+    let question = (!warnings.is_empty()).then(|| {
         let subject = view! { <p class="font-medium">{headline(&request)}</p> {changes} }.into_any();
         Question {
             title: t!(decision.confirm_title, number),

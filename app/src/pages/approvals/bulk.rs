@@ -24,13 +24,15 @@ use crate::moment::Moment;
 use crate::server_functions::requests::ReviewRequests;
 use crate::session::{AvailableFactors, caller, step_up_factors, system};
 use crate::{AppError, page};
+use governance::Risk;
 use governance::payload::BoundInputs;
-use governance::{Executor, Risk};
 
 struct BulkPageData {
     selection: BulkSelection,
     /// The requests' shared payload. Only loaded before the decision.
     payload: Option<RenderedPayload>,
+    /// The summaries differ if the requests have different current versions.
+    summaries: Vec<LinkedSummary>,
     /// Reasons to ask once more before approving.
     warnings: Vec<String>,
     /// The command line and files that the digest covers. All requests share a digest, so these are the same too.
@@ -71,6 +73,10 @@ pub fn BulkPage() -> impl IntoView {
                 (BulkSelection::Requests(requests), None) => load_shared_payload(requests.first()).await?,
                 _ => None,
             };
+            let summaries = match &chosen {
+                BulkSelection::Requests(requests) if payload.is_some() => load_summaries(requests).await?,
+                _ => Vec::new(),
+            };
             let (step_up, moment) = (step_up_factors(must_confirm).await?, Moment::load().await?);
             let bound = match &chosen {
                 BulkSelection::Requests(chosen) if reviewed.is_none() && !chosen.is_empty() => {
@@ -81,6 +87,7 @@ pub fn BulkPage() -> impl IntoView {
             Ok::<_, AppError>(BulkPageData {
                 selection: chosen,
                 payload,
+                summaries,
                 warnings,
                 bound_inputs: bound,
                 results: reviewed,
@@ -100,6 +107,14 @@ pub fn BulkPage() -> impl IntoView {
             }
         },
     )
+}
+
+async fn load_summaries(selected: &[RequestView]) -> Result<Vec<LinkedSummary>, AppError> {
+    let (system, caller, mut shown) = (system()?, caller().await?, Vec::new());
+    for request in selected.iter().filter(|request| request.can_approve.eligible) {
+        shown.push(requests::show(&system, &caller, request.id).await?);
+    }
+    Ok(LinkedSummary::from_requests(shown))
 }
 
 async fn load_warnings(selected: &[RequestView]) -> Result<Vec<String>, AppError> {
@@ -126,16 +141,22 @@ async fn load_shared_payload(first_request: Option<&RequestView>) -> Result<Opti
         let reading = ViewerOptions::from_query(&format!("/approvals/{id}"), "", |_| None);
         let view = if payload.before().is_some() { PayloadLayout::Whole } else { PayloadLayout::Changes };
         let shown = RenderedPayload::new(&payload, reading.with_layout(view));
-        // For the same reason, only the summary of a payload without a previous version holds for all requests.
-        let summary = shown.summary.clone().filter(|_| !shown.has_before);
-        Some(RenderedPayload { layouts: Vec::new(), has_before: false, summary, ..shown })
+        Some(RenderedPayload { layouts: Vec::new(), has_before: false, ..shown })
     };
     turn.run(work).await
 }
 
 fn page_content(data: BulkPageData) -> AnyView {
-    let BulkPageData { selection: chosen, payload, warnings, bound_inputs: bound, results: reviewed, step_up, moment } =
-        data;
+    let BulkPageData {
+        selection: chosen,
+        payload,
+        summaries,
+        warnings,
+        bound_inputs: bound,
+        results: reviewed,
+        step_up,
+        moment,
+    } = data;
     let requests = match chosen {
         BulkSelection::TooMany => {
             let text = t!(decision.too_many_text, most = MAX_BULK_REVIEW_REQUESTS);
@@ -164,9 +185,7 @@ fn page_content(data: BulkPageData) -> AnyView {
     let is_submitted = reviewed.is_some();
     let change = (!is_submitted).then(|| {
         let (id, digest) = (requests[0].id, requests[0].payload.digest);
-        let summary = payload.as_ref().filter(|_| requests[0].action.executor() != Executor::Countersign);
-        let summary = summary.and_then(|payload| Some(LinkedSummary::new(payload.summary.clone()?, payload)));
-        let summary = summary.map(|summary| view! { <ChangeSummaryCard summary /> });
+        let summary = summaries.into_iter().map(|summary| view! { <ChangeSummaryCard summary /> }).collect_view();
         view! { {summary} <BoundInputsCard bound /> <PayloadCard rendered=payload digest download_url=format!("/approvals/{id}/payload") /> }
     });
     // If some reviews were refused, preserve the comment: prefill the form with it, or show it for copying.

@@ -10,6 +10,7 @@ use words::view;
 
 use super::filters::{InboxQuery, InboxTab};
 use crate::AppError;
+use crate::components::payload::DangerBadge;
 use crate::components::plain_text::one_line;
 use crate::components::requests::badges::action_glyph;
 use crate::components::requests::hidden_chars::reveal_hidden;
@@ -102,6 +103,7 @@ fn row(line: RequestLine, list: &InboxQuery, current: RequestId, is_far_above: b
             <div class="row-main">
                 <p class="row-title">
                     <a href=list.request_url(line.id) aria-current=is_current><span class="row-reason" dir="auto">{title}</span></a>
+                    <DangerBadge dangers=line.dangers />
                 </p>
                 <p class="row-meta">
                     {action_summary.map(|action_summary| view! { <span>{action_summary}</span> })}

@@ -2,7 +2,7 @@
 
 use super::harmless::is_listed;
 use super::model::ChangeAction;
-use super::tree::Node;
+use super::tree::{COMPUTED, Node};
 use crate::danger::Danger::{Destroy, Exposure, Privilege, Secret};
 use crate::danger::Dangers;
 
@@ -37,6 +37,8 @@ const PRIVILEGE_TYPES: &[&str] = &[
     "_key_policy_",
     "_queue_policy_",
     "_topic_policy_",
+    "_repository_policy_",
+    "_vault_policy_",
 ];
 const EXPOSURE_TYPES: &[&str] = &[
     "_lb_",
@@ -50,6 +52,11 @@ const EXPOSURE_TYPES: &[&str] = &[
     "_eip_",
     "_forwarding_rule_",
     "_public_access_block_",
+    "_security_group_rule_",
+    "_ingress_rule_",
+    "_security_rule_",
+    "_firewall_",
+    "_network_acl_",
 ];
 const SECRET_TYPES: &[&str] = &["_secret_", "_access_key_", "_service_account_key_", "_password_", "_private_key_"];
 
@@ -80,6 +87,11 @@ pub(super) struct ObjectKind {
     pub is_config_map: bool,
     /// Whether the object restricts network access, so that removing it exposes something.
     restricts_network: bool,
+    /// Whether the object has `ingress` rules that let traffic in, like a security group.
+    is_firewall: bool,
+    /// Whether the object is a Service whose ports are reachable from outside of the cluster.
+    is_public_service: bool,
+    is_terraform: bool,
 }
 
 impl ObjectKind {
@@ -92,7 +104,14 @@ impl ObjectKind {
             is_network_policy,
             is_config_map: kind == "ConfigMap",
             restricts_network: is_network_policy,
+            ..Self::default()
         }
+    }
+
+    /// Adds what the object's unchanged fields say about it.
+    pub fn with_manifest(self, manifest: &Node<'_>) -> Self {
+        let service_type = manifest.get("spec").and_then(|spec| spec.text_of("type"));
+        Self { is_public_service: matches!(service_type, Some("LoadBalancer" | "NodePort")), ..self }
     }
 
     pub fn from_terraform(resource_type: &str) -> Self {
@@ -100,9 +119,11 @@ impl ObjectKind {
         let has = |parts: &[&str]| parts.iter().any(|part| padded.contains(part));
         Self {
             inherent: Dangers::when(has(PRIVILEGE_TYPES), Privilege)
-                | Dangers::when(has(EXPOSURE_TYPES), Exposure)
+                | Dangers::when(has(EXPOSURE_TYPES) && !has(&["_target_group_"]), Exposure)
                 | Dangers::when(has(SECRET_TYPES), Secret),
             restricts_network: has(&["_network_policy_", "_public_access_block_"]),
+            is_firewall: has(&["_security_group_"]),
+            is_terraform: true,
             ..Self::default()
         }
     }
@@ -133,6 +154,7 @@ pub(super) struct Scope {
     pub is_label: bool,
     is_metadata: bool,
     is_traffic_rule: bool,
+    is_ingress_rule: bool,
     /// Whether the field belongs to an `ingress` or `egress` rule that is removed as a whole.
     is_removed_rule: bool,
 }
@@ -146,7 +168,8 @@ impl Scope {
     /// Returns the scope below `key`. `normalized` and `parent` are results of [`normalize_key`].
     pub fn below_key(mut self, key: &str, normalized: &str, parent: &str) -> Self {
         match (parent, normalized) {
-            (_, "verbs" | "apigroups" | "nonresourceurls" | "resourcenames" | "roleref" | "subjects")
+            (_, "verbs" | "apigroups" | "nonresourceurls" | "resourcenames" | "roleref")
+            | ("subjects", "kind" | "name")
             | ("rules", "resources")
             | (_, "assumerolepolicy" | "managedpolicyarns" | "iaminstanceprofile") => self.inherent |= Privilege.into(),
             (_, "hostpath") | ("capabilities", "add") => self.on_set |= Privilege.into(),
@@ -154,10 +177,15 @@ impl Scope {
             (_, "loadbalancersourceranges") => self.inherent |= Exposure.into(),
             (_, "labels" | "tags" | "tagsall") => self.is_label |= self.is_metadata || parent.is_empty(),
             (_, "metadata") => self.is_metadata = true,
-            (_, "ingress" | "egress") => self.is_traffic_rule = true,
+            (_, "ingress" | "egress") => {
+                self.is_traffic_rule = true;
+                self.is_ingress_rule |= normalized == "ingress";
+            }
             _ => {}
         }
         let granting_labels = ["/aggregate-to-", "pod-security.kubernetes.io/enforce", "/role-arn", "iam.gke.io/"];
+        let scope_annotations = ["load-balancer-internal", "load-balancer-scheme", "load-balancer-type"];
+        self.inherent |= Dangers::when(scope_annotations.iter().any(|end| key.ends_with(end)), Exposure);
         let is_iam = matches!(key, "Statement" | "Effect" | "Action" | "NotAction" | "Principal" | "NotPrincipal");
         self.inherent |= Dangers::when(
             is_iam || self.is_metadata && granting_labels.iter().any(|part| key.contains(part)),
@@ -194,23 +222,33 @@ pub(super) fn field_dangers(kind: ObjectKind, action: ChangeAction, scope: Scope
     let is_off = |text: &str| is_listed(&["false", "no", "off", "n"], text);
     let is_zero = text.replacen("0x", "0", 1).replacen("0o", "0", 1).parse::<f64>() == Ok(0.0);
     let is_update = action == ChangeAction::Update;
+    let is_newly_in = |part: &str| text.matches(part).count() > old_text.matches(part).count();
 
-    let destroys = is_zero && SIZE_KEYS.contains(&key) && parent != "status" && action != ChangeAction::Create;
+    let is_size = SIZE_KEYS.contains(&key) && parent != "status" || kind.is_terraform && key == "maxsize";
+    let is_removed_from_stack = key == "type" && old_text.starts_with("AWS::");
+    let destroys = is_zero && is_size && action != ChangeAction::Create || is_removed_from_stack;
     let grants = match key {
         "runasuser" => is_zero,
         "runasnonroot" => is_on(old_text) || is_off(text),
         "allowprivilegeescalation" => is_off(old_text) || is_on(text),
         "serviceaccountname" => is_update || action == ChangeAction::Replace,
+        // Many resources compute a default policy when they're created.
+        "policy" if kind.is_terraform && parent.is_empty() => is_update || new.is_some() && text != COMPUTED,
         "drop" => parent == "capabilities" && new.is_none(),
-        _ => PRIVILEGE_FLAGS.contains(&key) && is_on(text) || HOST_CAPABILITIES.contains(&text),
+        _ => {
+            PRIVILEGE_FLAGS.contains(&key) && is_on(text)
+                || HOST_CAPABILITIES.contains(&text)
+                || is_newly_in("system:masters")
+        }
     };
     let exposes = match key {
         "type" | "servicetype" => matches!(text, "LoadBalancer" | "NodePort"),
         "enabled" => parent == "ingress" && is_on(text),
+        "port" if kind.is_public_service => is_update && new.is_some(),
         "acl" => text.starts_with("public-"),
         _ => PUBLIC_FLAGS.contains(&key) && is_on(text) || matches!(text, "allUsers" | "allAuthenticatedUsers"),
     };
-    let is_open_to_all = |text: &str| text.contains("0.0.0.0/0") || text.contains("::/0");
+    let is_open_to_all = is_newly_in("0.0.0.0/0") || is_newly_in("::/0");
     let is_empty_list = new.is_some_and(|node| node.text().is_none() && !node.is_map());
     let opens_policy = kind.is_network_policy
         && !scope.is_metadata
@@ -219,6 +257,8 @@ pub(super) fn field_dangers(kind: ObjectKind, action: ChangeAction, scope: Scope
             true => !(is_empty_list && old.is_none() && matches!(key, "ingress" | "egress")),
             false => scope.is_traffic_rule && !is_empty_list,
         };
+    let is_set = new.is_some() && !is_empty_list && !text.is_empty() && text != COMPUTED;
+    let opens_rule = is_set && kind.is_firewall && scope.is_ingress_rule && key != "description";
     let is_identity = !is_update && (scope.is_metadata || parent.is_empty() && matches!(key, "apiversion" | "kind"));
     let of_object = if scope.is_label || is_identity { Dangers::NONE } else { kind.inherent };
     of_object
@@ -226,5 +266,5 @@ pub(super) fn field_dangers(kind: ObjectKind, action: ChangeAction, scope: Scope
         | if new.is_some() && !is_empty_list { scope.on_set } else { Dangers::NONE }
         | Dangers::when(destroys, Destroy)
         | Dangers::when(grants, Privilege)
-        | Dangers::when(exposes || opens_policy || is_open_to_all(text) && !is_open_to_all(old_text), Exposure)
+        | Dangers::when(exposes || opens_policy || opens_rule || is_open_to_all, Exposure)
 }

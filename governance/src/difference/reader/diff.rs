@@ -71,6 +71,10 @@ struct File<'a> {
     object: Option<(&'a str, String)>,
     /// `None` for an update.
     action: Option<ChangeAction>,
+    /// The action if the last hunk is the whole file. A diff without context can look the same for the first line.
+    action_of_hunk: Option<ChangeAction>,
+    /// Whether the paths are those of Git, which marks new and deleted files with `/dev/null`.
+    is_git: bool,
     is_renamed: bool,
     is_helm: bool,
     /// Whether the lines name the Helm releases that own the object, and aren't YAML.
@@ -120,10 +124,13 @@ impl<'a> File<'a> {
             };
         } else if let Some(path) = path("--- ").or(path("rename from ")) {
             self.old_path = Some(path.strip_prefix("a/").unwrap_or(path));
+            self.is_git = path.starts_with("a/");
+            self.action = self.action.or((path == "/dev/null").then_some(ChangeAction::Create));
             self.line = if self.line == 0 { line } else { self.line };
         } else if let Some(path) = path("+++ ").or(path("rename to ")) {
             let path = path.strip_prefix("b/").unwrap_or(path);
             self.path = self.old_path.filter(|_| path == "/dev/null").unwrap_or(path);
+            self.action = self.action.or((path == "/dev/null").then_some(ChangeAction::Destroy));
             self.is_renamed |= text.starts_with("rename");
             self.object = kubectl_identity(path).map(|identity| (identity.0, object_name(identity)));
         } else if text.starts_with("@@ -")
@@ -132,9 +139,9 @@ impl<'a> File<'a> {
         {
             self.hunks.push(Hunk::default());
             if text.starts_with("@@ -0,0 ") {
-                self.action = Some(ChangeAction::Create);
+                self.action_of_hunk = Some(ChangeAction::Create);
             } else if text.starts_with("@@ -") && text.contains(" +0,0 @@") {
-                self.action = Some(ChangeAction::Destroy);
+                self.action_of_hunk = Some(ChangeAction::Destroy);
             }
         } else if text.starts_with("diff ") {
             self.path = text.rsplit_once(" b/").map_or("", |(_, path)| path);
@@ -167,7 +174,19 @@ impl<'a> File<'a> {
         }
     }
 
-    fn read(self, changes: &mut PayloadChanges) {
+    /// Returns the lowercase extension, which decides how the hunks are parsed.
+    fn extension(&self) -> String {
+        // `diff` names no file for a pipe, and those usually carry manifests.
+        if self.object.is_some() || matches!(self.path, "" | "-") || self.path.starts_with("/dev/") {
+            return "yaml".to_owned();
+        }
+        let file_name = self.path.rsplit('/').next().unwrap_or_default();
+        file_name.rsplit_once('.').map_or("", |(_, extension)| extension).to_ascii_lowercase()
+    }
+
+    fn read(mut self, changes: &mut PayloadChanges) {
+        self.action = self.action.or(self.action_of_hunk.filter(|_| self.hunks.len() == 1 && !self.is_git));
+        let extension = self.extension();
         let first_change = self.hunks.iter().find_map(|hunk| hunk.first_change);
         let action = self
             .action
@@ -189,7 +208,7 @@ impl<'a> File<'a> {
         // Objects and statements within the file replace the file in the list.
         let mut has_parts = false;
         for hunk in self.hunks.iter().filter(|_| !self.is_ownership) {
-            match self.read_hunk(hunk, &mut object, kind, changes) {
+            match self.read_hunk(hunk, &extension, &mut object, kind, changes) {
                 Some(parts) => {
                     has_parts |= !parts.is_empty();
                     parts.into_iter().for_each(|part| changes.add_object(part));
@@ -197,9 +216,9 @@ impl<'a> File<'a> {
                 None if action == ChangeAction::Destroy => {}
                 None => {
                     *object.field_counts.entry(Dangers::NONE).or_default() += hunk.changed_lines;
-                    hunk.first_change
-                        .into_iter()
-                        .for_each(|line| changes.add_note(t!(reader.file_unreadable, file = object.name, line)));
+                    if hunk.changed_lines > 0 {
+                        changes.add_note(t!(reader.file_unreadable, file = object.name));
+                    }
                 }
             }
         }
@@ -214,13 +233,11 @@ impl<'a> File<'a> {
     fn read_hunk(
         &self,
         hunk: &Hunk,
+        extension: &str,
         object: &mut ObjectChange,
         kind: ObjectKind,
         changes: &mut PayloadChanges,
     ) -> Option<Vec<ObjectChange>> {
-        let file_name = self.path.rsplit('/').next().unwrap_or_default().to_ascii_lowercase();
-        let extension = file_name.rsplit_once('.').map_or("", |(_, extension)| extension);
-        let extension = if self.object.is_some() { "yaml" } else { extension };
         let is_whole = self.action.is_some();
         if extension == "sql" {
             return read_sql(hunk, is_whole, changes);
@@ -232,7 +249,8 @@ impl<'a> File<'a> {
             let text = as_yaml.as_ref().map_or(&side.text, |texts| &texts[index]);
             let mut documents = match extension {
                 "env" | "properties" => parse_variables(text)?,
-                "yaml" | "yml" | "json" | "" => yaml::parse_fragment(text),
+                "yaml" | "yml" | "json" if is_whole => yaml::parse(text),
+                "yaml" | "yml" | "json" => yaml::parse_fragment(text),
                 _ => return None,
             };
             self.mark_secrets(&mut documents);
@@ -246,15 +264,18 @@ impl<'a> File<'a> {
         };
         let [Some(old), Some(new)] = [0, 1].map(parse) else { return None };
         if self.object.is_some() {
-            let subject = Subject { kind, is_live: !self.is_helm, ..Subject::default() };
+            let kind = new.complete.first().map_or(kind, |manifest| kind.with_manifest(manifest));
+            let subject = Subject { kind, is_live: !self.is_helm, is_fragment: true, ..Subject::default() };
             let ([] | [_], [] | [_]) = (&old.complete[..], &new.complete[..]) else { return None };
-            if object.action != ChangeAction::Destroy {
-                compare_fields(object, subject, old.complete.first(), new.complete.first());
+            if object.action != ChangeAction::Destroy
+                && !compare_fields(object, subject, old.complete.first(), new.complete.first())
+            {
+                changes.add_note(t!(reader.context_missing, name = object.name));
             }
             return Some(Vec::new());
         }
         let is_unidentified = !is_whole && !matches!(extension, "env" | "properties");
-        let subject = Subject { is_unidentified, ..Subject::default() };
+        let subject = Subject { is_unidentified, is_fragment: is_unidentified, ..Subject::default() };
         let mut parts = compare_documents(Some(&old), &new, &object.name, subject, changes);
         for unnamed in parts.extract_if(.., |part| part.name == object.name).collect::<Vec<_>>() {
             object.fields.extend(unnamed.fields);

@@ -6,6 +6,7 @@ use super::dangers::{Leaf, ObjectKind, Scope, field_dangers, normalize_key};
 use super::harmless::{self, is_always_safe, is_harmless, is_secret_list, is_setting_name, may_hold_secrets};
 use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
 use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
+use super::sql;
 use super::tree::{COMPUTED, Node, Value};
 use super::yaml::{self, UNKNOWN_PARENT};
 use crate::danger::{Danger, Dangers};
@@ -26,21 +27,22 @@ pub(super) struct Subject {
     pub is_old_in_before: bool,
     /// Whether the trees come from a cluster, and have [`SERVER_FIELDS`].
     pub is_live: bool,
-    /// Whether only a part of the object is known, without its kind.
+    /// Whether the trees are hunks of a diff, so that the keys above a value can be missing.
+    pub is_fragment: bool,
+    /// Whether the hunks don't show the kind of the object either.
     pub is_unidentified: bool,
 }
 
-/// Adds the changed fields to `object`. For an unidentified object, returns the first line whose meaning depends on the
-/// object's kind.
+/// Adds the changed fields to `object`. Returns `false` if the meaning of one depends on lines that a diff leaves out.
 pub(super) fn compare_fields(
     object: &mut ObjectChange,
     subject: Subject,
     old: Option<&Node<'_>>,
     new: Option<&Node<'_>>,
-) -> Option<usize> {
+) -> bool {
     let mut comparison = Comparison::new(object, subject, false);
     comparison.compare(old, new, Context::default());
-    comparison.unclear_line
+    comparison.is_clear
 }
 
 /// Pairs the items of two lists. Equal items cancel out, and the others are paired in their order.
@@ -67,7 +69,7 @@ struct Comparison<'o> {
     is_in_string: bool,
     path: String,
     listed: BTreeMap<(Dangers, FieldRank), usize>,
-    unclear_line: Option<usize>,
+    is_clear: bool,
 }
 
 /// What a value inherits from the keys above it.
@@ -88,7 +90,7 @@ struct Context<'k> {
 
 impl<'o> Comparison<'o> {
     fn new(object: &'o mut ObjectChange, subject: Subject, is_in_string: bool) -> Self {
-        Self { object, subject, is_in_string, path: String::new(), listed: BTreeMap::new(), unclear_line: None }
+        Self { object, subject, is_in_string, path: String::new(), listed: BTreeMap::new(), is_clear: true }
     }
 
     fn compare(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
@@ -222,12 +224,17 @@ impl<'o> Comparison<'o> {
     }
 
     fn record(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>, is_reordered: bool) {
-        let leaf = Leaf { key: context.key, parent: context.parent_key, old, new };
+        // Helm's `set` blocks put a path such as `service.type` into the name of an item.
+        let is_helm_value = context.key == "value" && matches!(context.parent_key, "set" | "parameters");
+        let mut keys = context.name.rsplit('.').filter(|_| is_helm_value).map(normalize_key);
+        let (key, parent) = (keys.next(), keys.next());
+        let (key, parent) = (key.as_deref().unwrap_or(context.key), parent.as_deref().unwrap_or(context.parent_key));
+        let leaf = Leaf { key, parent, old, new };
         let text = new.and_then(Node::text);
         let rank = match (old.filter(|node| !node.is_null() || new.is_some()), new) {
             _ if text == Some(COMPUTED) => FieldRank::Computed,
             _ if is_reordered => FieldRank::Reordered,
-            _ if text == Some("*") => FieldRank::Wildcard,
+            _ if matches!(text, Some("*" | "0.0.0.0/0" | "::/0")) => FieldRank::Wildcard,
             _ if context.scope.is_label || context.name.contains('/') || context.name == "apiVersion" => {
                 FieldRank::Label
             }
@@ -247,7 +254,7 @@ impl<'o> Comparison<'o> {
             action => {
                 field_dangers(self.subject.kind, action, context.scope, &leaf)
                     | Dangers::when(is_secret_set, Danger::Secret)
-                    | self.dangers_within_text(old.and_then(Node::text), text)
+                    | self.dangers_within_text(context.key, old.and_then(Node::text), text)
             }
         };
         let line = match (new, old) {
@@ -257,9 +264,8 @@ impl<'o> Comparison<'o> {
         *self.object.field_counts.entry(dangers).or_default() += 1;
         let is_routine =
             rank == FieldRank::Value && harmless::is_release_or_size(context.name) || context.scope.is_label;
-        if self.subject.is_unidentified && !is_routine {
-            self.unclear_line.get_or_insert(line.number);
-        }
+        let lacks_key = self.subject.is_fragment && context.key.is_empty() && dangers.is_empty();
+        self.is_clear &= !lacks_key && (is_routine || !self.subject.is_unidentified);
         let listed = self.listed.entry((dangers, rank)).or_default();
         *listed += 1;
         if *listed > MAX_LISTED_FIELDS {
@@ -282,13 +288,16 @@ impl<'o> Comparison<'o> {
         });
     }
 
-    /// Returns the dangers inside of a string: a new password, or those of a document such as an IAM policy.
-    fn dangers_within_text(&self, old: Option<&str>, new: Option<&str>) -> Dangers {
+    /// Returns the dangers inside of a string: a new password, or those of SQL or of a document such as an IAM policy.
+    fn dangers_within_text(&self, key: &str, old: Option<&str>, new: Option<&str>) -> Dangers {
         let (old, new) = (old.unwrap_or_default(), new.unwrap_or_default());
         let mut known = inline_secrets(old);
         known.sort_unstable();
         let has_new_secret = inline_secrets(new).iter().any(|secret| known.binary_search(secret).is_err());
         let mut dangers = Dangers::when(has_new_secret, Danger::Secret);
+        if key.ends_with("sql") {
+            dangers |= sql::read_statements(new).dangers;
+        }
         if self.is_in_string || self.path.ends_with(LAST_APPLIED) {
             return dangers;
         }

@@ -179,6 +179,7 @@ pub(super) fn is_permission(key: &str, value: &str) -> bool {
         "effect",
         "name",
         "role",
+        "host",
         "path",
         "add",
         "drop",
@@ -191,7 +192,8 @@ pub(super) fn is_permission(key: &str, value: &str) -> bool {
 
 /// Whether a key selects a release or a size, which means the same in any kind of object.
 pub(super) fn is_release_or_size(key: &str) -> bool {
-    is_image_key(key) || is_listed(&["tag", "newTag", "replicas", "replicaCount", "cpu", "memory"], key)
+    is_image_key(key)
+        || is_listed(&["tag", "newTag", "version", "appVersion", "replicas", "replicaCount", "cpu", "memory"], key)
 }
 
 pub(super) fn is_image_key(key: &str) -> bool {

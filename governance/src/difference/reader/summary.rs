@@ -167,8 +167,12 @@ fn ambiguous_names(object: &ObjectChange) -> BTreeSet<&str> {
             parents.entry(name).or_default().insert(parent);
         }
     }
-    let is_vague = |name: &str| matches!(name, "enabled" | "name" | "path");
-    parents.into_iter().filter(|(name, parents)| parents.len() > 1 || is_vague(name)).map(|(name, _)| name).collect()
+    let is_vague = |name: &str| matches!(name, "enabled" | "name" | "path" | "Type");
+    parents
+        .into_iter()
+        .filter(|(name, parents)| parents.len() > 1 || is_vague(name) || parents.contains("tags"))
+        .map(|(name, _)| name)
+        .collect()
 }
 
 /// Returns the description, the first line and the number of each distinct change that can be named.

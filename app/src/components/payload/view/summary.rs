@@ -2,6 +2,8 @@
 
 use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
 use governance::danger::{Danger, Dangers, Doubt};
+use governance::ids::RequestId;
+use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
@@ -15,18 +17,41 @@ const MIN_LINES: usize = 4;
 
 /// A summary with the URL of each line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LinkedSummary(ChangeSummary);
+pub struct LinkedSummary {
+    summary: ChangeSummary,
+    /// The requests that have this summary, on a page that shows several: "#4, #5".
+    requests: Option<String>,
+}
 
 impl LinkedSummary {
     pub fn new(mut summary: ChangeSummary, payload: &RenderedPayload) -> Self {
         summary.lines.iter_mut().for_each(|line| line.line = payload.link_to(&line.line));
-        Self(summary)
+        Self { summary, requests: None }
+    }
+
+    /// Returns the distinct summaries of several requests. Each links to the page of its first request.
+    pub fn from_requests(requests: Vec<RequestView>) -> Vec<Self> {
+        let mut groups: Vec<(ChangeSummary, RequestId, Vec<String>)> = Vec::new();
+        for RequestView { id, number, payload, .. } in requests {
+            let Some(summary) = payload.summary else { continue };
+            match groups.iter_mut().find(|(known, ..)| *known == summary) {
+                Some((.., numbers)) => numbers.push(format!("#{number}")),
+                None => groups.push((summary, id, vec![format!("#{number}")])),
+            }
+        }
+        let link = |(mut summary, id, numbers): (ChangeSummary, RequestId, Vec<String>)| {
+            summary.lines.iter_mut().for_each(|line| line.line = format!("/approvals/{id}?line={0}#{0}", line.line));
+            Self { summary, requests: Some(numbers.join(", ")) }
+        };
+        groups.into_iter().map(link).collect()
     }
 }
 
 #[component]
 pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
-    let LinkedSummary(summary) = summary;
+    let LinkedSummary { summary, requests } = summary;
+    let id = requests.is_none().then_some("summary");
+    let requests = requests.map(|numbers| view! { " " <span class="font-normal text-muted">{numbers}</span> });
     let is_unreadable = summary.doubt == Some(Doubt::Unreadable);
     let notes = summary.notes.iter().map(|note| {
         let class = if is_unreadable { "changes-note changes-warning" } else { "changes-note" };
@@ -34,7 +59,7 @@ pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
     });
     let notes: Vec<_> = notes.collect();
     if summary.format == PayloadFormat::Text {
-        return view! { <div id="summary" class="changes-plain">{notes}</div> }.into_any();
+        return view! { <div id=id>{notes}</div> }.into_any();
     }
     let dangerous = summary.lines.iter().filter(|line| !line.dangers.is_empty()).count();
     let (first, rest) = summary.split_lines(dangerous.clamp(MIN_LINES, MAX_DANGER_LINES));
@@ -55,8 +80,8 @@ pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
         .into_any()
     };
     view! {
-        <section id="summary" class=if summary.dangers.is_empty() { "changes" } else { "changes changes-dangerous" }>
-            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()}</h2>
+        <section id=id class=if summary.dangers.is_empty() { "changes" } else { "changes changes-dangerous" }>
+            <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()} {requests}</h2>
             {notes}
             {line_list(&first)}
             {more}

@@ -21,7 +21,12 @@ fn add_resource(
     new: Option<&Node<'_>>,
     changes: &mut PayloadChanges,
 ) {
-    let kind = ObjectKind::from_terraform(resource_type);
+    // `kubernetes_manifest` wraps an object of any kind.
+    let manifest =
+        new.into_iter().chain(old).find_map(|values| values.get("manifest").filter(|manifest| manifest.is_map()));
+    let wrapped = manifest
+        .and_then(|manifest| Some(ObjectKind::from_kubernetes(manifest.text_of("kind")?).with_manifest(manifest)));
+    let kind = wrapped.unwrap_or_else(|| ObjectKind::from_terraform(resource_type));
     object.dangers = kind.action_dangers(object.action);
     object.forced_by.sort_unstable();
     object.forced_by.dedup();
@@ -31,7 +36,7 @@ fn add_resource(
         ChangeAction::Update | ChangeAction::Replace | ChangeAction::Other => {
             compare_fields(&mut object, subject, old, new)
         }
-        _ => None,
+        _ => true,
     };
     changes.add_object(object);
 }

@@ -14,12 +14,10 @@ const MESSAGES: &[&str] = &[
     "An execution plan has been",
     "Resource actions are indicated",
     "Note: ",
-    "No changes.",
     "has compared your real infrastructure",
     "detected the following changes made outside",
     "Unless you have made equivalent",
     "You can apply this plan",
-    "Saved the plan to",
     "To perform exactly these actions",
     "Do you want to perform",
     "has checked that the real remote objects",
@@ -39,6 +37,12 @@ const PROGRESS: &[&str] = &[
     ": Reading...",
     ": Still reading...",
     ": Read complete after",
+    ": Opening...",
+    ": Opening complete after",
+    ": Closing...",
+    ": Closing complete after",
+    "No changes. ",
+    "Saved the plan to",
     "Acquiring state lock",
     "Releasing state lock",
     "will perform the following actions:",
@@ -130,13 +134,15 @@ pub fn read_text(text: &str, changes: &mut PayloadChanges) {
             changes.signs.insert(line.number, PlanSign::Heading);
             has_end = true;
         } else {
-            has_end |= line.text.starts_with("No changes. ");
+            has_end =
+                line.text.starts_with("No changes. ") || has_end && !line.text.ends_with("the following actions:");
             if !skip_message(line.text, &mut message) {
                 changes.signs.extend(line.plan_sign());
                 first_unknown.get_or_insert(line.number);
             }
         }
     }
+    let first_unknown = first_unknown.or(heading.map(|heading| heading.line));
     first_unknown.into_iter().for_each(|line| changes.add_note(t!(reader.not_in_plan, line)));
     let first_heading = changes.signs.iter().find(|(_, sign)| **sign == PlanSign::Heading).map(|(line, _)| *line);
     // Warnings and text that wasn't understood stay in view.

@@ -37,7 +37,7 @@ pub fn find_inline(text: &str, offset: usize, found: &mut Vec<Range<usize>>) {
 fn scan_line(line: &str, add: &mut impl FnMut(Range<usize>)) {
     let is_in_word = |byte: u8| byte.is_ascii_alphanumeric() || b"_-.".contains(&byte);
     let first_word = line.len() - line.trim_start_matches([' ', '\t', '+', '-', '~', '#']).len();
-    let (mut at, mut previous) = (0, "");
+    let (mut at, mut previous, is_mysql) = (0, "", line.contains("mysql"));
     while let Some(skipped) = line.as_bytes()[at..].iter().position(|byte| is_in_word(*byte)) {
         let start = at + skipped;
         at = start + line[start..].bytes().take_while(|byte| is_in_word(*byte)).count();
@@ -46,6 +46,11 @@ fn scan_line(line: &str, add: &mut impl FnMut(Range<usize>)) {
             add(start..at);
         } else if line[at..].starts_with("://") {
             url_password(line, at + 3).into_iter().for_each(&mut *add);
+        } else if is_mysql && word.starts_with("-p") && word.len() > 2 {
+            add(start + 2..at);
+        } else if let Some(password) = password_after_user(line, at, previous) {
+            at = password.end;
+            add(password);
         } else if let Some(mut from) = value_start(line, start..at, previous, start <= first_word) {
             // A plan shows the old and the new value.
             loop {
@@ -87,6 +92,17 @@ fn value_start(line: &str, word: Range<usize>, previous: &str, is_first_word: bo
     };
     // The credentials of this header follow its scheme.
     (is_secret_name(name) && !is("authorization")).then(|| offset_of(value))
+}
+
+/// Finds the password after a user name that ends at `end`: `curl -u name:…`, `name:…@tcp(host)`, `thin:name/…@host`.
+fn password_after_user(line: &str, end: usize, previous: &str) -> Option<Range<usize>> {
+    let rest = line[end..].strip_prefix(if previous == "thin" { '/' } else { ':' })?;
+    let length =
+        rest.find(|character: char| character.is_whitespace() || "@:/\"';|&".contains(character)).unwrap_or(rest.len());
+    let (password, after) = rest.split_at(length);
+    let is_curl = matches!(previous, "-u" | "--user") && !password.bytes().all(|byte| byte.is_ascii_digit());
+    let is_credential = is_curl || after.starts_with("@tcp(") || previous == "thin" && after.starts_with('@');
+    (is_credential && can_be_secret("", password, false)).then(|| end + 1..end + 1 + length)
 }
 
 /// Returns the range of the word or quoted string at `from`, and whether it's a secret.

@@ -23,7 +23,7 @@ const SECRET_ENDINGS: &[&str] = &[
     "authorization",
     "dockerconfigjson",
 ];
-/// A name that ends in one of these words describes a secret, and doesn't hold it: `passwordLength`.
+/// A name that ends in one of these words describes a secret, and doesn't hold it: `passwordLength`, `token.sh`.
 const DESCRIPTIONS: &[&str] = &[
     "name",
     "names",
@@ -67,11 +67,17 @@ const DESCRIPTIONS: &[&str] = &[
     "algorithm",
     "prefix",
     "at",
+    "sql",
+    "sh",
+    "bash",
+    "py",
+    "js",
+    "rb",
 ];
 /// A name that starts with one of these words is a switch, a command or a reference: `existingSecret`.
 const NON_SECRET_STARTS: &[&str] =
     &["no", "ask", "use", "with", "skip", "require", "enable", "rotate", "revoke", "existing", "proxy", "max", "min"];
-/// The kinds of key that aren't secret: `partitionKey`.
+/// The kinds of key that aren't secret: `partitionKey`. Digits split words, so `s` stands for `s3`.
 const PUBLIC_KEYS: &[&str] = &[
     "sort",
     "partition",
@@ -91,6 +97,16 @@ const PUBLIC_KEYS: &[&str] = &[
     "parameter",
     "index",
     "config",
+    "s",
+    "bucket",
+    "source",
+    "feature",
+    "setting",
+    "translation",
+    "lookup",
+    "group",
+    "row",
+    "shard",
 ];
 const FLAGS: &[&str] = &[
     "", "true", "false", "yes", "no", "on", "off", "null", "none", "read", "write", "enabled", "disabled", "required",

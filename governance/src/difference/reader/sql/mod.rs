@@ -11,7 +11,7 @@ use super::model::{ChangeAction, ObjectChange, PayloadChanges, PayloadLine};
 use super::secrets::find_inline;
 use crate::change_summary::PayloadFormat;
 use crate::danger::{Danger, Dangers};
-use statement::Statement;
+use statement::{Statement, StatementDangers};
 use tokens::{Token, TokenKind, tokenize};
 
 /// A longer statement isn't read in full. This limits its memory to about 40 MB.
@@ -119,35 +119,40 @@ impl StatementReader<'_> {
     }
 
     fn add(&mut self, tokens: &[Token<'_>]) {
+        let tokens = skip_psql_settings(tokens);
         let Some(first) = tokens.first() else { return };
         let statement = Statement(tokens);
         let has_secret = statement.find_secrets(&mut self.changes.secrets);
         let Some(action) = statement::action_of(first) else {
             return self.add_note(first.line, t!(reader.unknown_statement));
         };
-        let (mut dangers, lacks_where) = statement.dangers();
+        let StatementDangers { mut dangers, lacks_where, clauses } = statement.dangers();
+        let mut name = statement.name(&clauses);
         dangers |= Dangers::when(has_secret, Danger::Secret);
-        let in_bodies = self.dangers_in_bodies(tokens);
-        let names =
-            || tokens.iter().filter(|token| token.kind == TokenKind::Word).map(|token| token.text.to_ascii_lowercase());
+        let bodies = self.read_bodies(tokens);
+        let names = || {
+            tokens
+                .iter()
+                .filter(|token| matches!(token.kind, TokenKind::Word | TokenKind::QuotedName))
+                .map(function_name)
+        };
         let calls_danger =
             !self.dangerous_functions.is_empty() && names().any(|name| self.dangerous_functions.contains(&name));
         if statement.runs_code() || calls_danger && action != Some(ChangeAction::Destroy) {
             self.add_note(first.line, t!(reader.runs_code));
-            dangers |= in_bodies;
-        } else if !in_bodies.is_empty() || statement.has_quoted_body() {
-            self.dangerous_functions.extend(
-                tokens.windows(2).find(|pair| pair[1].is(&["("])).map(|pair| pair[0].text.to_ascii_lowercase()),
-            );
+            dangers |= bodies.dangers;
+            name.extend(bodies.first_dangerous.map(|inner| format!(" {inner}")));
+        } else if !bodies.dangers.is_empty() || bodies.runs_code || statement.has_quoted_body() {
+            self.dangerous_functions
+                .extend(tokens.windows(2).find(|pair| pair[1].is(&["("])).map(|pair| function_name(&pair[0])));
         }
         let action = match action {
             _ if dangers.contains(Danger::Destroy) => ChangeAction::Destroy,
-
             Some(action) => action,
             None if dangers.is_empty() => return,
             None => ChangeAction::Update,
         };
-        let name = if lacks_where { t!(reader.without_where, statement = statement.name()) } else { statement.name() };
+        let name = if lacks_where { t!(reader.without_where, statement = name) } else { name };
         self.changes.add_object(ObjectChange {
             dangers,
             is_statement: true,
@@ -155,9 +160,9 @@ impl StatementReader<'_> {
         });
     }
 
-    /// Returns the dangers of the statements in `$$` strings, and adds their secrets.
-    fn dangers_in_bodies(&mut self, tokens: &[Token<'_>]) -> Dangers {
-        let mut dangers = Dangers::NONE;
+    /// Reads the statements in `$$` strings, and adds their secrets.
+    fn read_bodies(&mut self, tokens: &[Token<'_>]) -> Bodies {
+        let mut bodies = Bodies::default();
         for body in tokens.iter().filter(|token| token.kind == TokenKind::Body) {
             let tag = body.text.get(1..).and_then(|rest| rest.find('$')).map_or(0, |at| at + 2);
             let code = body.text.get(tag..body.text.len().saturating_sub(tag)).unwrap_or_default();
@@ -170,9 +175,42 @@ impl StatementReader<'_> {
             });
             for statement in inner.split(|token| token.is(&[";"])).map(Statement) {
                 let has_secret = statement.find_secrets(&mut self.changes.secrets);
-                dangers |= statement.dangers().0 | Dangers::when(has_secret, Danger::Secret);
+                let StatementDangers { dangers, clauses, .. } = statement.dangers();
+                bodies.dangers |= dangers | Dangers::when(has_secret, Danger::Secret);
+                bodies.runs_code |= statement.runs_code();
+                if let (None, Some(start)) = (&bodies.first_dangerous, clauses.first()) {
+                    bodies.first_dangerous = Some(Statement(&statement.0[*start..]).name(&[]));
+                }
             }
         }
-        dangers
+        bodies
     }
+}
+
+#[derive(Default)]
+struct Bodies {
+    dangers: Dangers,
+    runs_code: bool,
+    /// The name of the first dangerous statement.
+    first_dangerous: Option<String>,
+}
+
+fn function_name(token: &Token<'_>) -> String {
+    token.text.trim_matches(['"', '`']).to_ascii_lowercase()
+}
+
+/// Skips lines such as `\set ON_ERROR_STOP on` before a statement. They end without a semicolon.
+fn skip_psql_settings<'t, 'a>(mut tokens: &'t [Token<'a>]) -> &'t [Token<'a>] {
+    while let [backslash, command, rest @ ..] = tokens
+        && backslash.is(&["\\"])
+        && command.is(&["set", "echo", "timing", "pset", "restrict", "unrestrict"])
+    {
+        let (arguments, after) = rest.split_at(rest.partition_point(|token| token.line == backslash.line));
+        // These start a shell command, or further commands on the same line.
+        if arguments.iter().any(|token| token.text.contains(['`', '\\'])) {
+            break;
+        }
+        tokens = after;
+    }
+    tokens
 }

@@ -11,6 +11,8 @@ use crate::danger::{Danger, Dangers};
 /// The first words of statements that are also shell commands.
 pub(super) const SHELL_WORDS: &[&str] = &["set", "do", "exec", "call", "copy", "reset", "start", "truncate"];
 const MAX_NAME_WORDS: usize = 12;
+const MAX_WORDS_BEFORE_CLAUSE: usize = 3;
+const MAX_NAMED_CLAUSES: usize = 4;
 
 /// Returns `None` for an unknown statement, and `Some(None)` for one that only controls the session.
 pub(super) fn action_of(first: &Token<'_>) -> Option<Option<ChangeAction>> {
@@ -43,6 +45,15 @@ pub(super) fn action_of(first: &Token<'_>) -> Option<Option<ChangeAction>> {
     }
 }
 
+#[derive(Default)]
+pub(super) struct StatementDangers {
+    pub dangers: Dangers,
+    /// Whether a `DELETE` or an `UPDATE` affects all rows.
+    pub lacks_where: bool,
+    /// The sorted positions of the keywords that start a dangerous clause.
+    pub clauses: Vec<usize>,
+}
+
 /// The tokens of a statement, without comments.
 pub(super) struct Statement<'t, 'a>(pub &'t [Token<'a>]);
 
@@ -55,11 +66,12 @@ impl Statement<'_, '_> {
     pub fn runs_code(&self) -> bool {
         let runs = |(index, token): (usize, &Token<'_>)| {
             // Triggers and grants only name a function.
-            let is_named = self.is_at(Some(index + 1), &["function", "procedure", "on", ","]);
+            let is_named = self.is_at(Some(index + 1), &["function", "procedure", "on", ",", ")"]);
             token.is(&["exec", "execute", "call"])
                 && !is_named
-                && !self.is_at(Some(0), &["create", "alter", "insert", "update", "select"])
+                && !self.is_at(Some(0), &["create", "alter", "update", "select"])
                 || token.is(&["\\"])
+                || token.is(&["program"]) && self.is_at(Some(0), &["copy"])
         };
         self.is_at(Some(0), &["do"]) || self.0.iter().enumerate().any(runs)
     }
@@ -69,36 +81,38 @@ impl Statement<'_, '_> {
         self.0.windows(2).any(|pair| pair[0].is(&["as"]) && pair[1].kind == TokenKind::String)
     }
 
-    /// Returns the dangers, and whether a `DELETE` or an `UPDATE` affects all rows.
-    pub fn dangers(&self) -> (Dangers, bool) {
+    pub fn dangers(&self) -> StatementDangers {
         let is_grant = self.is_at(Some(0), &["grant", "revoke", "deny"]);
-        let (mut dangers, mut lacks_where) = (Dangers::NONE, false);
-        // For each open parenthesis, whether a `DELETE` or an `UPDATE` still waits for its `WHERE`.
-        let mut waiting = vec![false];
+        let (mut found, mut unlimited) = (StatementDangers::default(), Vec::new());
+        // For each open parenthesis, the position of a `DELETE` or an `UPDATE` that still waits for its `WHERE`.
+        let mut waiting: Vec<Option<usize>> = vec![None];
         for (index, token) in self.0.iter().enumerate() {
             let follows = |words: &[&str]| self.is_at(index.checked_sub(1), words);
             let precedes = |words: &[&str]| self.is_at(Some(index + 1), words);
             // These name an event or a privilege, as in `ON DELETE CASCADE`.
             let is_mention = is_grant
                 || follows(&[
-                    "on", "before", "after", "or", "of", "for", "key", "do", "commit", "grant", "revoke", ".", "as",
+                    "on", "before", "after", "or", "of", "for", "key", "commit", "grant", "revoke", ".", "as",
                 ])
+                || follows(&["do"]) && precedes(&["set"])
                 || precedes(&[",", ")", "(", "=", "."]);
             if token.is(&["("]) {
-                waiting.push(false);
+                waiting.push(None);
             } else if token.is(&[")"]) && waiting.len() > 1 {
-                lacks_where |= waiting.pop() == Some(true);
+                unlimited.extend(waiting.pop().flatten());
             } else if let Some(is_waiting) = waiting.last_mut() {
                 if token.is(&["where"]) && !self.is_always_true(index + 1) {
-                    *is_waiting = false;
-                } else if token.is(&["delete", "update", "select"]) && !is_mention {
-                    lacks_where |= *is_waiting;
+                    *is_waiting = None;
+                } else if token.is(&["delete", "update", "select", "create", "alter", "insert"]) && !is_mention {
+                    unlimited.extend(*is_waiting);
                     // The condition of a `MERGE` is in its `ON` clause, except for the rows that its source lacks.
                     let is_matched = self.is_at(Some(0), &["merge"]) && !self.is_at(index.checked_sub(2), &["source"]);
-                    *is_waiting = !token.is(&["select"]) && !is_matched;
+                    *is_waiting = (token.is(&["delete", "update"]) && !is_matched).then_some(index);
                 }
             }
-            let loses_data = token.is(&["drop"]) && !precedes(&["not", "default", "identity", "expression"])
+            let drops_property = precedes(&["not", "default"])
+                || precedes(&["identity", "expression"]) && self.is_at(index.checked_sub(2), &["alter", "column"]);
+            let loses_data = token.is(&["drop"]) && !drops_property
                 || token.is(&["truncate"])
                 || token.is(&["table", "database", "schema"]) && follows(&["replace"]);
             let is_mention = is_mention && !(token.is(&["drop"]) && precedes(&["("]));
@@ -110,22 +124,30 @@ impl Statement<'_, '_> {
                 || token.is(&["to"]) && follows(&["owner"])
                 || token.is(&["definer"]) && follows(&["security"])
                 || token.is(&["row"]) && follows(&["disable", "force"]);
-            dangers |= Dangers::when(loses_data && !is_mention, Danger::Destroy)
+            let dangers = Dangers::when(loses_data && !is_mention, Danger::Destroy)
                 | Dangers::when(changes_access, Danger::Privilege);
+            found.dangers |= dangers;
+            found
+                .clauses
+                .extend((!dangers.is_empty()).then(|| index - usize::from(token.is(&["to", "definer", "row"]))));
         }
-        lacks_where |= waiting.contains(&true);
-        (dangers | Dangers::when(lacks_where, Danger::Destroy), lacks_where)
+        unlimited.extend(waiting.into_iter().flatten());
+        found.lacks_where = !unlimited.is_empty();
+        found.dangers |= Dangers::when(found.lacks_where, Danger::Destroy);
+        found.clauses.append(&mut unlimited);
+        found.clauses.sort_unstable();
+        found
     }
 
     /// Whether the condition at `start` is just `true`, `1` or `1 = 1`.
     fn is_always_true(&self, start: usize) -> bool {
-        let rest = &self.0[start..];
+        let rest = &self.0[start + usize::from(self.is_at(Some(start), &["("]))..];
         let length = match rest {
             [left, equals, right, ..] if equals.is(&["="]) && left.text == right.text => 3,
             [only, ..] if only.is(&["true"]) || only.text == "1" => 1,
             _ => return false,
         };
-        rest.get(length).is_none_or(|next| next.is(&[")", "returning", "or"]))
+        rest.get(length).is_none_or(|next| next.is(&[")", "returning", "or", "limit", "order"]))
     }
 
     /// Whether the statement is `ALTER ROLE name [WITH] PASSWORD '…'`, with `ROLE` at `index`.
@@ -137,19 +159,27 @@ impl Statement<'_, '_> {
         index == 1 && self.is_at(Some(0), &["alter"]) && self.0.iter().skip(3).all(is_password)
     }
 
-    /// Appends the ranges of passwords, and returns whether there is one. Only strings are ever hidden.
+    /// Appends the ranges of passwords, and returns whether there is one. Keywords are never hidden.
     pub fn find_secrets(&self, found: &mut Vec<Range<usize>>) -> bool {
         let known = found.len();
+        let condition = self.0.iter().position(|token| token.is(&["where"])).unwrap_or(self.0.len());
         for (index, token) in self.0.iter().enumerate() {
             let before = |distance: usize| index.checked_sub(distance);
             let name = before(2).map(|index| self.0[index].text.trim_matches(['"', '`']));
+            // In a condition, a key usually selects the row, and the approver must see which.
+            let name = name.filter(|name| index < condition || !name.to_ascii_lowercase().ends_with("key"));
             let is_password = self.is_at(before(1), &["password", "secret"])
                 || self.is_at(before(1), &["by", "as"])
                     && (2..=4).any(|distance| self.is_at(before(distance), &["identified"]))
                 || self.is_at(before(1), &["("]) && self.is_at(before(2), &["password", "crypt"])
                 || self.is_at(before(1), &["="])
                     && (name.is_some_and(is_secret_name) || self.is_at(Some(1), &["password"]));
-            let is_quoted_password = token.kind == TokenKind::QuotedName && self.is_at(before(2), &["identified"]);
+            // Only statements about accounts have passwords that aren't in single quotes.
+            let is_quoted_password = self.is_at(Some(1), &["role", "user", "login"])
+                && (matches!(token.kind, TokenKind::QuotedName | TokenKind::Body)
+                    || token.kind == TokenKind::Word
+                        && self.is_at(before(1), &["by"])
+                        && !token.is(&["random", "password", "values"]));
             if is_password
                 && (token.kind == TokenKind::String || is_quoted_password)
                 && token.text.len() > 2
@@ -163,29 +193,42 @@ impl Statement<'_, '_> {
         found.len() > known
     }
 
-    /// Returns the first keywords and names, without any value: "ALTER TABLE users DROP COLUMN email".
-    pub fn name(&self) -> String {
-        let mut name = String::new();
-        for (count, token) in self.0.iter().enumerate() {
-            let is_name = matches!(token.kind, TokenKind::Word | TokenKind::QuotedName) || token.is(&[".", ",", "*"]);
-            let starts_values = token.is(&[
-                "set",
-                "values",
-                "where",
-                "as",
-                "select",
-                "with",
-                "password",
-                "identified",
-                "default",
-                "is",
-            ]);
-            if count > 0 && (!is_name || starts_values || self.0[0].is(&["select"])) || count > 2 * MAX_NAME_WORDS {
-                break;
+    /// Returns the start of the statement and of its dangerous clauses, without any value:
+    /// "ALTER TABLE users ADD … DROP COLUMN email".
+    pub fn name(&self, clauses: &[usize]) -> String {
+        let (mut name, mut end) = (String::new(), 0);
+        let starts: Vec<usize> = std::iter::once(0).chain(clauses.iter().copied().take(MAX_NAMED_CLAUSES)).collect();
+        for start in starts.iter().copied() {
+            if start < end {
+                continue;
             }
+            name.push_str(if start > end { " …" } else { "" });
+            // Keep the words before a dangerous clause short, so that the clause isn't cut off.
+            let has_later_clause = starts.iter().any(|later| *later > start + MAX_WORDS_BEFORE_CLAUSE);
+            end = self.append_words(
+                start,
+                if has_later_clause { MAX_WORDS_BEFORE_CLAUSE } else { MAX_NAME_WORDS },
+                &mut name,
+            );
+        }
+        if end < self.0.len() { format!("{name} …") } else { name }
+    }
+
+    /// Appends the keywords and names from `start` up to the first value. Returns the position after them.
+    fn append_words(&self, start: usize, max_words: usize, name: &mut String) -> usize {
+        let mut words = 0;
+        for (index, token) in self.0.iter().enumerate().skip(start) {
+            let is_name = matches!(token.kind, TokenKind::Word | TokenKind::QuotedName) || token.is(&[".", ",", "*"]);
+            let follows = |words: &[&str]| index > start && self.is_at(Some(index - 1), words);
+            let is_value = follows(&["set", "values", "where", "as", "select", "password", "identified", "is"])
+                || follows(&["default"]) && !token.is(&["privileges"]);
             let is_attached = name.is_empty() || name.ends_with('.') || token.is(&[".", ","]);
+            words += usize::from(!is_attached || name.is_empty());
+            if !is_name || is_value || words > max_words || index - start > 4 * max_words {
+                return index;
+            }
             name.extend([if is_attached { "" } else { " " }, token.text]);
         }
-        name
+        self.0.len()
     }
 }

@@ -23,7 +23,7 @@ pub fn cut(text: &str, max_chars: usize) -> String {
     if text.chars().count() <= max_chars {
         return text.to_owned();
     }
-    text.chars().take(max_chars - 1).chain(['…']).collect()
+    text.chars().take(max_chars.saturating_sub(1)).chain(['…']).take(max_chars).collect()
 }
 
 /// Returns whether a character is invisible, or changes the shape or order of its neighbours: joiners, fillers,

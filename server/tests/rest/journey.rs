@@ -58,8 +58,33 @@ async fn deployment_is_opened_approved_twice_claimed_once_and_reported() {
         "number": 2,
         "observed": [],
         "payload": {
+          "dangers": [],
           "digest": "sha256:ad028de9e4fef50fa6c77f41ea36871c7443159bf1c1fdfe8a2e77c933cd8cf9",
-          "mediaType": "application/yaml"
+          "mediaType": "application/yaml",
+          "summary": {
+            "counts": {
+              "add": 0,
+              "apply": 0,
+              "change": 1,
+              "destroy": 0,
+              "forget": 0,
+              "import": 0,
+              "move": 0
+            },
+            "dangers": [],
+            "format": "values",
+            "headline": "Changes 1 value",
+            "lines": [
+              {
+                "count": 1,
+                "dangers": [],
+                "line": "A1",
+                "text": "image 1.4.1 → 1.4.2"
+              }
+            ],
+            "more": 0,
+            "notes": []
+          }
         },
         "policies": [
           {

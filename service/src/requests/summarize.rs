@@ -9,7 +9,7 @@ use tokio::sync::Semaphore;
 
 /// Up to this size, reading a payload inline is about as fast as waking another thread.
 const MAX_INLINE_BYTES: usize = 2 * 1024;
-/// Reading a payload briefly takes up to thirty times its size in memory, so larger ones take turns.
+/// Reading the largest payload can take 120 MB of memory, so payloads above this size take turns.
 const MAX_UNLIMITED_BYTES: usize = 256 * 1024;
 
 static LARGE_PAYLOAD_PERMITS: Semaphore = Semaphore::const_new(2);

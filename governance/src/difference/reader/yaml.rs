@@ -10,6 +10,9 @@ use super::tree::{Entry, MAX_DEPTH, MAX_NODES, Node, Value};
 /// Limits what anchors and aliases copy, counted in values and in 16 bytes of text.
 const MAX_ALIAS_WEIGHT: usize = 100_000;
 
+/// Each document takes about a kilobyte to compare, however short it is.
+const MAX_DOCUMENTS: usize = 50_000;
+
 /// The start of a key that stands for parents outside of a fragment.
 pub(super) const UNKNOWN_PARENT: char = '\0';
 
@@ -120,6 +123,11 @@ impl<'a> TreeBuilder<'a> {
     fn add_event(&mut self, event: Event<'a>, span: Span) -> Result<(), &'static str> {
         let line = self.lines_above + span.start.line();
         match event {
+            Event::DocumentStart { .. }
+                if self.documents.complete.len() + self.documents.broken.len() >= MAX_DOCUMENTS =>
+            {
+                Err(t!(reader.too_many_values))
+            }
             Event::Scalar { value, style, anchor_id, tag, .. } => {
                 let bytes = span.byte_range().unwrap_or_default();
                 let bytes = self.offset + bytes.start..self.offset + bytes.end;

@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { openDialog, card, choices, expectNotice, field, main } from "../support/locators";
+import { approveAndConfirm, openDialog, card, choices, expectNotice, field, main } from "../support/locators";
 import type { Rest } from "../support/rest";
 
 const PROJECT_POLICY = { name: "Project gate", description: "", scope: "project", actions: ["release.deploy"], quorum: { minApprovals: 2 } };
@@ -188,7 +188,7 @@ test("a session that requires approval starts when it's approved", async ({ rest
   await expect(card(owner, "Waiting for approval").getByRole("link")).toHaveAttribute("href", request);
   await visit(bo, request);
   await expect(card(bo, "Requested session")).toContainText("30 minutes");
-  await bo.getByRole("button", { name: /^Approve #/ }).click();
+  await approveAndConfirm(bo);
   await expect(main(bo)).toContainText("The session is active for 30 minutes.");
   await visit(owner, "/break-glass");
   await expect(owner.getByRole("row").filter({ hasText: "the organization" })).toContainText("Active");

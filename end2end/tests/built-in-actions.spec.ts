@@ -3,7 +3,7 @@ import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy } from "../support/acme";
 import { bindingSelect, actionsSelect } from "../support/editor";
-import { openDialog, card, expectError, expectNotice, field, main } from "../support/locators";
+import { approveAndConfirm, openDialog, card, expectError, expectNotice, field, main } from "../support/locators";
 
 /** Requires one approval to freeze or unfreeze an environment, or to change its policies. */
 const GUARD_POLICY = { name: "Guard", scope: "environment", actions: ["environment.freeze", "environment.unfreeze", "environment.policy_update"], quorum: { minApprovals: 1 } };
@@ -135,7 +135,9 @@ test("deleting a project waits for approval if a policy requires it", async ({ r
   await field(dialog, "Reason").fill("Nobody calls it.");
   await dialog.getByRole("button", { name: "Delete project" }).click();
   await expectNotice(owner, "This change is waiting for approval");
-  await approve(bo, visit, (await main(owner).getByRole("link", { name: /^request #/ }).getAttribute("href")) ?? "");
+  await visit(bo, (await main(owner).getByRole("link", { name: /^request #/ }).getAttribute("href")) ?? "");
+  await approveAndConfirm(bo);
+  await expectNotice(bo, "Countersign has run it.");
   expect((await rest.call("GET", `/projects/${project}`)).status).toBe(404);
 });
 

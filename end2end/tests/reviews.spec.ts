@@ -1,7 +1,7 @@
 // Review actions other than approving: reject, request changes, withdraw, comment and cancel.
 import { expect, test, type Invitee } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { openDialog, expectError, expectNotice, field, main, reject, expandCard } from "../support/locators";
+import { approveAndConfirm, openDialog, expectError, expectNotice, field, main, reject, expandCard } from "../support/locators";
 import type { Rest } from "../support/rest";
 
 const TWO_APPROVALS = { ...ONE_APPROVAL, name: "Two approvals", quorum: { minApprovals: 2 } };
@@ -99,7 +99,7 @@ test("requesting changes notifies the requester, and the reviewer can still deci
   await expect(owner.getByRole("link", { name: "Resubmit with changes" })).toHaveAttribute("href", `/requests/new?from=${id}`);
   await axe(owner);
 
-  await bo.getByRole("button", { name: /^Approve #/ }).click();
+  await approveAndConfirm(bo);
   await expectNotice(bo, `You approved #${number}.`);
   await visit(owner, `/approvals/${id}`);
   await expect(owner.getByRole("link", { name: "Resubmit with changes" })).toHaveCount(0);

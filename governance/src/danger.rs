@@ -2,6 +2,7 @@
 
 use crate::action::{Action, Executor};
 use crate::finding::{Finding, Rule};
+use crate::list::join_with_conjunction;
 use serde::{Deserialize, Serialize};
 use std::ops::{BitAnd, BitOr, BitOrAssign};
 use std::str::FromStr;
@@ -120,11 +121,10 @@ impl Dangers {
     }
 
     fn phrase(self, conjunction: &str) -> String {
-        match self.iter().map(Danger::phrase).collect::<Vec<_>>().as_slice() {
-            [] => t!(dangers.none_phrase).to_owned(),
-            [only] => (*only).to_owned(),
-            [others @ .., last] => format!("{} {conjunction} {last}", others.join(", ")),
+        if self.is_empty() {
+            return t!(dangers.none_phrase).to_owned();
         }
+        join_with_conjunction(&self.iter().map(|danger| danger.phrase().to_owned()).collect::<Vec<_>>(), conjunction)
     }
 
     /// Treats both sets as `changes` conditions, and returns the dangers of a change that meets this one but not
@@ -199,7 +199,7 @@ pub enum Doubt {
 
 impl Doubt {
     /// Returns the dangers that can't be ruled out.
-    pub fn possible_dangers(self) -> Dangers {
+    fn possible_dangers(self) -> Dangers {
         if self == Self::NoBefore { Danger::Destroy.into() } else { Dangers::ALL }
     }
 
@@ -237,10 +237,14 @@ impl Assessment {
         if action.executor() == Executor::Countersign && self != Self::NO_PAYLOAD { Self::NOT_READ } else { self }
     }
 
+    /// Returns the dangers that were found or can't be ruled out.
+    pub fn possible_dangers(self) -> Dangers {
+        self.dangers | self.doubt.map_or(Dangers::NONE, Doubt::possible_dangers)
+    }
+
     /// Whether the change meets a `changes` condition. It does if one of the dangers was found or can't be ruled out.
     pub fn meets(self, condition: Dangers) -> bool {
-        let possible = self.dangers | self.doubt.map_or(Dangers::NONE, Doubt::possible_dangers);
-        condition.is_empty() || !(possible & condition).is_empty()
+        condition.is_empty() || !(self.possible_dangers() & condition).is_empty()
     }
 
     /// Whether the change meets the condition only because of a doubt.

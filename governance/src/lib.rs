@@ -83,6 +83,7 @@ pub mod impact;
 pub mod insights;
 pub mod labels;
 pub mod letters;
+mod list;
 pub mod machine_text;
 pub mod markdown;
 mod memo;

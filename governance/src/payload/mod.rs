@@ -175,6 +175,16 @@ impl Payload {
         }
     }
 
+    /// Returns [`Self::text`] and [`Self::before`] without copying a text, which can be large.
+    pub fn texts(&self) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
+        match self {
+            Self::Json { .. } => (self.text().into(), self.before().map(Cow::from)),
+            Self::Text { text, before, .. } => {
+                (strip_bom(text).into(), before.as_deref().map(strip_bom).map(Cow::from))
+            }
+        }
+    }
+
     /// Returns the sizes of the payload and of `before` in bytes. JSON whitespace isn't counted, so they never exceed
     /// what was sent.
     pub fn sizes(&self) -> (usize, usize) {

@@ -1,5 +1,7 @@
 //! Describes how many approvals are needed and from whom, without counting anyone twice.
 
+use crate::list::join_with_conjunction;
+
 /// The approvals that are needed. One approval can meet several of these requirements (docs/rules.md, section 5).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NeededApprovals {
@@ -129,15 +131,6 @@ impl NeededApprovals {
             sources.push((if self.more_teams { t!(policy.another_team) } else { t!(policy.any_team) }, 1));
         }
         sources
-    }
-}
-
-/// Joins items with a conjunction: "a", "a and b", "a, b and c".
-pub(super) fn join_with_conjunction(items: &[String], conjunction: &str) -> String {
-    match items {
-        [] => String::new(),
-        [one] => one.clone(),
-        [init @ .., last] => format!("{} {conjunction} {last}", init.join(", ")),
     }
 }
 

@@ -1,10 +1,11 @@
 //! Summarizes a policy in one sentence, which users see before they save it.
 
-use super::approvals::{NeededApprovals, join_with_conjunction};
+use super::approvals::NeededApprovals;
 use super::protects::exceptions_suffix;
 use super::{Conditions, Template, TimeMatch, UnknownTrigger, Weekday};
 use crate::action::{Action, Actions, Category, Definition};
 use crate::letters::capital;
+use crate::list::join_with_conjunction;
 use crate::people::Roster;
 use crate::zone::Tz;
 use std::collections::BTreeSet;

@@ -61,8 +61,8 @@ pub async fn payload_json(tx: &Tx, id: RequestId) -> Result<Option<String>, Erro
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
-/// Deletes payloads with their summaries, and clears the bodies of their requests' finished webhook deliveries. Returns the number of
-/// deleted payloads.
+/// Deletes payloads with their summaries, and clears the bodies of their requests' finished webhook deliveries.
+/// Returns the number of deleted payloads.
 pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
     let removed = payloads::Entity::delete_many().filter(payloads::Column::RequestId.is_in(ids()));

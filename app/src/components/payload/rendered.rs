@@ -1,6 +1,5 @@
 //! Prepares one part (page) of a payload for display. The result has a bounded size, however large the payload is.
 
-use std::borrow::Cow;
 use std::collections::HashMap;
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -100,7 +99,10 @@ pub enum RenderedDiffRow {
 impl RenderedDiffRow {
     /// Returns whether the URL points to a line in this row.
     pub fn contains_target(&self) -> bool {
-        let is = |cell: &DiffCell| cell.is_target;
+        self.has_cell(|cell| cell.is_target)
+    }
+
+    fn has_cell(&self, is: impl Fn(&DiffCell) -> bool) -> bool {
         match self {
             Self::Same(one, other) => is(one) || is(other),
             Self::Changed(one, other) => one.iter().chain(other).any(is),
@@ -133,8 +135,8 @@ const DIFF_LAYOUTS: [(&str, PayloadLayout); 2] =
 impl RenderedPayload {
     /// Renders the part that `options` selects. Can take a few hundred milliseconds for a large payload.
     pub fn new(payload: &Payload, options: ViewerOptions) -> Self {
-        let (text, before) = payload_texts(payload);
-        let (text, before) = (strip_bom(&text), before.as_deref().map(strip_bom));
+        let (text, before) = payload.texts();
+        let (text, before) = (&*text, before.as_deref());
         let language = Language::from_media_type(payload.media_type());
         let laid_out = match payload {
             Payload::Text { .. } if language == Language::Json => pretty_print_json(text, false),
@@ -197,9 +199,9 @@ impl RenderedPayload {
     /// Renders the diff between two payloads.
     pub fn from_diff(before: Option<&Payload>, after: Option<&Payload>, options: ViewerOptions) -> Self {
         let media_type = after.or(before).map(Payload::media_type).unwrap_or_default();
-        let (old, new) = (before.map(payload_texts), after.map(payload_texts));
-        let old = old.as_ref().map_or("", |(text, _)| strip_bom(text));
-        let new = new.as_ref().map_or("", |(text, _)| strip_bom(text));
+        let (old, new) = (before.map(Payload::texts), after.map(Payload::texts));
+        let old = old.as_ref().map_or("", |(text, _)| text);
+        let new = new.as_ref().map_or("", |(text, _)| text);
         let mut options = options;
         if !DIFF_LAYOUTS.iter().any(|(_, view)| *view == options.view) {
             options.view = PayloadLayout::Changes;
@@ -368,12 +370,9 @@ impl RenderedPayload {
                     && self.options.view == PayloadLayout::Changes
                     && lines.iter().any(|line| line.number == Some(target.line))
             }
-            RenderedPayloadBody::Rows(groups) => groups.iter().flat_map(|group| &group.rows).any(|row| match row {
-                RenderedDiffRow::Same(old, new) => has_id(old) || has_id(new),
-                RenderedDiffRow::Changed(old, new) => old.iter().chain(new).any(has_id),
-                RenderedDiffRow::Note(cell) => has_id(cell),
-                RenderedDiffRow::Gap(..) | RenderedDiffRow::Heading(_) => false,
-            }),
+            RenderedPayloadBody::Rows(groups) => {
+                groups.iter().flat_map(|group| &group.rows).any(|row| row.has_cell(has_id))
+            }
         };
         if is_on_page {
             return format!("#{id}");
@@ -390,20 +389,6 @@ impl RenderedPayload {
         let requested = self.options.part;
         line.map_or(requested, |line| parts.part_for_line(line)).clamp(1, parts.count())
     }
-}
-
-/// Returns the payload's text and its earlier text, if any.
-fn payload_texts(payload: &Payload) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
-    match payload {
-        // Borrow the texts, because they can be large.
-        Payload::Text { text, before, .. } => (text.into(), before.as_ref().map(Cow::from)),
-        Payload::Json { .. } => (payload.text().into(), payload.before().map(Cow::from)),
-    }
-}
-
-/// Removes the byte order mark that some editors put at the start of a file.
-fn strip_bom(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
 fn exceeds_diff_limit(text: &str) -> bool {

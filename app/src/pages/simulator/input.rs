@@ -101,11 +101,10 @@ impl SimulatorInput {
     /// Chooses the kinds of change that meet the same conditions as `assessment`.
     #[must_use]
     pub fn with_assessment(self, assessment: Assessment) -> Self {
-        let dangers = match assessment.doubt {
-            Some(Doubt::NoPayload | Doubt::NotRead) => return self,
-            Some(doubt) => assessment.dangers | doubt.possible_dangers(),
-            None => assessment.dangers,
-        };
+        if matches!(assessment.doubt, Some(Doubt::NoPayload | Doubt::NotRead)) {
+            return self;
+        }
+        let dangers = assessment.possible_dangers();
         Self { changes: if dangers.is_empty() { vec![ROUTINE.to_owned()] } else { dangers.words() }, ..self }
     }
 

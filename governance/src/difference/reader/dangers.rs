@@ -77,7 +77,7 @@ const PUBLIC_FLAGS: &[&str] =
     &["publiclyaccessible", "associatepublicipaddress", "assignpublicip", "publicnetworkaccessenabled"];
 const HOST_CAPABILITIES: &[&str] = &["SYS_ADMIN", "NET_ADMIN", "SYS_PTRACE", "SYS_MODULE", "DAC_READ_SEARCH"];
 
-/// What the rules need to know about the object that a field belongs to.
+/// The traits of an object's kind that decide the dangers of its fields.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ObjectKind {
     /// The dangers of any change to the object, except to its labels.
@@ -144,7 +144,7 @@ impl ObjectKind {
     }
 }
 
-/// What the keys above a field say about it.
+/// The dangers and traits that a field inherits from its parent keys.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Scope {
     /// The dangers of any change below these keys.

@@ -85,7 +85,6 @@ struct File<'a> {
 #[derive(Default)]
 struct Hunk {
     sides: [Side; 2],
-    first_change: Option<usize>,
     changed_lines: usize,
 }
 
@@ -167,10 +166,7 @@ impl<'a> File<'a> {
             side.lines.push((side.text.len(), line.start + skipped, line.anchor.1));
             // A lone carriage return would start a line that the diff doesn't have.
             side.text.extend([&line.text[skipped..].trim_end_matches('\r').replace('\r', " "), "\n"]);
-            if is_changed {
-                hunk.first_change.get_or_insert(line.anchor.1);
-                hunk.changed_lines += 1;
-            }
+            hunk.changed_lines += usize::from(is_changed);
         }
     }
 
@@ -187,10 +183,10 @@ impl<'a> File<'a> {
     fn read(mut self, changes: &mut PayloadChanges) {
         self.action = self.action.or(self.action_of_hunk.filter(|_| self.hunks.len() == 1 && !self.is_git));
         let extension = self.extension();
-        let first_change = self.hunks.iter().find_map(|hunk| hunk.first_change);
+        let has_changes = self.hunks.iter().any(|hunk| hunk.changed_lines > 0);
         let action = self
             .action
-            .or(first_change.map(|_| ChangeAction::Update))
+            .or(has_changes.then_some(ChangeAction::Update))
             .or(self.is_renamed.then_some(ChangeAction::Move));
         let Some(action) = action else { return };
         let name = match &self.object {

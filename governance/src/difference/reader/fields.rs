@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::dangers::{Leaf, ObjectKind, Scope, field_dangers, normalize_key};
 use super::harmless::{self, is_always_safe, is_harmless, is_secret_list, is_setting_name, may_hold_secrets};
-use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
+use super::model::{FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
 use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
 use super::sql;
 use super::tree::{COMPUTED, Node, Value};
@@ -50,10 +50,9 @@ pub(super) fn pair_unequal<'n, 'a>(old: Vec<&'n Node<'a>>, new: Vec<&'n Node<'a>
     let without_equal = |items: &[&'n Node<'a>], others: &[&'n Node<'a>]| {
         let mut counts: HashMap<u64, usize> = HashMap::new();
         others.iter().for_each(|other| *counts.entry(other.hash).or_default() += 1);
-        let has_equal = |item: &&Node<'a>| {
+        let mut has_equal = |item: &&Node<'a>| {
             counts.get_mut(&item.hash).filter(|count| **count > 0).map(|count| *count -= 1).is_some()
         };
-        let mut has_equal = has_equal;
         items.iter().copied().filter(|item| !has_equal(item)).collect::<Vec<_>>().into_iter()
     };
     let (mut old, mut new) = (without_equal(&old, &new), without_equal(&new, &old));
@@ -72,7 +71,7 @@ struct Comparison<'o> {
     is_clear: bool,
 }
 
-/// What a value inherits from the keys above it.
+/// The state that a value inherits from its parent keys.
 #[derive(Clone, Copy, Default)]
 struct Context<'k> {
     scope: Scope,
@@ -249,14 +248,9 @@ impl<'o> Comparison<'o> {
             (_, None) => FieldRank::Removed,
         };
         let is_secret_set = new.is_some_and(|node| node.is_secret && !node.is_null() && node.text().is_some());
-        let dangers = match self.object.action {
-            ChangeAction::Other => Dangers::NONE,
-            action => {
-                field_dangers(self.subject.kind, action, context.scope, &leaf)
-                    | Dangers::when(is_secret_set, Danger::Secret)
-                    | self.dangers_within_text(context.key, old.and_then(Node::text), text)
-            }
-        };
+        let dangers = field_dangers(self.subject.kind, self.object.action, context.scope, &leaf)
+            | Dangers::when(is_secret_set, Danger::Secret)
+            | self.dangers_within_text(context.key, old.and_then(Node::text), text);
         let line = match (new, old) {
             (None, Some(old)) if self.subject.is_old_in_before => PayloadLine { side: 'B', number: old.line },
             _ => PayloadLine { number: new.or(old).map_or(1, |node| node.line), ..self.object.line },

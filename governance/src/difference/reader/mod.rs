@@ -95,13 +95,7 @@ enum Syntax {
 }
 
 fn displayed_texts(payload: &Payload, language: Language) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
-    fn strip_bom(text: &str) -> Cow<'_, str> {
-        text.strip_prefix('\u{feff}').unwrap_or(text).into()
-    }
-    let (text, before): (Cow<'_, str>, _) = match payload {
-        Payload::Text { text, before, .. } => (strip_bom(text), before.as_deref().map(strip_bom)),
-        Payload::Json { .. } => (payload.text().into(), payload.before().map(Cow::from)),
-    };
+    let (text, before) = payload.texts();
     let formatted = match &before {
         Some(before) => normalize_json_pair(before, &text, language).map(|(old, new)| (new, Some(old))),
         None if language == Language::Json && matches!(payload, Payload::Text { .. }) => {

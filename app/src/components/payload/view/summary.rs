@@ -95,12 +95,8 @@ fn line_list(lines: &[&SummaryLine]) -> Option<impl IntoView + use<>> {
         let label = |danger: Danger| view! { <span class=format!("changes-danger {}", danger_look(danger).0.class())>{danger.title()}</span> " " };
         let labels: Vec<_> = line.dangers.iter().map(label).collect();
         // The label "Destroy" serves as the verb of "Destroy aws_s3_bucket.reports".
-        let after_label =
-            line.dangers.first().and_then(|danger| line.text.strip_prefix(danger.title())?.strip_prefix(' '));
-        let text = after_label
-            .filter(|_| labels.len() == 1 && line.dangers.contains(Danger::Destroy))
-            .unwrap_or(&line.text)
-            .to_owned();
+        let after_label = line.text.strip_prefix(Danger::Destroy.title()).and_then(|rest| rest.strip_prefix(' '));
+        let text = after_label.filter(|_| line.dangers == Danger::Destroy.into()).unwrap_or(&line.text).to_owned();
         view! { <li><a href=line.line.clone()>{labels} <bdi>{text}</bdi></a></li> }
     };
     let items: Vec<_> = lines.iter().map(item).collect();

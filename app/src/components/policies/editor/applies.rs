@@ -17,7 +17,8 @@ use crate::kit::{
 /// The number of existing labels that the hint lists as examples.
 const MAX_LABEL_EXAMPLES: usize = 5;
 
-/// Fields for environments, labels, kinds of change, weekdays, hours, the required reason and requests with an unknown initiator.
+/// Fields for environments, labels, kinds of change, weekdays, hours, the required reason and requests with an
+/// unknown initiator.
 #[component]
 pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
     let stored = stored.conditions;

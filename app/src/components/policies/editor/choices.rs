@@ -179,7 +179,7 @@ pub(super) fn protected_choices(selected: &str, known: &Actions) -> Vec<Choice> 
     choices
 }
 
-pub fn danger_choices() -> Vec<Choice> {
+pub(super) fn danger_choices() -> Vec<Choice> {
     Danger::ALL.map(|danger| Choice::new(danger.word(), danger.title()).hint(danger.description())).into()
 }
 

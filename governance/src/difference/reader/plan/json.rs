@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::super::secrets;
 use super::super::tree::{COMPUTED, Node, Value, position};
-use super::add_resource;
+use super::{add_output, add_resource};
 use crate::change_summary::PayloadFormat;
 
 /// A shorter sensitive value isn't looked for elsewhere in the plan, because it could be there by chance.
@@ -33,8 +33,7 @@ pub fn read_json(plan: &mut Node<'_>, changes: &mut PayloadChanges) {
     }
     for (name, change) in plan.get("output_changes").map(Node::entries).unwrap_or_default() {
         if actions(change) != ["no-op"] {
-            let name = t!(reader.output, name = short_name(name));
-            changes.add_object(ObjectChange::new(&name, ChangeAction::Other, changes.line(change.line)));
+            add_output(name, change.line, changes);
         }
     }
     let context = plan.entries().iter().filter(|(key, _)| !matches!(&**key, "resource_changes" | "output_changes"));

@@ -10,7 +10,7 @@ pub(super) use text::read_text;
 
 use super::dangers::ObjectKind;
 use super::fields::{Subject, compare_fields};
-use super::model::{ChangeAction, ObjectChange, PayloadChanges};
+use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::tree::Node;
 
 /// Adds a resource with its attributes before and after the change.
@@ -33,10 +33,14 @@ fn add_resource(
     let subject = Subject { kind, ..Subject::default() };
     match object.action {
         ChangeAction::Create => compare_fields(&mut object, subject, None, new),
-        ChangeAction::Update | ChangeAction::Replace | ChangeAction::Other => {
-            compare_fields(&mut object, subject, old, new)
-        }
+        ChangeAction::Update | ChangeAction::Replace => compare_fields(&mut object, subject, old, new),
         _ => true,
     };
     changes.add_object(object);
+}
+
+/// Adds a changed output by its name alone, because its value can be a secret.
+fn add_output(name: &str, line: usize, changes: &mut PayloadChanges) {
+    let name = t!(reader.output, name = short_name(name));
+    changes.add_object(ObjectChange::new(&name, ChangeAction::Other, changes.line(line)));
 }

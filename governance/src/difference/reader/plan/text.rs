@@ -3,8 +3,8 @@
 use super::super::super::language::quoted_string_end;
 use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, PlanSign, short_name};
 use super::super::secrets;
-use super::add_resource;
 use super::attributes::{Attributes, Line, read_attributes, split_sign};
+use super::{add_output, add_resource};
 use crate::change_summary::{ChangeCounts, PayloadFormat};
 use crate::danger::{Danger, Dangers};
 
@@ -80,7 +80,6 @@ fn parse_totals(line: &str) -> Option<ChangeCounts> {
 }
 
 /// The comments above a resource.
-#[derive(Default)]
 struct Heading<'a> {
     line: usize,
     address: &'a str,
@@ -125,8 +124,7 @@ pub fn read_text(text: &str, changes: &mut PayloadChanges) {
             outputs.sort_unstable();
             outputs.dedup_by_key(|(name, _)| *name);
             for (name, line) in outputs {
-                let name = t!(reader.output, name = short_name(name));
-                changes.add_object(ObjectChange::new(&name, ChangeAction::Other, changes.line(line)));
+                add_output(name, line, changes);
             }
             has_end |= changes.counts == ChangeCounts::default();
         } else if let Some(counts) = parse_totals(line.text) {

@@ -151,7 +151,7 @@ pub(super) fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
     // `secret: payments-admin` usually selects a stored secret, and the approver must see which.
     let is_name_of_secret =
         name == "secret" && value.contains('-') && value.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
-    !(is_flag(value) || is_placeholder(value) || is_reference || is_name_of_secret || value == COMPUTED)
+    !(is_flag(value) || is_placeholder(value) || is_reference || is_name_of_secret)
 }
 
 pub(super) fn is_flag(value: &str) -> bool {

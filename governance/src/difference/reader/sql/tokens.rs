@@ -5,6 +5,8 @@ use std::ops::Range;
 use sqlparser::dialect::Dialect;
 use sqlparser::tokenizer::{Location, Token as ParsedToken, Tokenizer, Whitespace};
 
+use super::super::harmless::is_listed;
+
 /// The tokenizer needs about 100 bytes for each token, so it gets a chunk of whole lines at a time.
 const CHUNK_BYTES: usize = 16 * 1024;
 /// Limits the length of a line, a string or a comment.
@@ -39,8 +41,7 @@ impl Token<'_> {
 
     /// Whether the token is one of these keywords or symbols, in any case.
     pub fn is(&self, words: &[&str]) -> bool {
-        matches!(self.kind, TokenKind::Word | TokenKind::Symbol)
-            && words.iter().any(|word| word.eq_ignore_ascii_case(self.text))
+        matches!(self.kind, TokenKind::Word | TokenKind::Symbol) && is_listed(words, self.text)
     }
 }
 

@@ -185,7 +185,7 @@ fn refused_editor_keeps_input_and_shows_errors_inline_and_in_the_summary() {
     assert!(!html.contains(r#"value="release.deploy" checked"#), "{html}");
     assert!(html.contains(r#"value="friday" checked"#), "{html}");
     assert!(html.contains(r#"id="quorum.minApprovals-error""#), "{html}");
-    let (name, approvals) = (html.find("Name is required.").unwrap(), html.find("Approvals: Must be").unwrap());
+    let (name, approvals) = (html.find("Enter a name.").unwrap(), html.find("Approvals: Must be").unwrap());
     assert!(name < approvals, "the summary is in the order of the form");
 }
 

@@ -199,7 +199,7 @@ fn webhook_form_expands_selected_events_and_keeps_refused_input() {
         refused: Some(AppError::invalid().field("url", "Is required.")),
     };
     let fields = html(|| view! { <WebhookFields form=FormHandle::new(refused) stored /> });
-    assert!(fields.contains("Is required.") && fields.contains(r#"value="Mine""#), "{fields}");
+    assert!(fields.contains("Enter a URL.") && fields.contains(r#"value="Mine""#), "{fields}");
     assert!(fields.contains(r#"value="team.created" checked"#), "{fields}");
     assert!(!fields.contains(r#"value="true" checked"#), "what was switched off stays so: {fields}");
 }

@@ -67,7 +67,7 @@ test("an action is defined, changed, archived and restored", { tag: "@also-witho
   await choices(owner, "Targets").getByRole("checkbox", { name: "Environment" }).uncheck();
   await choices(owner, "Targets").getByRole("checkbox", { name: "Project" }).check();
   await owner.getByRole("button", { name: "Create action" }).click();
-  await expectError(field(owner, "Key"), /Is required/);
+  await expectError(field(owner, "Key"), /Enter a key/);
   await expect(field(owner, "Verb")).toHaveValue("Change DNS records of");
   await field(owner, "Key").fill("dns.change");
   if (hydrated) await expect(main(owner)).toContainText("Request title: Change DNS records of api");

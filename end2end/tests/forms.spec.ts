@@ -41,8 +41,8 @@ test("the policy editor keeps every field after a validation error", { tag: "@al
 
   const summary = owner.getByRole("alert");
   await expect(summary).toContainText("Fix 3 fields to continue");
-  await expect(summary.getByRole("link", { name: /^Name/ })).toHaveAttribute("href", "#name");
-  await expectError(field(owner, "Name"), /required/i);
+  await expect(summary.getByRole("link", { name: "Enter a name." })).toHaveAttribute("href", "#name");
+  await expectError(field(owner, "Name"), /Enter a name/);
   await expectError(field(owner, "To hour"), /24/);
   await expectError(owner.getByRole("combobox", { name: "Time zone" }), /Istambul|time zone/i);
   await axe(owner);

@@ -35,7 +35,7 @@ test("a webhook is created, tested, rotated, disabled by its receiver, enabled a
   await owner.getByRole("button", { name: "Create webhook" }).click();
 
   await expect(owner.getByRole("alert")).toContainText("Fix 2 fields to continue");
-  await expectError(field(owner, "Name"), /required/i);
+  await expectError(field(owner, "Name"), /Enter a name/);
   await expectError(field(owner, "URL"), /can't be called: it is a loopback address/);
   await expect(field(owner, "URL")).toHaveValue("https://[::1]/latest");
   await expect(events.getByRole("checkbox", { checked: true })).toHaveCount(5);

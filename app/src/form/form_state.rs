@@ -39,7 +39,7 @@ impl FormState {
     }
 
     pub fn error(&self, name: &str) -> Option<String> {
-        self.refused.as_ref()?.errors.get(name).cloned()
+        self.refused.as_ref()?.errors.get(name).map(|message| field_message(name, message))
     }
 
     /// Returns the impact of a change that the user must confirm first.
@@ -68,11 +68,8 @@ impl FormState {
         let mut fields: Vec<_> = refused.errors.iter().collect();
         fields.sort_by_key(|(field, _)| position(field));
         let labelled = |(field, message): (&String, &String)| match labels.get(position(field)) {
-            Some((name, label)) if message == t!(forms.required_error) => {
-                ((*name).to_owned(), t!(forms.field_required, label))
-            }
-            Some((name, label)) => ((*name).to_owned(), t!(forms.field_error, label, message)),
-            None => (String::new(), message.clone()),
+            Some((name, label)) => ((*name).to_owned(), summary_message(name, label, message)),
+            None => (String::new(), field_message(field, message)),
         };
         let general = refused.errors.is_empty().then(|| refused.message.clone());
         let general = general.into_iter().chain(refused.details.clone()).map(|message| (String::new(), message));
@@ -85,6 +82,40 @@ impl FormState {
             let bare = field.split_once('[').map_or(field.as_str(), |(bare, _)| bare);
             (field == name || bare == name).then_some(value.as_str())
         })
+    }
+}
+
+/// Returns the text below an invalid field. An empty field gets an instruction, such as "Enter a name."
+pub(crate) fn field_message(field: &str, message: &str) -> String {
+    if message == t!(forms.required_error) {
+        instruction_for_empty(field).unwrap_or(t!(forms.fill_in)).to_owned()
+    } else {
+        message.to_owned()
+    }
+}
+
+/// Returns an invalid field's entry in the error summary, which always names the field.
+pub(crate) fn summary_message(field: &str, label: &str, message: &str) -> String {
+    if message != t!(forms.required_error) {
+        return t!(forms.field_error, label, message);
+    }
+    match instruction_for_empty(field) {
+        Some(instruction) => instruction.to_owned(),
+        None => t!(forms.field_required, label),
+    }
+}
+
+fn instruction_for_empty(field: &str) -> Option<&'static str> {
+    match field {
+        "name" => Some(t!(forms.enter_name)),
+        "slug" => Some(t!(forms.enter_slug)),
+        "email" | "newEmail" => Some(t!(forms.enter_email)),
+        "password" | "newPassword" => Some(t!(forms.enter_password)),
+        "url" => Some(t!(forms.enter_url)),
+        "reason" => Some(t!(forms.enter_reason)),
+        "comment" => Some(t!(forms.enter_comment)),
+        "scope" => Some(t!(forms.choose_scope)),
+        _ => None,
     }
 }
 
@@ -123,11 +154,22 @@ mod tests {
         let labels = [("scope", "Scope"), ("name", "Name")];
         form.refused = form.refused.map(|refused| refused.field("scope", "Is required."));
         let problems = form.problems(&labels);
-        assert_eq!(problems[0], ("scope".to_owned(), "Scope is required.".to_owned()));
+        assert_eq!(problems[0], ("scope".to_owned(), "Choose a scope.".to_owned()));
         assert_eq!(problems[1], ("name".to_owned(), "Name: Too long.".to_owned()));
         form.refused = Some(AppError::new(409, "Already bound there."));
         assert_eq!(form.problems(&labels), [(String::new(), "Already bound there.".to_owned())]);
         assert!(FormState::default().problems(&labels).is_empty());
+    }
+
+    #[test]
+    fn empty_fields_get_an_instruction() {
+        let refused = AppError::invalid().field("name", "Is required.").field("group", "Is required.");
+        let form = FormState { refused: Some(refused), ..FormState::default() };
+        assert_eq!(form.error("name").as_deref(), Some("Enter a name."));
+        assert_eq!(form.error("group").as_deref(), Some("Fill in this field."));
+        let problems = form.problems(&[("name", "Name"), ("group", "Group")]);
+        assert_eq!(problems[0].1, "Enter a name.");
+        assert_eq!(problems[1].1, "Group is required.");
     }
 
     #[test]

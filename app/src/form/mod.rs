@@ -27,7 +27,7 @@ use leptos::server_fn::ServerFn;
 
 #[cfg(feature = "ssr")]
 mod flash;
-mod form_state;
+pub(crate) mod form_state;
 mod handle;
 #[cfg(feature = "ssr")]
 mod idempotency;

@@ -336,7 +336,7 @@ fn invalid_custom_action_is_reported_at_its_field() {
     };
     assert_invalid("terraform.apply", "release.deploy", "release.deploy,", "actions[0].key", &["is built in"]);
     assert_invalid("terraform.apply", "Terraform Apply", "Terraform Apply", "actions[0].key", &["lower-case letters"]);
-    assert_invalid("key: terraform.apply, ", "", "{ targets", "actions[0].key", &["is required"]);
+    assert_invalid("key: terraform.apply, ", "", "{ targets", "actions[0].key", &["enter a key"]);
     assert_invalid("[cluster]", "[planet]", "[planet]", "actions[0].targets", &["organization, project, cluster"]);
     assert_invalid(
         "blockedByFreeze",

@@ -282,7 +282,7 @@ fn blocked_approved_request_shows_the_violation_instead_of_success() {
     let gone = card(Violation::target_gone(), true);
     assert!(gone.contains("can&#39;t run now") || gone.contains("can't run now"), "{gone}");
     assert!(gone.contains("The target no longer exists."), "{gone}");
-    assert!(!gone.contains("Every policy is satisfied") && !gone.contains("Allow this older request"), "{gone}");
+    assert!(!gone.contains("Allow this older request"), "{gone}");
     let allow = r#"action="/forms/requests/allow-older""#;
     assert!(card(Violation::newer_released(45), true).contains(allow));
     assert!(!card(Violation::newer_released(45), false).contains(allow), "only who can claim it can allow it");
@@ -327,7 +327,7 @@ fn purged_payload_shows_a_notice_and_its_digest() {
     let notice = "Removed on 3 May 2027 after 12 months. The digest stays.";
     let removed = card(notice);
     assert!(removed.contains(notice) && removed.contains(&digest.to_string()), "{removed}");
-    assert!(card("").contains("Only the action and its target."));
+    assert!(card("").contains("No details were attached."));
 }
 
 #[test]

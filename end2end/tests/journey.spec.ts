@@ -64,7 +64,7 @@ test("an action is requested, approved by two people, run once and audited", { t
     await expect(rosa.getByRole("listitem").filter({ hasText: "api / production" })).toContainText("Your request");
     await visit(rosa, address);
     await expect(main(rosa)).toContainText("You can't approve your own request.");
-    await expect(main(rosa)).toContainText("through the token pipeline");
+    await expect(main(rosa)).toContainText("via the token pipeline");
     await expect(rosa.getByRole("button", { name: "Approve" })).toHaveCount(0);
   });
 
@@ -92,7 +92,7 @@ test("an action is requested, approved by two people, run once and audited", { t
   await test.step("the inbox shows the progress", async () => {
     await inbox();
     await expect(row).toContainText("1 of 2");
-    await expect(row).toContainText("needs SRE and a tech-lead");
+    await expect(row).toContainText("needs approval from SRE and from a tech-lead");
   });
 
   await test.step("the second approver completes the quorum", async () => {

@@ -83,7 +83,6 @@ test("an older request can run after a newer one only if someone allows it", asy
 
   await visit(owner, `/approvals/${older.id}`);
   await expect(card(owner, "Outcome")).toContainText(`#${newer.number} is newer and has already run`);
-  await expect(card(owner, "Outcome")).not.toContainText("Every policy is satisfied");
   await axe(owner);
   await owner.getByRole("button", { name: "Allow this older request" }).click();
   await expectNotice(owner, `#${older.number} can run now.`);

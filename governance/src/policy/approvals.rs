@@ -107,11 +107,15 @@ impl NeededApprovals {
             0 if teams > 1 => t!(policy.more_from_different_teams, count = people.max(teams), teams),
             0 => t!(policy.more, count = people),
             // One person can meet several of these requirements, so a total would overstate the need.
-            _ if total > people && once => names,
+            _ if total > people && once => {
+                let each: Vec<String> = sources.iter().map(|(name, _)| t!(policy.from_source, name)).collect();
+                t!(policy.approval_from_each, sources = join_with_conjunction(&each, t!(policy.and)))
+            }
             _ if total > people => counted,
             1 if total == people => t!(policy.more_from, count = people, names),
             _ if total == people && once => t!(policy.more_one_each, count = people, names),
-            _ => t!(policy.more_counted, count = people, approvals = counted),
+            _ if once => t!(policy.more_including, count = people, approvals = names),
+            _ => t!(policy.more_including, count = people, approvals = counted),
         }
     }
 
@@ -224,15 +228,15 @@ mod tests {
         let table: [(&[NeededApprovals], usize, &str); 14] = [
             (std::slice::from_ref(&one), 1, "1 more"),
             (&[sre.clone(), security.clone()], 2, "2 more: SRE and security"),
-            (&[sre.clone(), sre.clone()], 2, "2 more, 1 from SRE"),
+            (&[sre.clone(), sre.clone()], 2, "2 approvals, including SRE"),
             (&[one.clone(), needed(1, 0, [&["security"], &[], &[]])], 1, "1 more from security"),
-            (&[sre.clone(), security.clone(), one.clone()], 3, "3 more, 1 from SRE and 1 from security"),
+            (&[sre.clone(), security.clone(), one.clone()], 3, "3 approvals, including SRE and security"),
             // One person can be in SRE and a tech-lead.
-            (&[both], 1, "SRE and a tech-lead"),
+            (&[both], 1, "approval from SRE and from a tech-lead"),
             (&[only(1, "SRE or Ana")], 1, "1 more from SRE or Ana"),
             (&[only(2, "SRE")], 2, "2 more from SRE"),
             (&[all_from_sre], 2, "2 more from SRE"),
-            (&[only(2, "SRE"), security], 3, "3 more, 2 from SRE and 1 from security"),
+            (&[only(2, "SRE"), security], 3, "3 approvals, including 2 from SRE and 1 from security"),
             (&[only(2, "SRE"), only(2, "security")], 2, "2 from SRE and 2 from security"),
             (&[more_teams(1)], 1, "1 more from another team"),
             (&[more_teams(2)], 1, "2 more from 2 other teams"),

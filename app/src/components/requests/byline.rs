@@ -7,7 +7,7 @@ use words::view;
 use super::hidden_chars::reveal_hidden;
 use crate::moment::Moment;
 
-/// Renders a line such as "Ethan Brooks through the token ci · 5 minutes ago · resubmits #47".
+/// Renders a line such as "Ethan Brooks via Deploy pipeline · 5 minutes ago · resubmits #47".
 #[component]
 pub fn Byline(
     request: RequestView,
@@ -17,11 +17,11 @@ pub fn Byline(
     resubmissions: Vec<RequestRef>,
     moment: Moment,
 ) -> impl IntoView {
-    let of =
-        request.opened_by.map(|owner| t!(request.of_owner, owner = reveal_hidden(&owner.name).0)).unwrap_or_default();
-    let through = request.via_token.then(|| match token {
-        Some(name) => t!(request.through_token, token = reveal_hidden(&name).0, of),
-        None => t!(request.through_unnamed_token, of),
+    let owner = request.opened_by.map(|owner| reveal_hidden(&owner.name).0);
+    let via = request.via_token.then(|| match (owner, token) {
+        (Some(owner), _) => t!(request.via_owner, owner),
+        (None, Some(name)) => t!(request.via_token, token = reveal_hidden(&name).0),
+        (None, None) => t!(request.via_unnamed_token).to_owned(),
     });
     let link = |of: RequestRef| {
         view! { <a class="link" href=format!("/approvals/{}", of.id)>{format!("#{}", of.number)}</a> " " }
@@ -33,7 +33,7 @@ pub fn Byline(
     let later = (!later.is_empty()).then(|| view! { <span>{rich!(request.resubmitted_as, requests = later)}</span> });
     view! {
         <p class="row-meta request-by">
-            <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
+            <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {via}</span>
             <span>{moment.ago(request.created_at)}</span>
             {earlier}
             {later}

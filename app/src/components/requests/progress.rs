@@ -81,6 +81,21 @@ fn describe_missing_approvals(policies: &[PolicyProgress]) -> String {
     }
 }
 
+/// Adds that one person can count for several teams and roles, if more of them must approve than `people`.
+fn explain_overlap(needs: String, policies: &[PolicyProgress], people: usize) -> String {
+    let open = || policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed);
+    let groups: BTreeSet<&String> =
+        open().flat_map(|needed| needed.required_teams.iter().chain(&needed.required_roles)).collect();
+    let names_people = open().any(|needed| !needed.required_people.is_empty());
+    if needs.is_empty() || names_people || groups.len() <= people.max(1) {
+        needs
+    } else if groups.len() == 2 {
+        t!(request.needs_one_for_both, needs)
+    } else {
+        t!(request.needs_one_for_several, needs)
+    }
+}
+
 /// Returns a policy's current and required number of approvals. An unsatisfied policy always needs at least one more,
 /// even if it has enough approvals from the wrong people.
 pub fn approval_counts(policy: &PolicyProgress) -> (u32, u32) {
@@ -126,6 +141,7 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
     let reasons: Vec<_> = reasons.collect();
     ApprovalProgress::from_request(&request).map(|ApprovalProgress { done, total, brief, .. }| {
         let progress_text = t!(request.approvals_progress, done, count = total);
+        let brief = explain_overlap(brief, &request.policies, (total - done) as usize);
         view! {
             <p class="approvals">
                 <Progress done total label=progress_text.clone() />

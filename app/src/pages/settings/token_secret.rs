@@ -42,7 +42,7 @@ pub(super) fn TokenSecretCard(token: NewTokenSecret) -> impl IntoView {
             <div class="grid gap-2">
                 <p class="field-label">{t!(tokens.try_title)}</p>
                 <CodeBlock label=t!(tokens.try_example) text=example />
-                <p class="field-hint">{rich!(tokens.try_hint, link = <a class="link" href="/docs/cli">"countersign"</a>)}</p>
+                <p class="field-hint">{rich!(tokens.try_hint, link = <a class="link" href="/docs/cli">{t!(tokens.install_cli)}</a>)}</p>
             </div>
         </OneTimeSecretCard>
     }

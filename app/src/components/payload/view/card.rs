@@ -1,5 +1,6 @@
 //! The card that shows a request's payload.
 
+use governance::StateName;
 use governance::change_summary::PayloadFormat;
 use governance::payload::Digest;
 use leptos::prelude::*;
@@ -24,12 +25,20 @@ pub fn PayloadCard(
     /// If the payload was removed, a sentence that says when and why.
     #[prop(into, optional)]
     removed: String,
+    /// The request's state. Once the request has ended, the card no longer speaks of the future.
+    #[prop(optional)]
+    state: Option<StateName>,
 ) -> impl IntoView {
+    let (title, download_before) = match state {
+        Some(StateName::Succeeded) => (t!(payload.title_succeeded), t!(payload.download_previous)),
+        Some(state) if state.is_final() => (t!(payload.title_ended), t!(payload.download_previous)),
+        _ => (t!(payload.title), t!(payload.download_before)),
+    };
     let Some(rendered) = rendered else {
         let was_removed = !removed.is_empty();
         let message = non_empty(removed).unwrap_or_else(|| t!(payload.no_payload).to_owned());
         return view! {
-            <Card title=t!(payload.title) id="payload">
+            <Card title id="payload">
                 <p class="text-muted">{message}</p>
                 {was_removed.then(|| view! { <p class="min-w-0 break-all">{rich!(payload.digest, digest = <Code>{digest.to_string()}</Code>)}</p> })}
             </Card>
@@ -37,7 +46,7 @@ pub fn PayloadCard(
         .into_any();
     };
     let before = rendered.has_before.then(|| {
-        view! { <a class="link" href=format!("{download_url}?side=before")>{t!(payload.download_before)}</a> }
+        view! { <a class="link" href=format!("{download_url}?side=before")>{download_before}</a> }
     });
     let footer = view! {
         <div class="reader-footer">
@@ -54,8 +63,8 @@ pub fn PayloadCard(
     let format = format.to_owned();
     let badge = view! { <Badge>{format}</Badge> };
     view! {
-        <Card title=t!(payload.title) id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>
-            <PayloadViewer rendered label=t!(payload.title) />
+        <Card title id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>
+            <PayloadViewer rendered label=title />
         </Card>
     }
     .into_any()

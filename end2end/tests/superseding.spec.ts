@@ -24,8 +24,8 @@ test("approving a superseded request needs confirmation, and keeps the comment",
   const [older, newer] = await openOlderAndNewer(rest);
   const bo = await join(BO);
   await visit(bo, "/approvals");
-  await expect(main(bo).getByRole("listitem").filter({ hasText: `#${older.number}` })).toContainText("Superseded");
-  await expect(main(bo).getByRole("listitem").filter({ hasText: `#${newer.number}` })).not.toContainText("Superseded");
+  await expect(main(bo).getByRole("listitem").filter({ hasText: `#${older.number}` })).toContainText("Replaced");
+  await expect(main(bo).getByRole("listitem").filter({ hasText: `#${newer.number}` })).not.toContainText("Replaced");
 
   await visit(bo, `/approvals/${older.id}`);
   await expect(main(bo).getByRole("link", { name: `request #${newer.number}`, exact: true })).toHaveAttribute("href", `/approvals/${newer.id}`);

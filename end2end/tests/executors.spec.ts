@@ -62,7 +62,7 @@ test("an approved request is sent to the executor once, which reports the result
   expect(receiver.received).toHaveLength(1);
 
   await visit(owner, `/settings/projects/${project}`);
-  await expect(main(owner)).toContainText("Recent executions");
+  await expect(main(owner)).toContainText("Recent runs");
   await axe(owner);
   const dialog = await openDialog(owner, owner.getByRole("button", { name: "Remove executor…" }), "Remove the executor?");
   await dialog.getByRole("button", { name: "Remove executor" }).click();

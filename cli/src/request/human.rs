@@ -112,7 +112,8 @@ fn print_superseded(request: &RequestView, out: &mut dyn Write) -> io::Result<()
 
 fn print_heading(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     let RequestView { number, action, target, state, risk, .. } = request;
-    let (colour, word) = (state_colour(*state), state.word());
+    let colour = state_colour(*state);
+    let word = if *state == StateName::Executing { t!(requests.state_running) } else { state.word() };
     let stale = if request.stale { t!(requests.stale) } else { "" };
     let target = sanitize(&target.name);
     writeln!(

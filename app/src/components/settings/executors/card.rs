@@ -1,4 +1,4 @@
-//! The "Execution" section on the settings page of a project or cluster.
+//! The "Runs" section on the settings page of a project or cluster.
 
 use governance::Place;
 use governance::execution::DEFAULT_LIMIT_MINUTES;

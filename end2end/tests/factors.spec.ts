@@ -57,7 +57,7 @@ test("a member with an authenticator app logs in with a code or a recovery code"
   await visit(owner, "/account");
   const { app, codes } = await addApp(owner);
   await visit(owner, "/account");
-  await expect(card(owner, "Passkeys and authenticator apps")).toContainText("You have 10 recovery codes left.");
+  await expect(card(owner, "Second factor")).toContainText("You have 10 recovery codes left.");
   await axe(owner);
 
   const page = await newPage();
@@ -182,7 +182,7 @@ test.describe("passkeys", () => {
     await bo.getByRole("button", { name: "Add passkey" }).click();
     const codes = await saveRecoveryCodes(bo);
     await visit(bo, "/account");
-    await expect(card(bo, "Passkeys and authenticator apps")).toContainText("Laptop");
+    await expect(card(bo, "Second factor")).toContainText("Laptop");
     await bo.getByRole("button", { name: "Add passkey" }).click();
     await expect(main(bo)).toContainText("This device already has a passkey for your account.");
 
@@ -215,7 +215,7 @@ test.describe("passkeys", () => {
     await bo.getByRole("button", { name: "Add passkey" }).click();
     await saveRecoveryCodes(bo);
     await visit(bo, "/account");
-    await expect(card(bo, "Passkeys and authenticator apps")).toContainText("This key can't confirm approvals");
+    await expect(card(bo, "Second factor")).toContainText("This key can't confirm approvals");
     await axe(bo);
 
     await logOut(bo);

@@ -42,7 +42,7 @@ test("a policy from scratch takes six clicks, with a new team", { tag: "@also-wi
   const counter = clickCounter();
   await visit(owner, "/approvals");
   await counter.click(policiesLink(owner));
-  await counter.click(owner.getByRole("link", { name: "Create Policy" }));
+  await counter.click(owner.getByRole("link", { name: "Create policy" }));
   await waitForHydration(owner);
   // Without any teams, the form offers only a new team.
   await expect(main(owner)).not.toContainText("One from each of these teams");

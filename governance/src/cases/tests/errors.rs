@@ -377,7 +377,7 @@ fn session_that_covers_nothing_causes_a_warning() {
     let times = "from: 2026-01-05T16:00:00Z, until: 2026-01-05T18:00:00Z }";
     for (entry, fragment) in [
         ("{ holder: bo, actions: [], scope: { organization: true }, ", "no action"),
-        ("{ holder: bo, actions: [release.deploy], scope: {}, ", "no place"),
+        ("{ holder: bo, actions: [release.deploy], scope: {}, ", "no target"),
     ] {
         let report = run(&file_with("cases:\n", &session(&format!("{entry}{times}")))).unwrap();
         assert_eq!(report.failures().count(), 0);

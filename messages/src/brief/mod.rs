@@ -6,6 +6,7 @@ mod session;
 pub use payload::{PayloadBrief, RequestedSession};
 pub use session::SessionBrief;
 
+use chrono::Offset;
 use governance::Timestamp;
 use governance::action::{Action, Risk};
 use governance::evaluation::GroupedNeed;
@@ -15,7 +16,7 @@ use governance::markdown::{plain, strip_markdown};
 use governance::payload::Payload;
 use governance::request::{Request, StateName, Verdict};
 use governance::time::length_in_words;
-use governance::zone::Tz;
+use governance::zone::{Tz, offset_in_words};
 
 /// A summary of a request at one point in time.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,7 +136,8 @@ impl RequestBrief {
     }
 }
 
-/// Formats a timestamp in a time zone: "7 January 2026, 15:20 CET".
+/// Formats a timestamp in a time zone: "7 January 2026, 15:20 UTC+1".
 pub fn format_timestamp(at: Timestamp, zone: Tz) -> String {
-    at.with_timezone(&zone).format("%-d %B %Y, %H:%M %Z").to_string()
+    let local = at.with_timezone(&zone);
+    format!("{} {}", local.format("%-d %B %Y, %H:%M"), offset_in_words(local.offset().fix().local_minus_utc()))
 }

@@ -1,23 +1,25 @@
 //! Read-only views of an org role's permissions.
 
+use std::collections::BTreeSet;
+
 use governance::Permission;
+use governance::people::{OWNER, built_in_roles};
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Card, Code, Fact, Facts};
 
-/// A summary of more permissions than this shows only a count.
-const MAX_LISTED_PERMISSIONS: usize = 4;
-
-/// Summarizes permissions as a list of keys or as a count, such as "12 of 13 permissions".
+/// Describes the permissions of a built-in role in one sentence, and lists any other set of permissions by name.
 pub fn summarize_permissions(permissions: &[Permission]) -> String {
-    match permissions.len() {
-        0 => t!(org_roles.no_permissions).to_owned(),
-        all if all == Permission::ALL.len() => t!(org_roles.all_permissions).to_owned(),
-        many if many > MAX_LISTED_PERMISSIONS => {
-            t!(org_roles.some_permissions, count = many, total = Permission::ALL.len())
-        }
-        _ => permissions.iter().map(|permission| permission.key()).collect::<Vec<_>>().join(", "),
+    let held: BTreeSet<Permission> = permissions.iter().copied().collect();
+    let built_in = built_in_roles().into_iter().find(|(_, defaults)| *defaults == held);
+    match built_in.map(|(name, _)| name) {
+        Some(OWNER) => t!(org_roles.all_permissions).to_owned(),
+        Some("admin") => t!(org_roles.admin_summary).to_owned(),
+        Some("auditor") => t!(org_roles.auditor_summary).to_owned(),
+        Some("member") => t!(org_roles.member_summary).to_owned(),
+        _ if held.is_empty() => t!(org_roles.no_permissions).to_owned(),
+        _ => held.into_iter().map(|each| format!("{}.", each.description())).collect::<Vec<_>>().join(" "),
     }
 }
 
@@ -44,19 +46,18 @@ pub fn PermissionFacts(
 
 #[cfg(test)]
 mod tests {
-    use governance::people::built_in_roles;
-
     use super::*;
 
     #[test]
-    fn few_permissions_are_listed_and_many_are_counted() {
+    fn built_in_roles_are_described_and_others_are_listed() {
         let words = built_in_roles()
             .map(|(name, held)| format!("{name}: {}", summarize_permissions(&held.into_iter().collect::<Vec<_>>())));
         let [owner, admin, auditor, member] = words;
-        assert_eq!(owner, "owner: All permissions");
-        assert_eq!(admin, "admin: 12 of 13 permissions");
-        assert_eq!(auditor, "auditor: break_glass.review, audit.read");
-        assert_eq!(member, "member: requests.open, requests.review");
-        assert_eq!(summarize_permissions(&[]), "No permissions");
+        assert_eq!(owner, "owner: Does everything.");
+        assert_eq!(admin, "admin: Does everything except start break-glass.");
+        assert_eq!(auditor, "auditor: Reads the audit log and reviews break-glass.");
+        assert_eq!(member, "member: Requests and approves changes.");
+        assert_eq!(summarize_permissions(&[]), "No permissions.");
+        assert_eq!(summarize_permissions(&[Permission::AuditRead]), "Read and export the audit log.");
     }
 }

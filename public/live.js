@@ -6,6 +6,7 @@
 //                                     the page's newest event, the current member's id, and the URL of follow.js
 //   #live [data-says-news] [data-says-more-news] [data-says-gone]
 //                                     texts for others' actions, with {event} and {count}, and for a row that left its list
+//   #live [data-news]                 set once an event has happened since the page loaded. Each also fires `live-news` on the window
 //   [data-live]                       an element with an id, replaced when it changes. If the attribute has a value, replaced
 //                                     only when that value changes, so that a half-filled form stays
 //   [data-live-list]                  a list whose rows have ids. Rows update in place and never move. With the value "needed",
@@ -101,6 +102,10 @@ function applyUpdate({ last: newest, events, more, running, sessions, needed, co
   // The shared worker resends updates when another tab subscribes, so this page can already have seen this one.
   const isNew = newest > lastSequence;
   lastSequence = Math.max(lastSequence, newest);
+  if (isNew) {
+    root.dataset.news = "";
+    window.dispatchEvent(new Event("live-news"));
+  }
   updateCounters(counts);
   for (const { request, says } of newEvents) latestEventText.set(request.id, says);
   const displayedId = query("[data-request]")?.dataset.request;
@@ -344,7 +349,7 @@ function mergeList(list, fresh) {
   number.textContent = added === 1 ? saysOne : saysOther.replaceAll("{count}", String(added));
 }
 
-/** Triggers a recount of the selected rows (see row-selection.js). @param {Element} list */
+/** Triggers a recount of the selected rows (see app/src/islands/selection.rs). @param {Element} list */
 const notifyListChanged = (list) => list.querySelector("ul")?.dispatchEvent(new Event("change", { bubbles: true }));
 
 /** @param {Element} row */

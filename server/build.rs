@@ -105,8 +105,7 @@ fn generate_file_table(files: &[(String, PathBuf)]) -> io::Result<String> {
         fs::read(file)?.hash(&mut hasher);
     }
     let name = format!("countersign.{:016x}", hasher.finish());
-    let wasm = files.iter().any(|(path, _)| path.ends_with(".wasm"));
-    let mut table = format!("pub const NAME: &str = {name:?};\npub const HAS_WASM: bool = {wasm};\n");
+    let mut table = format!("pub const NAME: &str = {name:?};\n");
     table.push_str("pub static FILES: Files = &[\n");
     for (path, file) in files {
         let file = file.canonicalize()?;
@@ -117,12 +116,12 @@ fn generate_file_table(files: &[(String, PathBuf)]) -> io::Result<String> {
     Ok(table)
 }
 
-/// Returns the path that a file is served under. cargo-leptos hashes the stylesheet, script and wasm separately, so
-/// Leptos would need a file of hashes next to the binary. One shared hash in `name` avoids that file.
+/// Returns the path that a file is served under. Built files get the hash in `name`, so that browsers can cache them
+/// forever. The scripts and wasm files refer to each other by name, so they move into a folder together.
 fn served_path(path: &str, name: &str) -> String {
-    let parts: Vec<_> = path.strip_prefix("pkg/countersign.").unwrap_or_default().split('.').collect();
-    match parts.iter().position(|part| ["css", "js", "wasm"].contains(part)) {
-        Some(kind) => format!("pkg/{name}.{}", parts[kind..].join(".")),
-        None => path.to_owned(),
+    let Some(file) = path.strip_prefix("pkg/") else { return path.to_owned() };
+    match file.find(".css") {
+        Some(extension) => format!("pkg/{name}{}", &file[extension..]),
+        None => format!("pkg/{name}/{file}"),
     }
 }

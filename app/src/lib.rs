@@ -1,9 +1,8 @@
 //! Countersign's web UI: server-rendered pages and their interactive islands.
 //!
-//! Every page is a complete document and works without JavaScript. Small interactions use the custom elements in
-//! `public/`, which load only on pages that use them. `npm run types` in `end2end` type-checks those scripts. An island
-//! needs the wasm bundle, so the only island is the policy editor's preview, which evaluates the rules in the browser.
-//! The server renders the preview until the wasm has loaded.
+//! Every page is a complete document and works without JavaScript. What reacts in the browser is in [`islands`]. The
+//! scripts in `public/` connect pages to the browser's own interfaces and fetch server-rendered parts. `npm run types`
+//! in `end2end` type-checks them.
 //!
 //! The crate has two builds. `ssr` contains everything and is linked into the server. `islands` is the wasm bundle,
 //! which contains only the islands and the server functions that they call.

@@ -9,7 +9,7 @@ use crate::pages::accounts::{
     ResetPasswordPage, SetupPage, VerifyEmailPage,
 };
 use crate::pages::approvals::{BulkPage, InboxPage, RequestPage};
-use crate::pages::audit::AuditPage;
+use crate::pages::audit::{AuditPage, VerifyExportPage};
 use crate::pages::break_glass::{SessionPage, SessionsPage, StartPage};
 use crate::pages::home::Home;
 use crate::pages::insights::{DecidedPage, InsightsPage};
@@ -41,6 +41,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/approvals/bulk") view=BulkPage/>
                 <Route path=path!("/approvals/:id") view=RequestPage/>
                 <Route path=path!("/audit") view=AuditPage/>
+                <Route path=path!("/audit/verify") view=VerifyExportPage/>
                 <Route path=path!("/break-glass") view=SessionsPage/>
                 <Route path=path!("/break-glass/start") view=StartPage/>
                 <Route path=path!("/break-glass/:id") view=SessionPage/>

@@ -2,7 +2,7 @@
 
 use axum::http::{HeaderValue, header};
 use leptos::config::LeptosOptions;
-use leptos::hydration::{AutoReload, HydrationScripts};
+use leptos::hydration::AutoReload;
 use leptos::nonce::use_nonce;
 use leptos::prelude::*;
 use leptos_axum::ResponseOptions;
@@ -12,11 +12,23 @@ use crate::components::shell::Theme;
 use crate::kit::escape_html_text;
 use crate::routes::Site;
 
-/// Renders the HTML document for the requested URL.
-///
-/// The server strips the hydration scripts if the page has no islands.
-pub fn shell(options: LeptosOptions) -> impl IntoView {
+/// The URLs of the files that every island needs. Lazy islands load their own code later.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WasmFiles {
+    /// The script that wasm-bindgen generated.
+    pub script: String,
+    /// The script that loads the code of lazy islands.
+    pub split_script: String,
+    pub module: String,
+}
+
+/// Renders the HTML document for the requested URL. Without `wasm`, islands stay as the server rendered them.
+pub fn shell(options: LeptosOptions, wasm: Option<WasmFiles>) -> impl IntoView {
     provide_meta_context();
+    // Only islands are hydrated, so the page's data must not be serialized into it.
+    if let Some(context) = Owner::current_shared_context() {
+        context.set_is_hydrating(false);
+    }
     set_content_security_policy();
     let theme = use_context::<Theme>().and_then(Theme::attribute);
     view! {
@@ -28,8 +40,8 @@ pub fn shell(options: LeptosOptions) -> impl IntoView {
                 <meta name="color-scheme" content="light dark"/>
                 <link rel="icon" type="image/svg+xml" href="/favicon.svg"/>
                 <HashedStylesheet options=options.clone()/>
-                <AutoReload options=options.clone()/>
-                <HydrationScripts options islands=true/>
+                <AutoReload options/>
+                {wasm.map(wasm_links)}
                 <MetaTags/>
             </head>
             <body>
@@ -37,6 +49,17 @@ pub fn shell(options: LeptosOptions) -> impl IntoView {
                 <Site/>
             </body>
         </html>
+    }
+}
+
+/// Renders inert preload links. `public/islands.js` activates them if the page has an island.
+fn wasm_links(files: WasmFiles) -> impl IntoView {
+    view! {
+        <template id="wasm-files">
+            <link id="wasm-script" rel="modulepreload" href=files.script />
+            <link rel="modulepreload" href=files.split_script />
+            <link id="wasm-module" rel="preload" href=files.module r#as="fetch" r#type="application/wasm" crossorigin="" />
+        </template>
     }
 }
 

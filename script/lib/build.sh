@@ -49,7 +49,7 @@ release() {
   started="$(mktemp)"
   [ -x "$RELEASE/server" ] || say "  The first release build takes half an hour or more on two cores."
   # It builds the site first, and server/build.rs then puts that into the server.
-  step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --precompress
+  step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --split --precompress
   keep_server release "$RELEASE" "$started"
   rm "$started"
 }
@@ -77,9 +77,15 @@ start_site() {
 add_wasm() {
   local target=wasm32-unknown-unknown
   ensure_wasm_bindgen
-  step "Building the wasm" in_root cargo build --profile wasm-serve --package frontend --target "$target" --target-dir "$CARGO_TARGET_DIR/front"
+  ensure_wasm_split
+  step "Building the wasm" in_root cargo rustc --profile wasm-serve --package frontend --lib --target "$target" \
+    --target-dir "$CARGO_TARGET_DIR/front" -- -C link-arg=--emit-relocs
+  # As `cargo leptos build --split` does: each lazy island gets its own file.
+  mkdir "$BUILD/wasm"
+  step "Splitting the wasm" wasm-split-cli --out-name countersign "$CARGO_TARGET_DIR/front/$target/wasm-serve/frontend.wasm" "$BUILD/wasm"
+  mv "$BUILD/wasm/countersign.wasm" "$BUILD/unbound.wasm"
   step "Binding the wasm" wasm-bindgen --target web --no-typescript --remove-name-section --remove-producers-section \
-    --out-name countersign --out-dir "$BUILD/wasm" "$CARGO_TARGET_DIR/front/$target/wasm-serve/frontend.wasm"
+    --keep-lld-exports --no-demangle --out-name countersign --out-dir "$BUILD/wasm" "$BUILD/unbound.wasm"
   mv "$BUILD/wasm/countersign_bg.wasm" "$BUILD/countersign.wasm"
   cp -r "$BUILD/wasm/." "$BUILD/site/pkg/"
   # Last, because a running server links to all these files as soon as this one exists.

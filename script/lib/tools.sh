@@ -4,6 +4,8 @@
 CARGO_LEPTOS_VERSION=0.3.10
 WASM_BINDGEN_VERSION=0.2.130
 TOOLS="$CACHE/tools/cargo-leptos-$CARGO_LEPTOS_VERSION-wasm-bindgen-$WASM_BINDGEN_VERSION"
+# The version that cargo-leptos has built in.
+WASM_SPLIT_VERSION=0.2.3
 TYPOS_VERSION=1.53.0
 CARGO_DENY_VERSION=0.19.0
 TYPOS="$CACHE/tools/typos-$TYPOS_VERSION"
@@ -56,6 +58,12 @@ ensure_tool() {
 
 # Not --locked, because its lock file names a withdrawn version. Only its test runner needs the default features.
 ensure_wasm_bindgen() { ensure_tool wasm-bindgen wasm-bindgen-cli "$WASM_BINDGEN_VERSION" 1 --bin wasm-bindgen --no-default-features; }
+
+# The tool has no --version and no binaries, so ensure_tool can't install it.
+ensure_wasm_split() {
+  grep -qs "^\"wasm_split_cli_support $WASM_SPLIT_VERSION " "$TOOLS/.crates.toml" ||
+    step "Compiling wasm-split-cli, once" cargo_install 1 wasm_split_cli_support --force --version "=$WASM_SPLIT_VERSION" --features build-binary
+}
 
 ensure_cargo_leptos() { ensure_tool cargo-leptos cargo-leptos "$CARGO_LEPTOS_VERSION" 0 --locked --features no_downloads; }
 

@@ -31,7 +31,7 @@ pub const MAX_PAYLOAD_BODY_BYTES: usize = 2 * 3 * MAX_PAYLOAD_BYTES + 1024 * 102
 pub fn router(state: AppState) -> Router {
     let site = {
         let options = state.options.clone();
-        generate_route_list(move || app::shell::shell(options.clone()))
+        generate_route_list(move || app::shell::shell(options.clone(), None))
     };
     let id = HeaderName::from_static("x-request-id");
 

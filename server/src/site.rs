@@ -4,6 +4,7 @@ pub mod embedded;
 
 use std::path::{Path, PathBuf};
 
+use app::shell::WasmFiles;
 use leptos::config::LeptosOptions;
 
 use crate::config::Config;
@@ -39,22 +40,43 @@ pub fn is_embedded(options: &LeptosOptions) -> bool {
     options.site_root.is_empty()
 }
 
-/// Returns whether pages can load wasm. A binary built by `cargo install` has none. `script/serve` adds it to the site
-/// folder while the server runs, so the folder is checked on each call.
-pub fn has_wasm(options: &LeptosOptions) -> bool {
+/// Returns the URLs of the wasm and its scripts. A binary built by `cargo install` has none. `script/serve` adds them to
+/// the site folder while the server runs, so the folder is read on each call.
+pub fn wasm_files(options: &LeptosOptions) -> Option<WasmFiles> {
     if is_embedded(options) {
-        return embedded::HAS_WASM;
+        return find_embedded_wasm();
     }
-    let files = Path::new(&*options.site_root).join(&*options.site_pkg_dir).join(OUTPUT_NAME);
-    let has_only_styles = files.with_extension("css").exists() && !files.with_extension("wasm").exists();
-    !has_only_styles
+    let folder = &options.site_pkg_dir;
+    let files = std::fs::read_dir(Path::new(&*options.site_root).join(&**folder)).ok()?.flatten();
+    let paths: Vec<String> = files.map(|file| format!("{folder}/{}", file.file_name().to_string_lossy())).collect();
+    find_wasm(paths.iter().map(String::as_str))
+}
+
+fn find_embedded_wasm() -> Option<WasmFiles> {
+    find_wasm(embedded::FILES.iter().map(|(path, ..)| *path))
+}
+
+/// Finds the files by the start and end of their names, because cargo-leptos puts a hash in between.
+fn find_wasm<'a>(paths: impl Iterator<Item = &'a str> + Clone) -> Option<WasmFiles> {
+    let url = |stem: &str, extension: &str| {
+        let matches = |path: &&str| {
+            let name = path.rsplit('/').next().unwrap_or_default();
+            name.split('.').next() == Some(stem) && name.ends_with(extension)
+        };
+        paths.clone().find(matches).map(|path| format!("/{path}"))
+    };
+    Some(WasmFiles {
+        script: url(OUTPUT_NAME, ".js")?,
+        split_script: url("__wasm_split", ".js")?,
+        module: url(OUTPUT_NAME, ".wasm")?,
+    })
 }
 
 /// Returns a warning for the administrator if the site folder or the wasm is missing.
 pub fn startup_warning(config: &Config) -> Option<String> {
     match site_folder(config) {
         Some(folder) if !folder.is_dir() => Some(t!(settings.site_missing, folder = folder.display())),
-        None if !embedded::HAS_WASM => Some(t!(settings.no_wasm).to_owned()),
+        None if find_embedded_wasm().is_none() => Some(t!(settings.no_wasm).to_owned()),
         _ => None,
     }
 }
@@ -62,4 +84,29 @@ pub fn startup_warning(config: &Config) -> Option<String> {
 fn find_next_to_executable(name: &str) -> Option<PathBuf> {
     let path = std::env::current_exe().ok()?.parent()?.join(name);
     path.exists().then_some(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wasm_files_are_found_among_hashed_compressed_and_lazy_ones() {
+        let paths = [
+            "pkg/1/__wasm_split_manifest.c.json",
+            "pkg/1/__wasm_split.d.js",
+            "pkg/1/chunk_3.e.wasm",
+            "pkg/1/countersign.a.js.br",
+            "pkg/1/countersign.a.js",
+            "pkg/1/countersign_bg.wasm.d.ts",
+            "pkg/1/countersign.b.wasm",
+        ];
+        let expected = WasmFiles {
+            script: "/pkg/1/countersign.a.js".to_owned(),
+            split_script: "/pkg/1/__wasm_split.d.js".to_owned(),
+            module: "/pkg/1/countersign.b.wasm".to_owned(),
+        };
+        assert_eq!(find_wasm(paths.into_iter()), Some(expected));
+        assert_eq!(find_wasm(paths[..6].iter().copied()), None);
+    }
 }

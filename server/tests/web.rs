@@ -73,7 +73,7 @@ async fn form_site() -> (TestServer, crate::site::Site) {
     // Building the full router also starts the async executor that rendering needs.
     let (_, site) = visitor().await;
     async fn with_form(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
-        pages::render(&session, &cookies, request, true, || {}, || view! { <Document><Form/></Document> }).await
+        pages::render(&session, &cookies, request, || {}, || view! { <Document><Form/></Document> }).await
     }
     async fn missing(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
         let nothing = || {
@@ -85,12 +85,11 @@ async fn form_site() -> (TestServer, crate::site::Site) {
                 |_| "never",
             )
         };
-        pages::render(&session, &cookies, request, true, || {}, move || view! { <Document>{nothing()}</Document> })
-            .await
+        pages::render(&session, &cookies, request, || {}, move || view! { <Document>{nothing()}</Document> }).await
     }
     async fn island(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
         let view = || view! { <Document><SampleIsland/></Document> };
-        pages::render(&session, &cookies, request, true, || {}, view).await
+        pages::render(&session, &cookies, request, || {}, view).await
     }
     let app = Router::new()
         .route("/things/1", get(with_form))
@@ -228,7 +227,9 @@ async fn pages_load_wasm_once_it_appears_in_the_site_folder() {
     let editor = browser.get("/approval-policies/new").await.text();
     assert!(editor.contains("<leptos-island") && !editor.contains("/pkg/countersign.wasm"), "{editor}");
 
-    std::fs::write(assets.join("countersign.wasm"), "").unwrap();
+    for file in ["__wasm_split.js", "countersign.js", "countersign.wasm"] {
+        std::fs::write(assets.join(file), "").unwrap();
+    }
     browser.get("/approval-policies/new").await.assert_text_contains("/pkg/countersign.wasm");
 }
 

@@ -8,11 +8,10 @@ use governance::wire::studio::StudioFacts;
 use governance::{Roster, Timestamp};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use leptos::wasm_bindgen::JsCast;
+use leptos::web_sys::RequestInit;
 use leptos::web_sys::js_sys::Date;
-use leptos::web_sys::js_sys::futures::JsFuture;
-use leptos::web_sys::{RequestInit, Response};
 
+use super::dom::fetch_text;
 use crate::form;
 use crate::server_functions::policies::editor_facts::LoadEditorFacts;
 use crate::server_functions::policies::form::PolicyForm;
@@ -37,10 +36,7 @@ async fn load() -> Option<StudioFacts> {
     let base = document().document_element().and_then(|page| page.get_attribute("data-base")).unwrap_or_default();
     let post = RequestInit::new();
     post.set_method("POST");
-    let response = window().fetch_with_str_and_init(&(base + form::action::<LoadEditorFacts>()), &post);
-    let response: Response = JsFuture::from(response).await.ok()?.dyn_into().ok()?;
-    let facts = JsFuture::from(response.text().ok()?).await.ok()?;
-    serde_json::from_str(&facts.as_string()?).ok()
+    serde_json::from_str(&fetch_text(&(base + form::action::<LoadEditorFacts>()), &post).await?).ok()
 }
 
 /// The organization's facts, converted to the types that policy evaluation uses.

@@ -10,7 +10,9 @@ use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::Element;
 
+use super::dom::find;
 use crate::components::studio::{EDITOR_FIELD_LABELS, message_with_labels};
+use crate::form::form_state::{field_message, summary_message};
 use crate::kit::error_summary::default_title;
 
 /// The ID, without the `-error` suffix, of the hidden element that is cloned for each new error.
@@ -64,9 +66,9 @@ impl InlineErrors {
             if error.is_none() && has_server_error && !touched && !self.initial_errors.contains(field) {
                 continue;
             }
-            set_field_error(field, error.as_deref());
+            set_field_error(field, error.as_deref().map(|error| field_message(field, error)).as_deref());
             if has_server_error {
-                self.update_summary_entry(field, error.map(|error| format!("{label}: {error}")).as_deref());
+                self.update_summary_entry(field, error.map(|error| summary_message(field, label, &error)).as_deref());
             }
         }
         self.update_summary_count();
@@ -74,7 +76,7 @@ impl InlineErrors {
 
     /// Updates a field's entry in the error summary, or hides the entry if the field is now valid.
     fn update_summary_entry(&self, field: &str, error: Option<&str>) {
-        let Some(link) = find_element(&format!("{} [href='#{field}']", self.summary_selector)) else { return };
+        let Some(link) = find::<Element>(&format!("{} [href='#{field}']", self.summary_selector)) else { return };
         if error.is_some() {
             link.set_text_content(error);
         }
@@ -86,7 +88,7 @@ impl InlineErrors {
     /// Updates the error count in the summary's title, and hides the summary if it has no visible entries.
     fn update_summary_count(&self) {
         let (Some(summary), Some(list)) =
-            (find_element(&self.summary_selector), find_element(&format!("{} ul", self.summary_selector)))
+            (find::<Element>(&self.summary_selector), find::<Element>(&format!("{} ul", self.summary_selector)))
         else {
             return;
         };
@@ -97,7 +99,7 @@ impl InlineErrors {
         let fields = visible.iter().filter(|line| matches!(line.query_selector("a"), Ok(Some(_)))).count();
         let visible = visible.len();
         set_or_remove_attribute(&summary, "hidden", (visible == 0).then_some(""));
-        let title = find_element(&format!("{} .notice-title", self.summary_selector)).filter(|_| visible > 0);
+        let title = find::<Element>(&format!("{} .notice-title", self.summary_selector)).filter(|_| visible > 0);
         if let Some(title) = title.filter(|title| title.text_content() != Some(default_title(fields))) {
             title.set_text_content(Some(&default_title(fields)));
         }
@@ -150,10 +152,6 @@ fn set_error_text(element: &Element, message: &str) {
     if let Ok(Some(text)) = element.query_selector("span") {
         text.set_text_content(Some(message));
     }
-}
-
-fn find_element(selector: &str) -> Option<Element> {
-    document().query_selector(selector).ok().flatten()
 }
 
 fn set_or_remove_attribute(element: &Element, name: &str, value: Option<&str>) {

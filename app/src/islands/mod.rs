@@ -1,9 +1,20 @@
 //! Islands: components that are hydrated and run in the browser.
 //!
 //! An island's props are sent to the browser, so never pass data that the user isn't allowed to see.
+//!
+//! Every page with an island loads the code of all islands that aren't `lazy`. So make an island lazy if neither the
+//! inbox nor the audit log needs it.
 
+pub mod audit_timeline;
+pub mod choice_filter;
+pub mod decision;
+mod dom;
+pub mod export_verifier;
 mod facts;
 mod inline_errors;
+pub mod list_keys;
+pub mod name_picker;
+pub mod selection;
 pub mod studio;
 
 use leptos::prelude::*;

@@ -27,7 +27,7 @@ const DEBOUNCE_DELAY: Duration = Duration::from_millis(120);
 ///
 /// `data-drawn` is set when the island renders its first preview. Until then, `public/server-preview.js` fetches
 /// previews from the server, so a form that is half filled in when the wasm loads keeps its last preview.
-#[island]
+#[island(lazy)]
 pub fn Studio(
     /// The form's element ID.
     form: String,
@@ -103,6 +103,23 @@ pub fn Studio(
             <div hidden><FieldError id=ERROR_TEMPLATE_ID.to_owned() error=String::new().into() /></div>
         </div>
     }
+}
+
+/// Loads the editor's code in advance, unless the browser is in data saver mode. Use it on pages from which the user is
+/// likely to open the policy editor.
+#[island]
+pub fn PrefetchEditor() -> impl IntoView {
+    #[cfg(feature = "islands")]
+    {
+        use leptos::web_sys::js_sys::Reflect;
+        let connection = Reflect::get(&window(), &"navigator".into())
+            .and_then(|navigator| Reflect::get(&navigator, &"connection".into()));
+        let saves_data = connection.and_then(|connection| Reflect::get(&connection, &"saveData".into()));
+        if !saves_data.is_ok_and(|saves| saves.is_truthy()) {
+            leptos::task::spawn_local(__preload_Studio_loader());
+        }
+    }
+    view! { <span hidden data-hydrated=hydrated()></span> }
 }
 
 /// Renders the button that posts the form with ID `form`, to get a preview from the server.

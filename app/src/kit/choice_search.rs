@@ -1,9 +1,8 @@
 //! A search field for long lists of checkboxes.
 
 use leptos::prelude::*;
-use words::view;
 
-use super::Script;
+use crate::islands::choice_filter::ChoiceFilter;
 
 const MIN_CHOICES_FOR_SEARCH: usize = 21;
 
@@ -20,19 +19,7 @@ pub fn ChoiceSearch(
     if count < MIN_CHOICES_FOR_SEARCH {
         return children().into_any();
     }
-    view! {
-        <choice-search
-            class="grid gap-2"
-            data-says-found=t!(controls.found, count = "{count}")
-            data-says-none=t!(controls.nothing_found)
-        >
-            <input type="search" class="input" placeholder=label.clone() aria-label=label autocomplete="off" hidden=true />
-            {children()}
-            <p class="field-hint" role="status"></p>
-        </choice-search>
-        <Script name="choice-search.js" text=include_str!("../../../public/choice-search.js") />
-    }
-    .into_any()
+    view! { <div class="choice-search"><ChoiceFilter label />{children()}</div> }.into_any()
 }
 
 #[cfg(test)]
@@ -45,7 +32,7 @@ mod tests {
             Owner::new()
                 .with(|| view! { <ChoiceSearch label="Search actions" count>"choices"</ChoiceSearch> }.to_html())
         };
-        assert!(!html(16).contains("<choice-search"), "{}", html(16));
+        assert!(!html(16).contains("choice-search"), "{}", html(16));
         assert!(html(200).contains(r#"aria-label="Search actions""#), "{}", html(200));
     }
 }

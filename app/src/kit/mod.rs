@@ -84,7 +84,7 @@ pub use page_header::{Crumb, PageHeader};
 pub use pagination::Pagination;
 pub use progress::Progress;
 #[cfg(feature = "ssr")]
-pub use script::{PrefetchWasm, Script};
+pub use script::Script;
 pub use select::Select;
 pub use stat::Stat;
 pub use table::{Cell, Column, Row, Table};

@@ -21,17 +21,6 @@ pub fn Script(
     view! { <script type="module" src=format!("/{}", versioned_file_name(name, text))></script> }
 }
 
-/// The script of [`PrefetchWasm`]. The server strips the wasm URLs from pages without an island, unless they include
-/// this script.
-pub const PREFETCH_WASM_SCRIPT: &str = "prefetch-wasm.js";
-
-/// Prefetches the wasm once the page is idle, unless the browser is in data saver mode. Use it on pages from which the
-/// user is likely to open the policy editor.
-#[component]
-pub fn PrefetchWasm() -> impl IntoView {
-    view! { <Script name=PREFETCH_WASM_SCRIPT text=include_str!("../../../public/prefetch-wasm.js") /> }
-}
-
 /// Appends a hash of the file's contents to its name, so that browsers never use an outdated cached copy.
 pub fn versioned_file_name(name: &str, text: &str) -> String {
     let mut hasher = DefaultHasher::new();

@@ -2,7 +2,8 @@
 
 use std::fmt::Display;
 
-use chrono::{DateTime, SecondsFormat, TimeDelta, TimeZone, Utc};
+use chrono::{DateTime, Offset, SecondsFormat, TimeDelta, TimeZone, Utc};
+use governance::zone::offset_in_words;
 use leptos::prelude::*;
 
 /// Formats a time relative to `now` in its largest unit, such as "just now", "3 hours ago" or "in 2 days".
@@ -22,7 +23,12 @@ pub fn format_absolute<Tz: TimeZone>(at: &DateTime<Tz>) -> String
 where
     Tz::Offset: Display,
 {
-    at.format("%-d %b %Y, %H:%M %Z").to_string()
+    format!("{} {}", at.format("%-d %b %Y, %H:%M"), format_offset(at))
+}
+
+/// Formats the offset of `at`, such as "UTC+1". Not all zones have an abbreviation, and some share one.
+pub fn format_offset<Tz: TimeZone>(at: &DateTime<Tz>) -> String {
+    offset_in_words(at.offset().fix().local_minus_utc())
 }
 
 /// Formats a duration in its largest unit. Returns `None` for less than a minute.
@@ -59,7 +65,11 @@ where
     Tz::Offset: Display,
 {
     let instant = at.to_utc();
-    let full_date = if seconds { at.format("%-d %b %Y, %H:%M:%S %Z").to_string() } else { format_absolute(&at) };
+    let full_date = if seconds {
+        format!("{} {}", at.format("%-d %b %Y, %H:%M:%S"), format_offset(&at))
+    } else {
+        format_absolute(&at)
+    };
     let text = match (clock, full) {
         (true, _) => at.format(if seconds { "%H:%M:%S" } else { "%H:%M" }).to_string(),
         (_, true) => full_date.clone(),

@@ -18,13 +18,15 @@ pub fn group_by_day<T, V: IntoView + 'static>(
 ) -> AnyView {
     let day = |item: &T| moment.local(at(item)).date_naive();
     let today = moment.local(moment.now);
-    let days = items.chunk_by(|one, next| day(one) == day(next)).enumerate().map(|(index, items)| {
-        // Use the index as the ID, because a date can repeat if the clock was set back.
-        let id = format!("day-{}", index + 1);
+    let days = items.chunk_by(|one, next| day(one) == day(next)).map(|items| {
+        // The ID isn't the date, which repeats if the clock was set back. It must also differ between the audit log's
+        // pages, because they end up in one document.
+        let id = format!("day-{}", items.first().map_or(0, |first| at(first).timestamp_micros()));
+        let key = items.first().map(|first| day(first).to_string());
         let labelled_by = id.clone();
         let (name, date) = items.first().map(|first| heading(day(first), &today)).unwrap_or_default();
         view! {
-            <section aria-labelledby=labelled_by>
+            <section aria-labelledby=labelled_by data-day=key>
                 <h2 class="day" id=id>{name} " " <span class="text-muted font-normal">{date}</span></h2>
                 {show(items)}
             </section>

@@ -17,7 +17,8 @@
 //! | [`Header`], [`Line`], [`Writer`] | the export format |
 //! | [`SignedPayloads`] | the signature of a payload export |
 //! | [`Chain`] | verifies database rows from a known position, for the server |
-//! | [`Verifier`] | verifies an export line by line, for the CLI |
+//! | [`Verifier`] | verifies an export line by line |
+//! | [`ExportStream`] | feeds a file to a [`Verifier`], for the CLI and the browser |
 //! | [`Fault`] | the first integrity error found |
 //!
 //! # Invariants
@@ -39,6 +40,7 @@ mod legacy_entry;
 mod line;
 mod payloads;
 mod seal;
+mod stream;
 mod timestamp_format;
 mod unique_keys;
 mod verify;
@@ -55,6 +57,7 @@ pub use legacy_entry::Entry;
 pub use line::{BadLine, Line, OmittedEvents};
 pub use payloads::SignedPayloads;
 pub use seal::{Erasure, RetainedHash, Seal};
+pub use stream::{CheckedExport, ExportStream, MAX_LINE_BYTES, UnreadableExport};
 pub use unique_keys::UniqueValue;
 pub use verify::{VerificationSummary, Verifier};
 

@@ -10,7 +10,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::io::{AsyncRead, AsyncSeek, ReadBuf};
 use tower_http::services::fs::{Backend, File, Metadata};
 
-// Defines `NAME` (the file name prefix of the styles, script and wasm), `HAS_WASM` and `FILES`.
+// Defines `NAME` (the stylesheet's name, and the folder of the wasm and its scripts) and `FILES`.
 include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
 /// The path, modification time in Unix seconds, and contents of each embedded file.

@@ -141,13 +141,7 @@ fn rewrite_html(path: &str, html: &str) -> String {
             page.push_str(&format!(r#" data-base="{path}">"#));
         } else if RAW_TEXT_ELEMENTS.contains(&name) {
             let (text, after) = rest.split_at(rest.find(&format!("</{name}")).unwrap_or(rest.len()));
-            // Leptos's hydration script passes an empty site root before the asset folder. Replace that root.
-            let text = if name == "script" {
-                text.replace(r#"("", "pkg""#, &format!(r#"("{path}", "pkg""#))
-            } else {
-                text.into()
-            };
-            page.push_str(&text);
+            page.push_str(text);
             rest = after;
         }
     }
@@ -220,7 +214,6 @@ mod tests {
             (r#"<a href="/sign/approvals"><link href="/sign">"#, ""),
             (r#"<input value="/approvals" title="> href=">"#, ""),
             (r#"<p>1 < 2 href="/x"</p><!-- href="/x" --><textarea name="a"><a href="/x"></textarea>"#, ""),
-            (r#"<script>f("", "pkg", "x")</script>"#, r#"<script>f("/sign", "pkg", "x")</script>"#),
             (r#"<html lang="en"><head>"#, r#"<html lang="en" data-base="/sign"><head>"#),
         ] {
             assert_eq!(rewrite_html(BASE_PATH, input), if expected.is_empty() { input } else { expected });

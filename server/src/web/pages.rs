@@ -3,7 +3,6 @@
 use std::any::Any;
 
 use app::form::SessionFlash;
-use app::kit::script::PREFETCH_WASM_SCRIPT;
 use app::session::{DemoLogins, Visit};
 use axum::body::{Body, to_bytes};
 use axum::extract::State;
@@ -37,12 +36,12 @@ pub async fn serve_page(
     let visit = visit.for_one_page();
     unsent::remember_user(&visit, &cookies, &state.config).await;
     let options = state.options.clone();
-    let has_wasm = site::has_wasm(&options);
+    let wasm = site::wasm_files(&options);
     let provide = move || {
         provide_context(visit.clone());
         provide_context::<DemoLogins>((*state.demo).clone());
     };
-    render(&session, &cookies, request, has_wasm, provide, move || app::shell::shell(options.clone())).await
+    render(&session, &cookies, request, provide, move || app::shell::shell(options.clone(), wasm.clone())).await
 }
 
 /// The pages whose empty query parameters are stripped. On other pages, an empty parameter's position can matter.
@@ -66,7 +65,6 @@ pub async fn render<V: IntoView + 'static>(
     session: &Session,
     cookies: &Cookies,
     request: Request<Body>,
-    has_wasm: bool,
     provide: impl Fn() + Clone + Send + Sync + 'static,
     document: impl Fn() -> V + Clone + Send + Sync + 'static,
 ) -> Response {
@@ -85,7 +83,7 @@ pub async fn render<V: IntoView + 'static>(
         provide();
     };
     let render = leptos_axum::render_app_async_with_context(context, document);
-    let mut response = remove_unneeded_scripts(render(request).await, has_wasm).await;
+    let mut response = remove_resource_data(render(request).await).await;
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-cache"));
     response
 }
@@ -101,57 +99,22 @@ pub fn panic_response(panic: Box<dyn Any + Send>) -> Response {
     (StatusCode::INTERNAL_SERVER_ERROR, t!(pages.went_wrong)).into_response()
 }
 
-/// Removes the hydration scripts if the page has no islands or the build has no wasm. Such a page works without them.
-async fn remove_unneeded_scripts(response: Response, has_wasm: bool) -> Response {
+/// Removes the script with resource data that Leptos appends after the document. No island reads it.
+async fn remove_resource_data(response: Response) -> Response {
+    const END: &str = "</html>";
     let (mut parts, body) = response.into_parts();
     let Ok(bytes) = to_bytes(body, usize::MAX).await else {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
     let Ok(html) = str::from_utf8(&bytes) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
-    let needs_hydration = has_wasm && html.contains("<leptos-island");
-    let prefetches = has_wasm && html.contains(PREFETCH_WASM_SCRIPT);
-    let html = if needs_hydration { with_hydration_timeout(html) } else { strip_scripts(html, prefetches) };
+    let length = html.find(END).map_or(html.len(), |end| end + END.len());
     parts.headers.remove(header::CONTENT_LENGTH);
-    Response::from_parts(parts, Body::from(html))
-}
-
-/// Limits how long Leptos waits for an idle browser before hydrating. Chromium sometimes never reports idle.
-fn with_hydration_timeout(html: &str) -> String {
-    html.replacen("requestIdleCallback(c)", "requestIdleCallback(c, { timeout: 200 })", 1)
-}
-
-/// Removes the output of `HydrationScripts` (from its first preload link to the end of its script), and the resource
-/// data that Leptos appends after the document.
-///
-/// With `keep_links`, the preload links stay in an inert `<template>`, for `public/prefetch-wasm.js` to read.
-fn strip_scripts(html: &str, keep_links: bool) -> String {
-    let document = html.find("</html>").map_or(html, |end| &html[..end + "</html>".len()]);
-    let cut = document.find("<link rel=\"modulepreload\"").and_then(|start| {
-        let module = start + document[start..].find("<script type=\"module\"")?;
-        let end = module + document[module..].find("</script>")? + "</script>".len();
-        Some((&document[..start], &document[start..module], &document[end..]))
-    });
-    match cut {
-        Some((before, links, after)) if keep_links => {
-            format!(r#"{before}<template id="wasm-files">{links}</template>{after}"#)
-        }
-        Some((before, _, after)) => format!("{before}{after}"),
-        None => document.to_owned(),
-    }
+    Response::from_parts(parts, Body::from(bytes.slice(..length)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn strip_scripts_keeps_wasm_links_only_for_prefetching() {
-        let links = r#"<link rel="modulepreload" href="/pkg/a.js"><link rel="preload" href="/pkg/a.wasm">"#;
-        let page = |head: &str| format!("<html><head>{head}</head></html>");
-        let rendered = page(&format!(r#"{links}<script type="module">start()</script>"#));
-        assert_eq!(strip_scripts(&rendered, false), page(""));
-        assert_eq!(strip_scripts(&rendered, true), page(&format!(r#"<template id="wasm-files">{links}</template>"#)));
-    }
 
     #[test]
     fn empty_filter_params_are_stripped_and_others_are_unchanged() {

@@ -6,6 +6,7 @@ use governance::time::length_in_words;
 use leptos::prelude::*;
 use words::view;
 
+use crate::kit::time::format_offset;
 use crate::kit::{Notice, Tone};
 use crate::moment::Moment;
 
@@ -17,7 +18,10 @@ pub fn StartRefusalNotice(
     active: Option<BreakGlassSessionId>,
     moment: Moment,
 ) -> impl IntoView {
-    let when = |left| moment.local(moment.now + left).format("%H:%M %Z on %-d %B %Y").to_string();
+    let when = |left| {
+        let at = moment.local(moment.now + left);
+        format!("{} {} {}", at.format("%H:%M"), format_offset(&at), at.format("on %-d %B %Y"))
+    };
     let explanation = match refusal {
         Refusal::SessionActive(left) => {
             let href = active.map_or_else(|| "/break-glass".to_owned(), |id| format!("/break-glass/{id}"));

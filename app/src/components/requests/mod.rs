@@ -27,7 +27,6 @@ pub mod reject;
 pub mod review;
 pub mod row;
 pub mod run;
-pub mod selection;
 pub mod shortcuts;
 pub mod stale;
 pub mod suggested_approvers;

@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 use words::view;
 
-use super::review::{submitted_text, submitting_template};
+use super::review::submitted_text;
 use crate::components::markdown;
 use crate::form::FormState;
-use crate::kit::{Button, Dialog, Field, Glyph, TextArea, Tone, Variant};
+use crate::kit::{Button, Dialog, Field, TextArea, Variant};
 
 pub const REJECT_DIALOG_ID: &str = "reject";
 
@@ -70,10 +70,7 @@ fn reject_fields(subject: RejectionSubject, form: &FormState, cancel: AnyView) -
     };
     let (typed, error) = (submitted_text(form), form.error("reason").or_else(|| form.error("comment")));
     view! {
-        <div role="status"></div>
-        {submitting_template("reject", Glyph::CircleX, Tone::Danger, t!(decision.sending_rejection))}
-        {submitting_template("changes", Glyph::MessageSquare, Tone::Warn, t!(decision.sending_changes))}
-        <div class="form" data-unsent="">
+        <div class="form">
             <p class="text-muted">{explanation}</p>
             <Field name="reason" label=t!(decision.reason_label) required=true hint=markdown::SYNTAX_HINT error>
                 <TextArea rows=3 value=typed />

@@ -11,7 +11,8 @@ use super::reject::{InlineRejectFields, REJECT_DIALOG_ID, RejectDialog, Rejectio
 use super::superseded::ApproveOlderField;
 use crate::components::accounts::StepUp;
 use crate::form::{self, FormState, IdempotencyKeyInput};
-use crate::kit::{Button, Field, Form, Glyph, Icon, Notice, Script, Size, TextArea, Tone, Variant};
+use crate::islands::decision::DecisionBar;
+use crate::kit::{Button, Field, Form, Glyph, Notice, Size, TextArea, Tone, Variant};
 use crate::server_functions::requests::{ReviewRequest, ReviewRequests, join_reason_and_comment};
 use crate::session::AvailableFactors;
 
@@ -59,9 +60,7 @@ pub fn ReviewForm(
         view! { {name} <InlineRejectFields subject=rejected form /> }.into_any()
     } else {
         view! {
-            <div role="status"></div>
-            {submitting_template("approve", Glyph::CircleCheck, Tone::Ok, t!(decision.sending_approval))}
-            <div class="form decision-fields" data-unsent="">
+            <div class="form decision-fields">
                 <ApprovalStatus is_last comments />
                 <ApproveOlderField number newer=superseded_by />
                 {name}
@@ -79,7 +78,7 @@ pub fn ReviewForm(
         .into_any()
     };
     view! {
-        <review-form>
+        <DecisionBar is_bulk=false>
             <Form action={form::action::<ReviewRequest>()}>
                 {problem}
                 <input type="hidden" name="request" value=id.to_string() />
@@ -87,8 +86,7 @@ pub fn ReviewForm(
                 <IdempotencyKeyInput />
                 {fields}
             </Form>
-        </review-form>
-        <ReviewScript />
+        </DecisionBar>
     }
 }
 
@@ -128,48 +126,23 @@ pub fn BulkReviewForm(
                     <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT_DIALOG_ID>{reject}</Button>
                 </div>
             </div>
-            <p class="sr-only" role="status"></p>
-            <template data-verdict="approve">{t!(decision.sending_reviews)}</template>
             <RejectDialog subject=rejected />
         }
         .into_any()
     };
     view! {
-        <review-form>
+        <DecisionBar is_bulk=true>
             <Form action={form::action::<ReviewRequests>()}>
                 {problem}
                 {hidden_request_ids(requests)}
                 {fields}
             </Form>
-        </review-form>
-        <ReviewScript />
+        </DecisionBar>
     }
 }
 
 fn hidden_request_ids(requests: Vec<RequestId>) -> Vec<impl IntoView + use<>> {
     requests.into_iter().map(|id| view! { <input type="hidden" name="requests[]" value=id.to_string() /> }).collect()
-}
-
-#[component]
-fn ReviewScript() -> impl IntoView {
-    view! { <Script name="review-form.js" text=include_str!("../../../../public/review-form.js") /> }
-}
-
-/// Renders the `<template>` that `review-form.js` shows while a decision is being submitted.
-pub(super) fn submitting_template(
-    verdict: &'static str,
-    glyph: Glyph,
-    tone: Tone,
-    text: &'static str,
-) -> impl IntoView {
-    view! {
-        <template data-verdict=verdict>
-            <p class=format!("review-sent {}", tone.class())>
-                <Icon glyph />
-                <span><strong>{text}</strong> <span class="text-muted">{t!(decision.being_recorded)}</span></span>
-            </p>
-        </template>
-    }
 }
 
 /// Shows why the review was refused. Returns `None` if there is no error, such as after "Cancel".

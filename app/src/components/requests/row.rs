@@ -13,11 +13,11 @@ use super::badges::{RiskBadge, StaleBadge, StateBadge, action_glyph};
 use super::hidden_chars::reveal_hidden;
 use super::on_behalf_of::delegate_badge;
 use super::progress::{ApprovalProgress, ProgressLine};
-use super::selection::SELECTION_FORM_ID;
 use super::superseded::SupersededBadge;
 use crate::components::break_glass::BypassBadge;
 use crate::components::payload::DangerBadge;
 use crate::components::plain_text::one_line;
+use crate::islands::selection::SELECTION_FORM_ID;
 use crate::kit::{Badge, Glyph, Icon, Tone};
 use crate::moment::Moment;
 
@@ -30,7 +30,7 @@ pub fn RequestRow(
     me: MemberId,
     moment: Moment,
     /// Adds a checkbox column to select requests for a bulk review. The list must have a
-    /// [`BulkSelectionForm`](super::selection::BulkSelectionForm).
+    /// [`SelectionBar`](crate::islands::selection::SelectionBar).
     #[prop(optional)]
     selectable: bool,
     /// Whether the user can approve every request in the list, so that no row needs a badge that says so.
@@ -132,8 +132,8 @@ pub fn TargetName(target: TargetView) -> impl IntoView {
     }
 }
 
-/// Renders a checkbox if the user can approve the request, or else a placeholder. Its data attributes let the script
-/// restrict a selection to the same action and payload.
+/// Renders a checkbox if the user can approve the request, or else a placeholder. Its data attributes let the selection
+/// bar restrict a selection to the same action and payload.
 fn selection_checkbox(request: &RequestView) -> AnyView {
     if !request.can_approve.eligible {
         return view! { <span></span> }.into_any();

@@ -4,7 +4,8 @@
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::{Button, Dialog, Glyph, Script, Variant};
+use crate::islands::list_keys::ListKeys;
+use crate::kit::{Button, Dialog, Glyph, Variant};
 
 const HELP_DIALOG_ID: &str = "keys";
 
@@ -29,7 +30,7 @@ pub fn ListShortcuts(
         view! { <div><dt><kbd class="key">{key}</kbd></dt><dd>{description}</dd></div> }
     });
     view! {
-        <list-keys class="keys" list=list>
+        <ListKeys list=list.to_owned()>
             <Button opens=HELP_DIALOG_ID variant=Variant::Ghost icon=Glyph::Keyboard label=t!(inbox.shortcuts_title) />
             <Dialog id=HELP_DIALOG_ID title=t!(inbox.shortcuts_title)>
                 <dl class="facts keys-list">{keys}</dl>
@@ -38,7 +39,6 @@ pub fn ListShortcuts(
                 </p>
                 <div class="dialog-footer"><Button closes=HELP_DIALOG_ID>{t!(inbox.close)}</Button></div>
             </Dialog>
-        </list-keys>
-        <Script name="list-keys.js" text=include_str!("../../../../public/list-keys.js") />
+        </ListKeys>
     }
 }

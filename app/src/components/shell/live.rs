@@ -17,7 +17,8 @@ pub struct LiveUpdateState {
     pub waiting: u64,
 }
 
-/// Renders the status region that announces other members' actions, and its script. Pages also work without it.
+/// Renders the status region that announces other members' actions, and the scripts for live updates and islands.
+/// Pages also work without them.
 #[component]
 pub(super) fn LiveUpdates(from: LiveUpdateState) -> impl IntoView {
     // `live.js` loads this second script, which subscribes to the server's events.
@@ -36,5 +37,6 @@ pub(super) fn LiveUpdates(from: LiveUpdateState) -> impl IntoView {
             data-says-gone=t!(frame.live_gone)
         ></div>
         <Script name="live.js" text=include_str!("../../../../public/live.js") />
+        <Script name="islands.js" text=include_str!("../../../../public/islands.js") />
     }
 }

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::{editor_field_label, message_with_labels};
+use crate::form::form_state::field_message;
 
 /// Lists each invalid field with a link to it. Renders nothing if all fields are valid.
 #[component]
@@ -15,7 +16,8 @@ pub(super) fn DraftProblems(problems: FieldErrors) -> impl IntoView {
             .into_iter()
             .map(|problem| {
                 let (href, label) = (format!("#{}", problem.field), editor_field_label(&problem.field).to_owned());
-                view! { <li><a class="link" href=href>{label}</a>": "{message_with_labels(&problem.message)}</li> }
+                let message = field_message(&problem.field, &message_with_labels(&problem.message));
+                view! { <li><a class="link" href=href>{label}</a>": "{message}</li> }
             })
             .collect();
         view! {

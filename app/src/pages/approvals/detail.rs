@@ -183,7 +183,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         let summary = request.payload.summary.clone().or_else(|| payload.summary.clone())?;
         Some(view! { <ChangeSummaryCard summary=LinkedSummary::new(summary, payload) /> })
     });
-    let card = view! { <PayloadCard rendered=payload digest=request.payload.digest download_url=download removed /> };
+    let card = view! { <PayloadCard rendered=payload digest=request.payload.digest download_url=download removed state=request.state /> };
     let changes_requested = find_change_request(&request, &timeline).cloned();
     let comments = if pending { find_comments(&timeline, changes_requested.as_ref()) } else { Vec::new() };
     let context = ApprovalContext {

@@ -18,9 +18,9 @@ use super::empty_state::{InboxContext, empty_inbox};
 use super::filter_form::{InboxFilterChoices, filter_form, order_labels};
 use super::filters::{InboxQuery, InboxTab};
 use crate::components::requests::row::RequestRow;
-use crate::components::requests::selection::BulkSelectionForm;
 use crate::components::requests::shortcuts::ListShortcuts;
 use crate::components::shell::Shortcuts;
+use crate::islands::selection::SelectionBar;
 use crate::kit::{
     Card, Choice, FilterChips, FilterForm, Glyph, Icon, LinkButton, PageHeader, Pagination, Tab, Tabs, Variant,
 };
@@ -143,7 +143,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
                         <a class="btn btn-primary" href=refresh_url><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
                     </p>
                     <Card flush=true><div id=LIVE_LIST_ID data-live-list=reloads_for>{list}</div></Card>
-                    {choose.then(|| view! { <BulkSelectionForm list=LIST_ID /> })}
+                    {choose.then(|| view! { <SelectionBar list=LIST_ID.to_owned() /> })}
                 </div>
                 {(count > 0 || paged).then(|| view! {
                     <Pagination newest=start older=next_url summary to_newest=to_start to_older=to_next />

@@ -4,7 +4,8 @@ use governance::event::EventKind;
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::{Button, Count, Glyph, Icon, Menu, Script};
+use crate::islands::choice_filter::ChoiceFilter;
+use crate::kit::{Button, Count, Glyph, Icon, Menu};
 
 /// A group of related event kinds.
 #[derive(Debug, PartialEq, Eq)]
@@ -84,15 +85,10 @@ pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
     view! {
         <div class="kinds">
             <Menu id="kinds" label=t!(audit.kinds_label) button=button.into_any() class="btn btn-secondary">
-                <choice-search data-says-found=t!(controls.found, count = "{count}") data-says-none=t!(controls.nothing_found)>
-                    <input type="search" class="input" placeholder=t!(audit.search_kinds) aria-label=t!(audit.search_kinds) autocomplete="off" hidden=true />
-                    <span class="sr-only" role="status"></span>
-                    {areas}
-                </choice-search>
+                <div class="choice-search"><ChoiceFilter label=t!(audit.search_kinds).to_owned() />{areas}</div>
                 <div class="kinds-apply filters-send"><Button>{t!(audit.show_events)}</Button></div>
             </Menu>
         </div>
-        <Script name="choice-search.js" text=include_str!("../../../../public/choice-search.js") />
     }
 }
 

@@ -13,14 +13,17 @@ use super::days::EventDays;
 use super::filter_form::{active_filters, export_menu, filter_form};
 use super::filters::AuditQuery;
 use crate::components::audit_status::AuditStatus;
-use crate::kit::{Card, EmptyState, FilterChips, FilterForm, Glyph, LinkButton, PageHeader, Pagination, Tabs};
+use crate::components::shell::Shortcuts;
+use crate::islands::audit_timeline::{AuditTimeline, EVENT_LIST_ID};
+use crate::kit::{Card, EmptyState, FilterChips, FilterForm, Glyph, LinkButton, PageHeader, Tabs};
 use crate::moment::Moment;
 use crate::pages::filters::{FilterChoices, Period, ignored_filters_notice, period_tabs};
 use crate::session::{caller, system};
 use crate::{AppError, page};
 
 /// The date range shortcuts above the log.
-const PERIODS: [Period; 4] = [Period::Today, Period::LastWeek, Period::LastMonth, Period::LastQuarter];
+const PERIODS: [Period; 6] =
+    [Period::Today, Period::LastWeek, Period::ThisMonth, Period::LastMonth, Period::ThisQuarter, Period::LastQuarter];
 
 struct AuditPageData {
     query: AuditQuery,
@@ -52,12 +55,13 @@ fn render_page(data: AuditPageData) -> impl IntoView {
     let AuditPageData { query, results, choices, verification, moment } = data;
     let newest = query.after.as_ref().map(|_| query.page_url(None));
     let older = results.next.as_deref().map(|next| query.page_url(Some(next)));
-    let summary = result_summary(&query, &results);
+    let (count, is_search) = (results.items.len(), query.text.is_some());
+    let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
     let today = moment.local(moment.now).date_naive();
     let tabs = period_tabs(&PERIODS, query.days, today, |days| query.url_for_days(days));
     let (form, filters) = (filter_form(&query, &choices), active_filters(&query, &choices));
     let export = export_menu(&query, &verification, moment);
-    let announcement = summary.clone();
+    let announcement = t!(audit.events, count);
     let list = match (results.items.is_empty(), older.clone()) {
         (false, _) => view! { <EventDays events=results.items moment /> }.into_any(),
         (true, Some(older)) => view! {
@@ -85,7 +89,10 @@ fn render_page(data: AuditPageData) -> impl IntoView {
             <PageHeader
                 title=t!(audit.title)
                 description=t!(audit.description, zone = moment.zone)
-                actions=view! { <div id="audit-export">{export}</div> }.into_any()
+                actions=view! {
+                    <LinkButton href="/audit/verify" icon=Glyph::ShieldCheck>{t!(verifier.title)}</LinkButton>
+                    <div id="audit-export">{export}</div>
+                }.into_any()
             />
             <AuditStatus verification moment />
             <div id="audit-time"><Tabs label=t!(audit.time_label) tabs=tabs /></div>
@@ -93,17 +100,10 @@ fn render_page(data: AuditPageData) -> impl IntoView {
             <div id="audit-found" class="stack" data-found=announcement>
                 {ignored_filters_notice(&query.warnings, query.page_url(None))}
                 <FilterChips filters clear="/audit" />
-                <Card flush=true>{list}</Card>
-                <Pagination newest older summary />
+                <AuditTimeline count older newest is_search has_shortcuts>
+                    <Card flush=true><div id=EVENT_LIST_ID>{list}</div></Card>
+                </AuditTimeline>
             </div>
         </div>
-    }
-}
-
-fn result_summary(query: &AuditQuery, results: &Page<EventView>) -> String {
-    let count = results.items.len();
-    match (&query.text, &results.next) {
-        (Some(_), Some(_)) => t!(audit.events_in_part, count),
-        _ => t!(audit.events, count),
     }
 }

@@ -85,7 +85,9 @@ pub enum Period {
     /// Weeks run from Monday to Sunday.
     ThisWeek,
     LastWeek,
+    ThisMonth,
     LastMonth,
+    ThisQuarter,
     LastQuarter,
 }
 
@@ -95,7 +97,9 @@ impl Period {
             Self::Today => t!(filters.today),
             Self::ThisWeek => t!(filters.this_week),
             Self::LastWeek => t!(filters.last_week),
+            Self::ThisMonth => t!(filters.this_month),
             Self::LastMonth => t!(filters.last_month),
+            Self::ThisQuarter => t!(filters.this_quarter),
             Self::LastQuarter => t!(filters.last_quarter),
         }
     }
@@ -117,16 +121,18 @@ impl Period {
                 let monday = start_of_week(today)?;
                 Some((monday.checked_sub_days(Days::new(7))?, monday.pred_opt()?))
             }
-            Self::LastMonth => {
-                let last = today.with_day(1)?.pred_opt()?;
-                Some((last.with_day(1)?, last))
-            }
-            Self::LastQuarter => {
-                let first = today.with_day(1)?.checked_sub_months(Months::new(today.month0() % 3))?;
-                Some((first.checked_sub_months(Months::new(3))?, first.pred_opt()?))
-            }
+            Self::ThisMonth => calendar_period(today, 1),
+            Self::LastMonth => calendar_period(calendar_period(today, 1)?.0.pred_opt()?, 1),
+            Self::ThisQuarter => calendar_period(today, 3),
+            Self::LastQuarter => calendar_period(calendar_period(today, 3)?.0.pred_opt()?, 3),
         }
     }
+}
+
+/// Returns the first and last day of the month or quarter that is `months` long and contains `day`.
+fn calendar_period(day: NaiveDate, months: u32) -> Option<(NaiveDate, NaiveDate)> {
+    let first = day.with_day(1)?.checked_sub_months(Months::new(day.month0() % months))?;
+    Some((first, first.checked_add_months(Months::new(months))?.pred_opt()?))
 }
 
 fn start_of_week(day: NaiveDate) -> Option<NaiveDate> {
@@ -193,6 +199,8 @@ mod tests {
             ("2026-12-22", Period::LastMonth, "2026-11-01", "2026-11-30"),
             ("2026-03-31", Period::LastMonth, "2026-02-01", "2026-02-28"),
             ("2026-01-01", Period::LastMonth, "2025-12-01", "2025-12-31"),
+            ("2028-02-10", Period::ThisMonth, "2028-02-01", "2028-02-29"),
+            ("2026-11-30", Period::ThisQuarter, "2026-10-01", "2026-12-31"),
             ("2026-12-31", Period::LastQuarter, "2026-07-01", "2026-09-30"),
             ("2026-02-28", Period::LastQuarter, "2025-10-01", "2025-12-31"),
         ] {

@@ -5,7 +5,8 @@ use leptos::prelude::*;
 use service::home::SetupProgress;
 use words::view;
 
-use crate::kit::{Card, Glyph, Icon, LinkButton, PrefetchWasm, Size, Variant};
+use crate::islands::studio::PrefetchEditor;
+use crate::kit::{Card, Glyph, Icon, LinkButton, Size, Variant};
 use crate::session::Viewer;
 
 struct ChecklistStep {
@@ -93,6 +94,6 @@ pub fn Checklist(
         <Card title=t!(home.checklist_title) description flush=true>
             <ol class="steps">{items}</ol>
         </Card>
-        {policy_is_next.then(|| view! { <PrefetchWasm /> })}
+        {policy_is_next.then(|| view! { <PrefetchEditor /> })}
     }
 }

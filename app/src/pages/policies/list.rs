@@ -13,7 +13,8 @@ use words::view;
 
 use crate::components::policies::{FindingsSummary, PolicyList, PresetCards};
 use crate::components::settings::DuplicateNamesNotice;
-use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, PrefetchWasm, Tab, Tabs, Variant};
+use crate::islands::studio::PrefetchEditor;
+use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, Tab, Tabs, Variant};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
@@ -101,7 +102,7 @@ fn render(
             <DuplicateNamesNotice kind=t!(policies.same_names_kind) items=named />
             {list}
             {more.map(|more| view! { <div class="actions">{more}</div> })}
-            {can_manage.then(|| view! { <PrefetchWasm /> })}
+            {can_manage.then(|| view! { <PrefetchEditor /> })}
         </div>
     }
 }

@@ -20,9 +20,8 @@ use crate::components::policies::{
     RecentVersions, findings_for_policy,
 };
 use crate::form;
-use crate::kit::{
-    Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, PrefetchWasm, Tone, Variant,
-};
+use crate::islands::studio::PrefetchEditor;
+use crate::kit::{Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, Tone, Variant};
 use crate::moment::Moment;
 use crate::pages::pending_change::load_pending_change;
 use crate::server_functions::policies::archive::ArchivePolicy;
@@ -136,7 +135,7 @@ fn render(data: PolicyPageData) -> impl IntoView {
             <LinkButton href=format!("/approval-policies/{id}/edit") variant=Variant::Primary icon=Glyph::Pencil>{t!(policies.edit)}</LinkButton>
         }
     });
-    let prefetch = actions.is_some().then(|| view! { <PrefetchWasm /> });
+    let prefetch = actions.is_some().then(|| view! { <PrefetchEditor /> });
     let (description, named) = (policy.body.description.clone(), name.clone());
     let problems = form::state_for::<ArchivePolicy>().problems(&[]);
     view! {

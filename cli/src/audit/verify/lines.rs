@@ -3,10 +3,17 @@
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 
-/// The limit on a line's length, far above the size of any event including its free text.
-const MAX_LINE_BYTES: u64 = 64 << 20;
+const MAX_LINE_BYTES: u64 = governance::audit::MAX_LINE_BYTES as u64;
 
 const BUFFER_BYTES: usize = 1 << 20;
+
+/// Opens a file, or stdin for `-`.
+pub fn open(file: &str) -> io::Result<Box<dyn BufRead>> {
+    Ok(match file {
+        "-" => Box::new(io::stdin().lock()),
+        path => Box::new(BufReader::with_capacity(BUFFER_BYTES, File::open(path)?)),
+    })
+}
 
 pub struct LineReader {
     reader: Box<dyn BufRead>,
@@ -14,12 +21,8 @@ pub struct LineReader {
 }
 
 impl LineReader {
-    /// Opens a file, or stdin for `-`.
     pub fn open(file: &str) -> io::Result<Self> {
-        let mut reader: Box<dyn BufRead> = match file {
-            "-" => Box::new(io::stdin().lock()),
-            path => Box::new(BufReader::with_capacity(BUFFER_BYTES, File::open(path)?)),
-        };
+        let mut reader = open(file)?;
         // Editors and shells on Windows start a file with a byte order mark.
         let bom = "\u{feff}".as_bytes();
         if reader.fill_buf()?.starts_with(bom) {

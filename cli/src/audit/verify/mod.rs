@@ -7,13 +7,9 @@ mod witness;
 
 use crate::output::{BOLD, OutputFormat, RED, write_json};
 use crate::{Streams, exit};
-use governance::audit::{Checkpoint, Fault, Header, PublicKey, TrustedKeys, VerificationSummary, Verifier};
-use lines::LineReader;
+use governance::audit::{CheckedExport, ExportStream, PublicKey, TrustedKeys, UnreadableExport};
 use result::VerificationResult;
 use std::io;
-
-/// The first bytes of a CSV export.
-const CSV_PREFIX: &[u8] = b"sequence,at,";
 
 /// The arguments of `audit verify`.
 #[derive(clap::Args)]
@@ -61,43 +57,32 @@ fn verify_export(args: &Args) -> Result<VerificationResult, UnreadableFile> {
     }
     let keys = args.public_key.iter().map(|file| read_public_key(file).map_err(to_file_error(file)));
     let given_keys = keys.collect::<Result<TrustedKeys, _>>()?;
-    let mut lines = LineReader::open(&args.export).map_err(to_file_error(&args.export))?;
-    let first = lines.next().map_err(to_file_error(&args.export))?.unwrap_or_default();
-    let header = parse_header(first).map_err(to_file_error(&args.export))?;
-    let keys = if args.public_key.is_empty() { header.public_key.into() } else { given_keys.clone() };
-    let result = verify_lines(&header, keys, witnesses, &mut lines).map_err(to_file_error(&args.export))?;
+    let stream = ExportStream::new((!args.public_key.is_empty()).then(|| given_keys.clone()), witnesses);
+    let (header, result) = read_export(&args.export, stream).map_err(to_file_error(&args.export))?;
     Ok(VerificationResult::new(&header, &given_keys, result))
 }
 
-/// Parses the export's first line. The error message says what the file is instead, such as empty or CSV.
-fn parse_header(first_line: &[u8]) -> Result<Header, String> {
-    Header::read(first_line).map_err(|error| {
-        if first_line.is_empty() {
-            t!(audit.empty_file).to_owned()
-        } else if first_line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(first_line).starts_with(CSV_PREFIX) {
-            t!(audit.csv_file).to_owned()
-        } else {
-            error.to_string()
+fn read_export(file: &str, mut stream: ExportStream) -> Result<CheckedExport, String> {
+    let mut reader = lines::open(file).map_err(|error| error.to_string())?;
+    while !stream.has_fault() {
+        let bytes = reader.fill_buf().map_err(|error| error.to_string())?;
+        let length = bytes.len();
+        if length == 0 {
+            break;
         }
-    })
+        stream.push(bytes).map_err(describe_unreadable)?;
+        reader.consume(length);
+    }
+    stream.finish().map_err(describe_unreadable)
 }
 
-fn verify_lines(
-    header: &Header,
-    keys: TrustedKeys,
-    witnesses: Vec<Checkpoint>,
-    lines: &mut LineReader,
-) -> io::Result<Result<VerificationSummary, Fault>> {
-    let mut verifier = match Verifier::new(header, keys, witnesses) {
-        Ok(verifier) => verifier,
-        Err(fault) => return Ok(Err(fault)),
-    };
-    while let Some(line) = lines.next()? {
-        if let Err(fault) = verifier.read(line) {
-            return Ok(Err(fault));
-        }
+fn describe_unreadable(export: UnreadableExport) -> String {
+    match export {
+        UnreadableExport::Empty => t!(audit.empty_file).to_owned(),
+        UnreadableExport::Csv => t!(audit.csv_file).to_owned(),
+        UnreadableExport::Header(error) => error.to_string(),
+        UnreadableExport::LineTooLong => t!(audit.line_too_long).to_owned(),
     }
-    Ok(verifier.finish())
 }
 
 fn read_public_key(file: &str) -> Result<PublicKey, String> {

@@ -1,10 +1,10 @@
 //! A searchable multi-select for members, teams, org roles or environments.
 
 use leptos::prelude::*;
-use words::view;
 
 use super::form_state::FormHandle;
-use crate::kit::Script;
+pub(super) use crate::islands::name_picker::PickedItem;
+use crate::islands::name_picker::{NamePicker, PickerField};
 use crate::kit::field::{FieldError, described_by};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,15 +48,6 @@ impl PickerKind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct PickedItem {
-    /// The submitted form value.
-    pub(super) value: String,
-    pub(super) label: String,
-    /// A short warning, such as that the member is deactivated.
-    pub(super) hint: String,
-}
-
 /// Shows the selected items as checkboxes, with a text field to add more. Without JavaScript, comma-separated names in
 /// that field are submitted as `<name>.more`. With JavaScript, the field searches the [`SuggestionList`], and each
 /// picked item becomes a checkbox.
@@ -71,54 +62,25 @@ pub(super) fn Picker(
     #[prop(into)] hint: String,
 ) -> impl IntoView {
     let error: MaybeProp<String> = form.error(name).into();
-    let boxes: Vec<_> = selected
-        .into_iter()
-        .map(|item| {
-            view! {
-                <label class="choice choice-chip">
-                    <input type="checkbox" name=format!("{name}[]") value=item.value checked=true />
-                    <span>{item.label}</span>
-                    {(!item.hint.is_empty()).then(|| view! { <span class="choice-hint">{item.hint}</span> })}
-                </label>
-            }
-        })
-        .collect();
-    // Users also paste address lists from email programs, which use semicolons.
-    let separators = if kind == PickerKind::Members { ",;" } else { "," };
-    let unknown = (kind == PickerKind::Environments).then_some(t!(editor.unknown_environment_typed));
+    let field = PickerField {
+        name: name.to_owned(),
+        typed: form.value(&format!("{name}.more"), ""),
+        plural: kind.plural().to_owned(),
+        datalist: kind.datalist_id().to_owned(),
+        // Users also paste address lists from email programs, which use semicolons.
+        separators: if kind == PickerKind::Members { ",;" } else { "," }.to_owned(),
+        unknown: (kind == PickerKind::Environments).then(|| t!(editor.unknown_environment_typed).to_owned()),
+        described_by: described_by(name, true, error),
+        is_invalid: error.get().is_some(),
+    };
+    // The error stays outside the island, because the preview's island changes it.
     view! {
-        <name-picker
-            plural=kind.plural()
-            separators=separators
-            unknown=unknown
-            data-says-found=t!(controls.found, count = "{count}")
-            data-says-none=t!(editor.pick_not_found, kinds = kind.plural())
-            data-says-added=t!(editor.pick_added, name = "{name}")
-            data-says-removed=t!(editor.pick_removed, name = "{name}")
-        >
-            <fieldset class="choices picker">
-                <legend class="field-label">{legend}</legend>
-                <div class="chips">{boxes}</div>
-                <div class="picker-search">
-                    <input
-                        type="text"
-                        class="input"
-                        id=name
-                        name=format!("{name}.more")
-                        value=form.value(&format!("{name}.more"), "")
-                        autocomplete="off"
-                        list=kind.datalist_id()
-                        aria-label=t!(editor.pick_add, kinds = kind.plural())
-                        aria-invalid=error.get().map(|_| "true")
-                        aria-describedby=described_by(name, true, error)
-                    />
-                </div>
-                <p class="field-hint" id=format!("{name}-hint")>{hint}</p>
-                <FieldError id=name.to_owned() error />
-                <span class="sr-only" role="status"></span>
-            </fieldset>
-        </name-picker>
-        <Script name="name-picker.js" text=include_str!("../../../../../public/name-picker.js") />
+        <fieldset class="choices picker">
+            <legend class="field-label">{legend}</legend>
+            <NamePicker field selected />
+            <p class="field-hint" id=format!("{name}-hint")>{hint}</p>
+            <FieldError id=name.to_owned() error />
+        </fieldset>
     }
 }
 

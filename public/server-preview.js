@@ -7,7 +7,7 @@
 //   </server-preview>
 //
 // In a preview:
-//   .week                    the weekly schedule, missing if the form can't be parsed
+//   [data-parsed]            missing if the form can't be parsed
 //   .preview-remarks         the form's errors, then a <p> if the preview is outdated
 
 const EVENTS = ["input", "change", "submit", "pageshow"];
@@ -98,9 +98,9 @@ class ServerPreview extends HTMLElement {
     this.#failure?.remove();
     const [old, next] = [this.#output, /** @type {HTMLElement} */ (this.#output.cloneNode())];
     next.innerHTML = html;
-    if (next.querySelector(".week")) return patchNode(old, next);
+    if (next.querySelector("[data-parsed]")) return patchNode(old, next);
     // An unparsable form keeps the last preview. Without a last preview, drop the note that it's outdated.
-    if (!old.querySelector(".week")) next.querySelector(".preview-remarks > p")?.remove();
+    if (!old.querySelector("[data-parsed]")) next.querySelector(".preview-remarks > p")?.remove();
     const [oldRemarks, nextRemarks] = [old, next].map((preview) => preview.querySelector(".preview-remarks"));
     if (oldRemarks && nextRemarks) patchNode(oldRemarks, nextRemarks);
   }

@@ -24,7 +24,7 @@ use leptos_router::hooks::{use_params_map, use_query_map};
 use crate::components::app_layout::AppLayout;
 use crate::components::shell::BareFrame;
 use crate::pages::problem::Problem;
-use crate::{AppError, session};
+use crate::{AppError, form, onboarding, session};
 
 /// Awaits `data` and renders it with `view`.
 ///
@@ -66,6 +66,10 @@ where
             Ok(viewer) => viewer,
             Err(refused) => return Either::Right(error_page(refused)),
         };
+        let next_step = match form::notice() {
+            Some(_) => onboarding::link_after_confirmation(&viewer, &current_url()).await,
+            None => None,
+        };
         provide_context(viewer.actions.clone());
         let page = match data {
             Ok(data) => view(data).into_any(),
@@ -75,7 +79,7 @@ where
                 view! { <Problem refused/> }.into_any()
             }
         };
-        Either::Left(view! { <AppLayout viewer>{page}</AppLayout> })
+        Either::Left(view! { <AppLayout viewer next_step>{page}</AppLayout> })
     })
 }
 

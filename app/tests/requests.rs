@@ -540,6 +540,7 @@ fn request_preview_names_the_policies_and_approvers() {
     };
     let others = vec![("Off-Hours doesn't apply".into(), "it is 12:00".into())];
     let preview = GatePreview {
+        lacks_only_reason: false,
         gate: Gate::Pending,
         policies: vec![policy],
         finish: None,
@@ -562,6 +563,7 @@ fn request_preview_names_the_policies_and_freezes_break_glass_skips() {
     let bypassed = |policies: Vec<PreviewedPolicy>, freezes: &[&str]| {
         let freezes = freezes.iter().map(|freeze| (*freeze).to_owned()).collect();
         let preview = GatePreview {
+            lacks_only_reason: false,
             gate: Gate::Bypassed,
             policies,
             finish: None,

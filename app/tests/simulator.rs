@@ -81,10 +81,12 @@ fn replay() -> ReplayView {
         difference,
         says: difference.description().to_owned(),
         count,
+        extra_approvals: None,
         requests,
     };
     ReplayView {
         in_doubt: 0,
+        bypassed: 0,
         days: 30,
         since: noon() - TimeDelta::days(30),
         until: noon(),

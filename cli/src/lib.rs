@@ -14,6 +14,7 @@ mod ci;
 mod client;
 mod completions;
 mod credentials;
+mod download;
 mod exit;
 mod inbox;
 mod login;

@@ -1,7 +1,9 @@
 //! Tests of `countersign audit verify`, run as a process.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
-use governance::audit::{Checkpoint, Format, Hash, Header, Line, Seal, SealedEntry, SigningKey, Writer, link};
+use governance::audit::{
+    Checkpoint, ExportStream, Format, Hash, Header, Line, Seal, SealedEntry, SigningKey, Writer, link,
+};
 use governance::samples::{ANA, noon};
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use serde_json::{Value, json};
@@ -387,4 +389,21 @@ fn json_output_is_a_single_complete_document() {
     let fault = &verify_as_json(&full_export().replacen("fine", "bad", 1))["fault"];
     assert_eq!((&fault["kind"], &fault["sequence"]), (&json!("edited"), &json!(1)));
     assert!(fault["says"].is_string() && fault["advice"].is_string());
+}
+
+#[test]
+fn result_does_not_depend_on_how_the_file_is_split() {
+    let intact = format!("\u{feff}{}", export(120, &signing_key(), |_| true));
+    for (text, expected) in [
+        (intact.clone(), Ok(120)),
+        (intact.trim_end().to_owned(), Ok(120)),
+        (intact.replacen("\"#70\"", "\"#7\"", 1), Err(70)),
+    ] {
+        for size in [1, 2, 777, text.len()] {
+            let mut stream = ExportStream::new(None, Vec::new());
+            text.as_bytes().chunks(size).for_each(|chunk| stream.push(chunk).unwrap());
+            let (_, result) = stream.finish().unwrap();
+            assert_eq!(result.map(|summary| summary.events()).map_err(|fault| fault.sequence), expected, "{size}");
+        }
+    }
 }

@@ -83,6 +83,9 @@ pub struct Preview {
     pub in_vain_for_all: bool,
     /// A description of a smallest set of members who would satisfy the policy. `None` if there is no such set.
     pub smallest: Option<String>,
+    /// A sentence that counts the approvers, such as "11 people can approve, 3 of them in SRE."
+    #[serde(default)]
+    pub supply: String,
 }
 
 /// The days and hours at which a policy's time conditions apply.
@@ -136,6 +139,7 @@ impl Preview {
             infeasible,
             in_vain,
             in_vain_for_all,
+            supply: describe_supply(&policy, roster),
             smallest: smallest.filter(|description| !description.is_empty()),
         }
     }
@@ -172,6 +176,15 @@ impl SchedulePreview {
             changes: clock_changes(zone, now, PREVIEW_DAYS, clocks).iter().map(|change| change.describe()).collect(),
         }
     }
+}
+
+fn describe_supply(policy: &Policy, roster: &Roster) -> String {
+    let approvers: Vec<_> = eligible(policy, None, roster).map(|(member, _)| member).collect();
+    let teams = policy.template.quorum.required_team_ids.iter().map(|team| {
+        let count = approvers.iter().filter(|member| member.teams.contains(team)).count();
+        t!(policy.supply_in_team, count, team = roster.team_name(*team))
+    });
+    t!(policy.supply, count = approvers.len(), teams = teams.collect::<String>())
 }
 
 /// Groups all eligible approvers by the reason they're eligible, smallest group first.

@@ -81,7 +81,7 @@ async fn cookies_api_docs_and_problem_types_use_the_base_path() {
 #[tokio::test]
 async fn first_segment_of_every_route_is_reserved() {
     let options = site().await.state.options.clone();
-    for route in leptos_axum::generate_route_list(move || app::shell::shell(options.clone())) {
+    for route in leptos_axum::generate_route_list(move || app::shell::shell(options.clone(), None)) {
         let first = route.path().split('/').nth(1).unwrap_or_default();
         assert!(first.is_empty() || RESERVED_PATH_SEGMENTS.contains(&first), "`{first}` is missing in OWN");
     }

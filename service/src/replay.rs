@@ -6,10 +6,9 @@ use crate::bindings::resolve_place;
 use crate::store::{Tx, facts, policies, replay};
 use crate::{Caller, Error, OrInternal, System};
 use chrono::TimeDelta;
-use governance::danger::Assessment;
 use governance::ids::{MemberId, TemplateId};
 use governance::policy::{Binding, Mode, Policy, Template};
-use governance::replay::{PastRequest, Replay, ReplayTally};
+use governance::replay::{Replay, ReplayTally};
 use governance::wire::Ref;
 use governance::wire::policies::PlaceBody;
 use governance::wire::replays::{
@@ -148,15 +147,19 @@ impl ReplayJob {
         let since = until - TimeDelta::days(self.days.into());
         let period = replay::ReplayPeriod::find(tx, caller.organization, since).await?;
         let mut reader = replay::ReplayReader::new(period, self.stored_id);
-        let (send, mut batches) = mpsc::channel::<Vec<(PastRequest, Assessment)>>(1);
+        let (send, mut batches) = mpsc::channel::<Vec<replay::ReplayRow>>(1);
         // Evaluate one batch on a blocking thread while the next one is loaded.
         let evaluation = tokio::task::spawn_blocking(move || {
             let places: Vec<Place> = self.places.iter().copied().collect();
             let tally = {
                 let mut replay = Replay::new(&self.policy, &places, &facts);
                 while let Some(batch) = batches.blocking_recv() {
-                    for (past, assessment) in &batch {
-                        replay.add_assessed(past, *assessment);
+                    for row in &batch {
+                        if row.is_bypassed {
+                            replay.add_bypassed(&row.request, row.assessment);
+                        } else {
+                            replay.add_assessed(&row.request, row.assessment);
+                        }
                     }
                 }
                 replay.tally
@@ -185,6 +188,7 @@ impl ReplayJob {
             gated_then: tally.gated_then,
             gated_now: tally.gated_now,
             in_doubt: tally.in_doubt,
+            bypassed: tally.bypassed,
             waiting: pace.map(|pace| WaitingView::estimate(&pace, &tally)),
             differences: build_difference_groups(tx, &tally, &facts).await?,
         })
@@ -198,7 +202,8 @@ async fn build_difference_groups(tx: &Tx, tally: &ReplayTally, facts: &Facts) ->
     let group =
         |(difference, group): (&governance::replay::Difference, &governance::replay::DifferenceGroup)| ReplayGroup {
             difference: *difference,
-            says: difference.description().to_owned(),
+            says: group.describe(*difference),
+            extra_approvals: group.extra_approvals,
             count: group.count,
             requests: (group.listed.iter())
                 .filter_map(|listed| {

@@ -1,11 +1,17 @@
 //! The setup checklist and the list of failed or expired requests on the home page.
 
 use crate::break_glass::break_glass_fixture;
-use crate::support::world;
-use governance::StateName;
-use governance::samples::noon;
+use crate::support::{field_error, world};
+use governance::policy::PolicyBody;
+use governance::policy::draft::{ConditionsBody, QuorumBody};
+use governance::samples::{noon, production_gate_body};
+use governance::wire::directory::ProjectBody;
+use governance::wire::policies::PlaceBody;
 use governance::wire::requests::{ResultBody, ResultStatus};
-use service::home::{self, SetupProgress};
+use governance::{Mode, StateName};
+use service::directory::projects;
+use service::home::{self, SetupProgress, SetupStatus};
+use service::policies::{self, ChangeReason, NewPolicy};
 use service::requests;
 
 #[tokio::test]
@@ -47,4 +53,38 @@ async fn recently_failed_or_expired_requests_are_listed_newest_first() {
     };
     assert_eq!(troubles(noon()).await, [expired.id, failed.id]);
     assert_eq!(troubles(system.now()).await, [expired.id]);
+}
+
+#[tokio::test]
+async fn approvers_count_only_once_others_can_complete_the_callers_request() {
+    let world = world().await;
+    let (system, (_, owner)) = (&world.system, world.set_up().await);
+    let body = PolicyBody { scope: "organization".into(), ..production_gate_body() };
+    let sre = world.create_team(&owner, "SRE", &[&owner]).await;
+    let quorum = QuorumBody { min_approvals: 2, required_team_ids: vec![sre.to_string()], ..QuorumBody::default() };
+    let conditions = ConditionsBody { environments: vec!["production".into()], ..ConditionsBody::default() };
+    let place = Some(PlaceBody { organization: Some(true), ..PlaceBody::default() });
+    let body = PolicyBody { quorum, conditions, approvers: None, ..body };
+    let new = NewPolicy { body, new_teams: Vec::new(), place, mode: Mode::Enforce };
+    policies::create_bound(system, &owner, &new, ChangeReason::new(String::new(), None), None).await.unwrap();
+    let status = async || home::setup_status(system, &owner).await.unwrap().unwrap();
+    let create_project = async |slug: &str, environments: &[String]| {
+        let body = ProjectBody { slug: slug.into(), name: slug.into(), aliases: None };
+        projects::create_with_environments(system, &owner, body, environments, None).await
+    };
+
+    create_project("web", &["staging".into()]).await.unwrap();
+    assert!(!status().await.progress.is_protected, "no environment is named production");
+    let twice = create_project("api", &["production".into(), "Production".into()]).await;
+    assert!(field_error(twice, "environments").starts_with("`Production`: "));
+    assert_eq!(create_project("api", &["production".into()]).await.unwrap().environments.len(), 1);
+    assert!(status().await.progress.is_protected);
+
+    world.join(&owner, "ana@example.com", &["member"]).await;
+    let shortage = status().await.shortage.unwrap();
+    assert_eq!((shortage.required, shortage.missing, shortage.teams[0].name.as_str()), (2, 1, "SRE"));
+    world.join(&owner, "bo@example.com", &["member"]).await;
+    let SetupStatus { progress, shortage } = status().await;
+    assert!(!progress.has_approvers, "only the requester is in SRE");
+    assert_eq!(shortage.unwrap().missing, 0);
 }

@@ -49,6 +49,7 @@ mod protected_actions;
 mod races;
 mod reminders;
 mod replay_plans;
+mod request_export;
 mod requests;
 mod resources;
 mod review_many;

@@ -8,6 +8,7 @@ use super::break_glass::{OtherSessionsLine, SessionBar};
 use super::notifications::Bell;
 use super::shell::{Flash, Frame, LiveUpdateState, MenuUser, NavItem, OrganizationLink, Theme};
 use crate::kit::{Glyph, Notice, Tone};
+use crate::onboarding::StepLink;
 use crate::session::Viewer;
 use crate::{form, manual, page};
 
@@ -15,7 +16,13 @@ use crate::{form, manual, page};
 ///
 /// [`page::load_in_frame`] applies this layout to every page. The page sets its own `<Title>`.
 #[component]
-pub fn AppLayout(viewer: Viewer, children: Children) -> impl IntoView {
+pub fn AppLayout(
+    viewer: Viewer,
+    /// The next setup step, which the flash message links to.
+    #[prop(optional_no_strip)]
+    next_step: Option<StepLink>,
+    children: Children,
+) -> impl IntoView {
     let address = page::current_url();
     let path = address.split('?').next().unwrap_or_default().to_owned();
     let organizations = viewer.memberships.iter().map(|membership| OrganizationLink {
@@ -24,7 +31,7 @@ pub fn AppLayout(viewer: Viewer, children: Children) -> impl IntoView {
         current: membership.organization.id == viewer.caller.organization,
     });
     let theme = use_context::<Theme>().unwrap_or_default();
-    let flash = form::notice().map(|text| Flash::ok(text).with_link(form::notice_link()));
+    let flash = form::notice().map(|text| Flash { next_step, ..Flash::ok(text).with_link(form::notice_link()) });
     let moment = viewer.moment;
     let alarm = viewer.audit_fault.clone().map(|fault| {
         view! {
@@ -82,6 +89,7 @@ fn banner_key(viewer: &Viewer) -> String {
 /// Returns the navigation items that the user can access, most used first, because a phone can't show them all.
 fn nav_items(viewer: &Viewer) -> Vec<NavItem> {
     let mut areas = vec![
+        NavItem::new(t!(home.title), "/", Glyph::House),
         NavItem::new(t!(frame.approvals), "/approvals", Glyph::Inbox).with_waiting_count(viewer.counts.waiting_for_me),
     ];
     if viewer.can(Permission::RequestsOpen) {

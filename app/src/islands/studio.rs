@@ -12,7 +12,7 @@ use words::view;
 
 use super::inline_errors::{ERROR_TEMPLATE_ID, InlineErrors};
 use super::{facts, hydrated};
-use crate::components::studio::PolicyPreviewCards;
+use crate::components::studio::{APPROVALS_NOUN_ID, PolicyPreviewCards, approvals_noun};
 use crate::form;
 use crate::kit::field::FieldError;
 use crate::kit::{Button, Glyph, Size};
@@ -47,6 +47,9 @@ pub fn Studio(
             move |()| {
                 let Some(context) = context.get_untracked() else { return };
                 let Some(form) = read_policy_form(&id) else { return };
+                if let Some(noun) = document().get_element_by_id(APPROVALS_NOUN_ID) {
+                    noun.set_text_content(Some(approvals_noun(&form.min_approvals)));
+                }
                 let next = context.draft(form);
                 let readable = next.preview.is_some();
                 stale.set(!readable && draft.with_untracked(|draft| draft.preview.is_some()));

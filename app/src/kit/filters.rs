@@ -46,13 +46,18 @@ pub fn Filters(
 pub fn CollapsibleFilters(
     /// The number of active filters.
     active: u64,
+    /// Whether the toggle also reveals the form's search field. It's then an icon.
+    #[prop(optional)]
+    has_search: bool,
     children: Children,
 ) -> impl IntoView {
     view! {
         <details class="filters-fold">
             <summary>
-                <Icon glyph=Glyph::ChevronRight />
-                {t!(controls.filters)}
+                {match has_search {
+                    true => view! { <Icon glyph=Glyph::Funnel /> <span class="sr-only">{t!(controls.search_and_filters)}</span> }.into_any(),
+                    false => view! { <Icon glyph=Glyph::ChevronRight /> {t!(controls.filters)} }.into_any(),
+                }}
                 <span id="filters-active" data-part="">
                     {(active > 0).then(|| view! { <Count value=active accent=true /> <span class="sr-only">{t!(controls.filters_active)}</span> })}
                 </span>

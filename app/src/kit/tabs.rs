@@ -13,11 +13,13 @@ pub struct Tab {
     pub current: bool,
     /// The number of items in the tab, shown as a counter.
     pub count: Option<u64>,
+    /// The title of the group that this link starts, in a side navigation.
+    pub heading: Option<&'static str>,
 }
 
 impl Tab {
     pub fn new(label: impl Into<String>, href: impl Into<String>, current: bool) -> Self {
-        Self { label: label.into(), href: href.into(), current, count: None }
+        Self { label: label.into(), href: href.into(), current, count: None, heading: None }
     }
 
     #[must_use]
@@ -41,6 +43,7 @@ pub fn Tabs(
         .into_iter()
         .map(|tab| {
             view! {
+                {tab.heading.map(|heading| view! { <p>{heading}</p> })}
                 <a class=(!side).then_some("tab") href=tab.href aria-current=tab.current.then_some("page")>
                     {tab.label}
                     {tab.count.map(|value| view! { <Count value /> })}

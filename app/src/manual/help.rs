@@ -2,7 +2,7 @@
 
 /// Pairs of path prefix and manual page. The first matching prefix wins.
 const HELP_PAGES: &[(&str, &str)] = &[
-    ("/", "/docs/getting-started"),
+    ("/", "/docs/getting-started#set-up-your-organization"),
     ("/approvals", "/docs/approving"),
     ("/requests/new", "/docs/concepts"),
     ("/approval-policies", "/docs/policies"),
@@ -40,13 +40,15 @@ mod tests {
     #[test]
     fn help_links_point_to_existing_manual_pages() {
         for (_, address) in HELP_PAGES {
-            assert!(pages().iter().any(|page| page.address == *address), "{address}");
+            let (path, anchor) = address.split_once('#').unwrap_or((address, ""));
+            let page = pages().iter().find(|page| page.address == path).expect(address);
+            assert!(anchor.is_empty() || page.sections.iter().any(|section| section.anchor == anchor), "{address}");
         }
         assert_eq!(help_url("/approval-policies/new"), "/docs/policies");
         assert_eq!(help_url("/settings/webhooks"), "/docs/webhooks");
         assert_eq!(help_url("/settings/actions/terraform.apply"), "/docs/actions");
         assert_eq!(help_url("/settings/invitations"), "/docs/concepts");
-        assert_eq!(help_url("/"), "/docs/getting-started");
+        assert_eq!(help_url("/"), "/docs/getting-started#set-up-your-organization");
         assert_eq!(help_url("/auditors"), "/docs");
     }
 }

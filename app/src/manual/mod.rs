@@ -57,7 +57,15 @@ pub fn page(name: &str) -> Option<&'static DocPage> {
     pages().iter().find(|page| page.address.strip_prefix("/docs/") == Some(name))
 }
 
+/// The setting with which examples name a server. The demo's commands name their own.
+const EXAMPLE_SERVER: &str = "COUNTERSIGN_URL=https://countersign.example.com";
+
 impl DocPage {
+    /// Returns the page's HTML with this server's URL in its commands, so that they can be pasted.
+    pub fn html_for_server(&self, url: &str) -> String {
+        self.html.replace(EXAMPLE_SERVER, &format!("COUNTERSIGN_URL={}", html::escape_html(url)))
+    }
+
     fn new(source: &PageSource) -> Self {
         let html::RenderedMarkdown { summary, html, sections } = html::render(source.text, source.path);
         let address = links::url_for_path(source.path).unwrap_or_default();

@@ -132,6 +132,7 @@ fn TextPage(page: &'static DocPage) -> impl IntoView {
         });
         view! { <nav class="manual-parts" aria-label=t!(manual.on_this_page)><ul>{links.collect_view()}</ul></nav> }
     });
+    let html = session::system().map_or_else(|_| page.html.clone(), |system| page.html_for_server(system.base_url()));
     let anchor = page.sections.first().map(|section| section.anchor.as_str());
     view! {
         <Title text=page.heading() />
@@ -146,7 +147,7 @@ fn TextPage(page: &'static DocPage) -> impl IntoView {
             data-says-copied-status=t!(controls.copied_status)
             data-says-not-copied=t!(controls.not_copied)
             data-says-not-copied-status=t!(controls.not_copied_status)
-            inner_html=page.html.as_str()
+            inner_html=html
         ></article>
         <CopyScript />
     }

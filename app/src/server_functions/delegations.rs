@@ -39,11 +39,14 @@ pub async fn create_delegation(
     }
     let body = DelegationBody { delegate, first_day, last_day, note };
     let key = Idempotency::for_form(&once, "delegations", &body)?;
-    let created = delegations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::redirect_with_notice(
-        "/account#delegation",
-        &t!(delegation.added, delegate = created.delegate.name, days = created.days()),
-    );
+    let (system, caller) = (system()?, caller().await?);
+    let created = delegations::create(&system, &caller, body, key.as_ref()).await?;
+    let notice =
+        match delegations::effective_delegators(&system, &caller, std::slice::from_ref(&created)).await?.is_empty() {
+            true => t!(delegation.added_without_effect).to_owned(),
+            false => t!(delegation.added, delegate = created.delegate.name, days = created.days()),
+        };
+    form::redirect_with_notice("/account#delegation", &notice);
     Ok(())
 }
 

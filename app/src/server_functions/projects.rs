@@ -10,18 +10,23 @@ use service::directory::projects;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-/// Creates a project without environments. `aliases` has one entry per line. `once` is the form's idempotency key.
+/// Creates a project. `environments` has comma-separated names, and `aliases` one entry per line. `once` is the form's
+/// idempotency key.
 #[server(endpoint = "projects/create")]
 pub async fn create_project(
     #[server(default)] name: String,
     #[server(default)] slug: String,
     #[server(default)] aliases: String,
+    #[server(default)] environments: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let body = project_body(name, slug, &aliases);
-    let key = Idempotency::for_form(&once, "projects", &body)?;
-    let project = projects::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = t!(projects.created, name = project.name);
+    let names: Vec<String> =
+        environments.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect();
+    let key = Idempotency::for_form(&once, "projects", &(&body, &names))?;
+    let project = projects::create_with_environments(&system()?, &caller().await?, body, &names, key.as_ref()).await?;
+    let name = &project.name;
+    let notice = if names.is_empty() { t!(projects.created_empty, name) } else { t!(projects.created, name) };
     form::redirect_with_notice(&format!("/settings/projects/{}", project.id), &notice);
     Ok(())
 }

@@ -1,13 +1,11 @@
 //! `countersign audit export`: downloads the audit log.
 
-use crate::client::{CliFailure, Client, ServerArgs, present_params};
-use crate::output::{OutputFormat, format_thousands, write_json};
-use crate::{Streams, exit, value_or_status};
+use crate::client::{ServerArgs, present_params};
+use crate::output::OutputFormat;
+use crate::{Streams, download};
 use clap::ValueEnum;
-use serde_json::json;
-use std::fs::File;
-use std::io::{self, Read, Write};
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::PathBuf;
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum ExportFormat {
@@ -69,30 +67,6 @@ pub struct Args {
 
 /// Writes the export to the `--to` file, or to stdout.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let mut reader =
-        match value_or_status(Client::new(&args.server).and_then(|client| download(args, &client)), streams)? {
-            Ok(reader) => Box::new(reader),
-            Err(status) => return Ok(status),
-        };
-    let Some(file) = &args.to else {
-        let copied = copy_download(&mut reader, streams.out)?;
-        streams.out.flush()?;
-        return Ok(value_or_status(copied, streams)?.map_or_else(|status| status, |_| exit::SUCCESS));
-    };
-    let bytes = match value_or_status(write_atomically(&mut reader, file), streams)? {
-        Ok(bytes) => bytes,
-        Err(status) => return Ok(status),
-    };
-    match args.output {
-        OutputFormat::Json => write_json(streams.out, &json!({ "file": file, "bytes": bytes }))?,
-        OutputFormat::Human => {
-            writeln!(streams.out, "{}", t!(audit.exported, file = file.display(), bytes = format_thousands(bytes)))?
-        }
-    }
-    Ok(exit::SUCCESS)
-}
-
-fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, CliFailure> {
     let format = if args.format == ExportFormat::Csv { "csv" } else { "jsonl" };
     let filters = [
         ("actor", &args.actor),
@@ -111,43 +85,5 @@ fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, CliFailur
     if args.prominent {
         query.push(("prominent", "true"));
     }
-    client.download("/audit-events/export", &query)
-}
-
-/// Copies the download and returns its size in bytes. The outer error is for writing, the inner one for reading.
-fn copy_download(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, CliFailure>> {
-    let (mut bytes, mut buffer) = (0, vec![0; 64 * 1024]);
-    loop {
-        let read = match reader.read(&mut buffer) {
-            Ok(0) => return Ok(Ok(bytes)),
-            Ok(read) => read,
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-            Err(error) => {
-                let message = t!(audit.cut_off, count = bytes, bytes = format_thousands(bytes), error);
-                return Ok(Err(CliFailure::Unavailable { message, status: None, retry_after: None }));
-            }
-        };
-        out.write_all(&buffer[..read])?;
-        bytes += read as u64;
-    }
-}
-
-/// Writes to `FILE.part`, and renames it once the download is complete.
-fn write_atomically(reader: &mut impl Read, file: &Path) -> Result<u64, CliFailure> {
-    let file_error = |error: io::Error| CliFailure::InvalidInput(format!("{}: {error}", file.display()));
-    let mut name = file.as_os_str().to_owned();
-    name.push(".part");
-    let part = PathBuf::from(name);
-    let copied = File::create(&part).and_then(|mut out| {
-        let copied = copy_download(reader, &mut out)?;
-        out.sync_all().map(|()| copied)
-    });
-    let written = copied.map_err(file_error).flatten().and_then(|bytes| {
-        std::fs::rename(&part, file).map_err(file_error)?;
-        Ok(bytes)
-    });
-    written.inspect_err(|_| {
-        // Report the original error. A leftover file is recognizable by its `.part` suffix.
-        let _ = std::fs::remove_file(&part);
-    })
+    download::save(&args.server, ("/audit-events/export", &query), args.to.as_deref(), args.output, streams)
 }

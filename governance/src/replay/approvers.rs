@@ -3,8 +3,8 @@
 use super::AffectedRequest;
 use crate::ids::{MemberId, RequestId};
 use crate::people::Roster;
-use crate::policy::Policy;
 use crate::policy::approvers::{eligibility, eligible};
+use crate::policy::{Policy, Quorum};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Compares the replayed version's approvers with those of earlier versions.
@@ -25,6 +25,8 @@ struct ApproverDiff {
     gained: BTreeSet<MemberId>,
     lost: BTreeSet<MemberId>,
     quorum_differs: bool,
+    /// The change in the number of approvals, if the quorums are otherwise the same.
+    extra_approvals: Option<i64>,
 }
 
 impl<'a> ApproverComparison<'a> {
@@ -34,12 +36,19 @@ impl<'a> ApproverComparison<'a> {
 
     /// Returns whether the replayed version has different approvers or a different quorum than `earlier`.
     pub(super) fn differs_from(&mut self, earlier: &Policy, requester: MemberId) -> bool {
+        self.cached_diff(earlier).quorum_differs || self.has_other_approvers(earlier, requester)
+    }
+
+    /// Returns how many more approvals the replayed version needs than `earlier`, if nothing else differs.
+    pub(super) fn extra_approvals(&mut self, earlier: &Policy, requester: MemberId) -> Option<i64> {
+        self.cached_diff(earlier).extra_approvals.filter(|_| !self.has_other_approvers(earlier, requester))
+    }
+
+    fn has_other_approvers(&mut self, earlier: &Policy, requester: MemberId) -> bool {
         let requester_differs =
             self.can_self_approve(earlier, requester) != self.can_self_approve(self.policy, requester);
         let diff = self.cached_diff(earlier);
-        diff.quorum_differs
-            || requester_differs
-            || diff.gained.iter().chain(&diff.lost).any(|member| *member != requester)
+        requester_differs || diff.gained.iter().chain(&diff.lost).any(|member| *member != requester)
     }
 
     /// Lists the approvers that the request gains and loses compared with `earlier`.
@@ -71,10 +80,13 @@ impl<'a> ApproverComparison<'a> {
     fn cached_diff(&mut self, earlier: &Policy) -> &ApproverDiff {
         self.diffs.entry(earlier.version).or_insert_with(|| {
             let before = eligible_members(earlier, self.roster);
+            let (old, new) = (&earlier.template.quorum, &self.policy.template.quorum);
+            let is_otherwise_same = Quorum { min_approvals: new.min_approvals, ..old.clone() } == *new;
             ApproverDiff {
+                extra_approvals: is_otherwise_same.then(|| i64::from(new.min_approvals) - i64::from(old.min_approvals)),
                 gained: self.eligible.difference(&before).copied().collect(),
                 lost: before.difference(&self.eligible).copied().collect(),
-                quorum_differs: earlier.template.quorum != self.policy.template.quorum,
+                quorum_differs: old != new,
             }
         })
     }

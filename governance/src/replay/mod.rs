@@ -109,6 +109,26 @@ pub struct DifferenceGroup {
     pub count: u64,
     /// The first requests of the group, at most [`MAX_LISTED_REQUESTS`].
     pub listed: Vec<AffectedRequest>,
+    /// The change in the number of approvals, if that is the only difference and the same for all requests.
+    pub extra_approvals: Option<i64>,
+}
+
+impl DifferenceGroup {
+    /// Returns a sentence that explains the group's difference.
+    pub fn describe(&self, difference: Difference) -> String {
+        match self.extra_approvals {
+            Some(extra) => {
+                let requests = t!(replay.requests, count = self.count);
+                let count = extra.unsigned_abs();
+                if extra > 0 {
+                    t!(replay.more_approvals, requests, count)
+                } else {
+                    t!(replay.fewer_approvals, requests, count)
+                }
+            }
+            None => difference.description().to_owned(),
+        }
+    }
 }
 
 pub const MAX_LISTED_REQUESTS: usize = 25;
@@ -145,6 +165,8 @@ pub struct ReplayTally {
     pub gated_now: u64,
     /// The number of those that count only because a danger in their payload can't be ruled out.
     pub in_doubt: u64,
+    /// The number of requests that the replayed version covers, but that a break-glass session bypassed.
+    pub bypassed: u64,
     pub groups: BTreeMap<Difference, DifferenceGroup>,
 }
 
@@ -174,6 +196,17 @@ impl<'a> Replay<'a> {
         self.add_assessed(past, Assessment::NOT_READ)
     }
 
+    /// Counts a request that a break-glass session bypassed. No version of a policy would have changed it.
+    pub fn add_bypassed(&mut self, past: &PastRequest, assessment: Assessment) {
+        self.tally.seen += 1;
+        match self.coverage.applies_to_request(past) {
+            Some(applies) => {
+                self.tally.bypassed += u64::from(applies && assessment.meets(self.coverage.template.conditions.changes))
+            }
+            None => self.tally.gone += 1,
+        }
+    }
+
     /// Replays one request and updates the tally. Returns `None` if nothing changes or the target was deleted.
     pub fn add_assessed(&mut self, past: &PastRequest, assessment: Assessment) -> Option<Difference> {
         self.tally.seen += 1;
@@ -194,10 +227,13 @@ impl<'a> Replay<'a> {
             (Some(then), true) if self.approvers.differs_from(&then.policy, past.requester) => Difference::AsksOthers,
             (Some(_), true) | (None, false) => return None,
         };
+        let then = past.then.as_ref().filter(|_| difference == Difference::AsksOthers);
+        let extra_approvals = then.and_then(|then| self.approvers.extra_approvals(&then.policy, past.requester));
         let group = self.tally.groups.entry(difference).or_default();
+        group.extra_approvals =
+            extra_approvals.filter(|_| group.count == 0 || group.extra_approvals == extra_approvals);
         group.count += 1;
         if group.listed.len() < MAX_LISTED_REQUESTS {
-            let then = past.then.as_ref().filter(|_| difference == Difference::AsksOthers);
             group.listed.push(match then {
                 Some(then) => self.approvers.compare_request(past.id, &then.policy, past.requester),
                 None => AffectedRequest { id: past.id, gained: Vec::new(), lost: Vec::new(), quorum: false },

@@ -142,6 +142,24 @@ impl Request {
         format!("#{} {}", self.number, self.action.describe_with_target(&self.target_name))
     }
 
+    /// Returns the time at which the request entered the state that it has at `now`.
+    pub fn state_since(&self, now: Timestamp) -> Timestamp {
+        // A request is expired from its deadline on, even if the expiry hasn't been recorded yet.
+        if let Some(deadline) = self.state.deadline().filter(|deadline| now >= *deadline) {
+            return deadline;
+        }
+        match &self.state {
+            State::Pending { .. } => self.opened_at,
+            State::Approved { at, .. }
+            | State::Executing { at, .. }
+            | State::Succeeded { at, .. }
+            | State::Failed { at, .. }
+            | State::Rejected { at, .. }
+            | State::Cancelled { at, .. }
+            | State::Expired { at, .. } => *at,
+        }
+    }
+
     /// Returns the policy changes in the payload. Returns `None` for other actions, and unless the request is pending
     /// or approved, because only then can the changes be compared with the current policies.
     pub fn requested_changes(&self, payload: &Payload, now: Timestamp) -> Option<ChangeSet> {

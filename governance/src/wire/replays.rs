@@ -84,6 +84,10 @@ pub struct ReplayView {
     /// The number of those that meet a `changes` condition only because a danger can't be ruled out.
     #[serde(default)]
     pub in_doubt: u64,
+    /// The number of requests that the replayed version covers, but that skipped approvals under break-glass. They
+    /// count in neither `gatedThen` nor `gatedNow`.
+    #[serde(default)]
+    pub bypassed: u64,
     /// The affected requests, grouped by the kind of difference.
     pub differences: Vec<ReplayGroup>,
     /// The estimated waiting times. Absent if there is nothing to compare with.
@@ -99,6 +103,9 @@ pub struct ReplayGroup {
     /// An explanation of the difference.
     pub says: String,
     pub count: u64,
+    /// The change in the number of approvals, if that is the only difference and the same for all requests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extra_approvals: Option<i64>,
     /// The newest requests of the group.
     pub requests: Vec<ReplayedRequest>,
 }

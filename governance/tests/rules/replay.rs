@@ -3,6 +3,7 @@
 use crate::fixtures::{
     bind, change_environments, custom_policy, deactivate, only_approvers, org_facts, policy_needing, timestamp,
 };
+use governance::danger::Assessment;
 use governance::ids::{EnvironmentId, MemberId};
 use governance::policy::Hours;
 use governance::replay::{AffectedRequest, Difference, MAX_LISTED_REQUESTS, PastEnforcement, PastRequest, Replay};
@@ -199,4 +200,30 @@ fn all_differences_are_counted_but_only_the_first_few_are_listed() {
     let group = &replay.tally.groups[&Difference::NewlyGated];
     assert_eq!((group.count, group.listed.len()), (MAX_LISTED_REQUESTS as u64 + 5, MAX_LISTED_REQUESTS));
     assert_eq!(group.listed[0], AffectedRequest { id: past.id, gained: vec![], lost: vec![], quorum: false });
+}
+
+#[test]
+fn bypassed_request_is_counted_but_never_a_difference() {
+    let (version, facts) = (policy_needing(1), org_facts([]));
+    let mut replay = Replay::new(&version, &[Place::Organization], &facts);
+    replay.add_bypassed(&past_request(&facts, &version), Assessment::NO_PAYLOAD);
+    assert!(replay.tally.changes_nothing());
+    assert_eq!((replay.tally.seen, replay.tally.bypassed, replay.tally.gated_now), (1, 1, 0));
+}
+
+#[test]
+fn group_names_the_extra_approvals_only_if_all_its_requests_share_them() {
+    let past = |count| {
+        let version = Policy { version: count, ..policy_needing(count) };
+        past_request(&org_facts([version.clone()]), &version)
+    };
+    let (version, facts) = (policy_needing(3), org_facts([]));
+    let describe = |earlier: &[u32]| {
+        let mut replay = Replay::new(&version, &[Place::Organization], &facts);
+        earlier.iter().for_each(|count| _ = replay.add_request(&past(*count)));
+        replay.tally.groups[&Difference::AsksOthers].describe(Difference::AsksOthers)
+    };
+    assert_eq!(describe(&[2, 2]), "2 requests would have needed 1 more approval.");
+    assert_eq!(describe(&[5]), "1 request would have needed 2 fewer approvals.");
+    assert_eq!(describe(&[2, 1, 1]), Difference::AsksOthers.description());
 }

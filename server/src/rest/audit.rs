@@ -1,11 +1,9 @@
 //! REST endpoints that list and export audit events (`/audit-events`).
 
-use axum::body::{Body, Bytes};
 use axum::extract::State;
-use axum::http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use chrono::{DateTime, Utc};
-use futures::{StreamExt, stream};
+use futures::stream;
 use governance::FieldErrors;
 use governance::event::EventKind;
 use governance::ids::BreakGlassSessionId;
@@ -20,6 +18,7 @@ use utoipa_axum::routes;
 use uuid::Uuid;
 
 use super::common::{parse_enum_param, parse_pagination};
+use super::download::file_response;
 use super::extract::{Authenticated, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -148,24 +147,10 @@ async fn download(
         return Err(Problem::invalid_field("bom", t!(problems.only_for_csv)));
     }
     let export = export::begin(&system, &caller, &query.filter()?, format).await?;
-    let headers = [
-        (CONTENT_TYPE, format.media_type().to_owned()),
-        (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", export.file_name)),
-        (CACHE_CONTROL, "no-store".to_owned()),
-    ];
-    let byte_order_mark = query.bom.then(|| Bytes::from_static("\u{feff}".as_bytes()));
-    Ok((headers, stream_export(byte_order_mark, export)).into_response())
-}
-
-/// Streams `prefix` and then the export. An error aborts the response, so that no one mistakes a partial file for a
-/// complete one.
-fn stream_export(prefix: Option<Bytes>, export: Export) -> Body {
-    let events = stream::try_unfold(export, async |mut export: Export| {
-        let bytes =
-            export.next().await.inspect_err(|error| tracing::error!(%error, "failed to stream an audit export"))?;
-        Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
-    });
-    Body::from_stream(stream::iter(prefix.map(Ok)).chain(events))
+    let file_name = export.file_name.clone();
+    let chunks =
+        stream::try_unfold(export, async |mut export: Export| Ok(export.next().await?.map(|bytes| (bytes, export))));
+    Ok(file_response(&file_name, format, query.bom, chunks))
 }
 
 fn parse_event_kinds(text: &str) -> Result<Vec<EventKind>, FieldErrors> {

@@ -1,11 +1,10 @@
 //! REST endpoints for break-glass sessions (`/break-glass-sessions`), their follow-ups, and the organization's limits.
 
-use axum::body::{Body, Bytes};
 use axum::extract::State;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
-use futures::{StreamExt, stream};
+use futures::stream;
 use governance::FieldErrors;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
 use governance::wire::Page;
@@ -20,6 +19,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::common::{BASE_PATH, created, parse_enum_param, parse_pagination};
+use super::download::file_response;
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, OptionalJson, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -134,26 +134,10 @@ async fn download(
     Query(query): Query<SessionExportQuery>,
 ) -> Result<Response, Problem> {
     let export = export::begin(&system, &caller, query.filter()?).await?;
-    let headers = [
-        (header::CONTENT_TYPE, Format::Csv.media_type().to_owned()),
-        (header::CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", export.file_name)),
-        (header::CACHE_CONTROL, "no-store".to_owned()),
-    ];
-    let byte_order_mark = query.bom.then(|| Bytes::from_static("\u{feff}".as_bytes()));
-    Ok((headers, stream_export(byte_order_mark, export)).into_response())
-}
-
-/// Streams `prefix` and then the export. An error aborts the response, so that no one mistakes a partial file for a
-/// complete one.
-fn stream_export(prefix: Option<Bytes>, export: Export) -> Body {
-    let rows = stream::try_unfold(export, async |mut export: Export| {
-        let bytes = export
-            .next()
-            .await
-            .inspect_err(|error| tracing::error!(%error, "failed to stream a break-glass export"))?;
-        Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
-    });
-    Body::from_stream(stream::iter(prefix.map(Ok)).chain(rows))
+    let file_name = export.file_name.clone();
+    let chunks =
+        stream::try_unfold(export, async |mut export: Export| Ok(export.next().await?.map(|bytes| (bytes, export))));
+    Ok(file_response(&file_name, Format::Csv, query.bom, chunks))
 }
 
 /// Start a break-glass session

@@ -14,6 +14,7 @@ mod clusters;
 mod common;
 mod delegations;
 mod docs;
+mod download;
 mod environments;
 mod executors;
 mod extract;

@@ -106,3 +106,29 @@ async fn sessions_can_be_filtered_and_exported_as_csv() {
     assert!(lines[0].starts_with("\u{feff}startedAt,endedAt,seconds,holder,"), "{table}");
     assert!(lines[1].contains(",Gate (version 1),"), "{table}");
 }
+
+#[tokio::test]
+async fn requests_can_be_filtered_by_period_and_exported_as_csv() {
+    let api = api().await;
+    let di = api.person("di").await;
+    api.bind_policy(&di, simple_policy("Gate")).await;
+    api.deploy(&di).await;
+    api.post(&di, "/break-glass-sessions", session_body()).await.expect(201);
+    api.deploy(&di).await;
+    for (query, count) in [("from=2026-01-07T12:00:00Z", 2), ("until=2026-01-07T12:00:00Z", 0)] {
+        let page = api.get(&di, &format!("/requests?type=release&{query}")).await.expect(200);
+        assert_eq!(page["items"].as_array().unwrap().len(), count, "{query}");
+    }
+    for query in ["status=late", "from=yesterday", "order=risk"] {
+        assert_eq!(api.get(&di, &format!("/requests/export?{query}")).await.status, 422, "{query}");
+    }
+
+    let answer = api.get(&di, "/requests/export?type=release&from=2026-01-01T00:00:00Z&bom=true").await;
+    assert_eq!(answer.header(CONTENT_TYPE), "text/csv; charset=utf-8; header=present");
+    assert_eq!(answer.header(CONTENT_DISPOSITION), "attachment; filename=\"countersign-requests-acme-2026-01-07.csv\"");
+    let table = answer.expect(200);
+    let lines: Vec<_> = table.as_str().unwrap().lines().collect();
+    assert_eq!(lines.len(), 2, "the pending request is left out: {table}");
+    assert!(lines[0].starts_with("\u{feff}number,openedAt,action,target,"), "{table}");
+    assert!(lines[1].contains(",Gate (version 1),"), "{table}");
+}

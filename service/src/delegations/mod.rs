@@ -2,11 +2,13 @@
 //! never through an API token. Either party can end a delegation, and so can members with `members.manage`.
 
 mod create;
+mod effect;
 mod end;
 mod list;
 pub(crate) mod upkeep;
 
 pub use create::create;
+pub use effect::effective_delegators;
 pub use end::end;
 pub(crate) use end::end_all_for_member;
 pub use list::{OwnDelegations, list, list_for_member, list_own};

@@ -8,7 +8,7 @@ use super::naming::RequestedNames;
 use super::{begin_read, coverage_loss, name_reuse, policy_guards, views};
 use crate::store::events::EventSubject;
 use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
-use crate::store::{events, facts, resources};
+use crate::store::{Tx, events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{EnvironmentId, ProjectId};
@@ -54,24 +54,36 @@ pub async fn create(
                 directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
             return Ok(views::environment_view(environment, &directory));
         }
-        let ValidatedEnvironment { environment, aliases, labels } = validate(system.new_id(), None, &body, &directory)?;
-        let place = Place::Environment(environment.id);
-        let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
-        let created = created.with_aliases(place, aliases);
-        name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
-        resources::insert_environment(&tx, caller.organization, &environment).await?;
-        resources::set_aliases(&tx, place, created.aliases(place)).await?;
-        resources::set_labels(&tx, place, created.labels(place)).await?;
-        let about = EventSubject::for_environment(&environment, &created);
-        events::record(&tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
-        if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
-            events::record(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
-        }
+        let (environment, created) = insert(&tx, system, caller, &body, &directory).await?;
         record_created(&tx, caller, key, environment.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(views::environment_view(&environment, &created))
     })
     .await
+}
+
+/// Validates and stores a new environment. Returns it, and the directory that contains it.
+pub(super) async fn insert(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    body: &EnvironmentBody,
+    directory: &Directory,
+) -> Result<(Environment, Directory), Error> {
+    let ValidatedEnvironment { environment, aliases, labels } = validate(system.new_id(), None, body, directory)?;
+    let place = Place::Environment(environment.id);
+    let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
+    let created = created.with_aliases(place, aliases);
+    name_reuse::check_policies_preserved(tx, caller, place, directory, &created).await?;
+    resources::insert_environment(tx, caller.organization, &environment).await?;
+    resources::set_aliases(tx, place, created.aliases(place)).await?;
+    resources::set_labels(tx, place, created.labels(place)).await?;
+    let about = EventSubject::for_environment(&environment, &created);
+    events::record(tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
+    if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
+        events::record(tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
+    }
+    Ok((environment, created))
 }
 
 /// Updates an environment's name, aliases, labels and hosting cluster. A body without a cluster clears the cluster.

@@ -1,7 +1,7 @@
 //! Operations on projects. Deleting one goes through the gate: see [`crate::requests::gated::delete_project`].
 
 use super::naming::RequestedNames;
-use super::{begin_read, name_reuse, views};
+use super::{begin_read, environments, name_reuse, views};
 use crate::store::events::EventSubject;
 use crate::store::idempotency::{Idempotency, find_created, record_created, retry_on_conflict};
 use crate::store::{events, facts, resources};
@@ -9,7 +9,7 @@ use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ProjectId;
 use governance::resources::{Directory, Project};
-use governance::wire::directory::{ProjectBody, ProjectView};
+use governance::wire::directory::{EnvironmentBody, ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 
 /// Returns all projects with their environments, sorted by slug.
@@ -41,6 +41,24 @@ pub async fn create(
     body: ProjectBody,
     key: Option<&Idempotency>,
 ) -> Result<ProjectView, Error> {
+    create_with_environments(system, caller, body, &[], key).await
+}
+
+/// The number of environments that a project can be created with.
+const MAX_FIRST_ENVIRONMENTS: usize = 20;
+
+/// Like [`create`], with environments of these names. Their errors are in the field `environments`.
+#[tracing::instrument(skip_all)]
+pub async fn create_with_environments(
+    system: &System,
+    caller: &Caller,
+    body: ProjectBody,
+    environment_names: &[String],
+    key: Option<&Idempotency>,
+) -> Result<ProjectView, Error> {
+    if environment_names.len() > MAX_FIRST_ENVIRONMENTS {
+        return Err(Error::field("environments", t!(errors.at_most, most = MAX_FIRST_ENVIRONMENTS)));
+    }
     retry_on_conflict(key, || async {
         let body = body.clone();
         let tx = system.store.write_as(caller).await?;
@@ -52,16 +70,28 @@ pub async fn create(
         }
         let (project, aliases) = validate(system.new_id(), &body, &directory)?;
         let place = Place::Project(project.id);
-        let created = directory.clone().with_project(project.clone()).with_aliases(place, aliases);
+        let mut created = directory.clone().with_project(project.clone()).with_aliases(place, aliases);
         name_reuse::check_policies_preserved(&tx, caller, place, &directory, &created).await?;
         resources::insert_project(&tx, caller.organization, &project).await?;
         resources::set_aliases(&tx, place, created.aliases(place)).await?;
         events::record(&tx, system, caller, EventSubject::for_project(&project), Happening::ProjectCreated).await?;
+        for name in environment_names {
+            let body =
+                EnvironmentBody { project: project.id.to_string(), name: name.clone(), ..EnvironmentBody::default() };
+            let inserted = environments::insert(&tx, system, caller, &body, &created).await;
+            (_, created) = inserted.map_err(|error| as_environments_error(name, error))?;
+        }
         record_created(&tx, caller, key, project.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(views::project_view(&project, &created))
     })
     .await
+}
+
+fn as_environments_error(name: &str, error: Error) -> Error {
+    let Error::Invalid(FieldErrors(errors)) = &error else { return error };
+    let messages: Vec<&str> = errors.iter().map(|error| error.message.as_str()).collect();
+    Error::field("environments", format!("`{name}`: {}", messages.join("; ")))
 }
 
 /// Updates a project's slug, name and aliases. Pipelines that use a removed slug or alias no longer find the project.

@@ -7,6 +7,6 @@ mod setup_progress;
 
 pub use follow_ups::{OwnFollowUp, follow_ups};
 pub use recent_failures::recent_failures;
-pub use setup_progress::{SetupProgress, setup_progress};
+pub use setup_progress::{ApproverShortage, SetupProgress, SetupStatus, setup_progress, setup_status};
 
 pub use crate::deprecated::home::*;

@@ -2,9 +2,10 @@
 
 use crate::Caller;
 use crate::store::search::{Order, RequestCriteria, RequestStateFilter, TextQuery};
+use chrono::TimeDelta;
 use governance::action::{ActionType, Actions};
 use governance::ids::TemplateId;
-use governance::insights::Age;
+use governance::insights::{Age, OpenedBetween};
 use governance::request::{STALE_AFTER, StateName};
 use governance::resources::{Directory, Environment};
 use governance::{Facts, Place, Roster, Timestamp, names};
@@ -38,6 +39,26 @@ impl StatusFilter {
             Self::Pending | Self::Only(StateName::Pending) => RequestStateFilter::Pending,
             Self::Decided => RequestStateFilter::Decided,
             Self::Only(state) => RequestStateFilter::Only(state),
+        }
+    }
+}
+
+/// A period in which requests were opened. An absent bound doesn't restrict.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct OpenedIn {
+    pub from: Option<Timestamp>,
+    /// The first instant after the period.
+    pub until: Option<Timestamp>,
+}
+
+impl OpenedIn {
+    /// Returns the times that are both in this period and in `other`.
+    pub(super) fn intersect(self, other: OpenedBetween) -> OpenedBetween {
+        // Times are stored in microseconds, so the previous one turns an inclusive bound into an exclusive one.
+        let before = |at: Timestamp| at.checked_sub_signed(TimeDelta::microseconds(1)).unwrap_or(at);
+        OpenedBetween {
+            after: self.from.map(before).max(other.after),
+            through: self.until.map(before).into_iter().chain(other.through).min(),
         }
     }
 }

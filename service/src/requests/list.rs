@@ -1,6 +1,6 @@
 //! Lists requests for the inbox.
 
-use super::filter::RequestListFilter;
+use super::filter::{OpenedIn, RequestListFilter};
 use crate::blocking::blocking_if_many_members;
 use crate::page::PageRequest;
 use crate::store::cache::open_requests::{ApprovablePolicies, with_open_requests};
@@ -22,7 +22,19 @@ pub async fn list(
     filter: &RequestListFilter,
     seek: &PageRequest,
 ) -> Result<Page<RequestView>, Error> {
-    list_with_builder(system, caller, filter, seek, view_builder_for(caller)).await
+    list_opened_in(system, caller, filter, OpenedIn::default(), seek).await
+}
+
+/// Like [`list`], for the requests that were opened in a period.
+#[tracing::instrument(skip_all)]
+pub async fn list_opened_in(
+    system: &System,
+    caller: &Caller,
+    filter: &RequestListFilter,
+    period: OpenedIn,
+    seek: &PageRequest,
+) -> Result<Page<RequestView>, Error> {
+    list_with_builder(system, caller, filter, period, seek, view_builder_for(caller)).await
 }
 
 /// Like [`list`], but with the number of eligible approvers instead of their names.
@@ -33,7 +45,19 @@ pub async fn list_with_counts(
     filter: &RequestListFilter,
     seek: &PageRequest,
 ) -> Result<Page<RequestView>, Error> {
-    list_with_builder(system, caller, filter, seek, RequestView::with_counts).await
+    list_opened_in_with_counts(system, caller, filter, OpenedIn::default(), seek).await
+}
+
+/// Like [`list_with_counts`], for the requests that were opened in a period.
+#[tracing::instrument(skip_all)]
+pub async fn list_opened_in_with_counts(
+    system: &System,
+    caller: &Caller,
+    filter: &RequestListFilter,
+    period: OpenedIn,
+    seek: &PageRequest,
+) -> Result<Page<RequestView>, Error> {
+    list_with_builder(system, caller, filter, period, seek, RequestView::with_counts).await
 }
 
 /// A function that builds a request's view, such as [`RequestView::new`].
@@ -48,6 +72,7 @@ async fn list_with_builder(
     system: &System,
     caller: &Caller,
     filter: &RequestListFilter,
+    period: OpenedIn,
     seek: &PageRequest,
     view_of: RequestViewBuilder,
 ) -> Result<Page<RequestView>, Error> {
@@ -55,7 +80,7 @@ async fn list_with_builder(
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
-    let Page { items: found, next } = find(&tx, caller, filter, seek, &facts, now).await?;
+    let Page { items: found, next } = find(&tx, caller, filter, period, seek, &facts, now).await?;
     // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);
     let mut media_types = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
@@ -74,6 +99,7 @@ pub(crate) async fn find(
     tx: &Tx,
     caller: &Caller,
     filter: &RequestListFilter,
+    period: OpenedIn,
     seek: &PageRequest,
     facts: &Facts,
     now: Timestamp,
@@ -84,6 +110,10 @@ pub(crate) async fn find(
         limit: seek.limit() + 1,
     };
     let criteria = match filter.criteria(caller, facts, now) {
+        Some(criteria) => apply_period(tx, caller, period, criteria).await?,
+        None => None,
+    };
+    let criteria = match criteria {
         Some(criteria) => apply_can_approve(tx, caller, filter, criteria, facts).await?,
         None => None,
     };
@@ -120,6 +150,21 @@ fn parse_cursor_for_order(seek: &PageRequest, order: Order) -> Result<Option<Req
         return Err(Error::field("after", t!(errors.page_of_other_order)));
     }
     Ok(cursor)
+}
+
+/// Restricts the criteria to a period. Returns `None` if no request was opened in it.
+async fn apply_period(
+    tx: &Tx,
+    caller: &Caller,
+    period: OpenedIn,
+    criteria: RequestCriteria,
+) -> Result<Option<RequestCriteria>, Error> {
+    if period == OpenedIn::default() {
+        return Ok(Some(criteria));
+    }
+    let opened = period.intersect(criteria.opened);
+    let numbers = search::number_range(tx, caller.organization, opened).await?;
+    Ok(numbers.map(|(min, max)| RequestCriteria { opened, min_number: Some(min), max_number: Some(max), ..criteria }))
 }
 
 /// Adds the `can_approve` filter to the criteria, if it's set. Returns `None` if no request can match.

@@ -99,6 +99,14 @@ pub struct ReplayReader {
     summaries_by_json: HashMap<String, MatchedPolicySummary>,
 }
 
+#[derive(Debug)]
+pub struct ReplayRow {
+    pub request: PastRequest,
+    pub assessment: Assessment,
+    /// Whether a break-glass session skipped the request's policies.
+    pub is_bypassed: bool,
+}
+
 /// A summary of the policy versions that are stored with a request.
 #[derive(Clone, Debug)]
 struct MatchedPolicySummary {
@@ -132,7 +140,7 @@ impl ReplayReader {
     }
 
     /// Returns the next batch, which is empty at the end.
-    pub async fn next_batch(&mut self, tx: &Tx) -> Result<Vec<(PastRequest, Assessment)>, Error> {
+    pub async fn next_batch(&mut self, tx: &Tx) -> Result<Vec<ReplayRow>, Error> {
         let rows: Vec<PastRequestRow> = self.select_batch().into_tuple().all(&**tx).await?;
         if let Some((_, number, .., at, _, _, _)) = rows.last() {
             self.cursor = Some((*at, *number));
@@ -177,7 +185,7 @@ impl ReplayReader {
         Expr::case(condition, Expr::col((requests::Entity, requests::Column::Matched))).into()
     }
 
-    fn parse_row(&mut self, row: PastRequestRow) -> Result<(PastRequest, Assessment), Error> {
+    fn parse_row(&mut self, row: PastRequestRow) -> Result<ReplayRow, Error> {
         let (id, _, action, project, environment, cluster, touches, requester, opened_at, gate, stored, assessment) =
             row;
         let stored = stored.map(|text| self.summarize_policies(text)).transpose()?;
@@ -195,7 +203,8 @@ impl ReplayReader {
             gated: gate == Gate::Pending.word() && stored.as_ref().is_none_or(|stored| stored.has_enforced_policy),
             then: stored.and_then(|stored| stored.past_effect),
         };
-        Ok((request, super::requests::parse_assessment(assessment.as_deref())?))
+        let assessment = super::requests::parse_assessment(assessment.as_deref())?;
+        Ok(ReplayRow { request, assessment, is_bypassed: gate == Gate::Bypassed.word() })
     }
 
     fn summarize_policies(&mut self, text: String) -> Result<MatchedPolicySummary, Error> {

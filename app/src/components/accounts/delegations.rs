@@ -1,5 +1,7 @@
 //! Delegations, which let one member approve for another who is away.
 
+use std::collections::BTreeSet;
+
 use governance::ids::MemberId;
 use governance::wire::delegations::DelegationView;
 use leptos::prelude::*;
@@ -9,8 +11,8 @@ use words::view;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form::{self, FormHandle, IdempotencyKeyInput};
 use crate::kit::{
-    Badge, Button, Card, Cell, Choice, Column, ErrorSummary, Field, Form, FormRow, Glyph, Row, Select, Size, Table,
-    TextInput, Tone, Variant,
+    Badge, Button, Card, Cell, Choice, Column, ErrorSummary, Field, Form, FormRow, Glyph, Notice, Row, Select, Size,
+    Table, TextInput, Tone, Variant,
 };
 use crate::server_functions::delegations::{CreateDelegation, EndDelegation};
 
@@ -23,13 +25,28 @@ const FIELD_LABELS: [(&str, &str); 4] = [
 
 /// The current user's delegations, with a form to add one.
 #[component]
-pub fn DelegationCard(user_delegations: OwnDelegations, me: MemberId) -> impl IntoView {
+pub fn DelegationCard(
+    user_delegations: OwnDelegations,
+    /// The delegators for whom a policy accepts delegates.
+    effective: BTreeSet<MemberId>,
+    me: MemberId,
+    can_edit_policies: bool,
+) -> impl IntoView {
     let OwnDelegations { delegations, people, policies } = user_delegations;
     let form = FormHandle::new(form::state_for::<CreateDelegation>());
     let end_errors = form::state_for::<EndDelegation>().problems(&[]);
     let people: Vec<Choice> =
         people.into_iter().map(|person| Choice::new(person.id.to_string(), person.name)).collect();
-    let list = (!delegations.is_empty()).then(|| view! { <DelegationTable delegations me /> });
+    let is_in_vain = !effective.contains(&me) && delegations.iter().any(|delegation| delegation.delegator.id == me.0);
+    let warning = is_in_vain.then(|| {
+        let next_step = match can_edit_policies {
+            true => view! { <a class="link font-medium" href="/approval-policies">{t!(delegation.edit_policies)}</a> }
+                .into_any(),
+            false => t!(delegation.ask_admin).into_any(),
+        };
+        view! { <Notice tone=Tone::Warn><p>{t!(delegation.no_effect_text)} " " {next_step}</p></Notice> }
+    });
+    let list = (!delegations.is_empty()).then(|| view! { <DelegationTable delegations effective me /> });
     let accepting_policies = if policies.is_empty() {
         t!(delegation.accepted_by_none).to_owned()
     } else {
@@ -44,7 +61,8 @@ pub fn DelegationCard(user_delegations: OwnDelegations, me: MemberId) -> impl In
             <div class="form">
                 <ErrorSummary title=t!(delegation.end_failed) errors=end_errors />
                 {list}
-                <p class="text-muted">{reveal_hidden(&accepting_policies).0}</p>
+                {warning}
+                {(!is_in_vain).then(|| view! { <p class="text-muted">{reveal_hidden(&accepting_policies).0}</p> })}
                 <Form action={form::action::<CreateDelegation>()}>
                     <ErrorSummary errors=form.problems(&FIELD_LABELS) />
                     <IdempotencyKeyInput />
@@ -73,6 +91,8 @@ pub fn DelegationCard(user_delegations: OwnDelegations, me: MemberId) -> impl In
 #[component]
 pub fn DelegationTable(
     delegations: Vec<DelegationView>,
+    /// The delegators for whom a policy accepts delegates.
+    effective: BTreeSet<MemberId>,
     me: MemberId,
     /// The member's id, if the table is on a member's settings page.
     #[prop(into, optional)]
@@ -80,7 +100,10 @@ pub fn DelegationTable(
 ) -> impl IntoView {
     let row = |delegation: DelegationView| {
         let (says, days) = (describe_delegation(&delegation, me), delegation.days());
-        let state = if delegation.active {
+        let state = if !effective.contains(&MemberId(delegation.delegator.id)) {
+            view! { <Badge plain=true tone=Tone::Warn icon=Glyph::TriangleAlert>{t!(delegation.no_effect)}</Badge> }
+                .into_any()
+        } else if delegation.active {
             view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>{t!(delegation.active)}</Badge> }.into_any()
         } else {
             view! { <Badge plain=true icon=Glyph::Clock>{t!(delegation.planned)}</Badge> }.into_any()

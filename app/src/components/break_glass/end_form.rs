@@ -1,5 +1,6 @@
 //! The form to end a break-glass session early.
 
+use governance::ids::MemberId;
 use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
@@ -18,10 +19,15 @@ pub fn EndSessionForm(
     session: SessionView,
     /// Unclaimed requests that the session bypassed. Their approvals expire when it ends.
     expiring: Vec<RequestView>,
+    me: MemberId,
     /// The button or link that cancels the form.
     cancel: AnyView,
 ) -> impl IntoView {
     let form = form::state_for::<RevokeSession>();
+    let confirm = match session.holder.id == me.0 {
+        true => t!(break_glass_session.end_own_confirm).to_owned(),
+        false => t!(break_glass_session.end_confirm, name = reveal_hidden(&session.holder.name).0),
+    };
     let consequences = if expiring.is_empty() {
         view! { <p class="text-muted">{t!(break_glass_session.running_continue)}</p> }.into_any()
     } else {
@@ -44,7 +50,7 @@ pub fn EndSessionForm(
             </Field>
             <div class="dialog-footer">
                 {cancel}
-                <Button variant=Variant::Danger>{t!(break_glass_session.end_confirm, name = reveal_hidden(&session.holder.name).0)}</Button>
+                <Button variant=Variant::Danger>{confirm}</Button>
             </div>
         </Form>
     }

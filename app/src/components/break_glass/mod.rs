@@ -9,6 +9,7 @@ mod follow_ups;
 mod limits;
 mod requested_session;
 mod review;
+mod session_actions;
 mod start_refusal;
 
 pub use badges::{BypassBadge, BypassNotice, ReviewBadge, SessionBadge, was_ended_by_holder};
@@ -18,6 +19,7 @@ pub use bypassed::BypassedList;
 pub use end_form::EndSessionForm;
 pub use follow_ups::{FollowUps, open_follow_ups_summary};
 pub use limits::{LimitsCard, LimitsForm};
-pub use requested_session::RequestedSession;
+pub use requested_session::{RequestedSession, requested_session_title};
 pub use review::ReviewForm;
+pub use session_actions::{SessionAction, SessionActionButtons};
 pub use start_refusal::StartRefusalNotice;

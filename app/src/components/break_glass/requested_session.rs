@@ -12,6 +12,15 @@ use crate::actions;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Card, Code, Fact, Facts};
 
+/// Returns a title such as "Start break-glass for api / production", or `None` for other kinds of request.
+pub fn requested_session_title(request: &RequestView, payload: Option<&Payload>) -> Option<String> {
+    let targets = match SessionPayload::read(request.action, payload?)?.scope.as_slice() {
+        [one] => reveal_hidden(&one.name).0,
+        several => t!(break_glass.target_count, count = several.len()),
+    };
+    Some(t!(request.start_break_glass_for, targets))
+}
+
 /// Lists the requested session's actions, scope, duration and tokens. Renders nothing for other kinds of request.
 #[component]
 pub fn RequestedSession(request: RequestView, payload: Option<Payload>) -> impl IntoView {

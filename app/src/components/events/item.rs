@@ -1,6 +1,7 @@
 //! Renders one event as a timeline item.
 
 use chrono::SecondsFormat;
+use governance::Action;
 use governance::event::{EventKind, has_comment};
 use governance::policy::Scope;
 use governance::wire::events::EventView;
@@ -9,6 +10,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::icon_and_tone;
+use crate::actions;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
 use crate::components::requests::hidden_chars::reveal_hidden;
@@ -55,7 +57,7 @@ pub fn EventItem(
         view! { <div class="quote">{text}</div> }
     });
     let request = event.request.as_ref().filter(|_| in_session).map(|request| {
-        let subject = reveal_hidden(&event.subject).0;
+        let subject = readable_subject(&event);
         view! { <p class="event-about"><a class="link" href=format!("/approvals/{}", request.id)>{subject}</a></p> }
     });
     let about = audit.then(|| audit_footer(&event));
@@ -69,9 +71,21 @@ pub fn EventItem(
     }
 }
 
+/// Returns the event's subject, with a request's action in words: "#55 Roll back api / production". The signed event
+/// has the action's key.
+fn readable_subject(event: &EventView) -> String {
+    let in_words = || {
+        let (number, described) = event.subject.split_once(' ').filter(|_| event.request.is_some())?;
+        let action: Action = described.split(' ').next()?.parse().ok()?;
+        let target = described.strip_prefix(&action.describe_with_target(""))?;
+        Some(format!("{number} {}", actions::known().definition(action)?.headline(target)))
+    };
+    reveal_hidden(&in_words().unwrap_or_else(|| event.subject.clone())).0
+}
+
 /// Renders the audit log's extra line: an importance badge, the subject and the details.
 fn audit_footer(event: &EventView) -> impl IntoView + use<> {
-    let subject = reveal_hidden(&event.subject).0;
+    let subject = readable_subject(event);
     let subject = match subject_path(event) {
         Some(href) => view! { <a class="link" href=href>{subject}</a> }.into_any(),
         None => view! { <span>{subject}</span> }.into_any(),

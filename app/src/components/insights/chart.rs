@@ -1,11 +1,10 @@
-//! A column chart of wait times, with one column per day or week.
+//! A chart of the median wait time, with one point for each day or week.
 
 use governance::wire::insights::LengthView;
 use leptos::prelude::*;
 use words::view;
 
-use super::bar::percent_of;
-use super::duration::format_short_duration;
+use super::duration::format_one_unit;
 
 /// With this many columns or more, a phone has no room for every date label.
 const MIN_DENSE_COLUMNS: usize = 8;
@@ -22,40 +21,67 @@ pub struct ChartColumnData {
     pub percentiles: Option<LengthView>,
 }
 
-/// A titled column chart. Each column links to its requests and has a text description.
+/// The scale ends at this multiple of the typical median, so that one slow period doesn't flatten the others.
+const MAX_SCALE_FACTOR: u64 = 3;
+/// The heights of the scale's zero and its end, in percent from the top. The rest is room for labels.
+const BOTTOM: u64 = 94;
+const TOP: u64 = 20;
+
+/// A titled line chart of the median. Each point has its value, links to its requests and has a text description.
 #[component]
 pub fn Chart(title: &'static str, steps: Vec<ChartColumnData>) -> impl IntoView {
-    let slowest = steps.iter().filter_map(|step| step.percentiles).map(|length| length.p90_seconds).max();
-    let max_seconds = slowest.unwrap_or_default();
-    let class = if steps.len() >= MIN_DENSE_COLUMNS { "chart-steps chart-many" } else { "chart-steps" };
+    let medians: Vec<Option<u64>> = steps.iter().map(|step| step.percentiles.map(|wait| wait.median_seconds)).collect();
+    let is_dense = steps.len() >= MIN_DENSE_COLUMNS;
     let columns = steps.into_iter().map(|step| {
-        let title = step.description.clone();
-        let column = step.percentiles.map(|length| {
-            let part = |class: &'static str, seconds: u64| {
-                // Flip the y axis, which points down in SVG, so that columns grow from the bottom.
-                let height = percent_of(seconds, max_seconds);
-                view! { <rect class=class x="1" width="8" height=height transform="matrix(1 0 0 -1 0 100)"></rect> }
-            };
-            view! { {part("bar-p90", length.p90_seconds)} {part("bar-median", length.median_seconds)} }
-        });
         view! {
             <li class="chart-step">
-                <svg viewBox="0 0 10 100" preserveAspectRatio="none" aria-hidden="true">{column}</svg>
-                <a href=step.href title=title>
+                <a href=step.href title=step.description.clone()>
                     <span class="chart-date" aria-hidden="true">{step.date}</span>
-                    <span class="sr-only">{step.description}</span>
+                    <span class="sr-only">{step.description.clone()}</span>
                 </a>
             </li>
         }
     });
-    let columns: Vec<_> = columns.collect();
+    let is_empty = medians.iter().all(Option::is_none);
     view! {
-        <div class="chart">
+        <div class=if is_dense { "chart chart-many" } else { "chart" }>
             <h3 class="chart-title">{title}</h3>
-            <p class="chart-most">{slowest.map_or_else(|| t!(insights.chart_empty).to_owned(), format_short_duration)}</p>
-            <ol class=class>{columns}</ol>
+            {is_empty.then(|| view! { <p class="text-sm text-muted">{t!(insights.chart_empty)}</p> })}
+            <div class="chart-plot">
+                <svg aria-hidden="true">{median_line(&medians)}</svg>
+                <ol class="chart-steps">{columns.collect_view()}</ol>
+            </div>
         </div>
     }
+}
+
+/// Draws the medians in percentages of the chart's size, so that labels aren't stretched. A value beyond the scale is a
+/// hollow point at the top.
+fn median_line(medians: &[Option<u64>]) -> impl IntoView + use<> {
+    let scale = scale_end(medians.iter().flatten().copied().collect());
+    let point = |(index, median): (usize, &Option<u64>)| {
+        let seconds = (*median)?;
+        let x = format!("{:.1}%", (index as f64 + 0.5) * 100.0 / medians.len() as f64);
+        Some((x, format!("{}%", BOTTOM - (BOTTOM - TOP) * seconds.min(scale) / scale), seconds))
+    };
+    let points: Vec<_> = medians.iter().enumerate().filter_map(point).collect();
+    let lines = points.iter().cloned().zip(points.iter().skip(1).cloned());
+    let lines = lines.map(|((x1, y1, _), (x2, y2, _))| view! { <line x1=x1 y1=y1 x2=x2 y2=y2></line> }).collect_view();
+    let marks = points.into_iter().map(|(x, y, seconds)| {
+        view! {
+            <g class=(seconds > scale).then_some("chart-beyond")>
+                <circle cx=x.clone() cy=y.clone() r="3.5"></circle>
+                <text x=x y=y dy="-9">{format_one_unit(seconds)}</text>
+            </g>
+        }
+    });
+    view! { {lines} {marks.collect_view()} }
+}
+
+fn scale_end(mut medians: Vec<u64>) -> u64 {
+    medians.sort_unstable();
+    let typical = medians.get(medians.len().saturating_sub(1) / 2).copied().unwrap_or_default();
+    medians.last().copied().unwrap_or_default().min(typical.max(60) * MAX_SCALE_FACTOR).max(1)
 }
 
 #[cfg(test)]
@@ -63,19 +89,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn column_has_a_description_and_links_to_its_requests() {
+    fn slow_period_does_not_flatten_the_others() {
         let step = |date: &str, length: Option<(u64, u64)>| ChartColumnData {
             date: date.to_owned(),
             description: format!("{date} 2026: so many"),
             href: format!("/insights/requests?from={date}"),
             percentiles: length.map(|(median_seconds, p90_seconds)| LengthView { median_seconds, p90_seconds }),
         };
-        let steps = vec![step("1 Dec", Some((1_800, 3_600))), step("8 Dec", Some((1, 7_200))), step("15 Dec", None)];
+        let steps =
+            vec![step("1 Dec", Some((1_800, 3_600))), step("8 Dec", Some((234_000, 234_000))), step("15 Dec", None)];
         let html = Owner::new().with(|| view! { <Chart title="Until the decision" steps /> }.to_html());
-        for part in ["2 h", "8 Dec 2026: so many", r#"href="/insights/requests?from=1 Dec""#, r#"height="50""#] {
+        for part in [">30 min<", ">3 d<", "8 Dec 2026: so many", r#"href="/insights/requests?from=1 Dec""#] {
             assert!(html.contains(part), "{part}: {html}");
         }
-        assert_eq!(html.matches("<rect").count(), 4, "nothing is drawn where nothing was: {html}");
-        assert!(html.contains(r#"height="1""#), "what is there can be seen: {html}");
+        assert!(html.contains(r#"cy="70%""#), "30 minutes are a third of the scale: {html}");
+        assert_eq!(html.matches("chart-beyond").count(), 1, "{html}");
+        assert_eq!(html.matches("<circle").count(), 2, "a period without requests has no point: {html}");
     }
 }

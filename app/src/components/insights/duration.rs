@@ -27,6 +27,16 @@ pub fn format_short_duration(seconds: u64) -> String {
     parts.collect::<Vec<_>>().join(" ")
 }
 
+/// Formats a duration in one rounded unit, short enough for a chart: "45 min", "30 h", "3 d".
+pub(super) fn format_one_unit(seconds: u64) -> String {
+    let unit = [DAY, HOUR].into_iter().find(|unit| seconds >= unit * 5 / 3).unwrap_or(if seconds < MINUTE {
+        1
+    } else {
+        MINUTE
+    });
+    format_with_unit((seconds + unit / 2) / unit, unit)
+}
+
 fn format_with_unit(count: u64, unit: u64) -> String {
     match unit {
         DAY => t!(insights.days, count),

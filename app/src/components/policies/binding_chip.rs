@@ -3,6 +3,7 @@
 use governance::ids::OrganizationId;
 use governance::names::sort_key;
 use governance::policy::Mode;
+use governance::policy::production::production_names;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
 use words::view;
@@ -17,22 +18,43 @@ const MAX_VISIBLE_CHIPS: usize = 6;
 #[component]
 pub fn BindingChip(
     binding: BindingView,
+    label: String,
     /// The organization that the chip links to if the binding is at the organization level.
     organization: OrganizationId,
 ) -> impl IntoView {
     let observed = (binding.mode == Mode::Observe).then_some(t!(bindings.chip_test_mode));
     let href = bound_resource_path(&binding, organization);
-    view! { <Chip icon=scope_icon(binding.level) href=href>{binding_label(&binding)} {observed}</Chip> }
+    view! { <Chip icon=scope_icon(binding.level) href=href>{label} {observed}</Chip> }
 }
 
-/// Returns the bound resource's name. Only the organization's label is capitalized, so slugs keep their case.
-fn binding_label(binding: &BindingView) -> String {
-    if binding.resource.is_none() { capital(&binding.name) } else { binding.name.clone() }
+/// Returns the bound resource's name. A binding to the organization is named after the `environments` that its policy
+/// is limited to, as the editor offers it.
+pub fn binding_name(binding: &BindingView, environments: &[String]) -> String {
+    if binding.resource.is_some() || environments.is_empty() {
+        return binding.name.clone();
+    }
+    let production = production_names(environments.iter().map(String::as_str));
+    match environments.iter().all(|name| production.contains(name)) {
+        true => t!(bindings.all_production).to_owned(),
+        false => t!(bindings.all_named, names = environments.join(", ")),
+    }
+}
+
+/// Like [`binding_name`], for the start of a line. Slugs keep their case.
+pub(super) fn binding_label(binding: &BindingView, environments: &[String]) -> String {
+    let name = binding_name(binding, environments);
+    if binding.resource.is_none() { capital(&name) } else { name }
 }
 
 /// Shows a policy's bindings sorted by level and name, or a warning if it has none.
 #[component]
-pub fn BindingChips(bindings: Vec<BindingView>, organization: OrganizationId) -> impl IntoView {
+pub fn BindingChips(
+    bindings: Vec<BindingView>,
+    /// The environment names that the policy is limited to.
+    #[prop(optional)]
+    environments: Vec<String>,
+    organization: OrganizationId,
+) -> impl IntoView {
     if bindings.is_empty() {
         return view! { <Badge plain=true tone=Tone::Warn icon=Glyph::TriangleAlert>{t!(bindings.not_in_use)}</Badge> }
             .into_any();
@@ -43,7 +65,8 @@ pub fn BindingChips(bindings: Vec<BindingView>, organization: OrganizationId) ->
     let chips: Vec<_> = bindings
         .into_iter()
         .take(MAX_VISIBLE_CHIPS)
-        .map(|binding| view! { <BindingChip binding organization /> })
+        .map(|binding| (binding_label(&binding, &environments), binding))
+        .map(|(label, binding)| view! { <BindingChip binding label organization /> })
         .collect();
     view! {
         <div class="chips">

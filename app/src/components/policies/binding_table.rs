@@ -7,8 +7,9 @@ use leptos::prelude::*;
 use words::view;
 
 use super::binding_changes::BindingActions;
+use super::binding_chip::binding_label;
 use super::locked_out::LockoutConfirmationForm;
-use super::scope::{bound_resource_path, capital, scope_icon};
+use super::scope::{bound_resource_path, scope_icon};
 use crate::form;
 use crate::kit::{Badge, Cell, Column, ErrorSummary, Glyph, Icon, Row, Table, Tone};
 use crate::server_functions::bindings::set_mode::SetMode;
@@ -21,6 +22,9 @@ pub fn BindingTable(
     #[prop(into)]
     caption: String,
     bindings: Vec<BindingView>,
+    /// The environment names that the policy is limited to.
+    #[prop(optional)]
+    environments: Vec<String>,
     organization: OrganizationId,
     /// The page to return to after a change. `None` makes the table read-only.
     #[prop(optional_no_strip)]
@@ -34,7 +38,7 @@ pub fn BindingTable(
         .into_iter()
         .map(|binding| {
             let href = bound_resource_path(&binding, organization);
-            let name = if binding.resource.is_none() { capital(&binding.name) } else { binding.name.clone() };
+            let name = binding_label(&binding, &environments);
             let level = binding.level;
             let mode = binding.mode;
             let changes = next.clone().map(|next| {

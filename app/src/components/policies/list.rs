@@ -53,15 +53,16 @@ fn policy_row(
     let infeasible = (!policy.archived).then(|| {
         view! { <InfeasibleLine reasons=policy.infeasible blocked_requesters=policy.in_vain /> }
     });
+    let environments = body.conditions.environments.clone();
     let bound = if policy.archived {
         view! { <span class="text-muted">{t!(policies.archived)}</span> }.into_any()
     } else if !changes.is_empty() {
         // Don't warn that a policy is unused while a binding is waiting for approval.
-        let bindings =
-            (!policy.bindings.is_empty()).then(|| view! { <BindingChips bindings=policy.bindings organization /> });
+        let bindings = (!policy.bindings.is_empty())
+            .then(|| view! { <BindingChips bindings=policy.bindings environments organization /> });
         view! { <div class="grid gap-1.5">{bindings} <PendingChips changes policy=id /></div> }.into_any()
     } else {
-        view! { <BindingChips bindings=policy.bindings organization /> }.into_any()
+        view! { <BindingChips bindings=policy.bindings environments organization /> }.into_any()
     };
     view! {
         <Row>

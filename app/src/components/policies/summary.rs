@@ -22,11 +22,12 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
     };
     let reason =
         if body.conditions.require_reason { t!(policies.reason_required) } else { t!(policies.reason_optional) };
-    let unknown = body.conditions.unknown_trigger.as_deref().map(|setting| match setting {
-        "block" => t!(policies.unknown_starter_blocks),
-        "block-unproved" => t!(policies.unknown_starter_blocks_unproved),
-        _ => t!(policies.unknown_starter_allows),
-    });
+    let unknown = match body.conditions.unknown_trigger.as_deref() {
+        None => t!(policies.unknown_starter_default),
+        Some("block") => t!(policies.unknown_starter_blocks),
+        Some("block-unproved") => t!(policies.unknown_starter_blocks_unproved),
+        Some(_) => t!(policies.unknown_starter_allows),
+    };
     let self_approval = if body.requester_can_approve {
         t!(policies.requester_can_approve)
     } else {
@@ -50,7 +51,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
                 <Fact term=t!(policies.requester)>{self_approval}</Fact>
                 {body.require_step_up.then(|| view! { <Fact term=t!(policies.approvers)>{t!(policies.approvers_confirm)}</Fact> })}
                 {body.allow_delegates.then(|| view! { <Fact term=t!(policies.delegates)>{t!(policies.delegates_can_approve)}</Fact> })}
-                {unknown.map(|text| view! { <Fact term=t!(policies.unknown_starter)>{text}</Fact> })}
+                <Fact term=t!(policies.unknown_starter)>{unknown}</Fact>
                 {policy.reminders_say.map(|text| view! { <Fact term=t!(policies.reminders)>{capital(&text)}</Fact> })}
             </Facts>
             {warning}

@@ -35,18 +35,26 @@ pub fn ReplayReport(replay: ReplayView, moment: Moment) -> impl IntoView {
 }
 
 fn difference_card(group: ReplayGroup, moment: Moment) -> impl IntoView {
-    let title = format!("{} ({})", group.difference.title(), group.count);
+    let name = match group.extra_approvals {
+        Some(1..) => t!(replay.more_approvals_title),
+        Some(_) => t!(replay.fewer_approvals_title),
+        None => group.difference.title(),
+    };
+    let title = format!("{name} ({})", group.count);
     let rest = group.count.saturating_sub(group.requests.len() as u64);
     let more = (rest > 0).then(|| {
         view! { <p class="px-4 py-3 text-sm text-muted">{t!(replay.more_requests, count = rest)}</p> }
     });
-    let changes =
-        group.requests.iter().any(|request| request.quorum || !request.gained.is_empty() || !request.lost.is_empty());
+    let changes = group.extra_approvals.is_none()
+        && group
+            .requests
+            .iter()
+            .any(|request| request.quorum || !request.gained.is_empty() || !request.lost.is_empty());
     let columns = [t!(replay.request_column), t!(replay.requester_column), t!(replay.opened_column)]
         .into_iter()
         .chain(changes.then_some(t!(replay.approvers_column)))
         .map(Column::text);
-    let (caption, mark) = (group.difference.title(), difference_icon(group.difference));
+    let (caption, mark) = (name, difference_icon(group.difference));
     let columns = columns.collect();
     let rows = group.requests.into_iter().map(|request| request_row(request, changes, moment)).collect_view();
     view! {

@@ -17,7 +17,10 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
         view! {
             <li class="requirement">
                 <Icon glyph={difference_icon(group.difference)} class="icon-sm" />
-                <span>{group.difference.title()} ": " <strong>{group.count}</strong></span>
+                {match group.extra_approvals {
+                    Some(_) => view! { <span>{group.says.clone()}</span> }.into_any(),
+                    None => view! { <span>{group.difference.title()} ": " <strong>{group.count}</strong></span> }.into_any(),
+                }}
             </li>
         }
     });
@@ -31,6 +34,7 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
         <div class="grid gap-2">
             <p>{summary_sentence(&replay)}</p>
             {differences}
+            {(replay.bypassed > 0).then(|| view! { <p>{t!(replay.bypassed, count = replay.bypassed)}</p> })}
             {waiting}
             <p class="text-sm text-muted">{describe_caveats(&replay)}</p>
         </div>
@@ -64,16 +68,7 @@ fn describe_wait_estimate(newly: u64, waiting: Option<WaitingView>) -> String {
     let Some(waiting) = waiting else {
         return t!(replay.no_estimate).to_owned();
     };
-    let format_seconds = |seconds: i64| length_in_words(TimeDelta::seconds(seconds));
-    t!(
-        replay.estimate,
-        count = waiting.decisions,
-        median = format_seconds(waiting.median_seconds),
-        slow = format_seconds(waiting.p90_seconds),
-        requests = t!(replay.estimate_requests, count = newly),
-        total_median = format_seconds(waiting.total_median_seconds),
-        total_slow = format_seconds(waiting.total_p90_seconds)
-    )
+    t!(replay.estimate, count = newly, median = length_in_words(TimeDelta::seconds(waiting.median_seconds)))
 }
 
 /// Describes the replay's assumptions and limits.

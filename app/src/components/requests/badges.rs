@@ -10,8 +10,12 @@ use words::view;
 use super::hidden_chars::reveal_hidden;
 use crate::kit::{Badge, Glyph, Tone};
 
-/// Returns a headline such as "Deploy api / production", the same as in emails.
+/// Returns a headline such as "Deploy api / production".
 pub fn headline(request: &RequestView) -> String {
+    // The target of this request is always the organization, whatever the session covers.
+    if request.action == Action::BreakGlassInitiate {
+        return t!(request.start_break_glass).to_owned();
+    }
     format!("{} {}", request.verb, reveal_hidden(&request.target.name).0)
 }
 

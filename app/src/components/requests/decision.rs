@@ -35,7 +35,7 @@ pub fn DecisionCard(
         // The rejection form isn't sticky, because it's tall enough to cover the request.
         let class = if is_rejecting(&form) { "decision decision-asked" } else { "decision" };
         return view! {
-            <section class=class id="review">
+            <section class=class id="review" tabindex="-1">
                 <h2 class="sr-only">{t!(decision.title)}</h2>
                 <ReviewForm request context me form after step_up />
             </section>

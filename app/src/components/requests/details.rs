@@ -6,6 +6,7 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
+use super::badges::RiskBadge;
 use super::executor;
 use super::hidden_chars::reveal_hidden;
 use crate::actions;
@@ -35,15 +36,16 @@ pub fn RequestFacts(
     };
     let description = actions::known().definition(action).map(|definition| definition.description.to_string());
     let description = description.filter(|text| !text.is_empty());
-    let description = description.map(|text| format!("{}, ", text.trim_end_matches('.')));
+    let description = description.map(|text| view! { <p class="text-muted">{text}</p> });
     let execution = given_up.unwrap_or_else(|| executor::describe_runner(&request));
     view! {
         <Facts>
             <Fact term=t!(request.requester_term)><Person name=request.requester.name /></Fact>
             <Fact term=t!(request.action_term)>
                 {request.action_name} " " <Code>{action.to_string()}</Code>
-                <p class="text-muted">{description} {rich!(request.action_risk, level = request.risk.word())}</p>
+                {description}
             </Fact>
+            <Fact term=t!(request.risk_term)><RiskBadge risk=request.risk brief=true /></Fact>
             <Fact term=t!(request.target_term)>
                 {match request.target.resource {
                     Some(resource) => view! {

@@ -31,6 +31,7 @@ pub mod shortcuts;
 pub mod stale;
 pub mod suggested_approvers;
 pub mod superseded;
+pub mod too_few_approvers;
 pub mod upcoming;
 
 /// Returns whether the new-request form offers this action. Binding changes and break-glass sessions have their own

@@ -3,7 +3,7 @@
 use governance::gate::Gate;
 use governance::request::{Basis, Verdict};
 use governance::wire::requests::{RequestView, ReviewView};
-use governance::{Executor, StateName};
+use governance::{Executor, StateName, Timestamp};
 use leptos::prelude::*;
 use words::view;
 
@@ -24,6 +24,9 @@ pub fn OutcomeCard(
     request: RequestView,
     /// The name of the claimant, if the request was claimed.
     claimed_by: Option<String>,
+    /// The time of the event that approved the request.
+    #[prop(optional_no_strip)]
+    approved_at: Option<Timestamp>,
     /// The message to show if the request failed without a report from its executor ([`executor::given_up_message`]).
     #[prop(default = None)]
     given_up: Option<String>,
@@ -75,11 +78,16 @@ pub fn OutcomeCard(
             && can_open_requests
             && super::is_in_request_form(request.action);
     let from = format!("/requests/new?from={}", request.id);
-    let since = moment.ago(request.since);
+    let approvers = approvers_line(&request, approved_at, moment);
+    // Until the request runs, the line of approvers says it all.
+    let is_repeated = approvers.is_some() && state == StateName::Approved && executor_status.is_none();
+    let status = (!is_repeated)
+        .then(|| view! { <p>{summary} " " <span class="text-muted">{moment.ago(request.since)}</span></p> });
     view! {
         <Card title=t!(request_run.outcome_title) id="outcome">
             <div class="grid gap-3">
-                <p>{summary} " " <span class="text-muted">{since}</span></p>
+                {approvers}
+                {status}
                 {quoted.map(|text| view! { <div class="quote">{text}</div> })}
                 <BlockedNotice request=request.clone() />
                 {match (executor_status, state) {
@@ -93,6 +101,28 @@ pub fn OutcomeCard(
                 })}
             </div>
         </Card>
+    }
+}
+
+/// Renders "Approved by Ana and Bo on 23 Dec 2026, 14:05 UTC", if people approved the request.
+fn approvers_line(request: &RequestView, approved_at: Option<Timestamp>, moment: Moment) -> Option<AnyView> {
+    let names = approver_names(request)?;
+    let at = approved_at.or_else(|| request.reviews.iter().map(|review| review.at).max())?;
+    Some(view! { <p>{rich!(request_run.approved_by, names = <strong>{names}</strong>, when = moment.full_date(at))}</p> }.into_any())
+}
+
+/// Returns the names of those who approved, if their approvals completed the request.
+pub fn approver_names(request: &RequestView) -> Option<String> {
+    let was_approved = match request.state {
+        StateName::Approved | StateName::Executing | StateName::Succeeded | StateName::Failed => true,
+        StateName::Cancelled | StateName::Expired => are_all_policies_satisfied(request),
+        StateName::Pending | StateName::Rejected => false,
+    };
+    let approvals = request.reviews.iter().filter(|review| was_approved && review.verdict == Verdict::Approve);
+    let names: Vec<String> = approvals.map(|review| reveal_hidden(&review.reviewer_label()).0).collect();
+    match names.split_last()? {
+        (only, []) => Some(only.clone()),
+        (last, others) => Some(t!(request_run.names_and, others = others.join(", "), last)),
     }
 }
 

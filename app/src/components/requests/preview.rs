@@ -13,6 +13,8 @@ use crate::{AppError, actions};
 /// The form fields that the preview needs. The payload is left out, because it's too large to send on every change.
 const PREVIEW_FIELDS: &str = "action target.environment target.project target.cluster reason";
 
+const TYPING_PAUSE_MS: u32 = 400;
+
 /// Shows the policies that would apply, and updates when a field changes. Without JavaScript, a button refreshes it.
 #[component]
 pub fn LiveRequestPreview(
@@ -24,7 +26,7 @@ pub fn LiveRequestPreview(
     initial: Option<Result<GatePreview, AppError>>,
 ) -> impl IntoView {
     view! {
-        <FormAnswer form action={form::action::<PreviewRequest>()} fields=PREVIEW_FIELDS>
+        <FormAnswer form action={form::action::<PreviewRequest>()} fields=PREVIEW_FIELDS pause=TYPING_PAUSE_MS>
             <section class="card card-flush">
                 <div class="card-header">
                     <h2>{t!(new_request.preview_title)}</h2>

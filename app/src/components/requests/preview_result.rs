@@ -28,6 +28,8 @@ pub fn RequestPreviewResult(preview: GatePreview) -> impl IntoView {
             (Tone::Info, t!(new_request.approval_title).to_owned(), t!(new_request.policies_apply, count))
         }
     };
+    let add_reason =
+        preview.lacks_only_reason.then(|| view! { <p class="font-medium">{t!(new_request.add_reason)}</p> });
     let others = (!preview.unmatched_policies.is_empty()).then(|| {
         let count = preview.unmatched_policies.len();
         let lines = preview
@@ -48,7 +50,7 @@ pub fn RequestPreviewResult(preview: GatePreview) -> impl IntoView {
     });
     view! {
         <div class="p-4">
-            <Notice tone title><p>{text}</p>{preview.finish.map(|finish| view! { <SuggestedApproversLine finish /> })}</Notice>
+            <Notice tone title><p>{text}</p>{add_reason}{preview.finish.map(|finish| view! { <SuggestedApproversLine finish /> })}</Notice>
         </div>
         {runs}
         {preview.policies.into_iter().map(policy_preview).collect_view()}

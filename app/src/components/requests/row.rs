@@ -9,9 +9,10 @@ use leptos::prelude::*;
 use service::requests::Discussion;
 use words::view;
 
-use super::badges::{RiskBadge, StaleBadge, StateBadge, action_glyph};
+use super::badges::{RiskBadge, StaleBadge, StateBadge, action_glyph, headline};
 use super::hidden_chars::reveal_hidden;
 use super::on_behalf_of::delegate_badge;
+use super::outcome::approver_names;
 use super::progress::{ApprovalProgress, ProgressLine};
 use super::superseded::SupersededBadge;
 use crate::components::break_glass::BypassBadge;
@@ -56,10 +57,14 @@ pub fn RequestRow(
     };
     let href = if href.is_empty() { format!("/approvals/{}", request.id) } else { href };
     let reason = one_line(&request.reason);
-    let action_and_target = view! { {format!("{} ", request.verb)} <TargetName target=request.target.clone() /> };
+    let action_and_target = match request.action {
+        Action::BreakGlassInitiate => headline(&request).into_any(),
+        _ => view! { {format!("{} ", request.verb)} <TargetName target=request.target.clone() /> }.into_any(),
+    };
+    let approvers = approver_names(&request).map(|names| view! { <span>{t!(inbox.approved_by, names)}</span> });
     // The reason is the most informative title. Fall back to the action if there is none.
     let (title, action_and_target) = if reason.is_empty() {
-        (action_and_target.into_any(), None)
+        (action_and_target, None)
     } else {
         (
             view! { <span class="row-reason" dir="auto">{reason}</span> }.into_any(),
@@ -78,7 +83,7 @@ pub fn RequestRow(
         None => String::new(),
     };
     view! {
-        <li class=if emergency { "row row-hazard" } else { "row" } id=format!("request-{}", request.id)>
+        <li class=if emergency { "row row-request row-hazard" } else { "row row-request" } id=format!("request-{}", request.id)>
             {chooser}
             <Icon glyph=action_glyph(request.action) />
             <div class="row-main">
@@ -101,7 +106,7 @@ pub fn RequestRow(
                     {expiry_warning(&request, moment)}
                 </p>
             </div>
-            <div class="row-side">{standing.map(|standing| view! { <ProgressLine progress=standing /> })}</div>
+            <div class="row-side">{standing.map(|standing| view! { <ProgressLine progress=standing /> })}{approvers}</div>
             <div class="row-end" data-live-gone="">
                 {mark}
                 {selectable.then(|| view! { <span class="row-unlike" hidden=true></span> })}

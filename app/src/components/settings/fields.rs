@@ -132,11 +132,18 @@ pub fn MembershipFields(
 
 /// Fields for a project's name, slug and aliases.
 #[component]
-pub fn ProjectFields(form: FormHandle, #[prop(optional)] stored: ProjectBody) -> impl IntoView {
+pub fn ProjectFields(
+    form: FormHandle,
+    #[prop(optional)] stored: ProjectBody,
+    /// Further fields, between the name and the aliases.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView {
     view! {
         <FormRow>
             <NameAndSlugFields form name=stored.name slug=stored.slug example="api" />
         </FormRow>
+        {children.map(|children| children())}
         <AliasesField form aliases=stored.aliases.unwrap_or_default() example="acme/api" />
     }
 }

@@ -38,9 +38,13 @@ pub fn SettingsFrame(
         breadcrumb.push(Crumb::new(section.label(), section.path()));
         breadcrumb.extend(parent_crumbs);
     }
-    let tabs = SettingsSection::accessible_with(&viewer.permissions)
-        .map(|each| Tab::new(each.label(), each.path(), each == section))
-        .collect();
+    let tabs = SettingsSection::groups_for(&viewer.permissions).into_iter().flat_map(|(title, sections)| {
+        sections.into_iter().enumerate().map(move |(index, each)| Tab {
+            heading: (index == 0).then_some(title),
+            ..Tab::new(each.label(), each.path(), each == section)
+        })
+    });
+    let tabs = tabs.collect();
     let header = match (badges, actions) {
         (Some(badges), Some(actions)) => {
             view! { <PageHeader title=title.clone() description breadcrumb badges actions /> }.into_any()

@@ -47,6 +47,24 @@ impl SettingsSection {
         Self::ALL.iter().copied().filter(open)
     }
 
+    /// Returns the accessible sections under the titles of their groups.
+    pub fn groups_for(permissions: &BTreeSet<Permission>) -> Vec<(&'static str, Vec<Self>)> {
+        let sections: Vec<Self> = Self::accessible_with(permissions).collect();
+        let groups = sections.chunk_by(|one, next| one.group() == next.group());
+        groups.filter_map(|sections| Some((sections.first()?.group(), sections.to_vec()))).collect()
+    }
+
+    fn group(self) -> &'static str {
+        match self {
+            Self::Members | Self::Invitations | Self::Teams | Self::OrgRoles | Self::SingleSignOn => {
+                t!(settings.people_group)
+            }
+            Self::Projects | Self::Clusters | Self::Actions => t!(settings.resources_group),
+            Self::Tokens | Self::ServiceAccounts | Self::Webhooks | Self::Email => t!(settings.integrations_group),
+            Self::Organization => t!(settings.organization_group),
+        }
+    }
+
     /// Returns the permissions needed to open the section. Sections without any are open to every member.
     fn required_permissions(self) -> &'static [Permission] {
         match self {

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Glyph, Icon, Notice, Script, Tone, non_empty};
+use crate::onboarding::StepLink;
 
 /// A message that is shown once, above the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,15 +14,16 @@ pub struct Flash {
     pub text: String,
     /// A link to the message's subject, if that is on another page.
     pub link: Option<String>,
+    pub next_step: Option<StepLink>,
 }
 
 impl Flash {
     pub fn ok(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Ok, text: text.into(), link: None }
+        Self { tone: Tone::Ok, text: text.into(), link: None, next_step: None }
     }
 
     pub fn danger(text: impl Into<String>) -> Self {
-        Self { tone: Tone::Danger, text: text.into(), link: None }
+        Self { tone: Tone::Danger, text: text.into(), link: None, next_step: None }
     }
 
     #[must_use]
@@ -33,7 +35,7 @@ impl Flash {
 /// Renders the flash message, if any. It stays until the user dismisses it or leaves the page.
 #[component]
 pub(super) fn FlashArea(flash: Option<Flash>) -> impl IntoView {
-    flash.map(|Flash { tone, text, link: about }| {
+    flash.map(|Flash { tone, text, link: about, next_step }| {
         let (action_text, status_text) = text.split_once('\n').unwrap_or((text.as_str(), ""));
         let (action_text, status_text) = (action_text.to_owned(), non_empty(status_text.to_owned()));
         let request = about.as_deref().and_then(|page| page.strip_prefix("/approvals/")).unwrap_or_default().to_owned();
@@ -46,6 +48,7 @@ pub(super) fn FlashArea(flash: Option<Flash>) -> impl IntoView {
                         {action_text}
                         {status_text}
                         {about.map(|about| view! { " " <a class="link" href=about>{t!(frame.flash_link)}</a> })}
+                        {next_step.map(|step| view! { " " <a class="link font-medium" href=step.href>{step.label}</a> })}
                     </p>
                 </Notice>
                 <button type="button" class="btn btn-ghost btn-icon" aria-label=t!(frame.flash_dismiss) hidden=true>

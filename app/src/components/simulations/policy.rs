@@ -46,7 +46,7 @@ pub(super) fn MatchedPolicy(policy: SimulatedPolicy, standing: SimulatedStanding
             <p class="policy-why">{describe_bindings(&standing.bindings)}</p>
             {missing.map(|missing| view! { <p class="text-sm">{missing}</p> })}
             {infeasible.collect_view()}
-            <FindingTree finding=standing.verdict open=true />
+            <Disclosure summary=t!(simulator.each_requirement) class="disclosure-small"><FindingReasons because=standing.verdict.because /></Disclosure>
             <FindingTree finding=policy.why />
             <EligibleApprovers people=standing.eligible />
         </div>

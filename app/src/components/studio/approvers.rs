@@ -11,7 +11,7 @@ use crate::kit::{Disclosure, Glyph, Icon, Notice, Tone};
 const MAX_VISIBLE_NAMES: usize = 8;
 const MAX_COLLAPSED_NAMES: usize = 200;
 
-/// Shows whether the quorum can be met: the smallest sufficient set of approvers, the requesters for whom it can't be
+/// Shows whether the quorum can be met: the number of approvers, the requesters for whom it can't be
 /// met, or the reasons why it can never be met.
 #[component]
 pub(super) fn QuorumFeasibility(
@@ -19,10 +19,11 @@ pub(super) fn QuorumFeasibility(
     blocked_requesters: Vec<String>,
     /// Whether `blocked_requesters` covers every possible requester.
     blocks_everyone: bool,
-    smallest_quorum: Option<String>,
+    /// A sentence that counts the approvers.
+    supply: String,
 ) -> impl IntoView {
     if blocks_everyone {
-        // No request could be approved, so there's no sufficient set of approvers to show.
+        // No request could be approved, so don't count the approvers.
         let lines: Vec<_> = blocked_requesters.into_iter().map(|line| view! { <li>{line}"."</li> }).collect();
         return view! {
             <Notice tone=Tone::Warn title=t!(preview.no_one_yet_title)>
@@ -33,9 +34,6 @@ pub(super) fn QuorumFeasibility(
         .into_any();
     }
     if infeasible.is_empty() {
-        let sufficient_approvers = smallest_quorum.map(
-            |names| view! { <span class="text-muted">{rich!(preview.enough_approvals, approvers = names)}</span> },
-        );
         let warning = (!blocked_requesters.is_empty()).then(|| {
             let lines: Vec<_> = blocked_requesters.into_iter().map(|line| view! { <li>{line}"."</li> }).collect();
             view! { <Notice tone=Tone::Warn title=t!(preview.partly_infeasible_title)><ul>{lines}</ul></Notice> }
@@ -44,7 +42,7 @@ pub(super) fn QuorumFeasibility(
             <div class="grid gap-2">
                 <p class="flex gap-1.5 text-sm">
                     <Icon glyph=Glyph::CircleCheck class="icon mt-0.5 text-ok" />
-                    <span>{t!(preview.feasible)}{sufficient_approvers}</span>
+                    <span>{supply}</span>
                 </p>
                 {warning}
             </div>

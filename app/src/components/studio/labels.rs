@@ -33,6 +33,13 @@ pub const EDITOR_FIELD_LABELS: [(&str, &str); 27] = [
     ("reason", t!(editor.reason_label)),
 ];
 
+/// The id of the word after the number of approvals in the editor's sentence.
+pub const APPROVALS_NOUN_ID: &str = "approvals-noun";
+
+pub fn approvals_noun(typed_number: &str) -> &'static str {
+    if typed_number.trim() == "1" { t!(editor.rule_approval) } else { t!(editor.rule_approvals) }
+}
+
 /// Returns a field's label, or its name if it has no label.
 pub fn editor_field_label(field: &str) -> &str {
     EDITOR_FIELD_LABELS.iter().find(|(name, _)| *name == field).map_or(field, |(_, label)| *label)

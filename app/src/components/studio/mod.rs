@@ -7,5 +7,5 @@ mod problems;
 mod view;
 mod week;
 
-pub use labels::{EDITOR_FIELD_LABELS, editor_field_label, message_with_labels};
+pub use labels::{APPROVALS_NOUN_ID, EDITOR_FIELD_LABELS, approvals_noun, editor_field_label, message_with_labels};
 pub use view::PolicyPreviewCards;

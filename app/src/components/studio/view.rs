@@ -37,15 +37,12 @@ pub fn PolicyPreviewCards(
         draft.with(|draft| {
             let preview = draft.preview.as_ref()?;
             // Memoize only the values that `QuorumFeasibility` shows, because a screen reader announces every change.
-            Some((
-                preview.infeasible.clone(),
-                preview.in_vain.clone(),
-                preview.in_vain_for_all,
-                preview.smallest.clone(),
-            ))
+            Some((preview.infeasible.clone(), preview.in_vain.clone(), preview.in_vain_for_all, preview.supply.clone()))
         })
     });
     let when = Memo::new(move |_| draft.with(|draft| draft.preview.as_ref().map(|preview| preview.when.clone())));
+    let has_no_schedule =
+        move || when.with(|when| when.as_ref().is_none_or(|when| when.week.is_whole() && when.other.is_none()));
     let zone = move || when.get().map(|when| t!(preview.in_zone, zone = when.zone));
     let count = move || {
         draft.with(|draft| draft.preview.as_ref().map(|preview| t!(preview.approver_count, count = preview.count())))
@@ -54,9 +51,9 @@ pub fn PolicyPreviewCards(
     view! {
         <Card title=t!(preview.summary_title) actions=button.into_any()>
             <div class="grid gap-3">
-                <p class="sentence" aria-live="polite">{sentence}</p>
+                <p class="sentence" aria-live="polite" data-parsed=move || when.with(Option::is_some).then_some("")>{sentence}</p>
                 <div aria-live="polite">
-                    {move || satisfiable.get().map(|(infeasible, in_vain, for_all, smallest)| view! { <QuorumFeasibility infeasible blocked_requesters=in_vain blocks_everyone=for_all smallest_quorum=smallest /> })}
+                    {move || satisfiable.get().map(|(infeasible, in_vain, for_all, supply)| view! { <QuorumFeasibility infeasible blocked_requesters=in_vain blocks_everyone=for_all supply /> })}
                 </div>
                 <div class="preview-remarks">
                     {move || view! { <DraftProblems problems=problems.get() /> }}
@@ -64,13 +61,13 @@ pub fn PolicyPreviewCards(
                 </div>
             </div>
         </Card>
-        <Card title=t!(preview.when_title)>
+        <Card title=t!(preview.when_title) attr:hidden=has_no_schedule>
             <div class="grid gap-3">
                 <p class="text-sm text-muted">{zone}</p>
                 {move || when.get().map(|when| view! { <WeekGrid when /> })}
             </div>
         </Card>
-        <Card title=t!(preview.next_title)>
+        <Card title=t!(preview.next_title) attr:hidden=has_no_schedule>
             {move || when.get().map(|when| view! { <NextDays when /> })}
         </Card>
         <Card title=t!(preview.approvers_title)>

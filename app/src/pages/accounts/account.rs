@@ -1,5 +1,9 @@
 //! `/account`: the user's personal settings, and their notification preferences in the current organization.
 
+use std::collections::BTreeSet;
+
+use governance::Permission;
+use governance::ids::MemberId;
 use governance::wire::notifications::NotificationPreferences;
 use governance::wire::service_accounts::CodeHostNames;
 use leptos::prelude::*;
@@ -37,6 +41,7 @@ struct AccountPageData {
     /// The user's GitHub and GitLab usernames.
     code_host_names: CodeHostNames,
     delegations: OwnDelegations,
+    effective_delegators: BTreeSet<MemberId>,
     notification_preferences: NotificationPreferences,
     can_send_mail: bool,
     moment: Moment,
@@ -54,10 +59,12 @@ pub fn AccountPage() -> impl IntoView {
             sessions,
             code_host_names: names,
             delegations,
+            effective_delegators,
             notification_preferences: wanted,
             can_send_mail: mail,
             moment,
         } = data;
+        let can_edit_policies = viewer.can(Permission::PoliciesManage);
         let me = viewer.caller.member;
         let zone = moment.zone.name().to_owned();
         let theme = use_context::<Theme>().unwrap_or_default();
@@ -94,7 +101,7 @@ pub fn AccountPage() -> impl IntoView {
                         <SessionsCard sessions moment />
                         {mail.then(|| view! { <NewLoginsCard enabled=mails_new_logins /> })}
                         <CodeHostsCard names />
-                        <DelegationCard user_delegations=delegations me />
+                        <DelegationCard user_delegations=delegations effective=effective_delegators me can_edit_policies />
                         <NotificationPreferencesCard preferences=wanted can_send_mail=mail zone />
                         <ThemeCard theme />
                         <ShortcutsCard shortcuts />
@@ -115,13 +122,16 @@ async fn load() -> Result<AccountPageData, AppError> {
         session_row(record, current.then(|| current_browser.clone()))
     };
     let viewer = viewer().await?;
+    let delegations = delegations::list_own(&system, &viewer.caller).await?;
     Ok(AccountPageData {
         account: account(&system, login).await?,
         second_factors: SecondFactors::load().await?,
         linked_providers: linked(&system, login).await?,
         sessions: records.into_iter().filter_map(line).collect(),
         code_host_names: code_hosts::show(&system, &viewer.caller).await?,
-        delegations: delegations::list_own(&system, &viewer.caller).await?,
+        effective_delegators: delegations::effective_delegators(&system, &viewer.caller, &delegations.delegations)
+            .await?,
+        delegations,
         notification_preferences: preferences(&system, &viewer.caller).await?,
         can_send_mail: system.mail_from().is_some(),
         moment: viewer.moment,

@@ -11,7 +11,7 @@ use service::requests::{self, RequestDetail};
 use words::view;
 
 use super::sidebar::InboxSidebar;
-use crate::components::break_glass::{BypassBadge, BypassNotice, RequestedSession};
+use crate::components::break_glass::{BypassBadge, BypassNotice, RequestedSession, requested_session_title};
 use crate::components::events::EventItem;
 use crate::components::payload::{
     ChangeSummaryCard, LinkedSummary, PayloadCard, RenderPermit, RenderedPayload, RenderedResubmissionDiff,
@@ -39,6 +39,7 @@ use crate::components::requests::progress::{ApprovalProgress, ApprovalsLine};
 use crate::components::requests::review::{AfterReviewRedirect, submitted_text};
 use crate::components::requests::stale::StaleCard;
 use crate::components::requests::superseded::{SupersededBadge, SupersededNotice};
+use crate::components::requests::too_few_approvers::TooFewApproversNotice;
 use crate::components::requests::upcoming::NextReminderLine;
 use crate::form::{self, FormState};
 use crate::kit::{
@@ -59,6 +60,7 @@ struct RequestPageData {
     can_open_requests: bool,
     can_reevaluate: bool,
     can_manage_requests: bool,
+    can_invite: bool,
     moment: Moment,
     payload: Option<RenderedPayload>,
     /// The differences from the earlier request that this one follows, if any.
@@ -115,6 +117,7 @@ pub fn RequestPage() -> impl IntoView {
                 can_open_requests: may_open,
                 can_reevaluate: may_reevaluate,
                 can_manage_requests: may_manage,
+                can_invite: viewer.can(Permission::MembersManage),
                 moment,
                 payload,
                 changes_since_earlier: since,
@@ -133,6 +136,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         can_open_requests: may_open,
         can_reevaluate: may_reevaluate,
         can_manage_requests: may_manage,
+        can_invite,
         moment,
         payload,
         changes_since_earlier: since,
@@ -152,7 +156,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     } = detail;
     let id = request.id.to_string();
     let pending = request.state == StateName::Pending;
-    let title = headline(&request);
+    let title = requested_session_title(&request, requested_payload.as_ref()).unwrap_or_else(|| headline(&request));
     let badges = view! {
         <span class="text-xl text-muted">{format!("#{}", request.number)}</span>
         {(!pending).then(|| view! { <StateBadge state=request.state large=true /> })}
@@ -171,6 +175,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let by = |kind: EventKind| timeline.iter().rev().find(|event| event.kind == Some(kind));
     let token = by(EventKind::RequestOpened).and_then(|event| event.token.clone());
     let claimed_by = by(EventKind::RequestClaimed).and_then(|event| Some(event.actor.as_ref()?.name.clone()));
+    let approved_at = by(EventKind::RequestApproved).map(|event| event.at);
     let given_up = executor::given_up_message(&timeline);
     let download = format!("/approvals/{}/payload", request.id);
     let removed = request.payload.removed.map(|removed| {
@@ -220,7 +225,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let started = by(EventKind::RequestClaimed).filter(|event| event.actor.is_some() && event.token.is_none());
     let running = started.is_some() && (request.requester.id == me.0 || may_manage);
     let outcome = (!pending).then(
-        || view! { <OutcomeCard request=request.clone() claimed_by given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running moment /> },
+        || view! { <OutcomeCard request=request.clone() claimed_by approved_at given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running moment /> },
     );
     let again = executor::poll_interval_ms(&request);
     let cancel_form = form::state_for::<CancelRequest>();
@@ -250,11 +255,12 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     // Each collapsible section's closure needs its own copy.
     let (commented, detailed) = (request.clone(), request.clone());
     let inbox_url = beside.list.page_url(beside.list.after.as_deref());
-    let pane = beside.view(request.id);
+    let pane = beside.view(request.id, moment);
     let class = if pane.is_some() { "page page-beside" } else { "page page-request" };
     view! {
         <Title text=format!("#{} {title}", request.number) />
         <div class=class data-request=id>
+            {can_decide.then(|| view! { <a class="skip-link" href="#review">{t!(request.skip_to_decision)}</a> })}
             {pane}
             <div class="request">
                 <div id="request-head" class="request-head" data-live="">
@@ -269,7 +275,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>
                 <div id="standing" class="request-standing" data-live="">
-                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> })}
+                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> <TooFewApproversNotice request=request.clone() can_invite /> })}
                     {silent_since.map(|since| view! { <InactivePipelineNotice since moment /> })}
                 </div>
                 <div id="comments" data-live=""><RecentComments comments moment /></div>

@@ -13,12 +13,12 @@ use leptos::prelude::*;
 use service::requests::Order;
 use words::view;
 
-use super::filters::{InboxQuery, field};
+use super::filters::{InboxQuery, InboxTab, field};
 use crate::components::insights::format_age_range;
 use crate::components::requests::badges::state_appearance;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{ActiveFilter, Button, Checkbox, Choice, CollapsibleFilters, Glyph, SearchInput, Select};
-use crate::pages::filters::{choice_label, service_account_choice};
+use crate::pages::filters::{DayFields, FROM, UNTIL, choice_label, day_filter_label, service_account_choice};
 
 /// The options of the inbox's filter selects.
 pub struct InboxFilterChoices {
@@ -119,6 +119,8 @@ pub fn filter_form(query: &InboxQuery, choices: InboxFilterChoices) -> (AnyView,
         .view
         .has_stale_filter()
         .then(|| view! { <Checkbox name=field::STALE label=t!(inbox.stale_only) checked=query.stale /> });
+    let days = query.days;
+    let days = (query.view == InboxTab::Decided).then(|| view! { <DayFields days /> });
     // The default order is omitted from the URL, so it's the blank option.
     let default_label = order_labels(Order::default()).0;
     let orders = Order::ALL.into_iter().filter(|order| *order != Order::default());
@@ -131,9 +133,10 @@ pub fn filter_form(query: &InboxQuery, choices: InboxFilterChoices) -> (AnyView,
                 {rich!(inbox.order, select = <Select name="order" blank=default_label choices=orders selected=query.order.word() />)}
             </label>
             <Button icon=Glyph::Funnel class="filters-send">{t!(inbox.filter_button)}</Button>
-            <CollapsibleFilters active>
+            <CollapsibleFilters active has_search=true>
                 {selects}
                 {stale}
+                {days}
             </CollapsibleFilters>
         </form>
     };
@@ -141,10 +144,12 @@ pub fn filter_form(query: &InboxQuery, choices: InboxFilterChoices) -> (AnyView,
 }
 
 fn active_filters(query: &InboxQuery, fields: &[FilterSelect]) -> Vec<ActiveFilter> {
-    let filter = |(name, value): (&'static str, &str)| {
+    let filter = |(name, value): (&'static str, String)| {
+        let value = value.as_str();
         let field = fields.iter().find(|field| field.name == name);
         let label = match (name, field) {
             (field::STALE, _) => t!(inbox.stale_only).to_owned(),
+            (FROM | UNTIL, _) => day_filter_label(name, value),
             (field::TEXT, _) => t!(inbox.active_search, text = reveal_hidden(value).0),
             (_, Some(field)) => format!("{}: {}", field.label, choice_label(&field.choices, value)),
             (name, None) => format!("{name}: {value}"),
@@ -156,7 +161,6 @@ fn active_filters(query: &InboxQuery, fields: &[FilterSelect]) -> Vec<ActiveFilt
 
 #[cfg(test)]
 mod tests {
-    use super::super::filters::InboxTab;
     use super::*;
 
     #[test]

@@ -4,9 +4,11 @@ use governance::StateName;
 use governance::action::ActionType;
 use governance::ids::RequestId;
 use governance::insights::Age;
-use service::requests::{Order, RequestListFilter, StatusFilter};
+use governance::zone::Tz;
+use service::requests::{OpenedIn, Order, RequestListFilter, StatusFilter};
 
 use crate::page;
+use crate::pages::filters::{DayRange, FROM, UNTIL, format_timestamp};
 use crate::pages::link::link;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -91,6 +93,8 @@ pub struct InboxQuery {
     pub status: Option<StateName>,
     pub stale: bool,
     pub age: Option<Age>,
+    /// The days on which the requests were opened.
+    pub days: DayRange,
     pub text: Option<String>,
     pub order: Order,
     /// The pagination cursor.
@@ -125,6 +129,7 @@ impl InboxQuery {
             status: page::query(field::STATUS).and_then(|text| text.parse().ok()),
             stale: page::query(field::STALE).is_some(),
             age: page::query(field::AGE).and_then(|text| text.parse().ok()),
+            days: DayRange::from_url(&mut Vec::new()),
             text: page::query(field::TEXT),
             order: page::query("order").and_then(|text| text.parse().ok()).unwrap_or_default(),
             after: page::query("after"),
@@ -139,6 +144,7 @@ impl InboxQuery {
             status: self.status.filter(|state| self.view.states().contains(state)),
             stale: self.stale && self.view.has_stale_filter(),
             age: self.age.filter(|_| self.view.is_pending()),
+            days: if self.view == InboxTab::Decided { self.days } else { DayRange::default() },
             ..self
         }
     }
@@ -173,8 +179,34 @@ impl InboxQuery {
         }
     }
 
+    pub fn period(&self, zone: Tz) -> OpenedIn {
+        let [from, until] = self.days.instants(zone);
+        OpenedIn { from, until }
+    }
+
+    /// Returns the first page's URL for other days.
+    pub fn url_for_days(&self, days: DayRange) -> String {
+        Self { days, ..self.clone() }.page_url(None)
+    }
+
+    /// Returns the REST URL that exports the matching decided requests as CSV.
+    pub fn export_url(&self, zone: Tz) -> String {
+        let [from, until] = self.days.instants(zone).map(format_timestamp);
+        let filters = self.active_params();
+        // Without a byte order mark, Excel doesn't detect UTF-8.
+        let mut query = vec![("bom", Some("true"))];
+        query.extend(
+            filters
+                .iter()
+                .filter(|(name, _)| ![FROM, UNTIL].contains(name))
+                .map(|(name, value)| (*name, Some(value.as_str()))),
+        );
+        query.extend([(FROM, from.as_deref()), (UNTIL, until.as_deref())]);
+        link("/api/v1/requests/export", &query)
+    }
+
     /// Returns the active filters as parameter names and values, in form order.
-    pub fn active_params(&self) -> Vec<(&'static str, &str)> {
+    pub fn active_params(&self) -> Vec<(&'static str, String)> {
         let fields = [
             (field::TEXT, self.text.as_deref()),
             (field::KIND, self.kind.map(ActionType::word)),
@@ -187,16 +219,13 @@ impl InboxQuery {
             (field::STALE, self.stale.then_some("true")),
             (field::AGE, self.age.map(|age| age.word)),
         ];
-        fields.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+        let fields = fields.into_iter().map(|(name, value)| (name, value.map(str::to_owned)));
+        fields.chain(self.days.query_params()).filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
     /// Returns a filter's value, or an empty string if it isn't set.
     pub fn value(&self, name: &str) -> String {
-        self.active_params()
-            .into_iter()
-            .find(|(field, _)| *field == name)
-            .map(|(_, value)| value.to_owned())
-            .unwrap_or_default()
+        self.active_params().into_iter().find(|(field, _)| *field == name).map(|(_, value)| value).unwrap_or_default()
     }
 
     pub fn has_filters(&self) -> bool {
@@ -225,32 +254,30 @@ impl InboxQuery {
 
     /// Returns a request's URL, with this list as its sidebar.
     pub fn request_url(&self, id: RequestId) -> String {
-        link(&format!("/approvals/{id}"), &self.query_params(|_| true, self.after.as_deref()))
+        to_url(&format!("/approvals/{id}"), &self.query_params(|_| true, self.after.as_deref()))
     }
 
     /// Returns the query parameters that a request's URL needs to keep this list as its sidebar.
     pub fn sidebar_params(&self) -> Vec<(String, String)> {
-        let query = self.query_params(|_| true, self.after.as_deref()).into_iter();
-        query.filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect()
+        let query = self.query_params(|_| true, self.after.as_deref());
+        query.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
     }
 
     fn build_url(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> String {
-        link("/approvals", &self.query_params(keep, after))
+        to_url("/approvals", &self.query_params(keep, after))
     }
 
-    fn query_params<'a>(
-        &'a self,
-        keep: impl Fn(&str) -> bool,
-        after: Option<&'a str>,
-    ) -> Vec<(&'static str, Option<&'a str>)> {
+    fn query_params(&self, keep: impl Fn(&str) -> bool, after: Option<&str>) -> Vec<(&'static str, String)> {
         let order = Some(self.order.word()).filter(|_| self.order != Order::default());
-        let mut query = vec![("view", self.view.key())];
-        query.extend(
-            self.active_params().into_iter().filter(|(name, _)| keep(name)).map(|(name, value)| (name, Some(value))),
-        );
-        query.extend([("order", order), ("after", after)]);
-        query
+        let optional = |name, value: Option<&str>| value.map(|value| (name, value.to_owned()));
+        let filters = self.active_params().into_iter().filter(|(name, _)| keep(name));
+        let view = optional("view", self.view.key()).into_iter();
+        view.chain(filters).chain(optional("order", order)).chain(optional("after", after)).collect()
     }
+}
+
+fn to_url(path: &str, params: &[(&'static str, String)]) -> String {
+    link(path, &params.iter().map(|(name, value)| (*name, Some(value.as_str()))).collect::<Vec<_>>())
 }
 
 #[cfg(test)]
@@ -312,6 +339,19 @@ mod tests {
             InboxQuery { view: InboxTab::Decided, status: Some(StateName::Rejected), ..InboxQuery::default() };
         assert_eq!(rejected.tab_url(InboxTab::Pending), "/approvals?view=pending");
         assert_eq!(rejected.tab_url(InboxTab::Mine), "/approvals?view=mine&status=rejected");
+    }
+
+    #[test]
+    fn days_filter_only_decided_requests_and_are_exported_as_instants() {
+        let days = DayRange { from: "2026-07-01".parse().ok(), until: "2026-09-30".parse().ok() };
+        let quarter =
+            InboxQuery { view: InboxTab::Decided, project: Some("api".into()), days, ..InboxQuery::default() };
+        assert_eq!(quarter.page_url(None), "/approvals?view=decided&project=api&from=2026-07-01&until=2026-09-30");
+        assert_eq!(quarter.tab_url(InboxTab::Mine), "/approvals?view=mine&project=api");
+        assert_eq!(
+            quarter.export_url(Tz::Europe__Berlin),
+            "/api/v1/requests/export?bom=true&project=api&from=2026-06-30T22%3A00%3A00Z&until=2026-09-30T22%3A00%3A00Z"
+        );
     }
 
     #[test]

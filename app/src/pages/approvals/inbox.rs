@@ -22,9 +22,11 @@ use crate::components::requests::shortcuts::ListShortcuts;
 use crate::components::shell::Shortcuts;
 use crate::islands::selection::SelectionBar;
 use crate::kit::{
-    Card, Choice, FilterChips, FilterForm, Glyph, Icon, LinkButton, PageHeader, Pagination, Tab, Tabs, Variant,
+    Card, Choice, Disclosure, FilterChips, FilterForm, Glyph, Icon, LinkButton, PageHeader, Pagination, Tab, Tabs,
+    Variant,
 };
 use crate::moment::Moment;
+use crate::pages::filters::{Period, period_tabs};
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -54,7 +56,8 @@ pub fn InboxPage() -> impl IntoView {
             let (system, viewer) = (system()?, viewer().await?);
             let caller = &viewer.caller;
             let seek = PageRequest { after: query.after.clone(), limit: None };
-            let results = requests::list(&system, caller, &query.filter(), &seek).await?;
+            let period = query.period(viewer.moment.zone);
+            let results = requests::list_opened_in(&system, caller, &query.filter(), period, &seek).await?;
             let pending = results.items.iter().filter(|request| request.state == StateName::Pending);
             let pending: Vec<RequestId> = pending.map(|request| request.id).collect();
             let discussions = requests::discussions(&system, caller, &pending).await?;
@@ -96,7 +99,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     let actions = view! {
         {has_shortcuts.then(|| view! { <ListShortcuts list=LIST_ID /> })}
         {context.can_open_requests.then(|| view! {
-            <LinkButton href="/requests/new" variant=Variant::Primary icon=Glyph::Plus>{t!(inbox.new_request)}</LinkButton>
+            <LinkButton href="/requests/new" variant=Variant::Primary icon=Glyph::Plus class="inbox-new">{t!(inbox.new_request)}</LinkButton>
         })}
     };
     let count = results.items.len();
@@ -112,25 +115,36 @@ fn render_page(data: InboxPageData) -> impl IntoView {
         empty_inbox(&query, &context)
     } else {
         let needed = query.view == InboxTab::Waiting;
-        let rows = results.items.into_iter().map(|request| {
-            let href = query.request_url(request.id);
-            let discussion = discussions.remove(&request.id).unwrap_or_default();
-            view! { <RequestRow request me moment discussion selectable=choose all_need_user=needed href /> }
+        let (replaced, current): (Vec<_>, Vec<_>) =
+            results.items.into_iter().partition(|request| needed && request.superseded_by.is_some());
+        let mut rows = |requests: Vec<RequestView>, selectable: bool| {
+            let row = |request: RequestView| {
+                let href = query.request_url(request.id);
+                let discussion = discussions.remove(&request.id).unwrap_or_default();
+                view! { <RequestRow request me moment discussion selectable all_need_user=needed href /> }
+            };
+            requests.into_iter().map(row).collect_view()
+        };
+        let replaced = (!replaced.is_empty()).then(|| {
+            let (summary, rows) = (t!(inbox.replaced_requests, count = replaced.len()), rows(replaced, false));
+            view! { <div class="inbox-replaced"><Disclosure summary><ul class="rows">{rows}</ul></Disclosure></div> }
         });
         let class = if choose { "rows rows-choose" } else { "rows" };
-        view! { <ul class=class id=LIST_ID>{rows.collect_view()}</ul> }.into_any()
+        view! { <ul class=class id=LIST_ID>{rows(current, choose)}</ul> {replaced} }.into_any()
     };
     let reloads_for = if query.view == InboxTab::Waiting { "needed" } else { "" };
     let title = t!(inbox.tab_title, tab = query.view.title());
     let (announcement, unfiltered_url) = (summary.clone(), query.unfiltered_url());
+    let periods = (query.view == InboxTab::Decided).then(|| periods_and_export(&query, moment));
     let (form, filters) = filter_form(&query, choices);
     view! {
         <Title text=title />
-        <div class="page">
+        <div class="page page-inbox">
             <PageHeader title=t!(inbox.title) actions=actions.into_any() />
             <div id="inbox-tabs" data-live=""><Tabs label=t!(inbox.title) tabs=tabs.collect() /></div>
             <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
             <div id="inbox-found" class="stack" data-found=announcement>
+                {periods}
                 <FilterChips filters clear=unfiltered_url />
                 <div>
                     <p
@@ -151,4 +165,18 @@ fn render_page(data: InboxPageData) -> impl IntoView {
             </div>
         </div>
     }
+}
+
+fn periods_and_export(query: &InboxQuery, moment: Moment) -> AnyView {
+    const PERIODS: [Period; 4] = [Period::ThisMonth, Period::LastMonth, Period::ThisQuarter, Period::LastQuarter];
+    let tabs =
+        period_tabs(&PERIODS, query.days, moment.local(moment.now).date_naive(), |days| query.url_for_days(days));
+    let href = query.export_url(moment.zone);
+    view! {
+        <div class="inbox-periods">
+            <Tabs label=t!(inbox.periods_label) tabs />
+            <LinkButton href icon=Glyph::Download>{t!(inbox.export)}</LinkButton>
+        </div>
+    }
+    .into_any()
 }

@@ -10,4 +10,5 @@ mod sidebar;
 
 pub use bulk::BulkPage;
 pub use detail::RequestPage;
+pub(crate) use filters::{InboxQuery, InboxTab};
 pub use inbox::InboxPage;

@@ -1,10 +1,11 @@
 //! The sidebar list on the request page, which lets reviewers move on without returning to the inbox.
 
-use governance::Action;
 use governance::ids::RequestId;
+use governance::wire::requests::RequestView;
+use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
 use service::page::PageRequest;
-use service::requests::{self, RequestLine};
+use service::requests;
 use service::{Caller, Error, System};
 use words::view;
 
@@ -12,9 +13,14 @@ use super::filters::{InboxQuery, InboxTab};
 use crate::AppError;
 use crate::components::payload::DangerBadge;
 use crate::components::plain_text::one_line;
-use crate::components::requests::badges::action_glyph;
+use crate::components::requests::badges::{RiskBadge, StaleBadge, action_glyph, headline, state_appearance};
 use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::components::requests::progress::ApprovalProgress;
+use crate::components::requests::superseded::SupersededBadge;
+use crate::components::shell::Shortcuts;
+use crate::islands::list_keys::NeighbourKeys;
 use crate::kit::{Glyph, Icon, Script, classes};
+use crate::moment::Moment;
 
 /// The number of rows that stay visible above the current one if no script scrolls the list to it.
 const ROWS_BEFORE_CURRENT: usize = 2;
@@ -27,7 +33,7 @@ const LIVE_LIST_ID: &str = "beside-list";
 #[derive(Clone, Debug)]
 pub struct InboxSidebar {
     pub list: InboxQuery,
-    lines: Vec<RequestLine>,
+    lines: Vec<RequestView>,
 }
 
 impl InboxSidebar {
@@ -36,11 +42,16 @@ impl InboxSidebar {
         let list = InboxQuery::from_url();
         // Use the inbox's page size, so that the list includes the current request.
         let seek = PageRequest { after: list.after.clone(), limit: None };
-        let lines = match requests::lines(system, caller, &list.filter(), &seek).await {
+        let period = list.period(Moment::for_caller(system, caller).await?.zone);
+        let mut lines = match requests::list_opened_in(system, caller, &list.filter(), period, &seek).await {
             Ok(found) => found.items,
             Err(Error::Invalid(_)) => Vec::new(),
             Err(error) => return Err(error.into()),
         };
+        if list.view == InboxTab::Waiting {
+            // As in the inbox, replaced requests come last.
+            lines.sort_by_key(|request| request.superseded_by.is_some());
+        }
         Ok(Self { list, lines })
     }
 
@@ -54,7 +65,7 @@ impl InboxSidebar {
     }
 
     /// Renders the list with the current request highlighted. Returns `None` if it has no other request.
-    pub fn view(self, current: RequestId) -> Option<AnyView> {
+    pub fn view(self, current: RequestId, moment: Moment) -> Option<AnyView> {
         let Self { list, lines } = self;
         if lines.iter().all(|line| line.id == current) {
             return None;
@@ -64,12 +75,13 @@ impl InboxSidebar {
             let href = list.tab_url(InboxTab::Others);
             view! { <a class="beside-more" href=href>{InboxTab::Others.title()} <Icon glyph=Glyph::ChevronRight /></a> }
         });
+        let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
         let reloads_for = if list.view == InboxTab::Waiting { "needed" } else { "" };
         let current_index = lines.iter().position(|line| line.id == current).unwrap_or_default();
         let rows = lines
             .into_iter()
             .enumerate()
-            .map(|(at, line)| row(line, &list, current, at + ROWS_BEFORE_CURRENT < current_index));
+            .map(|(at, line)| row(line, &list, current, at + ROWS_BEFORE_CURRENT < current_index, moment));
         let rows: Vec<_> = rows.collect();
         Some(
             view! {
@@ -80,6 +92,7 @@ impl InboxSidebar {
                         {others}
                     </nav>
                 </current-line>
+                {has_shortcuts.then(|| view! { <NeighbourKeys list=LIVE_LIST_ID.to_owned() /> })}
                 <Script name="current-line.js" text=include_str!("../../../../public/current-line.js") />
             }
             .into_any(),
@@ -88,9 +101,14 @@ impl InboxSidebar {
 }
 
 /// Renders a row. `is_far_above` marks rows that are more than [`ROWS_BEFORE_CURRENT`] rows above the current one.
-fn row(line: RequestLine, list: &InboxQuery, current: RequestId, is_far_above: bool) -> AnyView {
-    let emergency = line.bypassed || line.action == Action::BreakGlassInitiate;
-    let action_summary = format!("{} {}", line.verb, reveal_hidden(&line.target).0);
+fn row(line: RequestView, list: &InboxQuery, current: RequestId, is_far_above: bool, moment: Moment) -> AnyView {
+    let emergency = line.bypass.is_some() || line.action == Action::BreakGlassInitiate;
+    let action_summary = headline(&line);
+    let status = match line.state {
+        StateName::Pending => ApprovalProgress::from_request(&line)
+            .map(|ApprovalProgress { done, total, .. }| t!(request.approvals_progress, done, count = total)),
+        state => Some(state_appearance(state).2.to_owned()),
+    };
     let reason = one_line(&line.reason);
     let (title, action_summary) =
         if reason.is_empty() { (action_summary, None) } else { (reason, Some(action_summary)) };
@@ -103,11 +121,17 @@ fn row(line: RequestLine, list: &InboxQuery, current: RequestId, is_far_above: b
             <div class="row-main">
                 <p class="row-title">
                     <a href=list.request_url(line.id) aria-current=is_current><span class="row-reason" dir="auto">{title}</span></a>
-                    <DangerBadge dangers=line.dangers />
                 </p>
                 <p class="row-meta">
                     {action_summary.map(|action_summary| view! { <span>{action_summary}</span> })}
-                    <span><bdi>{reveal_hidden(&line.requester).0}</bdi></span>
+                    <span><bdi>{reveal_hidden(&line.requester.name).0}</bdi></span>
+                </p>
+                <p class="beside-status">
+                    <span>{status.map(|status| format!("{status} · "))} {moment.ago(line.created_at)}</span>
+                    {line.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
+                    {(line.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
+                    <DangerBadge dangers=line.payload.dangers />
+                    {line.stale.then(|| view! { <StaleBadge /> })}
                 </p>
                 <p class="row-meta" data-live-gone=""></p>
             </div>

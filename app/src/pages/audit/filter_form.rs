@@ -11,7 +11,8 @@ use super::kinds::{EventArea, KindPicker};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{ActiveFilter, Checkbox, Filters, Glyph, Icon, Menu, MenuItem, Select};
 use crate::moment::Moment;
-use crate::pages::filters::{DayFields, FilterChoices, choice_label, day_filter_label};
+use crate::pages::approvals::{InboxQuery, InboxTab};
+use crate::pages::filters::{DayFields, FilterChoices, Period, choice_label, day_filter_label};
 
 /// Renders the filter form. The request and session filters have no control, so they're kept in hidden fields and
 /// removed through their chips.
@@ -94,12 +95,23 @@ pub fn export_menu(query: &AuditQuery, verification: &VerificationView, moment: 
             </MenuItem>
         }
     });
+    let quarters = [Period::LastQuarter, Period::ThisQuarter].map(|period| {
+        let days = period.days(moment.local(moment.now).date_naive()).unwrap_or_default();
+        let href = InboxQuery { view: InboxTab::Decided, days, ..InboxQuery::default() }.export_url(moment.zone);
+        view! {
+            <MenuItem href icon=Glyph::Download>
+                <span class="menu-words">{period.title()} <small>{t!(audit.export_requests_hint)}</small></span>
+            </MenuItem>
+        }
+    });
     let button = view! { <Icon glyph=Glyph::Download /> {t!(audit.export)} }.into_any();
     view! {
         <Menu id="audit-export-menu" label button class="btn btn-secondary" end=true>
             <p class="menu-label">{description}</p>
             {formats.collect_view()}
             {key}
+            <p class="menu-label">{t!(audit.export_requests)}</p>
+            {quarters.collect_view()}
         </Menu>
     }
     .into_any()

@@ -27,7 +27,14 @@ use crate::session::{system, viewer};
 use crate::{AppError, page};
 
 /// The date range shortcuts above the list.
-const PERIODS: [Period; 4] = [Period::ThisWeek, Period::LastWeek, Period::LastMonth, Period::LastQuarter];
+const PERIODS: [Period; 6] = [
+    Period::ThisWeek,
+    Period::LastWeek,
+    Period::ThisMonth,
+    Period::LastMonth,
+    Period::ThisQuarter,
+    Period::LastQuarter,
+];
 
 struct SessionsPageData {
     query: SessionListQuery,

@@ -1,12 +1,12 @@
 //! The page of a break-glass session: its details, bypassed requests, timeline and review.
 
-use governance::StateName;
 use governance::event::{EventKind, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId};
 use governance::time::{duration_in_words, length_in_words};
 use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
+use governance::{Permission, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, AlertedMember, FollowUpOwner, SessionDetails};
@@ -15,7 +15,8 @@ use words::view;
 
 use crate::actions;
 use crate::components::break_glass::{
-    BypassedList, EndSessionForm, FollowUps, ReviewBadge, ReviewForm, SessionBadge, was_ended_by_holder,
+    BypassedList, EndSessionForm, FollowUps, ReviewBadge, ReviewForm, SessionActionButtons, SessionBadge,
+    was_ended_by_holder,
 };
 use crate::components::events::EventItem;
 use crate::components::markdown::Markdown;
@@ -39,6 +40,8 @@ struct SessionPageData {
     session_details: SessionDetails,
     bypassed: Vec<RequestView>,
     me: MemberId,
+    can_read_audit: bool,
+    can_open_requests: bool,
     /// Whether to show the confirmation for ending the session on the page itself (`?end`).
     confirm_end: bool,
     moment: Moment,
@@ -66,6 +69,8 @@ pub fn SessionPage() -> impl IntoView {
                 session_details,
                 bypassed,
                 me: caller.member,
+                can_read_audit: viewer.can(Permission::AuditRead),
+                can_open_requests: viewer.can(Permission::RequestsOpen),
                 confirm_end: ending,
                 moment: viewer.moment,
             })
@@ -75,7 +80,15 @@ pub fn SessionPage() -> impl IntoView {
 }
 
 fn render_page(data: SessionPageData) -> impl IntoView {
-    let SessionPageData { session_details, bypassed, me, confirm_end: ending, moment } = data;
+    let SessionPageData {
+        session_details,
+        bypassed,
+        me,
+        can_read_audit,
+        can_open_requests,
+        confirm_end: ending,
+        moment,
+    } = data;
     let SessionDetails { session, timeline, told, owners, .. } = session_details;
     let title = t!(break_glass_session.title, name = reveal_hidden(&session.holder.name).0);
     let active = session.state == SessionState::Active;
@@ -89,18 +102,28 @@ fn render_page(data: SessionPageData) -> impl IntoView {
         view! { <LinkButton href="#session-review" variant=Variant::Primary icon=Glyph::Eye>{t!(break_glass_session.review_button)}</LinkButton> }
     });
     let end = (session.can_revoke && ending)
-        .then(|| view! { <RevokeCard session=session.clone() expiring_requests=expiring_requests.clone() /> });
-    let dialog =
-        (session.can_revoke && !ending).then(|| view! { <RevokeDialog session=session.clone() expiring_requests /> });
+        .then(|| view! { <RevokeCard session=session.clone() expiring_requests=expiring_requests.clone() me /> });
+    let dialog = (session.can_revoke && !ending)
+        .then(|| view! { <RevokeDialog session=session.clone() expiring_requests me /> });
     let revoke = (session.can_revoke && !ending).then(|| {
-        view! { <Button opens=REVOKE_DIALOG_ID variant=Variant::Danger icon=Glyph::X>{t!(break_glass_session.end_button)}</Button> }
+        view! { <Button opens=REVOKE_DIALOG_ID variant=Variant::DangerQuiet icon=Glyph::X>{t!(break_glass_session.end_button)}</Button> }
     });
     let hazard = active.then(|| {
+        // The holder's bar already says that the session is active.
+        if session.holder.id == me.0 && can_open_requests {
+            let session = session.clone();
+            return view! {
+                <Card title=t!(break_glass_session.act_title) description=t!(break_glass_session.act_text)><SessionActionButtons session /></Card>
+            }
+            .into_any();
+        }
+        let ends = moment.relative_time(session.ends_at);
         view! {
             <Notice tone=Tone::Hazard title=t!(break_glass_session.active_title)>
-                <p>{rich!(break_glass_session.active_text, when = moment.relative_time(session.ends_at))}</p>
+                <p>{rich!(break_glass_session.active_text, when = ends)}</p>
             </Notice>
         }
+        .into_any()
     });
     let end_item = unrecorded_end_item(&session, &timeline, moment);
     let refusals = [form::state_for::<RevokeSession>(), form::state_for::<FinishFollowUp>()];
@@ -119,7 +142,7 @@ fn render_page(data: SessionPageData) -> impl IntoView {
             {end}
             <div class="split">
                 <div class="stack">
-                    <div id="session-facts" data-live=""><SessionFacts session=session.clone() moment /></div>
+                    <div id="session-facts" data-live=""><SessionFacts session=session.clone() can_read_audit moment /></div>
                     <div id="session-bypassed" data-live=""><BypassedRequestsCard requests=bypassed me moment /></div>
                     <Card title=t!(break_glass_session.timeline_title)>
                         <div id="timeline" data-live=""><Timeline>
@@ -166,7 +189,7 @@ fn unrecorded_end_item(session: &SessionView, timeline: &[EventView], moment: Mo
 }
 
 #[component]
-fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
+fn SessionFacts(session: SessionView, can_read_audit: bool, moment: Moment) -> impl IntoView {
     let actions = session.actions.iter().copied();
     let actions: Vec<_> = actions
         .map(|action| view! { <li>{actions::name(action)} " " <Code>{action.to_string()}</Code></li> })
@@ -180,6 +203,9 @@ fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
             view! { {t!(break_glass_session.ended_by, name = reveal_hidden(&by.name).0)} {moment.full_and_relative(at)} }.into_any()
         }
         None => view! { {rich!(break_glass_session.expired, when = moment.full_and_relative(at))} }.into_any(),
+    });
+    let audit_link = can_read_audit.then(|| {
+        view! { <p><a class="link" href=format!("/audit?session={}", session.id)>{t!(break_glass_session.view_in_audit)}</a></p> }
     });
     let revoke_reason = session.revoked_because.clone();
     let length = chrono::TimeDelta::seconds(session.seconds);
@@ -199,6 +225,7 @@ fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
                     {(!revoke_reason.is_empty()).then(|| view! { <div class="quote"><Markdown text=revoke_reason.clone() /></div> })}
                 </Fact>
                 <Fact term=t!(break_glass_session.duration_term)>{duration}</Fact>
+                <Fact term=t!(break_glass_session.id_term)><Code>{session.id.to_string()}</Code> {audit_link}</Fact>
             </Facts>
         </Card>
     }
@@ -248,18 +275,13 @@ fn SessionReviewCard(session: SessionView, owners: Vec<FollowUpOwner>, moment: M
             }
             .into_any()
         }
-        (Debt::None, None) => {
-            view! { <p class="text-muted">{t!(break_glass_session.review_later)}</p> }.into_any()
-        }
+        (Debt::None, None) => view! { <p class="text-muted">{t!(break_glass_session.review_later)}</p> }.into_any(),
         (_, None) if session.can_review => view! {
             <p class="mb-3">{rich!(break_glass_session.you_can_review, due)}</p>
             <ReviewForm session=session.id owners />
         }
         .into_any(),
-        (_, None) => {
-            view! { <p>{rich!(break_glass_session.others_must_review, permission = <Code>"break_glass.review"</Code>, due)}</p> }
-                .into_any()
-        }
+        (_, None) => view! { <p>{rich!(break_glass_session.others_must_review, due)}</p> }.into_any(),
     };
     view! { <Card title=t!(break_glass_session.review_title)>{content}</Card> }
 }
@@ -283,23 +305,23 @@ fn NotifiedMembersCard(told: Vec<AlertedMember>) -> impl IntoView {
 }
 
 #[component]
-fn RevokeDialog(session: SessionView, expiring_requests: Vec<RequestView>) -> impl IntoView {
+fn RevokeDialog(session: SessionView, expiring_requests: Vec<RequestView>, me: MemberId) -> impl IntoView {
     let keep = view! { <Button closes=REVOKE_DIALOG_ID variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</Button> }
         .into_any();
     view! {
-        <Dialog id=REVOKE_DIALOG_ID title=t!(break_glass_session.end_title)><EndSessionForm session expiring=expiring_requests cancel=keep /></Dialog>
+        <Dialog id=REVOKE_DIALOG_ID title=t!(break_glass_session.end_title)><EndSessionForm session expiring=expiring_requests me cancel=keep /></Dialog>
     }
 }
 
 /// The confirmation of [`RevokeDialog`] as a card on the page. Users who end a session from another page are sent here
 /// if that would make approvals expire.
 #[component]
-fn RevokeCard(session: SessionView, expiring_requests: Vec<RequestView>) -> impl IntoView {
+fn RevokeCard(session: SessionView, expiring_requests: Vec<RequestView>, me: MemberId) -> impl IntoView {
     let href = format!("/break-glass/{}", session.id);
     let keep = view! { <LinkButton href variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</LinkButton> }
         .into_any();
     view! {
-        <Card title=t!(break_glass_session.end_title) id="end"><div class="form"><EndSessionForm session expiring=expiring_requests cancel=keep /></div></Card>
+        <Card title=t!(break_glass_session.end_title) id="end"><div class="form"><EndSessionForm session expiring=expiring_requests me cancel=keep /></div></Card>
     }
 }
 

@@ -61,7 +61,7 @@ pub fn RecentMetrics(
     }
 }
 
-/// Describes the change from the previous period, such as "3 more".
+/// Describes the change from the previous period, such as "Up 3".
 fn describe_count_change(count: PeriodComparison<u64>) -> String {
     let change = count.now.abs_diff(count.before);
     match count.now.cmp(&count.before) {
@@ -90,7 +90,7 @@ mod tests {
     #[test]
     fn changes_are_described_with_amount_and_direction() {
         let count = |now, before| describe_count_change(PeriodComparison { now, before });
-        assert_eq!([count(5, 2), count(2, 5), count(0, 0)], ["3 more", "3 fewer", "No change"]);
+        assert_eq!([count(5, 2), count(2, 5), count(0, 0)], ["Up 3", "Down 3", "No change"]);
         let length = |now, before| describe_duration_change(PeriodComparison { now, before });
         assert_eq!(length(Some(600), Some(1_800)), "20 min faster");
         assert_eq!(length(Some(7_200), Some(3_600)), "1 h slower");

@@ -8,10 +8,10 @@ use governance::{Permission, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, OtherActiveSession, SessionFilter, VisibleActiveSessions};
-use service::home::{self, OwnFollowUp, SetupProgress};
+use service::home::{self, OwnFollowUp};
 use service::insights::{self, RecentFigures};
 use service::page::PageRequest;
-use service::requests::{self, InboxCounts, Order, RequestListFilter, StatusFilter};
+use service::requests::{self, InboxCounts, RequestListFilter, StatusFilter};
 use service::{Caller, System};
 use words::view;
 
@@ -21,6 +21,7 @@ use super::task::{ActiveSessions, FollowUpTask, ReviewTask};
 use crate::components::requests::row::RequestRow;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, Size, Variant};
 use crate::moment::Moment;
+use crate::onboarding::{self, SetupStep};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
@@ -30,9 +31,9 @@ const MAX_ITEMS_PER_LIST: u64 = 5;
 struct HomePageData {
     viewer: Viewer,
     /// The onboarding progress. `None` after the organization's first approval, or if the user can't do the setup.
-    set_up: Option<SetupProgress>,
+    set_up: Option<Vec<SetupStep>>,
     counts: InboxCounts,
-    /// Requests that await the user's review. Emergencies come first, then the highest risk.
+    /// Requests that await the user's review. They have the inbox's order, with replaced ones last.
     approvals: Vec<RequestView>,
     /// Break-glass sessions that the user can review, oldest first.
     reviews: Vec<SessionView>,
@@ -53,11 +54,12 @@ async fn load() -> Result<HomePageData, AppError> {
     let waiting = RequestListFilter {
         status: Some(StatusFilter::Pending),
         needs_me: Some(true),
-        order: Order::Risk,
         emergencies_first: true,
         ..RequestListFilter::default()
     };
-    let mut approvals = requests::list(&system, caller, &waiting, &few).await?.items;
+    let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
+    let mut approvals = requests::list(&system, caller, &waiting, &more).await?.items;
+    approvals.sort_by_key(|request| request.superseded_by.is_some());
     approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     let (mut reviews, mut active_sessions) = (Vec::new(), viewer.active_break_glass.clone());
     if viewer.can(Permission::BreakGlassReview) {
@@ -74,14 +76,13 @@ async fn load() -> Result<HomePageData, AppError> {
             active_sessions.others = others.map(other).collect();
         }
         // Fetch extra rows, because the result includes the user's own sessions, which they can't review.
-        let more = PageRequest { after: None, limit: Some(5 * MAX_ITEMS_PER_LIST) };
         reviews = break_glass::list(&system, caller, SessionFilter::Owing, &more).await?.items;
         reviews.retain(|session| session.can_review);
         reviews.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
     }
     let Moment { now, zone } = viewer.moment;
     let today = start_of_day(now.with_timezone(&zone).date_naive(), zone);
-    let set_up = home::setup_progress(&system, caller).await?;
+    let set_up = onboarding::load_steps(&viewer).await?;
     let counts = viewer.counts;
     let mut own = if counts.mine > 0 { load_own_open_requests(&system, caller).await? } else { Vec::new() };
     own.retain(|request| approvals.iter().all(|other| other.id != request.id));
@@ -147,7 +148,7 @@ fn render_page(data: HomePageData) -> impl IntoView {
         <div class="page">
             <PageHeader title=t!(home.title) actions=view! { {actions} }.into_any() />
             <div id="home" class="stack" data-live="" data-live-requests="" data-live-sessions="">
-                {set_up.map(|set_up| view! { <Checklist set_up pending={pending > 0} viewer=viewer.clone() /> })}
+                {set_up.map(|steps| view! { <Checklist steps /> })}
                 <TaskList counts approvals reviews follow_ups me moment />
                 <OwnRequests requests=own open me moment />
                 {active.then(|| view! { <ActiveSessions mine others moment /> })}

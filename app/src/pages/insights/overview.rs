@@ -165,17 +165,16 @@ fn wait_time_cards(view: &InsightsView, span: Span) -> AnyView {
         view! { <Card title=t!(insights.by_project) flush=true><GroupTable name=t!(insights.project_column) groups=projects /></Card> }
     });
     view! {
-        <Card title=t!(insights.charts_title)>
+        <Card title=t!(insights.charts_title) description=t!(insights.charts_description)>
             <div class="stack">
                 <div class="charts">
                     <Chart title=t!(insights.review_chart) steps=reviews />
                     <Chart title=t!(insights.decision_chart) steps=decisions />
                 </div>
-                <Legend />
                 <Disclosure summary=t!(insights.show_table)><PeriodTable periods=table /></Disclosure>
             </div>
         </Card>
-        <Card title=t!(insights.by_policy) flush=true><GroupTable name=t!(insights.policy_column) groups=policies /></Card>
+        <Card title=t!(insights.by_policy) flush=true><GroupTable name=t!(insights.policy_column) groups=policies /><div class="px-4 py-2"><Legend /></div></Card>
         {teams}
         {projects}
     }

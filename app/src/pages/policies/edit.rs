@@ -9,6 +9,7 @@ use leptos_meta::Title;
 use words::view;
 
 use super::{data, policy_breadcrumbs};
+use crate::components::policies::binding_name;
 use crate::components::policies::editor::{EditedVersion, NewPolicyDefaults, PolicyEditor, PolicyEditorOptions};
 use crate::form::{self, FormState};
 use crate::kit::{Choice, Notice, PageHeader, Tone};
@@ -60,7 +61,8 @@ fn render(
 ) -> impl IntoView + use<> {
     let id = policy.id;
     let draft = context.draft(&form, &policy.body, &NewPolicyDefaults::default());
-    let bound: Vec<String> = policy.bindings.iter().map(|binding| binding.name.clone()).collect();
+    let bound: Vec<String> =
+        policy.bindings.iter().map(|binding| binding_name(binding, &policy.body.conditions.environments)).collect();
     let edited = EditedVersion { id, base: base_version(&form, policy.version) };
     let conflict_notice = form.has_edit_conflict().then(|| {
         let href = format!("/approval-policies/{id}/versions");

@@ -120,7 +120,7 @@ fn render(data: PolicyPageData) -> impl IntoView {
     let (id, name, archived) = (policy.id, policy.body.name.clone(), policy.archived);
     let level = policy.body.scope.parse().unwrap_or(Scope::Organization);
     let badges = view! {
-        <Badge icon=scope_icon(level)>{scope_title(level)}</Badge>
+        {policy.bindings.is_empty().then(|| view! { <Badge icon=scope_icon(level)>{scope_title(level)}</Badge> })}
         {archived.then(|| view! { <Badge icon=Glyph::Archive>{t!(policies.archived)}</Badge> })}
     };
     // The empty bindings card already says that the policy is unbound.
@@ -189,7 +189,7 @@ fn bindings_card(policy: &PolicyView, organization: OrganizationId, can_manage: 
         .into_any()
     } else {
         let caption = t!(bindings.caption, policy = policy.body.name);
-        view! { <BindingTable caption bindings=policy.bindings.clone() organization next /> }.into_any()
+        view! { <BindingTable caption bindings=policy.bindings.clone() environments=policy.body.conditions.environments.clone() organization next /> }.into_any()
     };
     view! {
         <BindingChangeErrors />

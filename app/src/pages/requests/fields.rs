@@ -6,6 +6,7 @@ use governance::wire::requests::TargetBody;
 use service::requests::RequestDetail;
 
 use crate::actions;
+use crate::components::break_glass::SessionAction;
 use crate::components::requests::is_in_request_form;
 use crate::form::FormState;
 use crate::kit::Choice;
@@ -48,6 +49,29 @@ impl RequestFormValues {
             text,
             before,
             resubmission_of: request.id.to_string(),
+        }
+    }
+
+    /// Fills in an action of the user's break-glass session, with the session's reason.
+    pub fn from_session(
+        action: &SessionAction,
+        reason: &str,
+        projects: &[ProjectView],
+        clusters: &[ClusterView],
+    ) -> Self {
+        let id = action.target.as_ref().and_then(|place| place.id);
+        let environments = projects.iter().flat_map(|project| &project.environments);
+        Self {
+            action: action.action.key().to_owned(),
+            project: projects.iter().find(|one| Some(one.id) == id).map(|one| one.slug.clone()).unwrap_or_default(),
+            environment: environments
+                .map(|one| one.id)
+                .find(|one| Some(*one) == id)
+                .map(|id| id.to_string())
+                .unwrap_or_default(),
+            cluster: clusters.iter().find(|one| Some(one.id) == id).map(|one| one.slug.clone()).unwrap_or_default(),
+            reason: reason.to_owned(),
+            ..Self::default()
         }
     }
 

@@ -5,10 +5,11 @@ use governance::ids::RequestId;
 use governance::wire::directory::{ClusterView, ProjectView};
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::{directory, requests};
+use service::{System, break_glass, directory, requests};
 use words::view;
 
 use super::fields::{self, RequestFormValues};
+use crate::components::break_glass::SessionAction;
 use crate::components::requests::preview::LiveRequestPreview;
 use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{
@@ -16,7 +17,7 @@ use crate::kit::{
     PageHeader, Select, TextArea, TextInput, Tone, Variant,
 };
 use crate::server_functions::requests::{GatePreview, OpenRequest, load_gate_preview};
-use crate::session::{system, viewer};
+use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
 
 /// The form's element id, which the live preview uses to watch its fields.
@@ -66,11 +67,11 @@ pub fn NewRequestPage() -> impl IntoView {
                 None => None,
             };
             let form = form::state_for::<OpenRequest>();
-            let fields = earlier
-                .as_ref()
-                .map(|earlier| RequestFormValues::from_request(earlier, &projects))
-                .unwrap_or_default()
-                .with_submitted(&form);
+            let fields = match &earlier {
+                Some(earlier) => RequestFormValues::from_request(earlier, &projects),
+                None => load_session_values(&system, &viewer, &projects, &clusters).await?.unwrap_or_default(),
+            };
+            let fields = fields.with_submitted(&form);
             let first = match fields.action.as_str() {
                 "" => None,
                 action => Some(load_gate_preview(action, &fields.target(), &fields.reason).await),
@@ -89,6 +90,20 @@ pub fn NewRequestPage() -> impl IntoView {
         },
         render,
     )
+}
+
+/// Returns the values for the action of the user's break-glass session that the URL names, or for its only action.
+async fn load_session_values(
+    system: &System,
+    viewer: &Viewer,
+    projects: &[ProjectView],
+    clusters: &[ClusterView],
+) -> Result<Option<RequestFormValues>, AppError> {
+    let Some(active) = &viewer.active_break_glass.mine else { return Ok(None) };
+    let session = break_glass::show(system, &viewer.caller, active.id).await?;
+    let (all, key) = (SessionAction::all(&session, &viewer.actions), page::query("session-action"));
+    let action = all.iter().find(|one| all.len() == 1 || Some(one.key()) == key);
+    Ok(action.map(|action| RequestFormValues::from_session(action, &session.reason, projects, clusters)))
 }
 
 fn render(data: NewRequestPageData) -> impl IntoView {

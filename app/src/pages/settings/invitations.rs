@@ -27,6 +27,8 @@ struct InvitationsPageData {
     viewer: Viewer,
     invitations: Vec<InvitationView>,
     teams: Vec<Ref>,
+    /// The ids of the teams in which the first policy still lacks an approver.
+    missing_teams: Vec<String>,
     roles: Vec<OrgRoleView>,
     /// The deactivated member whose email address the viewer just tried to invite.
     deactivated: Option<MemberView>,
@@ -43,7 +45,9 @@ pub fn InvitationsPage() -> impl IntoView {
 
 async fn load() -> Result<InvitationsPageData, AppError> {
     let (system, viewer) = (system()?, require_permission(Permission::MembersManage).await?);
+    let shortage = service::home::setup_status(&system, &viewer.caller).await?.and_then(|status| status.shortage);
     Ok(InvitationsPageData {
+        missing_teams: shortage.iter().flat_map(|shortage| &shortage.teams).map(|team| team.id.to_string()).collect(),
         invitations: invitations::list(&system, &viewer.caller).await?,
         teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
@@ -66,7 +70,16 @@ async fn find_deactivated_invitee(system: &System, viewer: &Viewer) -> Result<Op
 }
 
 fn render(data: InvitationsPageData) -> impl IntoView {
-    let InvitationsPageData { viewer, invitations, teams, roles, deactivated, sends_email: mail, moment } = data;
+    let InvitationsPageData {
+        viewer,
+        invitations,
+        teams,
+        missing_teams,
+        roles,
+        deactivated,
+        sends_email: mail,
+        moment,
+    } = data;
     let deactivated = deactivated.map(|member| {
         let title = t!(invitations.deactivated_title, name = member.name);
         view! {
@@ -94,7 +107,7 @@ fn render(data: InvitationsPageData) -> impl IntoView {
                 errors={form::state_for::<RevokeInvitation>().problems(&[])}
             />
             {deactivated}
-            <InviteCard teams roles mail />
+            <InviteCard teams team_ids=missing_teams roles mail />
             <InvitationTable invitations moment />
         </SettingsFrame>
     }
@@ -103,7 +116,7 @@ fn render(data: InvitationsPageData) -> impl IntoView {
 /// The invitation form. `mail` is whether invitations are also emailed. The built-in role `member` is preselected, and
 /// is also the default if no role is selected.
 #[component]
-fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
+fn InviteCard(teams: Vec<Ref>, team_ids: Vec<String>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<InviteMember>());
     let default_roles = roles.iter().filter(|role| role.built_in && role.name == "member");
     let with_roles = default_roles.map(|role| role.id.to_string()).collect();
@@ -124,7 +137,7 @@ fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl Into
                 >
                     <TextInput kind="email" value=email autocomplete="off" />
                 </Field>
-                <MembershipFields form role_ids=with_roles teams roles />
+                <MembershipFields form role_ids=with_roles team_ids teams roles />
                 <div class="actions">
                     <Button variant=Variant::Primary icon=Glyph::UserPlus>{t!(invitations.invite)}</Button>
                 </div>

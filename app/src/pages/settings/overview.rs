@@ -13,14 +13,15 @@ use crate::session::viewer;
 #[component]
 pub fn SettingsPage() -> impl IntoView {
     page::load_in_frame(viewer(), |viewer| {
-        let cards: Vec<_> = SettingsSection::accessible_with(&viewer.permissions)
-            .map(|section| view! { <SectionCard section /> })
-            .collect();
+        let groups = SettingsSection::groups_for(&viewer.permissions).into_iter().map(|(title, sections)| {
+            let cards = sections.into_iter().map(|section| view! { <SectionCard section /> }).collect_view();
+            view! { <section class="section"><h2>{title}</h2> <ul class="grid gap-3 sm:grid-cols-2 lg:grid-cols-3">{cards}</ul></section> }
+        });
         view! {
             <Title text=t!(settings.title) />
             <div class="page">
                 <PageHeader title=t!(settings.title) description=t!(settings.description) />
-                <ul class="grid gap-3 sm:grid-cols-2 lg:grid-cols-3">{cards}</ul>
+                {groups.collect_view()}
             </div>
         }
     })

@@ -1,12 +1,13 @@
 //! The secret of an API token that was just created or rotated.
 
+use governance::policy::production::production_names;
 use leptos::prelude::*;
 use service::directory::environments;
 use words::view;
 
 use crate::components::OneTimeSecretCard;
 use crate::components::settings::example_run_command;
-use crate::kit::CodeBlock;
+use crate::kit::{CodeBlock, CopyButton};
 use crate::session::{Viewer, system};
 use crate::{AppError, form};
 
@@ -22,8 +23,11 @@ impl NewTokenSecret {
     pub(super) async fn load(viewer: &Viewer, started_by: Option<&str>) -> Result<Option<Self>, AppError> {
         let Some(secret) = form::secret() else { return Ok(None) };
         let system = system()?;
-        let first_environment = environments::list(&system, &viewer.caller).await?.into_iter().next();
-        let example = example_run_command(system.base_url(), &secret, first_environment.as_ref(), started_by);
+        let all = environments::list(&system, &viewer.caller).await?;
+        // Production most likely has a policy, so that the example waits for an approval.
+        let production = production_names(all.iter().map(|environment| environment.name.as_str()));
+        let environment = all.iter().find(|environment| production.contains(&environment.name)).or(all.first());
+        let example = example_run_command(system.base_url(), &secret, environment, started_by);
         Ok(Some(Self { secret, example }))
     }
 }
@@ -41,7 +45,8 @@ pub(super) fn TokenSecretCard(token: NewTokenSecret) -> impl IntoView {
         >
             <div class="grid gap-2">
                 <p class="field-label">{t!(tokens.try_title)}</p>
-                <CodeBlock label=t!(tokens.try_example) text=example />
+                <CodeBlock label=t!(tokens.try_example) text=example.clone() />
+                <div class="actions"><CopyButton text=example label=t!(tokens.copy_commands).to_owned() /></div>
                 <p class="field-hint">{rich!(tokens.try_hint, link = <a class="link" href="/docs/cli">{t!(tokens.install_cli)}</a>)}</p>
             </div>
         </OneTimeSecretCard>

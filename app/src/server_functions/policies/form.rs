@@ -13,6 +13,9 @@ use super::applies_to::AppliesTo;
 use super::protected::ProtectedActions;
 use crate::form::FormState;
 
+pub const ANY_TEAM: &str = "any";
+pub const NEW_TEAM: &str = "new";
+
 /// The fields that the editor posts, as text. Missing fields count as empty.
 ///
 /// Lists are posted as `actions[]` and so on. Each `more_*` field holds free text whose entries are added to the
@@ -56,7 +59,10 @@ pub struct PolicyForm {
     pub required_teams: Vec<String>,
     #[serde(rename = "quorum.requiredTeamIds.more")]
     pub more_required_teams: String,
-    /// Comma-separated names of required teams to create with the policy.
+    /// The sentence's choices of required teams: an id, [`ANY_TEAM`] or [`NEW_TEAM`].
+    pub teams: Vec<String>,
+    /// Comma-separated names of required teams to create with the policy. Ignored if the sentence has choices and none
+    /// is [`NEW_TEAM`].
     #[serde(rename = "newTeams")]
     pub new_teams: String,
     #[serde(rename = "quorum.requiredOrgRoles")]
@@ -123,6 +129,7 @@ impl PolicyForm {
             more_required_users: one("quorum.requiredUserIds.more"),
             required_teams: many("quorum.requiredTeamIds"),
             more_required_teams: one("quorum.requiredTeamIds.more"),
+            teams: many("teams"),
             new_teams: one("newTeams"),
             required_roles: many("quorum.requiredOrgRoles"),
             more_required_roles: one("quorum.requiredOrgRoles.more"),
@@ -154,6 +161,9 @@ impl PolicyForm {
             Some(AppliesTo::Named(names)) => names.clone(),
             _ => Vec::new(),
         };
+        let new_teams = self.new_team_names();
+        let in_sentence = self.teams.into_iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str()));
+        let others = append_names(self.required_teams, &self.more_required_teams);
         let ProtectedActions { actions, except_actions } = ProtectedActions::parse(&self.protects, self.actions);
         PolicyBody {
             name: self.name,
@@ -170,10 +180,7 @@ impl PolicyForm {
                 min_approvals: parse_number(&self.min_approvals).unwrap_or(0),
                 min_distinct_teams: parse_number(&self.min_distinct_teams).unwrap_or(0),
                 required_user_ids: append_people(self.required_users, &self.more_required_users),
-                required_team_ids: append_names(
-                    append_names(self.required_teams, &self.more_required_teams),
-                    &self.new_teams,
-                ),
+                required_team_ids: in_sentence.chain(others).chain(new_teams).collect(),
                 required_org_roles: append_names(self.required_roles, &self.more_required_roles),
             },
             conditions: ConditionsBody {
@@ -207,7 +214,8 @@ impl PolicyForm {
 
     /// Returns the names of the teams to create with the policy, if they don't exist yet.
     pub fn new_team_names(&self) -> Vec<String> {
-        append_names(Vec::new(), &self.new_teams)
+        let is_chosen = self.teams.is_empty() || self.teams.iter().any(|team| team == NEW_TEAM);
+        append_names(Vec::new(), if is_chosen { &self.new_teams } else { "" })
     }
 }
 
@@ -312,6 +320,15 @@ mod tests {
         let body = named.into_body();
         assert_eq!((body.scope.as_str(), body.conditions.environments.len()), ("organization", 3));
         assert_eq!(valid_form().into_body().scope, "project", "nowhere yet: the scope that was chosen");
+    }
+
+    #[test]
+    fn typed_team_counts_only_while_the_sentence_chooses_a_new_team() {
+        let teams = |choice: &str| {
+            let form = PolicyForm { teams: vec![choice.into()], new_teams: "SRE".into(), ..valid_form() };
+            form.into_body().quorum.required_team_ids
+        };
+        assert_eq!([teams(NEW_TEAM), teams("7"), teams(ANY_TEAM)], [vec!["SRE"], vec!["7"], vec![]]);
     }
 
     #[test]

@@ -8,6 +8,9 @@ use service::{Caller, System};
 use super::request_url;
 use crate::page;
 
+/// The number of requests among which one is searched that no newer request replaces.
+const MAX_SEARCHED: u64 = 20;
+
 /// Returns request `number` if it needs the viewer's review, or else the first request that does. Errors give `None`,
 /// because the review is already recorded.
 pub(super) async fn next_to_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
@@ -21,8 +24,8 @@ pub(super) async fn next_to_review(system: &System, caller: &Caller, number: Opt
 async fn first_needing_review(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
     let filter =
         RequestListFilter { needs_me: Some(true), number, emergencies_first: true, ..RequestListFilter::default() };
-    let found = requests::lines(system, caller, &filter, &PageRequest { after: None, limit: Some(1) }).await;
-    found.ok()?.items.first().map(|line| line.id)
+    let found = requests::list(system, caller, &filter, &PageRequest { after: None, limit: Some(MAX_SEARCHED) }).await;
+    found.ok()?.items.iter().find(|request| request.superseded_by.is_none()).map(|request| request.id)
 }
 
 /// Returns a request's URL with `list`, the query string of the list shown next to it. Drops a query that isn't safe in

@@ -12,6 +12,8 @@ use crate::AppError;
 #[derive(Clone, Debug, PartialEq)]
 pub struct GatePreview {
     pub gate: Gate,
+    /// Whether a policy requires a reason, and `gate` is the result once the request has one.
+    pub lacks_only_reason: bool,
     /// The policies that would apply, enforced ones first.
     pub policies: Vec<PreviewedPolicy>,
     /// The fewest members whose approvals would complete the request. `None` if it needs no approval or can't get it.
@@ -88,7 +90,15 @@ pub async fn load_gate_preview(
 
     use governance::{Action, Executor};
 
-    let preview = service::requests::preview(&system()?, &caller().await?, action, target, reason).await?;
+    let (system, caller) = (system()?, caller().await?);
+    let mut preview = service::requests::preview(&system, &caller, action, target, reason).await?;
+    let mut lacks_only_reason = false;
+    if preview.gate == Gate::Blocked && reason.trim().is_empty() {
+        // A form that isn't filled in yet isn't blocked. Show what happens once it has a reason.
+        let with_reason = service::requests::preview(&system, &caller, action, target, "a reason").await?;
+        lacks_only_reason = with_reason.gate != Gate::Blocked;
+        preview = if lacks_only_reason { with_reason } else { preview };
+    }
     let mut policies: Vec<_> = preview
         .policies
         .into_iter()
@@ -114,6 +124,7 @@ pub async fn load_gate_preview(
     };
     Ok(GatePreview {
         gate: preview.gate,
+        lacks_only_reason,
         policies,
         finish: preview.finish,
         freezes: preview.freezes,

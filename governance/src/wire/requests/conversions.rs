@@ -146,7 +146,7 @@ impl RequestView {
             },
             created_at: request.opened_at,
             expires_at: request.state.deadline().filter(|_| !state.is_final()),
-            since: state_entered_at(request, now),
+            since: request.state_since(now),
             stale: request.is_stale(now),
             url: format!("{base_url}/approvals/{}", request.id),
             policies: progress(true),
@@ -378,23 +378,6 @@ pub fn target_body(target: &Target, directory: &Directory) -> TargetBody {
         project: target.project.map(|id| directory.project(id).map_or(id.to_string(), |project| project.slug.clone())),
         environment: target.environment.map(|id| directory.environment(id).map_or(id.to_string(), |e| e.name.clone())),
         cluster: target.cluster.map(|id| directory.cluster(id).map_or(id.to_string(), |cluster| cluster.slug.clone())),
-    }
-}
-
-fn state_entered_at(request: &Request, now: Timestamp) -> Timestamp {
-    // A request is expired from its deadline on, even if the expiry hasn't been recorded yet.
-    if let Some(deadline) = request.state.deadline().filter(|deadline| now >= *deadline) {
-        return deadline;
-    }
-    match &request.state {
-        State::Pending { .. } => request.opened_at,
-        State::Approved { at, .. }
-        | State::Executing { at, .. }
-        | State::Succeeded { at, .. }
-        | State::Failed { at, .. }
-        | State::Rejected { at, .. }
-        | State::Cancelled { at, .. }
-        | State::Expired { at, .. } => *at,
     }
 }
 

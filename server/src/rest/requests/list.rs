@@ -1,11 +1,14 @@
 //! The REST endpoint that lists requests.
 
 use axum::extract::State;
+use chrono::{DateTime, Utc};
+use governance::FieldErrors;
 use governance::action::ActionType;
 use governance::request::StateName;
 use governance::wire::Page;
 use governance::wire::requests::RequestView;
 use serde::Deserialize;
+use service::requests::{OpenedIn, StatusFilter};
 use service::{System, requests};
 use utoipa::IntoParams;
 
@@ -44,6 +47,10 @@ pub(super) struct Filter {
     #[serde(default)]
     #[param(required = false)]
     stale: bool,
+    /// Only requests that were opened at or after this time.
+    from: Option<DateTime<Utc>>,
+    /// Only requests that were opened before this time.
+    until: Option<DateTime<Utc>>,
     /// The request with this number.
     #[param(minimum = 1)]
     number: Option<i64>,
@@ -72,9 +79,8 @@ pub(super) async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<RequestView>>, Problem> {
-    let states = ["pending", "decided"].into_iter().chain(StateName::ALL.into_iter().skip(1).map(StateName::word));
     let request_filter = requests::RequestListFilter {
-        status: parse_enum_param("status", filter.status.as_deref(), &states.collect::<Vec<_>>())?,
+        status: parse_status(filter.status.as_deref())?,
         kind: parse_enum_param("type", filter.kind.as_deref(), &ActionType::ALL.map(ActionType::word))?,
         can_approve: filter.can_approve,
         needs_me: filter.needs_me,
@@ -92,12 +98,18 @@ pub(super) async fn list(
         emergencies_first: false,
     };
     let seek = parse_pagination(filter.after, filter.limit)?;
+    let period = OpenedIn { from: filter.from, until: filter.until };
     let page = if filter.eligible.unwrap_or(true) {
-        requests::list(&system, &caller, &request_filter, &seek).await?
+        requests::list_opened_in(&system, &caller, &request_filter, period, &seek).await?
     } else {
-        requests::list_with_counts(&system, &caller, &request_filter, &seek).await?
+        requests::list_opened_in_with_counts(&system, &caller, &request_filter, period, &seek).await?
     };
     Ok(Json(page))
+}
+
+pub(super) fn parse_status(text: Option<&str>) -> Result<Option<StatusFilter>, FieldErrors> {
+    let states = ["pending", "decided"].into_iter().chain(StateName::ALL.into_iter().skip(1).map(StateName::word));
+    parse_enum_param("status", text, &states.collect::<Vec<_>>())
 }
 
 fn validate_request_number(value: i64) -> Result<u64, Problem> {

@@ -1,6 +1,7 @@
 //! REST endpoints under `/requests`, to open, view, review and run requests.
 
 mod execution;
+mod export;
 mod gate;
 mod list;
 mod nudges;
@@ -16,6 +17,7 @@ use crate::state::AppState;
 pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default()
         .merge(open::routes())
+        .merge(export::routes())
         .merge(show::routes())
         .merge(gate::routes())
         .merge(reviews::routes())

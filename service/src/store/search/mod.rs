@@ -43,6 +43,8 @@ pub struct RequestCriteria {
     pub kind: Option<ActionType>,
     pub requester: Option<MemberId>,
     pub number: Option<u64>,
+    /// The lowest request number to include. [`select_by_ids`] ignores it.
+    pub min_number: Option<i64>,
     /// The highest request number to include. [`select_by_ids`] ignores it.
     pub max_number: Option<i64>,
     /// Groups of resource ids. A request must involve at least one resource of each group, so an empty group matches
@@ -51,7 +53,7 @@ pub struct RequestCriteria {
     pub policy: Option<TemplateId>,
     /// Matches pending requests that were opened before this time.
     pub stale_before: Option<Timestamp>,
-    /// A range of opening times. Use it only for pending requests, which are few.
+    /// A range of opening times. For other than pending requests, narrow the scan with [`number_range`] too.
     pub opened: OpenedBetween,
     pub text: Option<TextQuery>,
     /// Matches the requests that one member can approve (`true`) or can't approve (`false`).
@@ -106,6 +108,28 @@ pub async fn find(
         find_in_database(tx, organization, criteria, *page, now).await?
     };
     from_rows(tx, rows, now).await
+}
+
+/// Returns the lowest and the highest number of the requests that were opened in a period, if there are any. It reads
+/// only the index of opening times.
+pub async fn number_range(
+    tx: &Tx,
+    organization: OrganizationId,
+    opened: OpenedBetween,
+) -> Result<Option<(i64, i64)>, Error> {
+    use requests::Column as C;
+    // Without the addition, both databases would search the index of numbers, from one end of the history.
+    let number = || Expr::col((requests::Entity, C::Number)).add(0);
+    let mut query = Query::select();
+    query
+        .expr(number().min())
+        .expr(number().max())
+        .from(requests::Entity)
+        .and_where(C::OrganizationId.eq(organization.0));
+    query.and_where_option(opened.after.map(|after| C::OpenedAt.gt(after)));
+    query.and_where_option(opened.through.map(|through| C::OpenedAt.lte(through)));
+    let Some(row) = tx.query_one(&query).await? else { return Ok(None) };
+    Ok(row.try_get_by_index::<Option<i64>>(0)?.zip(row.try_get_by_index::<Option<i64>>(1)?))
 }
 
 /// Returns the matching requests among a short list of `ids`, sorted by `order`.
@@ -199,6 +223,7 @@ async fn find_in_cache(
         kind,
         requester,
         number,
+        min_number,
         max_number: through,
         resource_groups: places,
         policy,
@@ -216,6 +241,7 @@ async fn find_in_cache(
         || policy.is_some()
         || text.is_some()
         || number.is_some()
+        || min_number.is_some()
         || through.is_some()
     {
         return Ok(None);
@@ -281,7 +307,10 @@ async fn find_by_rare_text(
             && page.after.is_none_or(|after| rank(row) > after.sort_key())
     });
     if unknown_through > 0 {
-        let older = RequestCriteria { max_number: Some(unknown_through), ..criteria.clone() };
+        let older = RequestCriteria {
+            max_number: Some(criteria.max_number.map_or(unknown_through, |max| Ord::min(max, unknown_through))),
+            ..criteria.clone()
+        };
         rows.extend(find_in_database(tx, organization, &older, *page, now).await?);
     }
     rows.sort_by_key(rank);
@@ -311,6 +340,7 @@ pub fn select(
     let number = source.add_from_clause(&mut query).into_column_ref();
     let number = || Expr::col(number.clone());
     query.cond_where(conditions(organization, criteria, source, now)).limit(page.limit);
+    query.and_where_option(criteria.min_number.map(|from| number().gte(from)));
     query.and_where_option(criteria.max_number.map(|through| number().lte(through)));
     let rank = || Expr::col((requests::Entity, requests::Column::RiskRank));
     match page.after {

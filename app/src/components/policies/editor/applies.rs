@@ -10,15 +10,12 @@ use super::choices::{PolicyEditorOptions, danger_choices, weekday_choices};
 use super::form_state::FormHandle;
 use super::picker::{PickedItem, Picker, PickerKind};
 use crate::components::zones::ZoneList;
-use crate::kit::{
-    Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextArea, TextInput,
-};
+use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, TextArea, TextInput};
 
 /// The number of existing labels that the hint lists as examples.
 const MAX_LABEL_EXAMPLES: usize = 5;
 
-/// Fields for environments, labels, kinds of change, weekdays, hours, the required reason and requests with an
-/// unknown initiator.
+/// Fields for environments, labels, kinds of change, weekdays and hours.
 #[component]
 pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
     let stored = stored.conditions;
@@ -45,12 +42,6 @@ pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: Pol
     let start = form.value("conditions.startHour", &number(stored.start_hour));
     let end = form.value("conditions.endHour", &number(stored.end_hour));
     let zone = form.value("conditions.timezone", stored.timezone.as_deref().unwrap_or_default());
-    let triggers = vec![
-        Choice::new("block", t!(editor.unknown_starter_block)),
-        Choice::new("block-unproved", t!(editor.unknown_starter_block_unproved)),
-        Choice::new("allow", t!(editor.unknown_starter_allow)),
-    ];
-    let trigger = form.value("conditions.unknownTrigger", stored.unknown_trigger.as_deref().unwrap_or_default());
     let zone_hint = t!(editor.zone_hint, zone = options.zone);
     view! {
         <div class="form">
@@ -108,20 +99,6 @@ pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: Pol
                     hint=t!(editor.time_match_hint)
                     error=form.error("conditions.timeMatch")
                 />
-                <Checkbox
-                    name="conditions.requireReason"
-                    label=t!(editor.require_reason_label)
-                    hint=t!(editor.require_reason_hint)
-                    checked=form.is_selected("conditions.requireReason", "true", stored.require_reason)
-                />
-                <Field
-                    name="conditions.unknownTrigger"
-                    label=t!(editor.unknown_starter_label)
-                    hint=t!(editor.unknown_starter_hint)
-                    error=form.error("conditions.unknownTrigger")
-                >
-                    <Select choices=triggers selected=trigger blank=t!(editor.unknown_starter_default) />
-                </Field>
         </div>
     }
 }

@@ -35,7 +35,7 @@ pub(super) fn ApproverFields(form: FormHandle, stored: PolicyBody, options: Poli
                 error=form.error("approvers")
             />
             <div class="form group-has-[#approvers:checked]:hidden">
-                <RosterField form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=PickerKind::Teams available=options.teams stored=approvers.teams />
+                <RosterField form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=PickerKind::Teams available=options.teams.clone() stored=approvers.teams />
                 <RosterField form name="approvers.orgRoles" legend=t!(editor.approving_roles_label) kind=PickerKind::OrgRoles available=options.roles.clone() stored=approvers.org_roles />
                 <RosterField form name="approvers.users" legend=t!(editor.approving_members_label) kind=PickerKind::Members available=options.members.clone() stored=approvers.users />
             </div>
@@ -47,6 +47,7 @@ pub(super) fn ApproverFields(form: FormHandle, stored: PolicyBody, options: Poli
             >
                 <NumberInput value=teams />
             </Field>
+            <RosterField form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=PickerKind::Teams available=options.teams stored=Vec::new() />
             <RosterField form name="quorum.requiredOrgRoles" legend=t!(editor.required_roles_label) kind=PickerKind::OrgRoles available=options.roles stored=quorum.required_org_roles />
             <RosterField form name="quorum.requiredUserIds" legend=t!(editor.required_people_label) kind=PickerKind::Members available=options.members stored=quorum.required_user_ids />
             <Checkbox

@@ -1,4 +1,4 @@
-//! The editor's optional sections: approvers, conditions and reminders. Only sections in use start expanded.
+//! The editor's optional sections: approvers, conditions, requirements and reminders. Only those in use start expanded.
 
 use governance::policy::PolicyBody;
 use governance::policy::draft::ConditionsBody;
@@ -10,6 +10,7 @@ use super::approval::ApproverFields;
 use super::choices::PolicyEditorOptions;
 use super::form_state::FormHandle;
 use super::reminders::ReminderFields;
+use super::requirements::RequirementFields;
 use crate::form::FormState;
 use crate::kit::{Card, Disclosure};
 use crate::server_functions::policies::form::PolicyForm;
@@ -19,6 +20,7 @@ use crate::server_functions::policies::form::PolicyForm;
 pub(super) struct ExpandedSections {
     approvers: bool,
     conditions: bool,
+    requirements: bool,
     reminders: bool,
 }
 
@@ -49,21 +51,25 @@ impl ExpandedSections {
             [&quorum.required_user_ids, &quorum.required_org_roles].iter().any(|names| !names.is_empty());
         let has_hours = start_hour.is_some() || end_hour.is_some() || timezone.is_some();
         let has_filters = !environments.is_empty() || !weekdays.is_empty() || !labels.is_empty() || !changes.is_empty();
-        let approver_fields =
-            ["approvers", "quorum.minDistinctTeams", "quorum.requiredUserIds", "quorum.requiredOrgRoles"];
+        let approver_fields = [
+            "approvers",
+            "quorum.minDistinctTeams",
+            "quorum.requiredTeamIds",
+            "quorum.requiredUserIds",
+            "quorum.requiredOrgRoles",
+        ];
         Self {
             approvers: body.approvers.is_some()
                 || quorum.min_distinct_teams != 0
                 || has_required_approvers
+                || !form.values("quorum.requiredTeamIds", &[]).is_empty()
+                || !form.value("quorum.requiredTeamIds.more", "").is_empty()
                 || body.requester_can_approve
                 || body.require_step_up
                 || body.allow_delegates
                 || has_error(&approver_fields),
-            conditions: has_hours
-                || has_filters
-                || *require_reason
-                || unknown_trigger.is_some()
-                || has_error(&["conditions."]),
+            conditions: has_hours || has_filters || has_error(&["conditions."]),
+            requirements: *require_reason || unknown_trigger.is_some(),
             reminders: body.reminders.is_some() || has_error(&["reminders."]),
         }
     }
@@ -79,12 +85,14 @@ pub(super) fn ConditionsCard(
 ) -> impl IntoView {
     let approvers = view! { <ApproverFields form stored=stored.clone() options=options.clone() /> };
     let times = view! { <ConditionFields form stored=stored.clone() options=options.clone() /> };
+    let requirements = view! { <RequirementFields form stored=stored.conditions.clone() /> };
     let reminders = view! { <ReminderFields form stored options /> };
     view! {
         <Card title=t!(editor.conditions_title)>
             <div class="policy-conditions">
                 <Disclosure summary=t!(editor.approvers_section) open=expanded.approvers>{approvers}</Disclosure>
                 <Disclosure summary=t!(editor.applies_section) open=expanded.conditions>{times}</Disclosure>
+                <Disclosure summary=t!(editor.requirements_section) open=expanded.requirements>{requirements}</Disclosure>
                 <Disclosure summary=t!(editor.reminders_section) open=expanded.reminders>{reminders}</Disclosure>
             </div>
         </Card>

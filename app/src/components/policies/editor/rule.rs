@@ -9,8 +9,8 @@ use super::super::scope::scope_title;
 use super::NewPolicyDefaults;
 use super::choices::{PolicyEditorOptions, action_choices, protected_choices, protected_value};
 use super::form_state::FormHandle;
-use super::picker::PickerKind;
-use super::roster_field::RosterField;
+use super::teams::RequiredTeams;
+use crate::components::studio::{APPROVALS_NOUN_ID, approvals_noun};
 use crate::kit::{
     Card, Checkbox, CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, NumberInput, RadioGroup, Select,
     TextArea, TextInput,
@@ -38,17 +38,20 @@ pub(super) fn RuleCard(
     let NewPolicyDefaults { applies_to, new_teams, can_create_teams: creates_teams } = defaults.unwrap_or_default();
     let (places, chosen) = (options.targets, form.value("appliesTo", &applies_to));
     let is_bound = !bound.is_empty();
-    let blank = if is_bound { t!(editor.place_no_other) } else { t!(editor.place_none) };
-    let place = view! {
-        <Field name="appliesTo" label=t!(editor.place_label)>
-            <Select choices=places selected=chosen blank />
-        </Field>
-    };
-    let place = if is_bound {
-        view! { <span>{rich!(editor.rule_in_bound, places = <strong>{bound.join(", ")}</strong>)}</span> {place} }
-            .into_any()
+    let (place, further_place) = if is_bound {
+        let field = view! {
+            <Field name="appliesTo" label=t!(editor.further_place_label)>
+                <Select choices=places selected=chosen blank=t!(editor.place_no_other) />
+            </Field>
+        };
+        (view! { <strong>{bound.join(", ")}</strong> }.into_any(), Some(field))
     } else {
-        view! { <div class="policy-part"><span>{t!(editor.rule_in)}</span> {place}</div> }.into_any()
+        let field = view! {
+            <Field name="appliesTo" label=t!(editor.place_label)>
+                <Select choices=places selected=chosen blank=t!(editor.place_none) />
+            </Field>
+        };
+        (field.into_any(), None)
     };
     let scope = form.value("scope", &stored.scope);
     let scope = if is_bound {
@@ -73,25 +76,11 @@ pub(super) fn RuleCard(
     };
     let names = options.production.join(t!(editor.production_or));
     let production_hint = t!(editor.production_hint, names);
-    let new_team = (is_new && creates_teams).then(|| {
-        let typed = form.value("newTeams", &new_teams);
-        view! {
-            <Field
-                name="newTeams"
-                label=t!(editor.new_team_label)
-                hint=t!(editor.new_team_hint)
-                error=form.error("newTeams")
-            >
-                <TextInput value=typed autocomplete="off" />
-            </Field>
-        }
-    });
-    let required = form.values("quorum.requiredTeamIds", &stored.quorum.required_team_ids);
-    // Hide the team picker if there are no teams yet and the form offers to create one.
-    let teams = (new_team.is_none() || !options.teams.is_empty() || !required.is_empty()).then(|| {
-        let stored = stored.quorum.required_team_ids;
-        view! { <RosterField form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=PickerKind::Teams available=options.teams stored /> }
-    });
+    let new_teams = (is_new && creates_teams).then_some(new_teams);
+    let new_team_hint = new_teams
+        .is_some()
+        .then(|| view! { <p class="field-hint policy-new-team-hint">{t!(editor.new_team_hint)}</p> });
+    let noun = approvals_noun(&min_approvals);
     let observe = is_new.then(|| {
         view! {
             <Checkbox
@@ -111,16 +100,25 @@ pub(super) fn RuleCard(
                     <Field name="protects" label=t!(editor.protects_label)>
                         <Select choices selected=protects />
                     </Field>
-                    {place}
+                    // CSS chooses the words that fit the actions.
                     <div class="policy-part">
-                        <span>{t!(editor.rule_needs)}</span>
+                        <span class="policy-to">{t!(editor.rule_to)}</span>
+                        <span class="policy-in">{t!(editor.rule_in)}</span>
+                        {place}
+                    </div>
+                    <div class="policy-part">
+                        <span class="policy-need">{t!(editor.rule_need)}</span>
+                        <span class="policy-needs">{t!(editor.rule_needs)}</span>
                         <Field name="quorum.minApprovals" label=t!(editor.approvals_label) error=form.error("quorum.minApprovals")>
                             <NumberInput value=min_approvals />
                         </Field>
-                        <span>{t!(editor.rule_or_more)}</span>
+                        <span id=APPROVALS_NOUN_ID>{noun}</span>
                     </div>
+                    <RequiredTeams form available=options.teams stored=stored.quorum.required_team_ids new_teams />
                 </div>
+                {further_place}
                 <p class="field-hint policy-named">{production_hint}</p>
+                {new_team_hint}
                 <div class="policy-chosen">
                     <ChoiceSearch label=t!(editor.search_actions) count=action_options.len()>
                         <CheckboxGroup
@@ -135,8 +133,6 @@ pub(super) fn RuleCard(
                     <p class="field-hint"><a class="link" href="/settings/actions">{t!(editor.protect_something_else)}</a></p>
                 </div>
                 {scope}
-                {teams}
-                {new_team}
                 <Field name="name" label=t!(editor.name_label) required=true error=form.error("name")>
                     <TextInput value=name placeholder=t!(editor.name_placeholder) />
                 </Field>

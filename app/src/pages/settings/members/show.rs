@@ -1,5 +1,7 @@
 //! `/settings/members/{id}`: one member.
 
+use std::collections::BTreeSet;
+
 use governance::Permission;
 use governance::erasure::is_erased;
 use governance::ids::MemberId;
@@ -40,6 +42,7 @@ struct MemberPageData {
     managed: ProviderManagedFields,
     /// The delegations from and to this member. Empty unless the viewer can manage members.
     delegations: Vec<DelegationView>,
+    effective_delegators: BTreeSet<MemberId>,
     moment: Moment,
 }
 
@@ -69,6 +72,7 @@ async fn load() -> Result<MemberPageData, AppError> {
         member,
         duplicate_of: counted,
         managed: ProviderManagedFields::show_member(&system, &viewer.caller, id).await?,
+        effective_delegators: delegations::effective_delegators(&system, &viewer.caller, &delegations).await?,
         delegations,
         teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
@@ -87,8 +91,18 @@ fn can_erase(viewer: &Viewer, member: &MemberView) -> bool {
 }
 
 fn render(data: MemberPageData) -> impl IntoView {
-    let MemberPageData { viewer, member, duplicate_of: counted, verified, teams, roles, managed, delegations, moment } =
-        data;
+    let MemberPageData {
+        viewer,
+        member,
+        duplicate_of: counted,
+        verified,
+        teams,
+        roles,
+        managed,
+        delegations,
+        effective_delegators,
+        moment,
+    } = data;
     // An erased member can't be changed anymore.
     let erased = is_erased(&member.email);
     let can_edit = viewer.can(Permission::MembersManage) && !erased;
@@ -97,7 +111,7 @@ fn render(data: MemberPageData) -> impl IntoView {
     let edit = can_edit.then(|| view! { <EditCard member=member.clone() teams roles managed /> });
     let (me, id) = (viewer.caller.member, member.id.to_string());
     let delegations = (!delegations.is_empty()).then(|| {
-        view! { <Card title=t!(members.delegations) flush=true><DelegationTable delegations me member=id /></Card> }
+        view! { <Card title=t!(members.delegations) flush=true><DelegationTable delegations effective=effective_delegators me member=id /></Card> }
     });
     let erase = (can_erase(&viewer, &member) && !erased).then(|| view! { <EraseCard member=member.clone() /> });
     let can_manage_login = can_deactivate(&viewer, &member) && !erased;

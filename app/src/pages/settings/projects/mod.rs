@@ -11,8 +11,12 @@ pub use show::ProjectPage;
 use governance::wire::directory::ProjectView;
 
 /// The form's field names and their labels, for the error summary.
-const LABELS: [(&str, &str); 3] =
-    [("name", t!(settings.name)), ("slug", t!(settings.slug)), ("aliases", t!(settings.aliases))];
+const LABELS: [(&str, &str); 4] = [
+    ("name", t!(settings.name)),
+    ("slug", t!(settings.slug)),
+    ("environments", t!(projects.environments)),
+    ("aliases", t!(settings.aliases)),
+];
 
 /// Returns the name and settings URL of each of the project's environments.
 fn environment_links(project: &ProjectView) -> Vec<(String, String)> {

@@ -7,10 +7,12 @@ use words::view;
 use super::LABELS;
 use crate::components::settings::{ProjectFields, SettingsFrame, SettingsSection};
 use crate::form::{FormHandle, IdempotencyKeyInput};
-use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
+use crate::kit::{Button, Card, ErrorSummary, Field, Form, LinkButton, TextInput, Variant};
 use crate::pages::settings::require_permission;
 use crate::server_functions::projects::CreateProject;
 use crate::{form, page};
+
+const USUAL_ENVIRONMENTS: &str = "production, staging";
 
 #[component]
 pub fn NewProjectPage() -> impl IntoView {
@@ -22,7 +24,11 @@ pub fn NewProjectPage() -> impl IntoView {
                     <Form action={form::action::<CreateProject>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <IdempotencyKeyInput />
-                        <ProjectFields form />
+                        <ProjectFields form>
+                            <Field name="environments" label=t!(projects.environments) hint=t!(projects.environments_hint) error=form.error("environments")>
+                                <TextInput value=form.value("environments", USUAL_ENVIRONMENTS) autocomplete="off" />
+                            </Field>
+                        </ProjectFields>
                         <div class="actions">
                             <Button variant=Variant::Primary>{t!(projects.create)}</Button>
                             <LinkButton href=SettingsSection::Projects.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>

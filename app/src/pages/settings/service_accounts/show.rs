@@ -66,7 +66,7 @@ fn render(data: ServiceAccountPageData) -> impl IntoView {
     let pipelines = token_table(t!(service_accounts.pipelines_title), pipelines, &id, viewer_id, moment);
     let tokens = token_table(t!(tokens.title), tokens, &id, viewer_id, moment);
     let new_pipeline = active.then(|| view! { <NewPipeline account=id.clone() first /> });
-    let new_token = active.then(|| view! { <NewToken account=id.clone() /> });
+    let new_token = active.then(|| view! { <NewToken account=id.clone() first /> });
     view! {
         <SettingsFrame
             viewer
@@ -195,13 +195,13 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
 }
 
 #[component]
-fn NewToken(account: String) -> impl IntoView {
+fn NewToken(account: String, first: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<IssueAccountToken>());
     let labels = [("name", t!(tokens.name)), ("expiresInDays", t!(tokens.expires))];
     let id = |field: &str| format!("{TOKEN_ID_PREFIX}{field}");
     view! {
         <div class="border-t border-line p-4">
-            <Disclosure summary=t!(tokens.new) open=form.is_refused()>
+            <Disclosure summary=t!(tokens.new) open={first || form.is_refused()}>
                 <Form action={form::action::<IssueAccountToken>()}>
                     <ErrorSummary errors=prefixed_errors(form, TOKEN_ID_PREFIX, &labels) />
                     <input type="hidden" name="id" value=account />

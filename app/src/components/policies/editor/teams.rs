@@ -1,0 +1,63 @@
+//! The end of the editor's sentence: "including 1 from [SRE]".
+
+use leptos::prelude::*;
+use words::view;
+
+use super::choices::{resolve_to_values, with_missing_choices};
+use super::form_state::FormHandle;
+use super::picker::PickerKind;
+use crate::kit::{Choice, Field, Select, TextInput};
+use crate::server_functions::policies::form::{ANY_TEAM, NEW_TEAM};
+
+/// Has one select for each required team, and at least one. Further teams are added under "Who can approve".
+#[component]
+pub(super) fn RequiredTeams(
+    form: FormHandle,
+    available: Vec<Choice>,
+    stored: Vec<String>,
+    /// The names of the teams to create, or `None` if the user can't create any.
+    new_teams: Option<String>,
+) -> impl IntoView {
+    let mut initial = resolve_to_values(&available, &stored);
+    initial.extend(new_teams.as_ref().filter(|names| !names.is_empty()).map(|_| NEW_TEAM.to_owned()));
+    let mut selected = form.values("teams", &initial);
+    let ids: Vec<String> =
+        selected.iter().filter(|team| ![ANY_TEAM, NEW_TEAM].contains(&team.as_str())).cloned().collect();
+    let teams = with_missing_choices(&available, &ids, PickerKind::Teams.noun());
+    if teams.is_empty() {
+        // Without teams, the sentence has only the text field.
+        selected.clear();
+    } else if selected.is_empty() {
+        selected.push(ANY_TEAM.to_owned());
+    }
+    let mut choices = vec![Choice::new(ANY_TEAM, t!(editor.any_team))];
+    choices.extend(teams);
+    choices.extend(new_teams.is_some().then(|| Choice::new(NEW_TEAM, t!(editor.a_new_team))));
+    let has_select = !selected.is_empty();
+    let selects = selected.into_iter().enumerate().map(|(index, selected)| {
+        let (words, label) = match index {
+            0 => (t!(editor.rule_including), t!(editor.team_label).to_owned()),
+            _ => (t!(editor.rule_and_from), t!(editor.further_team_label, number = index + 1)),
+        };
+        view! {
+            <div class="policy-part">
+                <span>{words}</span>
+                <Select name="teams[]" id=format!("team-{index}") label choices=choices.clone() selected />
+            </div>
+        }
+    });
+    let new_team = new_teams.map(|names| {
+        let (words, placeholder) =
+            if has_select { (t!(editor.rule_named), "") } else { (t!(editor.rule_including), t!(editor.any_team)) };
+        let typed = form.value("newTeams", &names);
+        view! {
+            <div class="policy-part policy-new-team">
+                <span>{words}</span>
+                <Field name="newTeams" label=t!(editor.new_team_label) error=form.error("newTeams")>
+                    <TextInput value=typed placeholder autocomplete="off" />
+                </Field>
+            </div>
+        }
+    });
+    view! { {selects.collect_view()} {new_team} }
+}

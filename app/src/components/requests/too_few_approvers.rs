@@ -1,0 +1,28 @@
+//! Says that a pending request can't be approved by the current members, and offers the way out.
+
+use governance::wire::requests::RequestView;
+use leptos::prelude::*;
+use words::view;
+
+use super::hidden_chars::reveal_hidden;
+use crate::kit::{Notice, Tone};
+
+/// Renders nothing if enough members can approve.
+#[component]
+pub fn TooFewApproversNotice(request: RequestView, can_invite: bool) -> impl IntoView {
+    let stuck: Vec<_> =
+        request.policies.iter().filter(|policy| !policy.satisfied && !policy.infeasible.is_empty()).collect();
+    let is_exhausted = stuck.iter().any(|policy| policy.eligible.is_empty());
+    let lines: Vec<_> = stuck
+        .iter()
+        .map(|policy| t!(request.too_few_reason, policy = policy.name, reasons = policy.infeasible.join("; ")))
+        .map(|line| view! { <p>{reveal_hidden(&line).0}</p> })
+        .collect();
+    let title = if is_exhausted { t!(request.no_one_else_title) } else { t!(request.too_few_title) };
+    let next_step = match can_invite {
+        true => view! { <a class="link font-medium" href="/settings/invitations">{t!(request.invite_approver)}</a> }
+            .into_any(),
+        false => t!(request.ask_to_invite).into_any(),
+    };
+    (!lines.is_empty()).then(|| view! { <Notice tone=Tone::Warn title>{lines} <p>{next_step}</p></Notice> })
+}

@@ -1,0 +1,180 @@
+//! The steps that lead a new organization to its first approval. The home page lists them, and confirmations link to
+//! the next one.
+
+use governance::Permission;
+use service::accounts::invitations;
+use service::home::{self, ApproverShortage, SetupStatus};
+
+use crate::AppError;
+use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::session::{Viewer, system};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SetupStep {
+    pub is_done: bool,
+    /// Whether only others can finish the step, by accepting their invitations.
+    pub is_waiting: bool,
+    pub title: String,
+    pub description: String,
+    /// The pages for this step that the viewer can use. The first is the usual way.
+    pub links: Vec<StepLink>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepLink {
+    pub href: String,
+    pub label: String,
+}
+
+/// Returns the steps, or `None` after the first approval or if the viewer can't do the setup.
+pub async fn load_steps(viewer: &Viewer) -> Result<Option<Vec<SetupStep>>, AppError> {
+    let system = system()?;
+    let Some(status) = home::setup_status(&system, &viewer.caller).await? else { return Ok(None) };
+    let invited = match viewer.can(Permission::MembersManage) && !status.progress.has_approvers {
+        true => invitations::list(&system, &viewer.caller)
+            .await?
+            .iter()
+            .filter(|one| one.expires_at > viewer.moment.now)
+            .count(),
+        false => 0,
+    };
+    Ok(Some(steps(&status, invited, viewer.counts.pending > 0, |needed| viewer.can(needed))))
+}
+
+/// Returns the first step that the viewer can work on now.
+pub fn next_step(steps: &[SetupStep]) -> Option<&SetupStep> {
+    steps.iter().find(|step| !step.is_done && !step.is_waiting && !step.links.is_empty())
+}
+
+/// The pages whose forms can finish a step.
+const SETUP_PAGES: [&str; 5] =
+    ["/settings/projects", "/settings/clusters", "/approval-policies", "/settings/invitations", "/settings/teams"];
+
+/// Returns the link to offer with a confirmation on the page at `path`. Errors give `None`, because the page matters more.
+pub async fn link_after_confirmation(viewer: &Viewer, path: &str) -> Option<StepLink> {
+    SETUP_PAGES.iter().find(|page| path.starts_with(*page))?;
+    let steps = load_steps(viewer).await.ok()??;
+    let step = next_step(&steps)?;
+    let label = t!(home.next_step, step = step.title);
+    step.links.first().map(|link| StepLink { href: link.href.clone(), label })
+}
+
+fn steps(status: &SetupStatus, invited: usize, has_request: bool, can: impl Fn(Permission) -> bool) -> Vec<SetupStep> {
+    use Permission as P;
+    let link = |href: &str, label: &str, needed: &[Permission]| {
+        needed.iter().all(|needed| can(*needed)).then(|| StepLink { href: href.to_owned(), label: label.to_owned() })
+    };
+    let step = |is_done, title: &str, description: &str, links: &[Option<StepLink>]| SetupStep {
+        is_done,
+        is_waiting: false,
+        title: title.to_owned(),
+        description: description.to_owned(),
+        links: links.iter().flatten().cloned().collect(),
+    };
+    let progress = status.progress;
+    let invite = link("/settings/invitations", t!(home.invite_link), &[P::MembersManage]);
+    let approvers = match &status.shortage {
+        None => step(progress.has_approvers, t!(home.invite_title), t!(home.invite_text), &[invite]),
+        Some(shortage) => {
+            let (title, mut description) = describe_shortage(shortage);
+            if invited > 0 {
+                description = format!("{description} {}", t!(home.invitations_open, count = invited));
+            }
+            let team = shortage.teams.first().and_then(|team| {
+                link(&format!("/settings/teams/{}", team.id), t!(home.team_link), &[P::MembersManage])
+            });
+            let policy = link(&format!("/approval-policies/{}", shortage.policy.id), t!(home.view_policy_link), &[]);
+            let links = if shortage.missing > 0 { [invite, policy] } else { [team.or(policy), invite] };
+            SetupStep { is_waiting: invited >= shortage.missing.max(1), ..step(false, &title, &description, &links) }
+        }
+    };
+    let pipeline = link("/settings/service-accounts/new", t!(home.pipeline_link), &[P::MembersManage, P::TokensManage]);
+    vec![
+        step(
+            progress.has_target,
+            t!(home.project_title),
+            t!(home.project_text),
+            &[link("/settings/projects/new", t!(home.project_link), &[P::ResourcesManage])],
+        ),
+        step(
+            progress.is_protected,
+            t!(home.policy_title),
+            t!(home.policy_text),
+            &[link("/approval-policies/new", t!(home.policy_link), &[P::PoliciesManage])],
+        ),
+        approvers,
+        step(
+            has_request,
+            t!(home.request_title),
+            t!(home.request_text),
+            &[pipeline, link("/requests/new", t!(home.request_link), &[P::RequestsOpen])],
+        ),
+        step(
+            false,
+            t!(home.approval_title),
+            t!(home.approval_text),
+            &[link("/approvals?view=pending", t!(home.approval_link), &[]).filter(|_| has_request)],
+        ),
+    ]
+}
+
+/// Returns the title and the description of the step that adds approvers.
+fn describe_shortage(shortage: &ApproverShortage) -> (String, String) {
+    let policy = reveal_hidden(&shortage.policy.name).0;
+    let teams: Vec<String> = shortage.teams.iter().map(|team| reveal_hidden(&team.name).0).collect();
+    let title = match (shortage.missing, teams.first()) {
+        (0, Some(team)) => t!(home.add_to_team_title, team),
+        (0, None) => t!(home.add_approvers_title).to_owned(),
+        (count, _) => t!(home.invite_more_title, count),
+    };
+    let description = match (shortage.missing > 0 && shortage.is_open, teams.is_empty()) {
+        (true, true) => t!(home.shortage, policy, count = shortage.required),
+        (true, false) => {
+            t!(home.shortage_with_teams, policy, count = shortage.required, teams = teams.join(t!(home.team_separator)))
+        }
+        (false, _) => t!(home.shortage_reasons, policy, reasons = shortage.reasons.join("; ")),
+    };
+    (title, description)
+}
+
+#[cfg(test)]
+mod tests {
+    use governance::wire::Ref;
+    use service::home::SetupProgress;
+    use uuid::Uuid;
+
+    use super::*;
+
+    fn lacking(missing: usize, teams: &[&str]) -> SetupStatus {
+        let shortage = ApproverShortage {
+            policy: Ref::new(Uuid::nil(), "Production"),
+            required: 2,
+            missing,
+            teams: teams.iter().map(|team| Ref::new(Uuid::nil(), *team)).collect(),
+            is_open: true,
+            reasons: vec!["needs 1 more member of SRE".to_owned()],
+        };
+        let progress = SetupProgress { has_target: true, is_protected: true, has_approvers: false };
+        SetupStatus { progress, shortage: Some(shortage) }
+    }
+
+    fn next(status: &SetupStatus, invited: usize) -> SetupStep {
+        next_step(&steps(status, invited, false, |_| true)).unwrap().clone()
+    }
+
+    #[test]
+    fn missing_approvers_are_counted_until_enough_are_invited() {
+        let step = next(&lacking(1, &[]), 0);
+        assert_eq!(step.title, "Invite 1 more approver");
+        assert_eq!(step.description, "Production needs 2 approvals, and you can't approve your own requests.");
+        assert!(next(&lacking(2, &[]), 1).description.ends_with("1 invitation isn't accepted yet."));
+        assert_eq!(next(&lacking(2, &[]), 2).links[0].href, "/settings/service-accounts/new");
+    }
+
+    #[test]
+    fn missing_team_member_leads_to_the_team() {
+        let step = next(&lacking(0, &["SRE"]), 0);
+        assert_eq!(step.title, "Add someone else to SRE");
+        assert!(step.links[0].href.starts_with("/settings/teams/"), "{step:?}");
+    }
+}

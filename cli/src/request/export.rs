@@ -1,0 +1,60 @@
+//! `countersign request export`: downloads requests as CSV.
+
+use crate::client::{ServerArgs, present_params};
+use crate::output::OutputFormat;
+use crate::{Streams, download};
+use std::io;
+use std::path::PathBuf;
+
+/// The arguments of `request export`.
+#[derive(clap::Args)]
+#[command(after_help = t!(help.request_export_notes))]
+pub struct Args {
+    #[arg(help = t!(help.audit_export_to))]
+    #[arg(long, value_name = "FILE")]
+    to: Option<PathBuf>,
+    #[arg(help = t!(help.request_export_status))]
+    #[arg(long, value_name = "STATUS")]
+    status: Option<String>,
+    #[arg(help = t!(help.request_export_from))]
+    #[arg(long, value_name = "INSTANT")]
+    from: Option<String>,
+    #[arg(help = t!(help.request_export_until))]
+    #[arg(long, value_name = "INSTANT")]
+    until: Option<String>,
+    #[arg(help = t!(help.request_export_requester))]
+    #[arg(long, value_name = "MEMBER")]
+    requester: Option<String>,
+    #[arg(help = t!(help.request_export_project))]
+    #[arg(long, value_name = "PROJECT")]
+    project: Option<String>,
+    #[arg(help = t!(help.request_export_environment))]
+    #[arg(long, value_name = "ENVIRONMENT")]
+    environment: Option<String>,
+    #[arg(help = t!(help.request_export_cluster))]
+    #[arg(long, value_name = "CLUSTER")]
+    cluster: Option<String>,
+    #[arg(help = t!(help.request_export_policy))]
+    #[arg(long, value_name = "POLICY")]
+    policy: Option<String>,
+    #[arg(help = t!(help.audit_export_output))]
+    #[arg(long, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
+    output: OutputFormat,
+    #[command(flatten)]
+    server: ServerArgs,
+}
+
+pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
+    let filters = [
+        ("status", &args.status),
+        ("from", &args.from),
+        ("until", &args.until),
+        ("requester", &args.requester),
+        ("project", &args.project),
+        ("environment", &args.environment),
+        ("cluster", &args.cluster),
+        ("policy", &args.policy),
+    ];
+    let query: Vec<_> = present_params(filters).collect();
+    download::save(&args.server, ("/requests/export", &query), args.to.as_deref(), args.output, streams)
+}

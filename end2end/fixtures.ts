@@ -139,13 +139,13 @@ const FORMS_SENT_BY_SCRIPTS = [
   "factors/passkey-to-use",
 ];
 
-/** Collects uncaught errors, panics, CSP violations, cross-origin requests and unexpected form submits by scripts. */
+/** Collects uncaught errors, panics, hydration warnings, CSP violations, cross-origin requests and unexpected form submits by scripts. */
 function collectPageProblems(context: BrowserContext, origin: string): string[] {
   const problems: string[] = [];
   context.on("weberror", (error) => problems.push(`page error: ${error.error().stack ?? error.error()}`));
   context.on("console", (message) => {
     const text = message.text();
-    if (/content security policy|panicked at/i.test(text)) problems.push(`console: ${text}`);
+    if (/content security policy|panicked at|hydrat/i.test(text)) problems.push(`console: ${text}`);
   });
   context.on("request", (request) => {
     const url = request.url();

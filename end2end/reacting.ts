@@ -1,4 +1,4 @@
-// `script/bench reacting`: measures time to interactive on a slow connection and CPU. See script/benchmarks/README.md.
+// `script/bench reacting`: measures time to interactive and downloaded code on a slow connection and CPU. See script/benchmarks/README.md.
 import { chromium, type Browser, type Page } from "@playwright/test";
 import { DEMO, startServer } from "./support/server";
 
@@ -33,6 +33,8 @@ const EDITOR = { from: "/approval-policies", link: 'a[href="/approval-policies/n
 const MEASURED_PAGES: MeasuredPage[] = [
   { name: "inbox", from: "/", link: 'a[href="/approvals"]', until: "awake" },
   { name: "request", from: "/approvals", link: 'main a[href^="/approvals/"]', until: "awake" },
+  { name: "audit", from: "/", link: 'a[href="/audit"]', until: "awake" },
+  { name: "verify an export", from: "/audit", link: 'a[href="/audit/verify"]', until: "awake" },
   { name: "new request", from: "/approvals", link: 'a[href="/requests/new"]', until: "awake" },
   { name: "new policy: takes edits", ...EDITOR, until: "listening" },
   { name: "new policy: shows an edit", ...EDITOR, until: "edited" },
@@ -101,6 +103,14 @@ async function logIn(page: Page) {
   await page.waitForURL(({ pathname }) => pathname !== "/login");
 }
 
+/** Returns the compressed bytes of the scripts and wasm that the page took from the network, once all its islands run. */
+async function downloadedCode(page: Page) {
+  await page.waitForFunction((selector) => !document.querySelector(selector), NOT_HYDRATED);
+  const files = await page.evaluate(() => performance.getEntriesByType("resource").map((entry) => entry.toJSON() as PerformanceResourceTiming));
+  const code = files.filter(({ name, transferSize }) => transferSize > 0 && /\.(js|wasm)(\?|$)/.test(name));
+  return code.reduce((sum, { encodedBodySize }) => sum + encodedBodySize, 0);
+}
+
 /** Measures a page once by link and once with an empty cache, each in a new browser context. */
 async function measure(browser: Browser, url: string, target: MeasuredPage) {
   const user = await newPage(browser, url, target.until);
@@ -111,13 +121,15 @@ async function measure(browser: Browser, url: string, target: MeasuredPage) {
   const address = await link.evaluate((link: HTMLAnchorElement) => link.href);
   const byLink = await user.time(address, () => link.click());
   const cookies = await user.page.context().cookies();
+  const bytesByLink = await downloadedCode(user.page);
   await user.page.close();
 
   const fresh = await newPage(browser, url, target.until);
   await fresh.page.context().addCookies(cookies);
   const emptyCache = await fresh.time(address, () => fresh.page.goto(address, { waitUntil: "commit" }));
+  const bytes = await downloadedCode(fresh.page);
   await fresh.page.close();
-  return { emptyCache, byLink };
+  return { emptyCache, byLink, bytes, bytesByLink };
 }
 
 function median(times: number[]) {
@@ -125,12 +137,12 @@ function median(times: number[]) {
   return String(Math.round(middle ?? NaN));
 }
 
-function printRow(name: string, emptyCache: string, byLink: string) {
-  console.log(`| ${name.padEnd(25)} | ${emptyCache.padStart(11)} | ${byLink.padStart(9)} |`);
+function printRow(name: string, cells: string[]) {
+  console.log(`| ${name.padEnd(25)} | ${cells.map((cell) => cell.padStart(18)).join(" | ")} |`);
 }
 
 async function run(browser: Browser, url: string) {
-  const results = MEASURED_PAGES.map((target) => ({ target, runs: [] as { emptyCache: number; byLink: number }[] }));
+  const results = MEASURED_PAGES.map((target) => ({ target, runs: [] as Awaited<ReturnType<typeof measure>>[] }));
   // Interleave the pages, so that a load spike doesn't affect all runs of one page.
   for (let round = 0; round < RUNS; round++) {
     for (const { target, runs } of results) runs.push(await measure(browser, url, target));
@@ -140,12 +152,13 @@ Reacting: milliseconds from the start of a navigation until all islands and cust
 ${(NETWORK.downloadThroughput * 8) / 1e6} Mbps, with ${NETWORK.latency} ms of latency and a ${CPU_SLOWDOWN} times slower CPU.
 Empty cache: logged in, but the browser has none of the site's files.
 By a link: starts with an empty cache, logs in, reads the page that links there for ${READING_MS / 1000} seconds, and clicks. Counts from the click.
+Bytes: the compressed scripts and wasm that the page downloads, without the worker for live updates.
 The policy editor takes edits before its wasm runs. "Shows an edit" ends when the preview shows one that was made at that first moment.
 `);
-  printRow("page", "empty cache", "by a link");
-  console.log("|---------------------------|------------:|----------:|");
+  printRow("page", ["ms, empty cache", "ms, by a link", "bytes, empty cache", "bytes, by a link"]);
+  console.log(`|${"-".repeat(27)}|${`${"-".repeat(19)}:|`.repeat(4)}`);
   for (const { target, runs } of results) {
-    printRow(target.name, median(runs.map(({ emptyCache }) => emptyCache)), median(runs.map(({ byLink }) => byLink)));
+    printRow(target.name, (["emptyCache", "byLink", "bytes", "bytesByLink"] as const).map((key) => median(runs.map((run) => run[key]))));
   }
 }
 

@@ -3,7 +3,7 @@ import type { Page } from "@playwright/test";
 import { choices } from "./locators";
 
 /** The sections under "Add a condition". */
-type Section = "Who can approve" | "Environments, labels, days and hours" | "Reminders";
+type Section = "Who can approve" | "Environments, labels, days and hours" | "Requirements for requests" | "Reminders";
 
 /** Expands the given sections, if they're collapsed. */
 export async function expandSections(page: Page, ...sections: Section[]) {

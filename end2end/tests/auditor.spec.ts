@@ -1,5 +1,6 @@
-// An auditor's task in the demo organization: finding who skipped which approvals last month.
-import type { Page } from "@playwright/test";
+// An auditor's tasks in the demo organization: finding who skipped which approvals, and who approved what.
+import type { Locator, Page } from "@playwright/test";
+import { readFile } from "node:fs/promises";
 import { expect, signIn, test as base } from "../fixtures";
 import { main } from "../support/locators";
 
@@ -37,4 +38,37 @@ test("on a phone, sessions are compact cards and all filters are available", asy
   await expect(card).toBeVisible();
   await expect(page.getByRole("row").filter({ hasText: "Priya Raman" })).toHaveCount(0);
   await axe(page);
+});
+
+test("a quarter's approvals are 3 clicks away as CSV", { tag: "@also-without-script" }, async ({ page, visit, axe }) => {
+  const download = async (link: Locator) => {
+    const [file] = await Promise.all([page.waitForEvent("download"), link.click()]);
+    expect(file.suggestedFilename()).toMatch(/^countersign-requests-northwind-cloud-\d{4}-\d\d-\d\d\.csv$/);
+    return readFile(await file.path(), "utf8");
+  };
+  await signIn(page, RUTH);
+  const quarters: string[] = [];
+  // Early in a quarter, the demo's history is in the last one.
+  for (const quarter of ["Last quarter", "This quarter"]) {
+    await visit(page, "/");
+    await clickLinks(page, ["Audit"]);
+    await page.getByRole("button", { name: /^Export/ }).click();
+    quarters.push(await download(page.locator("#audit-export-menu").getByRole("link", { name: new RegExp(`^${quarter}`) })));
+
+    await visit(page, "/approvals");
+    await clickLinks(page, ["Decided", quarter]);
+    await expect(page).toHaveURL(/view=decided&from=[\d-]+&until=[\d-]+$/);
+    expect(await download(page.getByRole("link", { name: "Export CSV" }))).toBe(quarters.at(-1));
+  }
+  await axe(page);
+  expect(quarters.join("")).toMatch(/,release\.deploy,api \/ production,.*,succeeded,.*Priya Raman.*Production Release Approval \(version \d\)/);
+});
+
+test("a replay of an unchanged policy reports no change", async ({ page, visit }) => {
+  await signIn(page, { ...RUTH, email: "marcus@northwind.example" });
+  await visit(page, "/approval-policies");
+  await page.getByRole("link", { name: "Production Release Approval", exact: true }).click();
+  await main(page).getByRole("link", { name: "Replay" }).click();
+  await expect(main(page)).toContainText("This wouldn't have changed any request.");
+  await expect(main(page)).toContainText(/\d+ requests? skipped this policy under break-glass\./);
 });

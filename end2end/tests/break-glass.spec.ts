@@ -207,3 +207,35 @@ test("an organization can configure its session limits", async ({ owner, visit }
   await visit(owner, "/break-glass/start");
   await expect(owner.getByLabel("Duration").locator("option")).toHaveText(["30 minutes", "45 minutes"]);
 });
+
+test("the action of a new session runs in 3 clicks", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
+  await protectProduction(rest);
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Reasons", conditions: { requireReason: true } }, { environment: "api/production" });
+  await startSession(owner, visit);
+  const session = new URL(owner.url()).pathname;
+
+  await main(owner).getByRole("link", { name: "Deploy api / production" }).click();
+  await expect(field(owner, "Reason")).toHaveValue(REASON);
+  const preview = owner.getByRole("complementary", { name: "Approvals required" });
+  await expect(preview).toContainText("Your break-glass session skips 3 policies and a freeze.");
+  await axe(owner);
+  if (hydrated) {
+    // The preview follows the typing, without leaving the field.
+    await field(owner, "Reason").fill("");
+    await expect(preview).toContainText("Add a reason to continue.");
+    await expect(preview).not.toContainText("blocked");
+    await field(owner, "Reason").pressSequentially("Down");
+    await expect(preview).not.toContainText("Add a reason");
+  }
+  await owner.getByRole("button", { name: "Open request" }).click();
+  await card(owner, "Outcome").getByRole("button", { name: /^Start/ }).click();
+  await expect(owner.locator("#request-head")).toContainText("Running");
+
+  await visit(owner, session);
+  await expect(main(owner)).toContainText(session.split("/").pop() ?? "");
+  await main(owner).getByRole("link", { name: "View in audit log" }).click();
+  await expect(main(owner).getByRole("link", { name: /^#\d+ Deploy api \/ production$/ }).first()).toBeVisible();
+  await visit(owner, session);
+  await main(owner).getByRole("link", { name: "View request" }).click();
+  await expect(owner.getByRole("heading", { level: 1 })).toContainText("Start break-glass for api / production");
+});

@@ -45,7 +45,7 @@ test("a policy from scratch takes six clicks, with a new team", { tag: "@also-wi
   await counter.click(owner.getByRole("link", { name: "Create policy" }));
   await waitForHydration(owner);
   // Without any teams, the form offers only a new team.
-  await expect(main(owner)).not.toContainText("One from each of these teams");
+  await expect(owner.getByRole("combobox", { name: "Required team" })).toHaveCount(0);
   await counter.fill(field(owner, "Approvals"), "2");
   await counter.fill(field(owner, "New team"), "SRE");
   await counter.fill(field(owner, "Name"), "Production");

@@ -43,7 +43,7 @@ test("the home page shows recent statistics to members who can see insights", { 
   expect((await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
 
   const figures = card(owner, "Last 7 days");
-  const decided = figures.getByRole("link", { name: /^Requests decided\s*1\s*1 more/ });
+  const decided = figures.getByRole("link", { name: /^Requests decided\s*1\s*Up 1/ });
   // A background worker updates the statistics, so retry until they include the decision.
   await expect(async () => {
     await visit(owner, "/");

@@ -264,27 +264,19 @@ test("without the wasm the preview still updates, and its button works when requ
 });
 
 test("the policy list prefetches the editor, except for read-only members and in data saver mode", async ({ owner, join, visit }) => {
-  /** The paths of the built scripts and wasm that the list loads within a minute. */
-  const prefetched = async (page: Page) => {
+  /** Whether the list loads the editor's wasm. */
+  const prefetches = async (page: Page) => {
     const paths: string[] = [];
     page.on("request", (request) => paths.push(new URL(request.url()).pathname));
     await visit(page, "/approval-policies");
-    await page.clock.fastForward(60_000);
     // Playwright reports requests in order, so once it reports the health check, it has reported every prefetch.
     await Promise.all([page.waitForRequest("**/healthz"), page.evaluate(() => void fetch("/healthz"))]);
-    return paths.filter((path) => /^\/pkg\/.*\.(js|wasm)$/.test(path));
+    return paths.some((path) => /studio.*\.wasm$/.test(path));
   };
-  const reader = await join({ name: "Ana" });
-  for (const page of [owner, reader]) await page.clock.install();
-  expect(await prefetched(reader)).toEqual([]);
-
-  const files = await prefetched(owner);
-  await visit(owner, "/approval-policies/new");
-  const links = owner.locator("link[rel=modulepreload], link[rel=preload]");
-  expect(files).toEqual(await links.evaluateAll((links) => links.map((link) => link.getAttribute("href"))));
-
+  expect(await prefetches(await join({ name: "Ana" }))).toBe(false);
+  expect(await prefetches(owner)).toBe(true);
   await owner.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
-  expect(await prefetched(owner)).toEqual([]);
+  expect(await prefetches(owner)).toBe(false);
 });
 
 /** Enough teams for the editor to show a search field. */

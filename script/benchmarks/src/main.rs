@@ -5,7 +5,6 @@ mod client;
 mod demo;
 mod grow;
 mod growth;
-mod pages;
 mod postgres;
 mod reads;
 mod rules;
@@ -45,7 +44,6 @@ enum Group {
     Throughput,
     Waiting,
     Reads,
-    Pages,
     Rules,
 }
 
@@ -66,7 +64,6 @@ async fn main() -> Result<()> {
             Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
             Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,
-            Group::Pages => pages::measure(&demo, folder).await?,
             Group::Rules => rules::measure()?,
         }
     }

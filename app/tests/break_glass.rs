@@ -236,7 +236,7 @@ fn end_form_lists_the_requests_that_expire_with_the_session() {
     let form = |lapsing| {
         let keep = ().into_any();
         html(
-            || view! { <EndSessionForm session=session(SessionState::Active, Debt::None) expiring=lapsing cancel=keep /> },
+            || view! { <EndSessionForm session=session(SessionState::Active, Debt::None) expiring=lapsing me=governance::samples::ANA cancel=keep /> },
         )
     };
     let lapses = form(vec![pending_request()]);

@@ -44,15 +44,9 @@ impl Client {
         Ok(Self { sender, host: HeaderValue::try_from(address.to_string())? })
     }
 
-    /// Requests compression for pages, scripts and `/healthz`, like a browser, but not for the API, like a pipeline.
+    /// Requests compression for pages and `/healthz`, like a browser, but not for the API, like a pipeline.
     pub async fn get(&mut self, path: &str, caller: Option<&Caller>) -> Result<HttpResponse> {
         self.send(Method::GET, path, caller, !path.starts_with("/api/"), None).await
-    }
-
-    /// Fetches a page without compression and returns its text.
-    pub async fn text(&mut self, path: &str, caller: Option<&Caller>) -> Result<String> {
-        let response = self.send(Method::GET, path, caller, false, None).await?;
-        Ok(String::from_utf8_lossy(response.body()).into_owned())
     }
 
     pub async fn post(&mut self, path: &str, caller: Option<&Caller>, body: &Value) -> Result<HttpResponse> {

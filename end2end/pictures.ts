@@ -28,7 +28,7 @@ const PICTURES: Picture[] = [
     member: "marcus",
     path: "/approval-policies",
     open: async (page) => {
-      await page.getByRole("link", { name: "Production Release Approval", exact: true }).click();
+      await page.getByRole("link", { name: "Production Deploy Gate", exact: true }).click();
       await page.getByRole("main").getByRole("link", { name: "Edit", exact: true }).click();
     },
   },

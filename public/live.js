@@ -350,7 +350,7 @@ function mergeList(list, fresh) {
 }
 
 /** Triggers a recount of the selected rows (see app/src/islands/selection.rs). @param {Element} list */
-const notifyListChanged = (list) => list.querySelector("ul")?.dispatchEvent(new Event("change", { bubbles: true }));
+const notifyListChanged = (list) => list.dispatchEvent(new Event("change", { bubbles: true }));
 
 /** @param {Element} row */
 const requestIdOf = (row) => row.id.replace(/^request-/, "");

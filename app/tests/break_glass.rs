@@ -214,13 +214,13 @@ fn start_refusal_is_explained_in_full_sentences_and_local_time() {
     let zurich = Moment { now: noon(), zone: governance::zone::Tz::Europe__Zurich };
     let render = |refusal, active| html(|| view! { <StartRefusalNotice refusal active moment=zurich /> });
     let pause = render(Refusal::SessionPause(TimeDelta::minutes(30)), None);
-    assert!(pause.contains("You can start another one in 30 minutes, at 13:30 CET on 7 January 2026."), "{pause}");
+    assert!(pause.contains("You can start another one in 30 minutes, at 13:30 UTC+1 on 7 January 2026."), "{pause}");
     let active = render(Refusal::SessionActive(TimeDelta::hours(1)), Some(SESSION_ID));
     assert!(active.contains("You already have an active break-glass session."), "{active}");
-    assert!(active.contains("at 14:00 CET") && active.contains(&format!("/break-glass/{SESSION_ID}")), "{active}");
+    assert!(active.contains("at 14:00 UTC+1") && active.contains(&format!("/break-glass/{SESSION_ID}")), "{active}");
     let owed = OwedReview { session: SESSION_ID, holder: BO, ended_at: noon() - TimeDelta::days(8), due: noon() };
     let owes = render(Refusal::ReviewsOwed(vec![owed]), None);
-    assert!(owes.contains("30 Dec 2025, 13:00 CET") && owes.contains("Someone else must review it first."), "{owes}");
+    assert!(owes.contains("30 Dec 2025, 13:00 UTC+1") && owes.contains("Someone else must review it first."), "{owes}");
 }
 
 /// Returns a pending request for production, opened by the sample member El.

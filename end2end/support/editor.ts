@@ -22,3 +22,6 @@ export async function bindLater(page: Page, scope: RegExp) {
   await bindingSelect(page).selectOption("");
   await choices(page, "Scope").getByRole("radio", { name: scope }).check();
 }
+
+/** The team in the policy's sentence. */
+export const teamSelect = (page: Page) => page.getByRole("combobox", { name: "Required team", exact: true });

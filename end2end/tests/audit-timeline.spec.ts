@@ -22,7 +22,7 @@ async function startSession(page: Page): Promise<string> {
 }
 
 async function endSession(page: Page, id: string) {
-  const response = await page.request.post(`/api/v1/break-glass-sessions/${id}/revoke`, { data: {} });
+  const response = await page.request.post(`/api/v1/break-glass-sessions/${id}/revocation`, { data: {} });
   expect(response.ok(), await response.text()).toBe(true);
 }
 

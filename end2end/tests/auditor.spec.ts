@@ -61,7 +61,7 @@ test("a quarter's approvals are 3 clicks away as CSV", { tag: "@also-without-scr
     expect(await download(page.getByRole("link", { name: "Export CSV" }))).toBe(quarters.at(-1));
   }
   await axe(page);
-  expect(quarters.join("")).toMatch(/,release\.deploy,api \/ production,.*,succeeded,.*Priya Raman.*Production Release Approval \(version \d\)/);
+  expect(quarters.join("")).toMatch(/,release\.deploy,api \/ production,.*,succeeded,.*Priya Raman.*Production Deploy Gate \(version \d\)/);
 });
 
 test("a replay of an unchanged policy reports no change", async ({ page, visit }) => {

@@ -143,7 +143,7 @@ test("the holder ends a session from the bar, and can have only one at a time", 
   await visit(owner, "/break-glass");
   await expect(main(owner).getByRole("link", { name: "Start break-glass" })).toHaveCount(0);
   await bar(owner).getByRole("link", { name: "End now…" }).click();
-  await card(owner, "End this session?").getByRole("button", { name: /^End the session of/ }).click();
+  await card(owner, "End this session?").getByRole("button", { name: "End session" }).click();
   await expectNotice(owner, "Session ended.");
   await expect(main(owner)).toContainText("No approvals were skipped");
   await expect(main(owner)).toContainText("Ended early");
@@ -163,7 +163,7 @@ test("the confirmation for ending a session lists the approvals that will expire
   await question.getByRole("link", { name: "Keep session" }).click();
   await expect(bar(owner)).toBeVisible();
   await bar(owner).getByRole("link", { name: "End now…" }).click();
-  await card(owner, "End this session?").getByRole("button", { name: /^End the session of/ }).click();
+  await card(owner, "End this session?").getByRole("button", { name: "End session" }).click();
   await expectNotice(owner, "Session ended.");
   await visit(owner, `/approvals/${request.id}`);
   await expect(main(owner)).toContainText("Expired");

@@ -9,6 +9,18 @@ import { EMPTY, OWNER } from "../support/server";
 const link = (page: Page, name: string) => page.getByRole("link", { name, exact: true });
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 
+/** Returns the visible words of the policy's sentence, with the value of each control in brackets. */
+const readSentence = (page: Page) =>
+  page.locator(".policy-sentence").evaluate((sentence) => {
+    const read = (node: Node): string => {
+      if (!(node instanceof Element)) return node instanceof Text ? node.data : "";
+      if (node.matches("label") || !node.checkVisibility()) return "";
+      if (node instanceof HTMLSelectElement) return `[${node.selectedOptions[0]?.text}]`;
+      return node instanceof HTMLInputElement ? `[${node.value}]` : [...node.childNodes].map(read).join(" ");
+    };
+    return read(sentence).replace(/\s+/g, " ").replaceAll(" ,", ",").trim();
+  });
+
 test.describe("an empty installation", () => {
   test.use({ serverOptions: EMPTY });
 
@@ -34,7 +46,7 @@ test.describe("an empty installation", () => {
     await field(page, "Approvals").fill("2");
     await field(page, "New team").fill("SRE");
     await field(page, "Name").fill("Production");
-    expect((await page.locator(".policy-sentence").innerText()).replace(/\s+/g, " ")).toMatch(/ to .* need .*approvals, including 1 from/);
+    expect(await readSentence(page)).toBe("[Deployments] to [production] need [2] approvals, including 1 from [SRE]");
     await button(page, "Create policy").click();
     await expect(card(page, "Where it applies")).toContainText("All production environments");
 

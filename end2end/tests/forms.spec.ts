@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
-import { bindLater, bindingSelect, actionsSelect, expandSections } from "../support/editor";
+import { bindLater, bindingSelect, actionsSelect, expandSections, teamSelect } from "../support/editor";
 import { card, choices, expectError, expectNotice, field, main, reject } from "../support/locators";
 import { OWNER } from "../support/server";
 
@@ -18,14 +18,14 @@ test("the policy editor keeps every field after a validation error", { tag: "@al
   await actionsSelect(owner).selectOption("chosen");
   await box("Actions", /^Command/).check();
   await box("Actions", /^Manifest Apply/).check();
-  await expandSections(owner, "Who can approve", "Environments, labels, days and hours");
+  await expandSections(owner, "Who can approve", "Environments, labels, days and hours", "Requirements for requests");
   await radio("Approvers", /^Only these/).check();
   await box("Approving teams", /^SRE/).check();
   await box("Approving org roles", /^tech-lead/).check();
   await box("Approving members", /^Ana/).check();
   await field(owner, "Approvals").fill("3");
   await field(owner, "Different teams").fill("2");
-  await box("One from each of these teams", /^platform/).check();
+  await teamSelect(owner).selectOption({ label: "platform" });
   await box("One person from each role", /^owner/).check();
   await box("Each of these people", /^Ana/).check();
   await owner.getByRole("checkbox", { name: /^Requesters can approve their own/ }).check();
@@ -56,7 +56,6 @@ test("the policy editor keeps every field after a validation error", { tag: "@al
     ["Approving teams", /^SRE/],
     ["Approving org roles", /^tech-lead/],
     ["Approving members", /^Ana/],
-    ["One from each of these teams", /^platform/],
     ["One person from each role", /^owner/],
     ["Each of these people", /^Ana/],
   ] as const) {
@@ -64,6 +63,7 @@ test("the policy editor keeps every field after a validation error", { tag: "@al
     await expect(box(legend, name)).toBeChecked();
   }
   await expect(field(owner, "Approvals")).toHaveValue("3");
+  await expect(teamSelect(owner).locator("option:checked")).toHaveText("platform");
   await expect(field(owner, "Different teams")).toHaveValue("2");
   await expect(owner.getByRole("checkbox", { name: /^Requesters can approve their own/ })).toBeChecked();
   await expect(choices(owner, "Environments").getByRole("combobox")).toHaveValue("production, staging");

@@ -10,7 +10,7 @@ const BO: Invitee = { name: "Bo" };
 const PHONE = { width: 390, height: 844 };
 const PAYLOAD = { mediaType: "text/plain", text: "api 1.4.2" };
 
-const rows = (page: Page) => main(page).locator("#inbox > .row");
+const rows = (page: Page) => main(page).locator("#inbox-list .row");
 const row = (page: Page, number: number) => rows(page).filter({ has: page.getByText(`#${number}`, { exact: true }) });
 const chips = (page: Page) => main(page).getByRole("list", { name: "Active filters" }).getByRole("link");
 const combobox = (page: Page, name: string) => main(page).getByRole("combobox", { name, exact: true });
@@ -49,12 +49,12 @@ async function createProtectedProject(rest: Rest, policy: object = ONE_APPROVAL)
   return { ...resources, policy: id };
 }
 
-/** Opens a deployment, a cluster command (critical risk) and another deployment. */
+/** Opens a rollback, a cluster command (critical risk) and a deployment. */
 async function openMixedRequests(rest: Rest) {
-  const { policy } = await createProtectedProject(rest);
+  const { policy } = await createProtectedProject(rest, { ...ONE_APPROVAL, actions: ["release.deploy", "rollback.execute"] });
   await rest.post("/clusters", { slug: "eu-1", name: "Frankfurt" });
   await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Commands", scope: "cluster", actions: ["command.execute"] }, { cluster: "eu-1" });
-  const [first] = await openDeployments(rest, 1);
+  const [first] = await openDeployments(rest, 1, { action: "rollback.execute" });
   const command = await rest.post("/requests", { action: "command.execute", target: { cluster: "eu-1" }, reason: "Rotate certificates" });
   const [last] = await openDeployments(rest, 1, { reason: "The newest" });
   return { policy, numbers: [first!.number, command.number, last!.number] as [number, number, number] };
@@ -76,7 +76,7 @@ test("filters appear in the URL and as removable chips, and persist across tabs"
   await axe(bo);
 
   // Shared filters persist across tabs. Tab-specific filters don't.
-  await tab(bo, /Others can approve/).click();
+  await tab(bo, /^Others/).click();
   await expect(bo).toHaveURL(/view=others.*type=release.*project=api/);
   await tab(bo, /My requests/).click();
   await expect(bo).toHaveURL(/view=mine.*type=release.*project=api/);
@@ -193,6 +193,7 @@ test("requests with different payloads can't be decided together, and the page s
   const [other] = (await openDeployments(rest, 1, { payload: { ...PAYLOAD, text: "api 6.6.6" } })) as [any];
   const bo = await join(BO);
   await visit(bo, "/approvals");
+  await main(bo).getByText("1 replaced request").click();
   await rowCheckbox(bo, one.number).check();
   await expect(rowCheckbox(bo, other.number)).toBeDisabled();
   await expect(row(bo, other.number)).toContainText("Different payload");
@@ -241,16 +242,19 @@ test("the reason why the user can't approve expands on click, without hovering",
 const focusedRowId = (page: Page) => page.evaluate(() => document.activeElement?.closest(".row")?.id);
 
 test("keyboard shortcuts move, open, select and search, except while typing", async ({ rest, owner, join, visit, axe }) => {
-  await createProtectedProject(rest);
-  const [one, two, three] = (await openDeployments(rest, 3)) as [any, any, any];
+  const { policy } = await createProtectedProject(rest);
+  // The keys skip the first of these, which is replaced and so folded away.
+  const [, one] = await openDeployments(rest, 2);
+  const [two, three] = await openRegionalDeployments(rest, policy, 2);
   const bo = await join(BO);
   await visit(bo, "/approvals");
   for (const [key, where] of [["j", three], ["j", two], ["j", one], ["j", one], ["k", two]] as const) {
     await bo.keyboard.press(key);
-    expect(await focusedRowId(bo)).toBe(`request-${where.id}`);
+    expect(await focusedRowId(bo)).toBe(`request-${where?.id}`);
   }
   await bo.keyboard.press("x");
   await expect(rowCheckbox(bo, two.number)).toBeChecked();
+  await expect(main(bo).getByRole("button", { name: "Select all 3 matching" })).toBeVisible();
   expect(await focusedRowId(bo)).toBe(`request-${two.id}`);
   await bo.keyboard.press("x");
   await expect(rowCheckbox(bo, two.number)).not.toBeChecked();

@@ -1,7 +1,7 @@
 // The main workflow: create a policy, open a request, approve it, run it once and check the audit log.
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createTeamsAndRole } from "../support/acme";
-import { bindLater, actionsSelect, expandSections } from "../support/editor";
+import { bindLater, actionsSelect, expandSections, teamSelect } from "../support/editor";
 import { openDialog, choices, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 
@@ -22,7 +22,7 @@ test("an action is requested, approved by two people, run once and audited", { t
     await field(owner, "Approvals").fill("2");
     await expandSections(owner, "Who can approve");
     await field(owner, "Different teams").fill("2");
-    await choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ }).check();
+    await teamSelect(owner).selectOption({ label: "SRE" });
     await choices(owner, "One person from each role").getByRole("checkbox", { name: /^tech-lead/ }).check();
     await owner.getByRole("button", { name: "Create policy" }).click();
     await expectNotice(owner, "Policy created.");

@@ -223,6 +223,7 @@ test("the inbox updates in place: rows don't move, new ones are counted and deci
   await markDocument(ana);
   const rows = main(ana).locator("li.row");
   await expect(rows).toHaveCount(2);
+  await main(ana).getByText("1 replaced request").click();
 
   await visit(bo, `/approvals/${first.id}`);
   await reject(bo, "Not today.");

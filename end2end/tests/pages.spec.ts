@@ -59,6 +59,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       ...(await listItems(page, "/break-glass-sessions")).map((session) => `/break-glass/${session.id}`),
       "/audit",
       "/audit?kind=request.rejected",
+      "/audit/verify",
       "/insights",
       "/insights?period=quarter",
       "/insights?period=week&until=2020-01-31",

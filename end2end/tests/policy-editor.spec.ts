@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
 import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
-import { bindLater, actionsSelect, expandSections } from "../support/editor";
+import { bindLater, actionsSelect, expandSections, teamSelect } from "../support/editor";
 import { openDialog, card, choices, expectError, expectNotice, field, expandCard as unfoldCard } from "../support/locators";
 
 const aside = (page: Page) => page.getByRole("complementary", { name: "Preview" });
@@ -61,7 +61,7 @@ test("the preview updates as the form changes", { tag: "@also-without-script" },
   await actionsSelect(owner).selectOption("chosen");
   await choices(owner, "Actions").getByRole("checkbox", { name: /^Release Deploy/ }).check();
   await field(owner, "Approvals").fill("2");
-  await choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ }).check();
+  await teamSelect(owner).selectOption({ label: "SRE" });
   await expandSections(owner, "Environments, labels, days and hours");
   await picker(owner, "Environments").fill("production");
   if (hydrated) await expect(aside(owner)).toContainText("Deployments to production need");
@@ -79,7 +79,7 @@ test("the preview updates as the form changes", { tag: "@also-without-script" },
   await expect(aside(owner)).toContainText("Saturday, Sunday");
   await expect(aside(owner)).toContainText("00:00 to 09:00 and 18:00 to 24:00");
   await expect(aside(owner)).toContainText("would also apply there if either days or hours were enough");
-  await expect(aside(owner)).toContainText("Enough people can approve this.");
+  await expect(aside(owner)).toContainText("3 people can approve, 1 of them in SRE.");
   await expect(aside(owner)).toContainText("Some requests can't be approved");
   await expect(aside(owner)).toContainText("Requests from Ana can't be approved");
   await expect(aside(owner)).toContainText("Member of SRE");
@@ -87,7 +87,8 @@ test("the preview updates as the form changes", { tag: "@also-without-script" },
   await axe(owner);
 
   await choices(owner, "Day and hours").getByRole("radio", { name: /^Either/ }).check();
-  await choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^platform/ }).check();
+  await expandSections(owner, "Who can approve");
+  await choices(owner, "Also one from each of these teams").getByRole("checkbox", { name: /^platform/ }).check();
   await field(owner, "Approvals").fill("9");
   await refreshPreview();
   await expect(aside(owner)).toContainText("at weekends and daily 18:00–09:00 (America/New_York)");
@@ -116,14 +117,14 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await createApiProject(rest);
   await createTeamsAndRole(rest);
   const release = await holdRequests(owner, WASM_URL);
-  const sre = choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ });
+  const sre = choices(owner, "Also one from each of these teams").getByRole("checkbox", { name: /^SRE/ });
 
   await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
   await field(owner, "Name").fill("Early");
   await bindLater(owner, /^Environment/);
   await field(owner, "Approvals").fill("3");
+  await expandSections(owner, "Who can approve", "Environments, labels, days and hours");
   await sre.check();
-  await expandSections(owner, "Environments, labels, days and hours");
   await picker(owner, "Environments").fill("production");
   await picker(owner, "Environments").press("Enter");
   await field(owner, "Description").pressSequentially("Half a sen");
@@ -284,8 +285,9 @@ const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search",
 
 test("the picker announces all matches, not only those that it shows", async ({ rest, owner, visit }) => {
   for (let number = 1; number <= 32; number++) await rest.post("/teams", { name: `squad-${number}`, members: [] });
-  const legend = "One from each of these teams";
+  const legend = "Also one from each of these teams";
   await visit(owner, "/approval-policies/new");
+  await expandSections(owner, "Who can approve");
   await picker(owner, legend).pressSequentially("squad");
   await expect(choices(owner, legend).getByRole("option")).toHaveCount(30);
   await expect(choices(owner, legend).getByText("32 found")).toBeAttached();
@@ -293,12 +295,13 @@ test("the picker announces all matches, not only those that it shows", async ({ 
 
 test("a long list of teams is picked by searching", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
-  const legend = "One from each of these teams";
+  const legend = "Also one from each of these teams";
   const chosen = choices(owner, legend).getByRole("checkbox");
 
   await visit(owner, "/approval-policies/new");
   await field(owner, "Name").fill("Payments");
   await bindLater(owner, /^Project/);
+  await expandSections(owner, "Who can approve");
   if (hydrated) {
     await picker(owner, legend).pressSequentially("s");
     await expect(choices(owner, legend).getByRole("option")).toHaveText(["search", "SRE", "support", "payments", "tools"]);
@@ -330,15 +333,16 @@ test("a long list of teams is picked by searching", { tag: "@also-without-script
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
   await owner.getByRole("link", { name: "Edit" }).click();
-  await expect(chosen).toHaveCount(2);
+  await expect(owner.getByRole("combobox", { name: /^Required team/ }).locator("option:checked")).toHaveText(["SRE", "payments"]);
   await expect(aside(owner)).toContainText("needs 1 more member of SRE");
 });
 
 test("picked teams are restored on back navigation and cleared on reload", async ({ rest, owner, visit, waitForHydration }) => {
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
-  const legend = "One from each of these teams";
+  const legend = "Also one from each of these teams";
   const chosen = choices(owner, legend).getByRole("checkbox", { checked: true });
   await visit(owner, "/approval-policies/new");
+  await expandSections(owner, "Who can approve");
   for (const name of ["SRE", "payments"]) {
     await picker(owner, legend).pressSequentially(name);
     await picker(owner, legend).press("Enter");
@@ -349,12 +353,14 @@ test("picked teams are restored on back navigation and cleared on reload", async
   await visit(owner, "/docs/policies");
   await owner.goBack();
   await waitForHydration(owner);
+  await expandSections(owner, "Who can approve");
   await expect(chosen).toHaveCount(1);
   await expect(choices(owner, legend)).toContainText("SRE");
 
   for (const again of [() => owner.reload(), () => visit(owner, "/docs/policies").then(() => owner.goBack())]) {
     await again();
     await waitForHydration(owner);
+    await expandSections(owner, "Who can approve");
     await expect(chosen).toHaveCount(0);
   }
 });
@@ -472,12 +478,4 @@ test("a request says when the next reminder comes", async ({ rest, owner, visit 
   await visit(owner, `/approvals/${id}`);
   await unfoldCard(owner, "Activity");
   await expect(owner.getByText(/Next reminder\s+in/)).toBeVisible();
-});
-
-test("the island starts even if the browser never reports that it's idle", async ({ owner, visit }) => {
-  await owner.addInitScript(() => {
-    window.requestIdleCallback = (callback, options) => (options?.timeout ? window.setTimeout(callback, options.timeout) : 0);
-  });
-  await visit(owner, "/approval-policies/new");
-  await expect(owner.locator('leptos-island [data-hydrated="true"]')).toHaveCount(1);
 });

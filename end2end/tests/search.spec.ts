@@ -47,7 +47,7 @@ test("a select filters a list immediately, or with a button without JavaScript",
   await rest.post("/requests", deployRequest());
   for (const [path, name, option, query] of [
     ["/approvals?view=mine", "Type", "release", /type=release/],
-    ["/audit", "Resource", { label: "api" }, /resource=project/],
+    ["/audit", "Target", { label: "api" }, /resource=project/],
     ["/break-glass", "Review", "owing", /status=owing/],
   ] as const) {
     await visit(owner, path);

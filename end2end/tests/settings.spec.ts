@@ -127,6 +127,7 @@ test("projects, environments and clusters are created and edited", async ({ owne
   await visit(owner, "/settings/projects/new");
   await field(owner, "Name").fill("Public API");
   await field(owner, "Slug").fill("api");
+  await field(owner, "Environments").clear();
   await owner.getByRole("button", { name: "Create project" }).click();
   await expectNotice(owner, "The project Public API was created.");
   const environment = owner.locator("details").filter({ hasText: "New environment" });

@@ -24,6 +24,8 @@ test("approving a superseded request needs confirmation, and keeps the comment",
   const [older, newer] = await openOlderAndNewer(rest);
   const bo = await join(BO);
   await visit(bo, "/approvals");
+  await expect(main(bo).getByText(`#${older.number}`, { exact: true })).toBeHidden();
+  await main(bo).getByText("1 replaced request").click();
   await expect(main(bo).getByRole("listitem").filter({ hasText: `#${older.number}` })).toContainText("Replaced");
   await expect(main(bo).getByRole("listitem").filter({ hasText: `#${newer.number}` })).not.toContainText("Replaced");
 

@@ -2,12 +2,14 @@
 //!
 //! Updates follow the audit log by sequence number, so a client that reconnects resumes without missing anything. Every
 //! member can see the events of requests, and that a break-glass session changed. Other events need permission to read
-//! the audit log, and aren't sent here.
+//! the audit log. Their content isn't sent here: members with that permission only learn that the log has grown.
 
 use crate::store::{ChangeSubscription, facts, log, notifications, organizations};
 use crate::{Caller, Error, OrInternal, System, requests};
+use governance::Permission;
 use governance::event::EventKind;
 use governance::wire::live::{LiveCounts, LiveUpdate};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// The maximum number of events in one update. A client that missed more is told so, and reloads the page's data.
@@ -27,10 +29,18 @@ pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
 /// Fails with [`Error::Unauthenticated`] if the caller is no longer an active member.
 #[tracing::instrument(skip_all)]
 pub async fn load_update(system: &System, caller: &Caller, since: i64) -> Result<LiveUpdate, Error> {
+    Ok(load_with_permissions(system, caller, since).await?.0)
+}
+
+async fn load_with_permissions(
+    system: &System,
+    caller: &Caller,
+    since: i64,
+) -> Result<(LiveUpdate, BTreeSet<Permission>), Error> {
     caller.require_in_person(t!(errors.follow_live_updates))?;
     let organization = caller.organization;
     let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
+    let permissions = tx.permissions(caller).await?;
     let last = organizations::event_sequence(&tx, organization).await?;
     let (mut events, mut kinds) = (Vec::new(), Vec::new());
     if last > since {
@@ -48,7 +58,7 @@ pub async fn load_update(system: &System, caller: &Caller, since: i64) -> Result
     let unread = notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT)).await?;
     let unread = unread.notifications + unread.alerts;
     let (running, sessions) = (kinds.iter().any(|kind| is_session_start_or_end(*kind)), !kinds.is_empty());
-    Ok(LiveUpdate {
+    let update = LiveUpdate {
         last,
         organization,
         events,
@@ -57,7 +67,8 @@ pub async fn load_update(system: &System, caller: &Caller, since: i64) -> Result
         sessions,
         needed,
         counts: LiveCounts { waiting, unread },
-    })
+    };
+    Ok((update, permissions))
 }
 
 /// Returns whether an event of this kind starts or ends a break-glass session.
@@ -100,8 +111,10 @@ impl LiveSubscription {
         }
         let _permit = self.system.live_reads().acquire().await.or_internal()?;
         self.change_listener.skip_pending();
-        let news = load_update(&self.system, &self.caller, self.since).await?;
-        let unchanged = news.events.is_empty() && !news.sessions && self.last_sent_counts == Some(news.counts);
+        let (news, permissions) = load_with_permissions(&self.system, &self.caller, self.since).await?;
+        let log_grew = news.last > self.since && permissions.contains(&Permission::AuditRead);
+        let unchanged =
+            !log_grew && news.events.is_empty() && !news.sessions && self.last_sent_counts == Some(news.counts);
         self.since = news.last;
         self.last_sent_counts = Some(news.counts);
         Ok((!unchanged).then_some(news))

@@ -32,7 +32,7 @@ async fn row_has_approvers_policies_and_text_that_is_no_formula() {
 
     let rows =
         export_rows(&scene, RequestListFilter { status: Some(StatusFilter::Decided), ..Default::default() }).await;
-    let [first, _start, bypassed] = rows.as_slice() else { panic!("{rows:?}") };
+    let [.., first, _start, bypassed] = rows.as_slice() else { panic!("{rows:?}") };
     assert_eq!(first["number"], approved.number.to_string());
     assert_eq!(first["reason"], "'=HYPERLINK(\"x\"),\nsecond line");
     assert_eq!(first["approvers"], format!("{}; {}", reviews[0].by.name, reviews[1].by.name));

@@ -90,3 +90,8 @@ pub(super) async fn fetch_text(url: &str, request: &RequestInit) -> Option<Strin
     }
     JsFuture::from(response.text().ok()?).await.ok()?.as_string()
 }
+
+/// Returns whether the element is inside a closed `<details>`.
+pub(super) fn is_folded(element: &Element) -> bool {
+    closest(element, "details:not([open])").is_some()
+}

@@ -11,7 +11,7 @@ const ROW_LINK: &str = ".row-title > a";
 /// Moves through a list, and opens or selects its rows.
 #[island]
 pub fn ListKeys(
-    /// The id of the element whose children are the rows.
+    /// The id of the element that contains the rows.
     list: String,
     /// The button that opens the help, and its dialog.
     children: Children,
@@ -73,7 +73,8 @@ fn open_neighbour(list: &str, forward: bool) -> Option<()> {
 }
 
 fn rows_of(list: &str) -> Vec<Element> {
-    document().get_element_by_id(list).map(|list| dom::find_all_in(&list, ":scope > .row")).unwrap_or_default()
+    let rows = document().get_element_by_id(list).map(|list| dom::find_all_in(&list, ".row")).unwrap_or_default();
+    rows.into_iter().filter(|row| !dom::is_folded(row)).collect()
 }
 
 const fn neighbour(index: usize, forward: bool) -> usize {

@@ -18,7 +18,7 @@ pub const SELECTION_FORM_ID: &str = "selection";
 /// The checkboxes are in server-rendered rows, because `public/live.js` replaces those.
 #[island]
 pub fn SelectionBar(
-    /// The id of the element whose children are the rows.
+    /// The id of the element that contains the rows.
     list: String,
 ) -> impl IntoView {
     let hydrated = hydrated();
@@ -97,11 +97,12 @@ impl Rows {
         self.0.iter().filter(|row| row.checked())
     }
 
-    /// Returns the rows that can join the selection, up to the limit of a bulk review.
+    /// Returns the visible rows that can join the selection, up to the limit of a bulk review.
     fn addable(&self) -> Vec<&HtmlInputElement> {
         let Some(first) = self.selected().next() else { return Vec::new() };
         let room = MAX_BULK_REVIEW_REQUESTS.saturating_sub(self.selected().count());
-        self.0.iter().filter(|row| !row.checked() && describe_mismatch(first, row).is_none()).take(room).collect()
+        let fits = |row: &&HtmlInputElement| !row.checked() && describe_mismatch(first, row).is_none();
+        self.0.iter().filter(fits).filter(|row| !dom::is_folded(row)).take(room).collect()
     }
 
     /// Disables the rows that don't match the first selected one, and says why beside each.

@@ -90,6 +90,10 @@ pub const SOURCES: &[PageSource] = sources! {
 /// The images and example files that the pages refer to.
 pub const FILES: &[ManualAsset] = files! {
     "docs/approvals.png"
+    "docs/audit.png"
+    "docs/break-glass.png"
+    "docs/insights.png"
+    "docs/policy-editor.png"
     "docs/integrations/Jenkinsfile"
     "docs/integrations/argo-rollouts.yaml"
     "docs/integrations/argocd-presync.yaml"

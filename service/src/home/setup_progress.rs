@@ -48,6 +48,7 @@ const SETUP_PERMISSIONS: [Permission; 3] =
     [Permission::ResourcesManage, Permission::PoliciesManage, Permission::MembersManage];
 
 /// Like [`setup_status`], without the details.
+#[tracing::instrument(skip_all)]
 pub async fn setup_progress(system: &System, caller: &Caller) -> Result<Option<SetupProgress>, Error> {
     Ok(setup_status(system, caller).await?.map(|status| status.progress))
 }

@@ -61,7 +61,8 @@ pub fn RequestRow(
         Action::BreakGlassInitiate => headline(&request).into_any(),
         _ => view! { {format!("{} ", request.verb)} <TargetName target=request.target.clone() /> }.into_any(),
     };
-    let approvers = approver_names(&request).map(|names| view! { <span>{t!(inbox.approved_by, names)}</span> });
+    let approvers = approver_names(&request)
+        .map(|names| view! { <span class="row-approvers">{t!(inbox.approved_by, names)}</span> });
     // The reason is the most informative title. Fall back to the action if there is none.
     let (title, action_and_target) = if reason.is_empty() {
         (action_and_target, None)

@@ -28,6 +28,7 @@ pub const EVENT_LIST_ID: &str = "audit-events";
 const OLDER_LINK_ID: &str = "audit-older";
 /// The shortest time between two fetches of new events, which limits the load that open pages put on a busy server.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+const STATUS_DURATION: Duration = Duration::from_secs(8);
 /// The number of older pages that one key press searches for a session.
 const MAX_PAGES_PER_JUMP: usize = 10;
 
@@ -38,7 +39,8 @@ struct Timeline {
     /// The URL of the next older page, if there is one.
     older: RwSignal<Option<String>>,
     count: RwSignal<usize>,
-    status: RwSignal<String>,
+    status: RwSignal<Option<String>>,
+    status_timer: StoredValue<Option<TimeoutHandle>>,
     is_loading: RwSignal<bool>,
     /// Whether more events arrived than one page holds, so that only a reload can show them.
     has_gap: RwSignal<bool>,
@@ -70,7 +72,8 @@ pub fn AuditTimeline(
         older_link: NodeRef::new(),
         older: RwSignal::new(older),
         count: RwSignal::new(count),
-        status: RwSignal::new(String::new()),
+        status: RwSignal::new(None),
+        status_timer: StoredValue::new(None),
         is_loading: RwSignal::new(false),
         has_gap: RwSignal::new(false),
         has_news: StoredValue::new(false),
@@ -106,7 +109,8 @@ pub fn AuditTimeline(
     });
     view! {
         <div class="stack" node_ref=timeline.root data-hydrated=hydrated>
-            <div class="timeline-bar"><p role="status">{move || timeline.status.get()}</p> {keys}</div>
+            <p class="live" role="status">{move || timeline.status.get()}</p>
+            {keys}
             <p class="live-more" hidden=move || !timeline.has_gap.get()><a class="btn btn-primary" href="">{t!(audit.show_new)}</a></p>
             {children()}
             <nav class="pagination" aria-label=t!(controls.pagination_label) aria-busy=move || timeline.is_loading.get().then_some("true")>
@@ -136,6 +140,13 @@ impl Timeline {
     fn list(self) -> Option<Element> {
         let root = self.root.get_untracked().filter(|root| root.is_connected())?;
         dom::find_in(&root, &format!("#{EVENT_LIST_ID}"))
+    }
+
+    /// Shows a toast for [`STATUS_DURATION`].
+    fn announce(self, text: impl Into<String>) {
+        self.status_timer.get_value().inspect(|timer| timer.clear());
+        self.status.set(Some(text.into()));
+        self.status_timer.set_value(set_timeout_with_handle(move || self.status.set(None), STATUS_DURATION).ok());
     }
 
     fn recount(self, list: &Element) {
@@ -183,7 +194,7 @@ impl Timeline {
         match added {
             None => self.has_gap.set(true),
             Some(0) => {}
-            Some(count) => self.status.set(t!(audit.new_events, count)),
+            Some(count) => self.announce(t!(audit.new_events, count)),
         }
         self.recount(list);
     }
@@ -214,14 +225,14 @@ impl Timeline {
             self.is_loading.set(false);
             let (Some(page), Some(list)) = (page, self.list()) else {
                 self.pages_to_search.set_value(0);
-                return self.status.set(t!(audit.older_failed).to_owned());
+                return self.announce(t!(audit.older_failed));
             };
             let (before, older) = (self.count.get_untracked(), older_url(&page));
             let _ = link.set_attribute("href", older.as_deref().unwrap_or_default());
             self.older.set(older);
             merge::append_older(&list, &page);
             self.recount(&list);
-            self.status.set(String::new());
+            self.status.set(None);
             if self.pages_to_search.get_value() > 0 {
                 self.search_older();
             } else if let Some(observer) = self.observer.get_value().filter(|_| self.count.get_untracked() > before) {
@@ -234,12 +245,12 @@ impl Timeline {
 
     /// Moves the focus to the next or previous session.
     fn jump(self, to_older: bool) {
-        self.status.set(String::new());
+        self.status.set(None);
         if to_older {
             self.pages_to_search.set_value(MAX_PAGES_PER_JUMP + 1);
             self.search_older();
         } else if self.focus_session(false).is_none() {
-            self.status.set(t!(audit.no_newer_session).to_owned());
+            self.announce(t!(audit.no_newer_session));
         }
     }
 
@@ -250,9 +261,9 @@ impl Timeline {
             return;
         }
         if self.older.with_untracked(Option::is_none) {
-            self.status.set(t!(audit.no_older_session).to_owned());
+            self.announce(t!(audit.no_older_session));
         } else if pages == 0 {
-            self.status.set(t!(audit.keep_looking, count = self.count.get_untracked()));
+            self.announce(t!(audit.keep_looking, count = self.count.get_untracked()));
         } else {
             self.pages_to_search.set_value(pages);
             self.load_older();

@@ -52,7 +52,7 @@ pub fn ExportVerifier() -> impl IntoView {
     view! {
         <div class="stack" data-hydrated=hydrated>
             <div class="drop-zone" on:change=move |_| state.start()>
-                <p class="font-medium">{t!(verifier.drop)}</p>
+                <p class="font-medium">{move || if is_disabled() { t!(verifier.not_loaded) } else { t!(verifier.drop) }}</p>
                 <div class="field">
                     <label class="field-label" for="export">{t!(verifier.export_label)}</label>
                     <input type="file" id="export" disabled=is_disabled node_ref=state.export />

@@ -41,11 +41,8 @@ struct InboxPageData {
     moment: Moment,
 }
 
-/// The element ID of the list, for keyboard navigation and row selection.
-const LIST_ID: &str = "inbox";
-
-/// The element ID of the list's container. `public/live.js` uses it to update the rows in place.
-const LIVE_LIST_ID: &str = "inbox-list";
+/// The element ID of the rows' container, for keys, row selection and the updates of `public/live.js`.
+const LIST_ID: &str = "inbox-list";
 
 /// `/approvals`
 #[component]
@@ -117,20 +114,20 @@ fn render_page(data: InboxPageData) -> impl IntoView {
         let needed = query.view == InboxTab::Waiting;
         let (replaced, current): (Vec<_>, Vec<_>) =
             results.items.into_iter().partition(|request| needed && request.superseded_by.is_some());
-        let mut rows = |requests: Vec<RequestView>, selectable: bool| {
+        let mut rows = |requests: Vec<RequestView>| {
             let row = |request: RequestView| {
                 let href = query.request_url(request.id);
                 let discussion = discussions.remove(&request.id).unwrap_or_default();
-                view! { <RequestRow request me moment discussion selectable all_need_user=needed href /> }
+                view! { <RequestRow request me moment discussion selectable=choose all_need_user=needed href /> }
             };
             requests.into_iter().map(row).collect_view()
         };
-        let replaced = (!replaced.is_empty()).then(|| {
-            let (summary, rows) = (t!(inbox.replaced_requests, count = replaced.len()), rows(replaced, false));
-            view! { <div class="inbox-replaced"><Disclosure summary><ul class="rows">{rows}</ul></Disclosure></div> }
-        });
         let class = if choose { "rows rows-choose" } else { "rows" };
-        view! { <ul class=class id=LIST_ID>{rows(current, choose)}</ul> {replaced} }.into_any()
+        let replaced = (!replaced.is_empty()).then(|| {
+            let (summary, rows) = (t!(inbox.replaced_requests, count = replaced.len()), rows(replaced));
+            view! { <div class="inbox-replaced"><Disclosure summary><ul class=class>{rows}</ul></Disclosure></div> }
+        });
+        view! { <ul class=class id="inbox">{rows(current)}</ul> {replaced} }.into_any()
     };
     let reloads_for = if query.view == InboxTab::Waiting { "needed" } else { "" };
     let title = t!(inbox.tab_title, tab = query.view.title());
@@ -149,14 +146,14 @@ fn render_page(data: InboxPageData) -> impl IntoView {
                 <div>
                     <p
                         class="live-more"
-                        data-live-more=LIVE_LIST_ID
+                        data-live-more=LIST_ID
                         data-says-one=t!(inbox.arrived_one)
                         data-says-other=t!(inbox.arrived_other, count = "{count}")
                         hidden=true
                     >
                         <a class="btn btn-primary" href=refresh_url><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
                     </p>
-                    <Card flush=true><div id=LIVE_LIST_ID data-live-list=reloads_for>{list}</div></Card>
+                    <Card flush=true><div id=LIST_ID data-live-list=reloads_for>{list}</div></Card>
                     {choose.then(|| view! { <SelectionBar list=LIST_ID.to_owned() /> })}
                 </div>
                 {(count > 0 || paged).then(|| view! {

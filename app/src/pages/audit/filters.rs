@@ -234,7 +234,7 @@ mod tests {
 
     #[test]
     fn each_active_filter_is_labelled_once() {
-        assert_eq!(sample_query().active_filter_labels(), ["text", "kind", "resource", "request", "until"]);
+        assert_eq!(sample_query().active_filter_labels(), ["text", "kind", "target", "request", "until"]);
     }
 
     #[test]

@@ -5,7 +5,7 @@ use leptos_meta::Title;
 use words::view;
 
 use crate::islands::export_verifier::ExportVerifier;
-use crate::kit::{Card, CodeBlock, Crumb, Notice, PageHeader, Tone};
+use crate::kit::{Card, CodeBlock, Crumb, PageHeader};
 use crate::page;
 use crate::session::caller;
 
@@ -20,7 +20,6 @@ pub fn VerifyExportPage() -> impl IntoView {
             <Title text=t!(verifier.title) />
             <div class="page page-narrow">
                 <PageHeader title=t!(verifier.title) description=t!(verifier.description) breadcrumb />
-                <noscript><Notice tone=Tone::Warn>{t!(verifier.needs_script)}</Notice></noscript>
                 <ExportVerifier />
                 <Card title=t!(verifier.command_title)>
                     <div class="grid gap-3">

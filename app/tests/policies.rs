@@ -162,7 +162,7 @@ fn binding_changes_need_permission_and_confirmation() {
 #[test]
 fn editor_selects_a_team_that_is_stored_by_name() {
     let html = render_editor(FormState::default(), production_gate_body());
-    let sre = format!(r#"name="quorum.requiredTeamIds[]" value="{SRE}" checked"#);
+    let sre = format!(r#"<option value="{SRE}" selected>SRE"#);
     assert!(html.contains(&sre), "{html}");
 }
 

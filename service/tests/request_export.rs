@@ -39,7 +39,7 @@ async fn row_has_approvers_policies_and_text_that_is_no_formula() {
     assert_eq!(first["approverEmails"], "ana@example.com; cy@example.com");
     assert_eq!((&*first["result"], &*first["lastApprovalAt"]), ("approved", "2026-01-07T12:05:00Z"));
     assert_eq!((&*first["target"], &first["digest"]), ("api / production", &approved.payload.digest.to_string()));
-    assert_eq!(first["policies"], format!("{} (version 1)", approved.policies[0].name));
+    assert_eq!(first["policies"], "Production Deploy Gate (version 1); Second look (version 1)");
     assert_eq!(first["skippedPolicies"], "");
     assert_eq!((&*bypassed["approvers"], &*bypassed["policies"]), ("", ""));
     assert_eq!((&bypassed["skippedPolicies"], &bypassed["session"]), (&first["policies"], &session.id.to_string()));

@@ -5,6 +5,7 @@
 //     pause="500"                       also updates during typing, debounced by this many milliseconds
 //     [aria-live]                       the container for the response
 //     <button type="button">            if present, updates happen only when it's pressed
+//     [data-outdated]                   with such a button, shown while the response is for other values than the form's
 //     [data-scripted] [data-unscripted] elements shown only with this script, or only without it
 //     <template>                        the message for a failed request
 //   </form-answer>
@@ -17,6 +18,8 @@ class FormAnswer extends HTMLElement {
   /** @type {number | undefined} */
   #debounceTimer;
   #currentHtml = "";
+  /** The form's values that the displayed response is for. @type {string | undefined} */
+  #answeredBody;
 
   connectedCallback() {
     if (this.#output) this.#currentHtml = normalizedHtml(this.#output);
@@ -24,7 +27,7 @@ class FormAnswer extends HTMLElement {
     for (const part of this.#queryAll("[data-unscripted]")) part.hidden = true;
     const button = this.#button;
     if (button) button.onclick = () => this.#refresh();
-    else for (const type of EVENTS) window.addEventListener(type, this);
+    for (const type of EVENTS) window.addEventListener(type, this);
   }
 
   disconnectedCallback() {
@@ -34,6 +37,7 @@ class FormAnswer extends HTMLElement {
 
   /** @param {Event} event */
   handleEvent({ type, target }) {
+    if (this.#button) return this.#markOutdated();
     const pause = this.getAttribute("pause");
     // On back navigation the browser restores the form's values and can show an outdated response.
     if (type === "pageshow") this.#lastBody = "";
@@ -45,10 +49,19 @@ class FormAnswer extends HTMLElement {
     this.#debounceTimer = setTimeout(() => this.#refresh(), Number(pause));
   }
 
-  async #refresh() {
+  #markOutdated() {
+    const isOutdated = this.#answeredBody !== undefined && this.#answeredBody !== String(this.#readForm());
+    for (const note of this.#queryAll("[data-outdated]")) note.hidden = !isOutdated;
+  }
+
+  #readForm() {
     const fields = this.getAttribute("fields")?.split(" ");
     const entries = [...new FormData(this.#form ?? undefined)].filter(([name]) => fields?.includes(name) ?? true);
-    const body = new URLSearchParams(entries.map(([name, value]) => [name, String(value)]));
+    return new URLSearchParams(entries.map(([name, value]) => [name, String(value)]));
+  }
+
+  async #refresh() {
+    const body = this.#readForm();
     const serialized = String(body);
     // Skip the request if no value changed or the button was pressed twice.
     if (serialized === this.#lastBody) return;
@@ -58,7 +71,9 @@ class FormAnswer extends HTMLElement {
     if (serialized !== this.#lastBody) return;
     this.#setBusy(false);
     if (result.html === undefined || this.#button) this.#lastBody = "";
+    this.#answeredBody = result.html === undefined ? undefined : serialized;
     this.#render(result);
+    this.#markOutdated();
   }
 
   /** @param {boolean} busy */

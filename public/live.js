@@ -330,15 +330,15 @@ function mergeList(list, fresh) {
     if (oldRows.size !== freshRows.size) list.replaceChildren(...fresh.childNodes);
     return notifyListChanged(list);
   }
-  const ids = [...oldRows.keys()];
   const added = [...freshRows.keys()].filter((id) => !oldRows.has(id)).length;
-  // New rows push the last ones to the next page, so those aren't gone.
-  const end = added > 0 ? ids.findLastIndex((id) => freshRows.has(id)) : ids.length;
-  for (const [index, [id, row]] of [...oldRows].entries()) {
+  // New rows push the last ones to the next page, so those aren't gone. A folded group has its own last rows.
+  const groups = added > 0 ? queryAll("ul:has(> li[id])", list).map((group) => [...group.children].map(({ id }) => id)) : [];
+  const pushedOut = new Set(groups.flatMap((ids) => ids.slice(ids.findLastIndex((id) => freshRows.has(id)) + 1)));
+  for (const [id, row] of oldRows) {
     const freshRow = freshRows.get(id);
     if (freshRow) copyOpenDetails(row, freshRow);
     if (freshRow && (row.dataset.gone !== undefined || row.innerHTML !== freshRow.innerHTML)) replaceRow(row, freshRow);
-    else if (!freshRow && (index < end || latestEventText.has(requestIdOf(row)))) markRowGone(row);
+    else if (!freshRow && (!pushedOut.has(id) || latestEventText.has(requestIdOf(row)))) markRowGone(row);
   }
   notifyListChanged(list);
   const more = query(`[data-live-more="${list.id}"]`);

@@ -2,6 +2,8 @@
 //! the next one.
 
 use governance::Permission;
+use governance::wire::Ref;
+use governance::wire::directory::InvitationView;
 use service::accounts::invitations;
 use service::home::{self, ApproverShortage, SetupStatus};
 
@@ -30,15 +32,21 @@ pub struct StepLink {
 pub async fn load_steps(viewer: &Viewer) -> Result<Option<Vec<SetupStep>>, AppError> {
     let system = system()?;
     let Some(status) = home::setup_status(&system, &viewer.caller).await? else { return Ok(None) };
-    let invited = match viewer.can(Permission::MembersManage) && !status.progress.has_approvers {
-        true => invitations::list(&system, &viewer.caller)
-            .await?
-            .iter()
-            .filter(|one| one.expires_at > viewer.moment.now)
-            .count(),
-        false => 0,
+    let invited = match status.progress.has_approvers {
+        true => Vec::new(),
+        false => open_invitations(viewer).await?.into_iter().map(|invitation| invitation.teams).collect(),
     };
-    Ok(Some(steps(&status, invited, viewer.counts.pending > 0, |needed| viewer.can(needed))))
+    Ok(Some(steps(&status, &invited, viewer.counts.pending > 0, |needed| viewer.can(needed))))
+}
+
+/// Returns the invitations that can still be accepted, or none if the viewer can't see them.
+pub async fn open_invitations(viewer: &Viewer) -> Result<Vec<InvitationView>, AppError> {
+    if !viewer.can(Permission::MembersManage) {
+        return Ok(Vec::new());
+    }
+    let mut all = invitations::list(&system()?, &viewer.caller).await?;
+    all.retain(|invitation| invitation.expires_at > viewer.moment.now);
+    Ok(all)
 }
 
 /// Returns the first step that the viewer can work on now.
@@ -59,7 +67,13 @@ pub async fn link_after_confirmation(viewer: &Viewer, path: &str) -> Option<Step
     step.links.first().map(|link| StepLink { href: link.href.clone(), label })
 }
 
-fn steps(status: &SetupStatus, invited: usize, has_request: bool, can: impl Fn(Permission) -> bool) -> Vec<SetupStep> {
+/// `invited` holds the teams of each open invitation.
+fn steps(
+    status: &SetupStatus,
+    invited: &[Vec<Ref>],
+    has_request: bool,
+    can: impl Fn(Permission) -> bool,
+) -> Vec<SetupStep> {
     use Permission as P;
     let link = |href: &str, label: &str, needed: &[Permission]| {
         needed.iter().all(|needed| can(*needed)).then(|| StepLink { href: href.to_owned(), label: label.to_owned() })
@@ -76,16 +90,26 @@ fn steps(status: &SetupStatus, invited: usize, has_request: bool, can: impl Fn(P
     let approvers = match &status.shortage {
         None => step(progress.has_approvers, t!(home.invite_title), t!(home.invite_text), &[invite]),
         Some(shortage) => {
-            let (title, mut description) = describe_shortage(shortage);
-            if invited > 0 {
-                description = format!("{description} {}", t!(home.invitations_open, count = invited));
+            let to_invite = shortage.missing.saturating_sub(invited.len());
+            let to_fill = shortage.teams.iter().find(|team| !invited.iter().flatten().any(|one| one.id == team.id));
+            let invitations_help = shortage.missing > 0 || !shortage.teams.is_empty();
+            let is_waiting = invitations_help && to_invite == 0 && to_fill.is_none();
+            let title = match (to_invite, to_fill) {
+                _ if is_waiting => t!(home.wait_title).to_owned(),
+                (0, Some(team)) => t!(home.add_to_team_title, team = reveal_hidden(&team.name).0),
+                (0, None) => t!(home.add_approvers_title).to_owned(),
+                (count, _) => t!(home.invite_more_title, count),
+            };
+            let mut description = describe_shortage(shortage);
+            if !invited.is_empty() {
+                description = format!("{description} {}", t!(home.invitations_open, count = invited.len()));
             }
-            let team = shortage.teams.first().and_then(|team| {
+            let team = to_fill.and_then(|team| {
                 link(&format!("/settings/teams/{}", team.id), t!(home.team_link), &[P::MembersManage])
             });
             let policy = link(&format!("/approval-policies/{}", shortage.policy.id), t!(home.view_policy_link), &[]);
-            let links = if shortage.missing > 0 { [invite, policy] } else { [team.or(policy), invite] };
-            SetupStep { is_waiting: invited >= shortage.missing.max(1), ..step(false, &title, &description, &links) }
+            let links = if to_invite > 0 || is_waiting { [invite, policy] } else { [team.or(policy), invite] };
+            SetupStep { is_waiting, ..step(false, &title, &description, &links) }
         }
     };
     let pipeline = link("/settings/service-accounts/new", t!(home.pipeline_link), &[P::MembersManage, P::TokensManage]);
@@ -118,28 +142,20 @@ fn steps(status: &SetupStatus, invited: usize, has_request: bool, can: impl Fn(P
     ]
 }
 
-/// Returns the title and the description of the step that adds approvers.
-fn describe_shortage(shortage: &ApproverShortage) -> (String, String) {
+fn describe_shortage(shortage: &ApproverShortage) -> String {
     let policy = reveal_hidden(&shortage.policy.name).0;
     let teams: Vec<String> = shortage.teams.iter().map(|team| reveal_hidden(&team.name).0).collect();
-    let title = match (shortage.missing, teams.first()) {
-        (0, Some(team)) => t!(home.add_to_team_title, team),
-        (0, None) => t!(home.add_approvers_title).to_owned(),
-        (count, _) => t!(home.invite_more_title, count),
-    };
-    let description = match (shortage.missing > 0 && shortage.is_open, teams.is_empty()) {
+    match (shortage.missing > 0 && shortage.is_open, teams.is_empty()) {
         (true, true) => t!(home.shortage, policy, count = shortage.required),
         (true, false) => {
             t!(home.shortage_with_teams, policy, count = shortage.required, teams = teams.join(t!(home.team_separator)))
         }
         (false, _) => t!(home.shortage_reasons, policy, reasons = shortage.reasons.join("; ")),
-    };
-    (title, description)
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use governance::wire::Ref;
     use service::home::SetupProgress;
     use uuid::Uuid;
 
@@ -159,7 +175,7 @@ mod tests {
     }
 
     fn next(status: &SetupStatus, invited: usize) -> SetupStep {
-        next_step(&steps(status, invited, false, |_| true)).unwrap().clone()
+        next_step(&steps(status, &vec![Vec::new(); invited], false, |_| true)).unwrap().clone()
     }
 
     #[test]
@@ -167,6 +183,7 @@ mod tests {
         let step = next(&lacking(1, &[]), 0);
         assert_eq!(step.title, "Invite 1 more approver");
         assert_eq!(step.description, "Production needs 2 approvals, and you can't approve your own requests.");
+        assert_eq!(next(&lacking(2, &[]), 1).title, "Invite 1 more approver");
         assert!(next(&lacking(2, &[]), 1).description.ends_with("1 invitation isn't accepted yet."));
         assert_eq!(next(&lacking(2, &[]), 2).links[0].href, "/settings/service-accounts/new");
     }
@@ -176,5 +193,13 @@ mod tests {
         let step = next(&lacking(0, &["SRE"]), 0);
         assert_eq!(step.title, "Add someone else to SRE");
         assert!(step.links[0].href.starts_with("/settings/teams/"), "{step:?}");
+    }
+
+    #[test]
+    fn only_an_invitation_to_the_team_fills_it() {
+        let status = lacking(0, &["SRE"]);
+        assert_eq!(next(&status, 1).title, "Add someone else to SRE");
+        let step = &steps(&status, &[vec![Ref::new(Uuid::nil(), "SRE")]], false, |_| true)[2];
+        assert_eq!((step.is_waiting, step.title.as_str()), (true, "Wait for the invited approvers to join"));
     }
 }

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 const ORGANIZATION_ID: &str = "0198a000-0000-7000-8000-000000000001";
-const VERIFIED_WITH_KEY_LINE: &str = "  Verified with the given key 56475aa75463474c\n";
+const VERIFIED_WITH_KEY_LINE: &str = "  Checked with the given key 56475aa75463474c\n";
 
 fn signing_key() -> SigningKey {
     SigningKey::from_bytes(&std::array::from_fn(|at| at as u8))
@@ -170,7 +170,7 @@ fn verifying_without_a_key_warns_that_only_consistency_was_checked() {
     let output = verify_command().arg(write_file(folder.path(), "export.jsonl", &full_export())).output().unwrap();
     let expected = "\
 Intact: 1,200 events of Northwind (name not signed), #1 to #1200, 12 checkpoints
-  Verified with the key in the export. This shows that the file is consistent, not who wrote it.
+  Checked with the key in the export. This shows whether the file is consistent, not who wrote it.
   Compare the key's id, 56475aa75463474c, with the one on your server, or use --public-key.
 ";
     assert_eq!((output.status.code(), stdout_text(&output).as_str()), (Some(0), expected));

@@ -54,7 +54,8 @@ for (const format of [1, 2]) {
       await expect(result(owner)).toBeEmpty();
       await owner.getByLabel("Public key (PEM)").setInputFiles(file("key.pem", key));
       await owner.getByLabel("Export (JSONL)").setInputFiles(file("export.jsonl", text));
-      const expected = fault ? `Not intact at event ${fault.sequence}${fault.says}.` : `Intact: ${verified.shown + verified.omitted} events verified`;
+      const title = fault?.kind === "unknown-key" ? "Not verified: signed with another key" : `Not intact at event ${fault?.sequence}`;
+      const expected = fault ? `${title}${fault.says}.` : `Intact: ${verified.shown + verified.omitted} events verified`;
       await expect(result(owner), name).toContainText(expected);
     }
     expect([...kinds].toSorted()).toEqual(["cut", "edited", "foreign", "forged-checkpoint", "inserted", "intact", "missing", "reordered", "unknown-key", "unreadable"]);
@@ -84,6 +85,9 @@ test("dropped files are told apart by their content, and a missing key is a warn
   await drop(await download("key.pem"));
   await expect(result(owner)).toContainText(/Intact: \d+ events verified.*1 shown, \d+ filtered out/);
   await axe(owner);
+  await owner.getByLabel("Export (JSONL)").setInputFiles(file("key.pem", await download("key.pem")));
+  await expect(result(owner)).toContainText("This is a key.");
+  await drop(await download("export?format=jsonl"));
   await drop("-----BEGIN PRIVATE KEY-----");
   await expect(result(owner)).toContainText("Choose an Ed25519 public key in PEM format.");
 });

@@ -48,10 +48,10 @@ test.describe("an empty installation", () => {
     await field(page, "Name").fill("Production");
     expect(await readSentence(page)).toBe("[Deployments] to [production] need [2] approvals, including 1 from [SRE]");
     await button(page, "Create policy").click();
-    await expect(card(page, "Where it applies")).toContainText("All production environments");
+    await expect(card(page, "Bindings")).toContainText("All production environments");
 
     const invitations: string[] = [];
-    for (const [name, next] of [["ana", "Next: Invite 2 more approvers"], ["bo", "Next: Invite 2 more approvers"]] as const) {
+    for (const [name, next] of [["ana", "Next: Invite 2 more approvers"], ["bo", "Next: Invite 1 more approver"]] as const) {
       await link(page, next).click();
       await field(page, "Email address").fill(`${name}@acme.example`);
       await expect(page.getByRole("checkbox", { name: "SRE" })).toBeChecked();
@@ -70,6 +70,7 @@ test.describe("an empty installation", () => {
 
     await visit(page, request);
     await expect(main(page)).toContainText("No one else can approve this");
+    await expect(main(page)).toContainText("2 invitations aren't accepted yet. View invitations");
     await link(page, "Home").click();
     const steps = card(page, "Set up your first approval policy");
     await expect(steps).toContainText("3 of 5 steps done");

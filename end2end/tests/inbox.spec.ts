@@ -49,12 +49,13 @@ async function createProtectedProject(rest: Rest, policy: object = ONE_APPROVAL)
   return { ...resources, policy: id };
 }
 
-/** Opens a rollback, a cluster command (critical risk) and a deployment. */
+/** Opens a deployment, a cluster command (critical risk) and a deployment to another environment. */
 async function openMixedRequests(rest: Rest) {
-  const { policy } = await createProtectedProject(rest, { ...ONE_APPROVAL, actions: ["release.deploy", "rollback.execute"] });
+  const { policy } = await createProtectedProject(rest);
+  await rest.post("/policy-bindings", { policy, environment: "api/staging" });
   await rest.post("/clusters", { slug: "eu-1", name: "Frankfurt" });
   await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Commands", scope: "cluster", actions: ["command.execute"] }, { cluster: "eu-1" });
-  const [first] = await openDeployments(rest, 1, { action: "rollback.execute" });
+  const [first] = await openDeployments(rest, 1, { target: { project: "api", environment: "staging" } });
   const command = await rest.post("/requests", { action: "command.execute", target: { cluster: "eu-1" }, reason: "Rotate certificates" });
   const [last] = await openDeployments(rest, 1, { reason: "The newest" });
   return { policy, numbers: [first!.number, command.number, last!.number] as [number, number, number] };
@@ -92,7 +93,7 @@ test("filters appear in the URL and as removable chips, and persist across tabs"
   for (const [query, expected] of [
     ["type=cluster", [command]],
     ["cluster=eu-1", [command]],
-    ["environment=production", [last, first]],
+    ["environment=production", [last]],
     [`policy=${policy}`, [last, first]],
     ["requester=me", []],
     ["stale=true", []],
@@ -126,7 +127,7 @@ test("the sort order can be changed and persists across pages", async ({ rest, o
   await expect(combobox(bo, "Order")).toHaveValue("risk");
 
   await openDeployments(rest, 50);
-  await visit(bo, "/approvals?order=oldest&type=release");
+  await visit(bo, "/approvals?view=pending&order=oldest&type=release");
   await expect(rows(bo)).toHaveCount(50);
   await main(bo).getByRole("link", { name: "Newer" }).click();
   await expect(bo).toHaveURL(/type=release.*order=oldest.*after=/);
@@ -325,6 +326,7 @@ test("on a phone, the filters collapse and nothing overflows horizontally", { ta
   await combobox(bo, "Type").selectOption("");
   if (!hydrated) await main(bo).getByRole("button", { name: "Apply" }).click();
   await expect(fold).toContainText("1");
+  await main(bo).getByText("1 replaced request").click();
   await rowCheckbox(bo, one.number).check();
   await rowCheckbox(bo, two.number).check();
   expect(await horizontalOverflow(bo)).toBeLessThanOrEqual(0);

@@ -126,7 +126,6 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await expandSections(owner, "Who can approve", "Environments, labels, days and hours");
   await sre.check();
   await picker(owner, "Environments").fill("production");
-  await picker(owner, "Environments").press("Enter");
   await field(owner, "Description").pressSequentially("Half a sen");
   await expect(owner.locator("[data-hydrated]")).toHaveCount(0);
 
@@ -138,7 +137,7 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await expect(field(owner, "Description")).toHaveValue("Half a sentence");
   await expect(field(owner, "Name")).toHaveValue("Early");
   await expect(sre).toBeChecked();
-  await expect(choices(owner, "Environments").getByRole("checkbox", { name: "production" })).toBeChecked();
+  await expect(picker(owner, "Environments")).toHaveValue("production");
 });
 
 test("the server renders the preview until the island takes over", async ({ owner, axe }) => {
@@ -458,13 +457,13 @@ test("a missing reason that a policy requires is reported at its field", { tag: 
   const alert = owner.getByRole("alert");
   await expect(alert).toContainText("Fix 1 field to continue");
   await expect(alert.getByRole("link", { name: "Reason: Guard requires a reason." })).toHaveAttribute("href", "#reason");
-  await expectError(field(owner, "Reason"), /Guard requires a reason\./);
+  await expectError(field(owner, "Reason for this change"), /Guard requires a reason\./);
   await expect(field(owner, "Description")).toHaveValue("Why.");
   await axe(owner);
-  await field(owner, "Reason").fill("To be understood");
+  await field(owner, "Reason for this change").fill("To be understood");
   if (hydrated) {
     await expect(alert).toBeHidden();
-    await expect(field(owner, "Reason")).not.toHaveAccessibleDescription(/requires a reason/);
+    await expect(field(owner, "Reason for this change")).not.toHaveAccessibleDescription(/requires a reason/);
   }
   await owner.getByRole("button", { name: "Save new version" }).click();
   await expect(owner.getByText("This change is waiting for approval")).toBeVisible();

@@ -81,4 +81,9 @@ test("the editor replays a draft against past requests", { tag: "@also-without-s
     .getByRole("button", { name: hydrated ? "Replay" : "Preview" })
     .click();
   await expect(card(owner, "The last 30 days")).toContainText("Newly need approval: 1");
+  if (!hydrated) return;
+  const outdated = owner.getByText("This result is for an earlier draft.");
+  await expect(outdated).toBeHidden();
+  await owner.getByLabel("Release Deploy").uncheck();
+  await expect(outdated).toBeVisible();
 });

@@ -102,7 +102,7 @@ test("an organization can cancel superseded requests automatically", async ({ re
   const [older, second] = await openOlderAndNewer(rest);
   await visit(owner, `/approvals/${older.id}`);
   await expect(main(owner)).toContainText("Cancelled");
-  await expect(main(owner)).toContainText(`Superseded by #${second.number}`);
+  await expect(main(owner)).toContainText(`Replaced by #${second.number}`);
 });
 
 test.describe("in the demo", () => {

@@ -80,3 +80,21 @@ async fn period_includes_its_start_and_excludes_its_end() {
     assert!(listed(Some(31), None).await.is_empty());
     assert!(listed(Some(30), Some(10)).await.is_empty());
 }
+
+#[tokio::test]
+async fn period_that_ends_before_it_starts_is_refused() {
+    let scene = break_glass_fixture().await;
+    let period = OpenedIn { from: Some(noon()), until: Some(noon() - TimeDelta::days(1)) };
+    let refused = export::begin(&scene.world.system, &scene.cast.el, RequestListFilter::default(), period).await;
+    assert!(format!("{:?}", refused.unwrap_err()).contains("from"));
+}
+
+#[tokio::test]
+async fn lines_summarize_the_listed_requests() {
+    let scene = break_glass_fixture().await;
+    let (system, caller) = (&scene.world.system, &scene.cast.el);
+    let request = requests::open(system, caller, deployment(), None).await.unwrap().request;
+    let lines = requests::lines(system, caller, &RequestListFilter::default(), &PageRequest::first()).await.unwrap();
+    let line = &lines.items[0];
+    assert_eq!((line.id, &*line.target, &line.requester), (request.id, "api / production", &request.requester.name));
+}

@@ -59,15 +59,23 @@ pub fn DecisionBar(
 ) -> impl IntoView {
     let root = NodeRef::<html::Div>::new();
     let sending = RwSignal::new(None::<Decision>);
+    let timer = StoredValue::new(None::<TimeoutHandle>);
     // Back navigation can restore the page in the middle of a submission.
     root.on_load(move |root| dom::listen(&root, ev::pageshow, move |_| sending.set(None)));
     let submit = move |event: ev::SubmitEvent| {
-        let Some(decision) = event.submitter().and_then(|button| Decision::from_button(&button)) else { return };
+        let Some(button) = event.submitter() else { return };
+        let Some(decision) = Decision::from_button(&button) else { return };
         if sending.get_untracked().is_some() {
             event.prevent_default();
         } else if !event.default_prevented() {
             sending.set(Some(decision));
-            set_timeout(move || sending.set(None), SUBMIT_TIMEOUT);
+            let restore_form = move || {
+                if sending.try_update(Option::take).flatten().is_some() {
+                    request_animation_frame(move || dom::focus(&button, false));
+                }
+            };
+            timer.get_value().inspect(|timer| timer.clear());
+            timer.set_value(set_timeout_with_handle(restore_form, SUBMIT_TIMEOUT).ok());
         }
     };
     view! {

@@ -3,6 +3,7 @@
 use crate::client::{ServerArgs, present_params};
 use crate::output::OutputFormat;
 use crate::{Streams, download};
+use chrono::{DateTime, NaiveDate, Utc};
 use std::io;
 use std::path::PathBuf;
 
@@ -11,7 +12,7 @@ use std::path::PathBuf;
 #[command(after_help = t!(help.request_export_notes))]
 pub struct Args {
     #[arg(help = t!(help.audit_export_to))]
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", value_parser = parse_file_name)]
     to: Option<PathBuf>,
     #[arg(help = t!(help.request_export_status))]
     #[arg(long, value_name = "STATUS")]
@@ -42,6 +43,12 @@ pub struct Args {
     output: OutputFormat,
     #[command(flatten)]
     server: ServerArgs,
+}
+
+/// Refuses a date, because `--from … --to …` reads as a period.
+fn parse_file_name(text: &str) -> Result<PathBuf, &'static str> {
+    let is_date = text.parse::<NaiveDate>().is_ok() || text.parse::<DateTime<Utc>>().is_ok();
+    if is_date { Err(t!(help.request_export_date_as_file)) } else { Ok(text.into()) }
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {

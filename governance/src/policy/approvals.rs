@@ -83,6 +83,11 @@ impl NeededApprovals {
     /// Summarizes what several policies need together, short enough for a list row: "2 more: SRE and security".
     /// `people` is the minimum number of members who must still approve. See [`Self::phrase`] for the full text.
     pub fn summarize<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String {
+        Self::summarize_after(policies, people, 0)
+    }
+
+    /// Like [`Self::summarize`], for a request that already has `given` approvals: "2 more, including SRE".
+    pub fn summarize_after<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize, given: usize) -> String {
         let mut sources: Vec<(&str, usize)> = Vec::new();
         let (mut teams, mut more_teams) = (0, false);
         for needed in policies {
@@ -114,8 +119,13 @@ impl NeededApprovals {
             _ if total > people => counted,
             1 if total == people => t!(policy.more_from, count = people, names),
             _ if total == people && once => t!(policy.more_one_each, count = people, names),
-            _ if once => t!(policy.more_including, count = people, approvals = names),
-            _ => t!(policy.more_including, count = people, approvals = counted),
+            _ => {
+                let approvals = if once { names } else { counted };
+                match given {
+                    0 => t!(policy.approvals_including, count = people, approvals),
+                    _ => t!(policy.more_including, count = people, approvals),
+                }
+            }
         }
     }
 
@@ -245,6 +255,7 @@ mod tests {
         for (policies, people, expected) in table {
             assert_eq!(NeededApprovals::summarize(policies, people), expected, "{policies:?}");
         }
+        assert_eq!(NeededApprovals::summarize_after([&sre], 2, 1), "2 more, including SRE");
     }
 
     #[test]

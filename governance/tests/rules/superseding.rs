@@ -129,7 +129,7 @@ fn older_request_is_marked_or_cancelled_depending_on_the_setting() {
     let cancelled = open_request(&facts).supersede_by(&newer, &facts, noon()).unwrap();
     assert_eq!(event_kinds(&cancelled), [EventKind::RequestSuperseded, EventKind::RequestCancelled]);
     assert_eq!(cancelled.request.state, State::Cancelled { at: noon(), by: BO });
-    assert_eq!(cancelled.events()[1].happening, Happening::RequestCancelled { comment: "Superseded by #45".into() });
+    assert_eq!(cancelled.events()[1].happening, Happening::RequestCancelled { comment: "Replaced by #45".into() });
 
     assert_eq!(newer.supersede_by(&open_request(&facts), &facts, noon()), None, "an older one takes nobody's place");
 }

@@ -64,6 +64,9 @@ pub async fn begin(
     period: OpenedIn,
 ) -> Result<RequestExport, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
+    if period.from.zip(period.until).is_some_and(|(from, until)| from > until) {
+        return Err(Error::field("from", t!(insights.from_after_until)));
+    }
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let organization = organizations::load_view(&tx, caller.organization).await?;

@@ -13,6 +13,7 @@ use super::icon_and_tone;
 use crate::actions;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
+use crate::components::requests::badges::headline_from_parts;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Badge, Code, CodeBlock, Disclosure, Fact, Facts, Glyph, TimelineItem, Tone};
 use crate::moment::Moment;
@@ -78,7 +79,7 @@ fn readable_subject(event: &EventView) -> String {
         let (number, described) = event.subject.split_once(' ').filter(|_| event.request.is_some())?;
         let action: Action = described.split(' ').next()?.parse().ok()?;
         let target = described.strip_prefix(&action.describe_with_target(""))?;
-        Some(format!("{number} {}", actions::known().definition(action)?.headline(target)))
+        Some(format!("{number} {}", headline_from_parts(action, &actions::known().definition(action)?.verb, target)))
     };
     reveal_hidden(&in_words().unwrap_or_else(|| event.subject.clone())).0
 }

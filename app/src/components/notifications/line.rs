@@ -10,7 +10,7 @@ use super::item::NotificationItem;
 use crate::components::markdown;
 use crate::components::plain_text::one_line;
 use crate::components::requests::badges::StateBadge;
-use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::components::requests::badges::headline_from_parts;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Size, Variant};
 use crate::moment::Moment;
@@ -28,7 +28,7 @@ pub fn NotificationLine(
 ) -> impl IntoView {
     let NotificationView { id, kind, at, sentence, text, request, read_at, handled_at, .. } = notification;
     let is_full_page = !return_to.is_empty();
-    let title = format!("#{} {} {}", request.number, request.verb, reveal_hidden(&request.target).0);
+    let title = format!("#{} {}", request.number, headline_from_parts(request.action, &request.verb, &request.target));
     let ends = request.expires_at.filter(|_| kind == NotificationKind::Expiring && handled_at.is_none());
     let label = t!(notifications.mark_read, sentence, title);
     let result = kind == NotificationKind::Decided && matches!(request.state, StateName::Succeeded | StateName::Failed);

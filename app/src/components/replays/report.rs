@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::summary::{ReplaySummary, difference_icon};
+use crate::components::requests::badges::headline_from_parts;
 use crate::kit::{Card, Cell, Column, Icon, Row, Stat, Table};
 use crate::moment::Moment;
 
@@ -67,7 +68,8 @@ fn difference_card(group: ReplayGroup, moment: Moment) -> impl IntoView {
 }
 
 fn request_row(request: ReplayedRequest, show_approvers: bool, moment: Moment) -> impl IntoView {
-    let headline = format!("#{} {} {}", request.number, request.verb, request.target);
+    let headline =
+        format!("#{} {}", request.number, headline_from_parts(request.action, &request.verb, &request.target));
     let approvers = show_approvers.then(|| {
         let description = describe_approver_changes(&request);
         view! { <Cell label=t!(replay.approvers_column)>{description}</Cell> }

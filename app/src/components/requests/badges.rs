@@ -12,11 +12,16 @@ use crate::kit::{Badge, Glyph, Tone};
 
 /// Returns a headline such as "Deploy api / production".
 pub fn headline(request: &RequestView) -> String {
+    headline_from_parts(request.action, &request.verb, &request.target.name)
+}
+
+/// Like [`headline`], for views that hold only a part of a request.
+pub fn headline_from_parts(action: Action, verb: &str, target: &str) -> String {
     // The target of this request is always the organization, whatever the session covers.
-    if request.action == Action::BreakGlassInitiate {
+    if action == Action::BreakGlassInitiate {
         return t!(request.start_break_glass).to_owned();
     }
-    format!("{} {}", request.verb, reveal_hidden(&request.target.name).0)
+    format!("{verb} {}", reveal_hidden(target).0)
 }
 
 pub fn action_glyph(action: Action) -> Glyph {

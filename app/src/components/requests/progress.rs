@@ -39,7 +39,9 @@ impl ApprovalProgress {
         let open = request.policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed);
         let brief = match needs.as_str() {
             "" => String::new(),
-            _ => t!(request.needs, what = NeededApprovals::summarize(open, (total - done) as usize)),
+            _ => {
+                t!(request.needs, what = NeededApprovals::summarize_after(open, (total - done) as usize, done as usize))
+            }
         };
         Some(Self { done, total, needs, brief })
     }

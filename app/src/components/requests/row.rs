@@ -75,8 +75,8 @@ pub fn RequestRow(
     let changes_requested = discussion
         .has_open_change_request(&request.reviews)
         .then(|| view! { <Badge tone=Tone::Warn icon=Glyph::MessageSquare>{t!(inbox.changes_requested)}</Badge> });
-    let comments =
-        (discussion.comments > 0).then(|| view! { <span>{t!(inbox.comments, count = discussion.comments)}</span> });
+    let comments = (discussion.comments > 0)
+        .then(|| view! { <Badge plain=true icon=Glyph::MessageSquare>{t!(inbox.comments, count = discussion.comments)}</Badge> });
     let emergency = request.bypass.is_some() || request.action == Action::BreakGlassInitiate;
     let through = match &request.opened_by {
         Some(owner) => t!(inbox.through_owner, owner = reveal_hidden(&owner.name).0),
@@ -93,6 +93,7 @@ pub fn RequestRow(
                     {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
                     <DangerBadge dangers=request.payload.dangers />
                     {changes_requested}
+                    {comments}
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}
                     {request.stale.then(|| view! { <StaleBadge /> })}
                     {request.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
@@ -103,7 +104,6 @@ pub fn RequestRow(
                     <span>{format!("#{}", request.number)}</span>
                     <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {through}</span>
                     <span>{moment.ago(request.created_at)}</span>
-                    {comments}
                     {expiry_warning(&request, moment)}
                 </p>
             </div>

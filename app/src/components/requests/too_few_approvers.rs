@@ -9,7 +9,12 @@ use crate::kit::{Notice, Tone};
 
 /// Renders nothing if enough members can approve.
 #[component]
-pub fn TooFewApproversNotice(request: RequestView, can_invite: bool) -> impl IntoView {
+pub fn TooFewApproversNotice(
+    request: RequestView,
+    can_invite: bool,
+    /// The number of open invitations.
+    invited: usize,
+) -> impl IntoView {
     let stuck: Vec<_> =
         request.policies.iter().filter(|policy| !policy.satisfied && !policy.infeasible.is_empty()).collect();
     let is_exhausted = stuck.iter().any(|policy| policy.eligible.is_empty());
@@ -19,10 +24,13 @@ pub fn TooFewApproversNotice(request: RequestView, can_invite: bool) -> impl Int
         .map(|line| view! { <p>{reveal_hidden(&line).0}</p> })
         .collect();
     let title = if is_exhausted { t!(request.no_one_else_title) } else { t!(request.too_few_title) };
-    let next_step = match can_invite {
-        true => view! { <a class="link font-medium" href="/settings/invitations">{t!(request.invite_approver)}</a> }
-            .into_any(),
-        false => t!(request.ask_to_invite).into_any(),
+    let link = |label| view! { <a class="link font-medium" href="/settings/invitations">{label}</a> };
+    let next_step = match (can_invite, invited) {
+        (false, _) => t!(request.ask_to_invite).into_any(),
+        (true, 0) => link(t!(request.invite_approver)).into_any(),
+        (true, count) => {
+            view! { {t!(home.invitations_open, count)} " " {link(t!(request.view_invitations))} }.into_any()
+        }
     };
     (!lines.is_empty()).then(|| view! { <Notice tone=Tone::Warn title>{lines} <p>{next_step}</p></Notice> })
 }

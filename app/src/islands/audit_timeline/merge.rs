@@ -70,7 +70,12 @@ fn prepend_event(list: &Element, event: &Element) -> Option<()> {
         id => dom::find_all_in::<Element>(&shown_day, GROUP).into_iter().find(|shown| session(shown) == id),
     };
     let shown_group = shown_group.or_else(|| prepend_empty_copy(&groups, &group, ".timeline > li"))?;
-    copy_part(&group, &shown_group, ".hazard-story");
+    // A banner sums up its group's events, so it's only right if the fetched group reaches as far back.
+    let oldest = |group| dom::find_all_in::<Element>(group, EVENT).iter().map(sequence).min();
+    if oldest(&shown_group).is_none_or(|shown| oldest(&group) <= Some(shown)) {
+        copy_part(&group, &shown_group, ".hazard-story");
+        shown_group.set_class_name(&group.class_name());
+    }
     let timeline = if is_plain(&shown_group) { shown_group } else { dom::find_in(&shown_group, ".timeline")? };
     timeline.prepend_with_node_1(event).ok()
 }

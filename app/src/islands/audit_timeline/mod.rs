@@ -28,6 +28,7 @@ pub const EVENT_LIST_ID: &str = "audit-events";
 const OLDER_LINK_ID: &str = "audit-older";
 /// The shortest time between two fetches of new events, which limits the load that open pages put on a busy server.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(10);
 const STATUS_DURATION: Duration = Duration::from_secs(8);
 /// The number of older pages that one key press searches for a session.
 const MAX_PAGES_PER_JUMP: usize = 10;
@@ -176,14 +177,18 @@ impl Timeline {
         self.is_refreshing.set_value(true);
         spawn_local(async move {
             let page = fetch_page(&location().href().unwrap_or_default()).await;
-            if let (Some(page), Some(list)) = (page, self.list()) {
+            let delay = if let (Some(page), Some(list)) = (page, self.list()) {
                 self.add_newer(&list, &page);
-            }
+                REFRESH_INTERVAL
+            } else {
+                self.has_news.set_value(true);
+                RETRY_DELAY
+            };
             let refresh_again = move || {
                 self.is_refreshing.set_value(false);
                 self.refresh();
             };
-            set_timeout(refresh_again, REFRESH_INTERVAL);
+            set_timeout(refresh_again, delay);
         });
     }
 

@@ -1,7 +1,6 @@
 //! Reads an export and its keys from the user's disk, and verifies them.
 
 use governance::audit::{CheckedExport, ExportStream, PublicKey, TrustedKeys, UnreadableExport};
-use governance::letters::capital;
 use leptos::web_sys::File;
 use leptos::web_sys::js_sys::Uint8Array;
 use leptos::web_sys::js_sys::futures::JsFuture;
@@ -35,6 +34,9 @@ pub(super) async fn verify(
     keys: &[File],
     on_progress: impl Fn(f64) -> bool,
 ) -> Result<Option<CheckedExport>, UnusableFile> {
+    if is_key(export).await {
+        return Err(UnusableFile::new(export, t!(verifier.key_as_export)));
+    }
     let unreadable = |reason| UnusableFile::new(export, describe_unreadable(reason));
     let mut stream = ExportStream::new(read_keys(keys).await?, Vec::new());
     let mut position = 0.0;
@@ -68,7 +70,7 @@ fn describe_unreadable(export: UnreadableExport) -> String {
     match export {
         UnreadableExport::Empty => t!(verifier.empty_file).to_owned(),
         UnreadableExport::Csv => t!(verifier.csv_file).to_owned(),
-        UnreadableExport::Header(error) => capital(&error.to_string()),
+        UnreadableExport::Header(error) => t!(verifier.not_an_export, error),
         UnreadableExport::LineTooLong => t!(verifier.line_too_long).to_owned(),
     }
 }

@@ -1,6 +1,6 @@
 //! Shows the result of verifying an export.
 
-use governance::audit::{CheckedExport, Header, VerificationSummary};
+use governance::audit::{CheckedExport, FaultKind, Header, VerificationSummary};
 use leptos::prelude::*;
 use words::view;
 
@@ -13,7 +13,10 @@ pub(super) fn result_notice(result: Result<CheckedExport, UnusableFile>, has_key
         Err(UnusableFile { name, reason }) => (Tone::Warn, t!(verifier.unusable, file = name), vec![reason]),
         Ok((_, Err(fault))) => (
             Tone::Danger,
-            t!(verifier.not_intact, sequence = fault.sequence),
+            match fault.kind {
+                FaultKind::UnknownKey => t!(verifier.other_key).to_owned(),
+                _ => t!(verifier.not_intact, sequence = fault.sequence),
+            },
             vec![format!("{}.", fault.says), format!("{}.", fault.kind.advice())],
         ),
         Ok((header, Ok(summary))) => {

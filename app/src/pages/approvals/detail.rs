@@ -47,6 +47,7 @@ use crate::kit::{
     Variant,
 };
 use crate::moment::Moment;
+use crate::onboarding::open_invitations;
 use crate::server_functions::requests::{
     AllowOlderRequest, CancelRequest, CommentOnRequest, FinishRun, NudgeRequest, ReevaluateRequest, ResumeExecution,
     RetractApproval, ReviewRequest, RunRequestNow, StartRun,
@@ -61,6 +62,8 @@ struct RequestPageData {
     can_reevaluate: bool,
     can_manage_requests: bool,
     can_invite: bool,
+    /// The number of open invitations, if the request lacks approvers.
+    invited: usize,
     moment: Moment,
     payload: Option<RenderedPayload>,
     /// The differences from the earlier request that this one follows, if any.
@@ -99,6 +102,8 @@ pub fn RequestPage() -> impl IntoView {
             let may_reevaluate = viewer.can(Permission::PoliciesManage);
             let may_manage = viewer.can(Permission::RequestsManage);
             let (me, moment) = (viewer.caller.member, Moment::load().await?);
+            let lacks_approvers = detail.request.policies.iter().any(|policy| !policy.infeasible.is_empty());
+            let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
             let work = move || {
                 let since = RenderedResubmissionDiff::from_detail(&detail, since_options, large);
                 let shown =
@@ -118,6 +123,7 @@ pub fn RequestPage() -> impl IntoView {
                 can_reevaluate: may_reevaluate,
                 can_manage_requests: may_manage,
                 can_invite: viewer.can(Permission::MembersManage),
+                invited,
                 moment,
                 payload,
                 changes_since_earlier: since,
@@ -137,6 +143,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         can_reevaluate: may_reevaluate,
         can_manage_requests: may_manage,
         can_invite,
+        invited,
         moment,
         payload,
         changes_since_earlier: since,
@@ -275,7 +282,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>
                 <div id="standing" class="request-standing" data-live="">
-                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> <TooFewApproversNotice request=request.clone() can_invite /> })}
+                    {pending.then(|| view! { <ApprovalsLine request=request.clone() /> <TooFewApproversNotice request=request.clone() can_invite invited /> })}
                     {silent_since.map(|since| view! { <InactivePipelineNotice since moment /> })}
                 </div>
                 <div id="comments" data-live=""><RecentComments comments moment /></div>

@@ -99,6 +99,8 @@ pub struct InboxQuery {
     pub order: Order,
     /// The pagination cursor.
     pub after: Option<String>,
+    /// Says which dates were ignored, because an export would otherwise cover more than was asked for.
+    pub warnings: Vec<String>,
 }
 
 /// The names of the filters' query parameters.
@@ -118,6 +120,7 @@ pub mod field {
 impl InboxQuery {
     pub fn from_url() -> Self {
         let view = page::query("view");
+        let mut warnings = Vec::new();
         let query = Self {
             view: InboxTab::ALL.into_iter().find(|one| one.key() == view.as_deref()).unwrap_or_default(),
             kind: page::query(field::KIND).and_then(|text| text.parse().ok()),
@@ -129,10 +132,11 @@ impl InboxQuery {
             status: page::query(field::STATUS).and_then(|text| text.parse().ok()),
             stale: page::query(field::STALE).is_some(),
             age: page::query(field::AGE).and_then(|text| text.parse().ok()),
-            days: DayRange::from_url(&mut Vec::new()),
+            days: DayRange::from_url(&mut warnings),
             text: page::query(field::TEXT),
             order: page::query("order").and_then(|text| text.parse().ok()).unwrap_or_default(),
             after: page::query("after"),
+            warnings,
         };
         query.restrict_to_tab()
     }

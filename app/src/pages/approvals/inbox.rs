@@ -26,7 +26,7 @@ use crate::kit::{
     Variant,
 };
 use crate::moment::Moment;
-use crate::pages::filters::{Period, period_tabs};
+use crate::pages::filters::{Period, ignored_filters_notice, period_tabs};
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -112,8 +112,9 @@ fn render_page(data: InboxPageData) -> impl IntoView {
         empty_inbox(&query, &context)
     } else {
         let needed = query.view == InboxTab::Waiting;
+        let folds = needed && results.items.iter().any(|request| request.superseded_by.is_none());
         let (replaced, current): (Vec<_>, Vec<_>) =
-            results.items.into_iter().partition(|request| needed && request.superseded_by.is_some());
+            results.items.into_iter().partition(|request| folds && request.superseded_by.is_some());
         let mut rows = |requests: Vec<RequestView>| {
             let row = |request: RequestView| {
                 let href = query.request_url(request.id);
@@ -133,6 +134,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     let title = t!(inbox.tab_title, tab = query.view.title());
     let (announcement, unfiltered_url) = (summary.clone(), query.unfiltered_url());
     let periods = (query.view == InboxTab::Decided).then(|| periods_and_export(&query, moment));
+    let ignored = ignored_filters_notice(&query.warnings, query.page_url(None));
     let (form, filters) = filter_form(&query, choices);
     view! {
         <Title text=title />
@@ -142,6 +144,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
             <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
             <div id="inbox-found" class="stack" data-found=announcement>
                 {periods}
+                {ignored}
                 <FilterChips filters clear=unfiltered_url />
                 <div>
                     <p

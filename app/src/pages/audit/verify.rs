@@ -1,5 +1,6 @@
 //! The page that verifies an export in the browser.
 
+use governance::Permission;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
@@ -7,15 +8,16 @@ use words::view;
 use crate::islands::export_verifier::ExportVerifier;
 use crate::kit::{Card, CodeBlock, Crumb, PageHeader};
 use crate::page;
-use crate::session::caller;
+use crate::session::viewer;
 
 const COMMAND: &str = "countersign audit verify export.jsonl --public-key countersign-audit.pem";
 
 /// `/audit/verify`. Needs no permission, because it shows nothing of the log.
 #[component]
 pub fn VerifyExportPage() -> impl IntoView {
-    page::load_in_frame(async { caller().await.map(drop) }, |()| {
-        let breadcrumb = vec![Crumb::new(t!(audit.title), "/audit")];
+    page::load_in_frame(viewer(), |viewer| {
+        let breadcrumb =
+            Vec::from_iter(viewer.can(Permission::AuditRead).then(|| Crumb::new(t!(audit.title), "/audit")));
         view! {
             <Title text=t!(verifier.title) />
             <div class="page page-narrow">

@@ -22,6 +22,7 @@ use crate::components::events::EventItem;
 use crate::components::markdown::Markdown;
 use crate::components::plain_text::PlainText;
 use crate::components::requests::hidden_chars::reveal_hidden;
+use crate::components::requests::is_in_request_form;
 use crate::components::requests::row::RequestRow;
 use crate::form::{self, FormState};
 use crate::kit::{
@@ -110,7 +111,7 @@ fn render_page(data: SessionPageData) -> impl IntoView {
     });
     let hazard = active.then(|| {
         // The holder's bar already says that the session is active.
-        if session.holder.id == me.0 && can_open_requests {
+        if session.holder.id == me.0 && can_open_requests && session.actions.iter().copied().any(is_in_request_form) {
             let session = session.clone();
             return view! {
                 <Card title=t!(break_glass_session.act_title) description=t!(break_glass_session.act_text)><SessionActionButtons session /></Card>

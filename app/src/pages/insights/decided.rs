@@ -11,6 +11,7 @@ use words::view;
 
 use super::filters::{InsightsQuery, format_span};
 use crate::components::insights::format_short_duration;
+use crate::components::requests::badges::headline_from_parts;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::kit::{Card, Cell, Column, Crumb, EmptyState, Glyph, PageHeader, Pagination, Row, Table};
 use crate::moment::Moment;
@@ -204,7 +205,8 @@ fn describe(subject: Option<&NamedSegment>, at_least: Option<u64>, span: Span) -
 }
 
 fn row(request: DecidedView, review_heading: &'static str, labels: ListLabels) -> impl IntoView {
-    let headline = format!("#{} {} {}", request.number, request.verb, reveal_hidden(&request.target).0);
+    let headline =
+        format!("#{} {}", request.number, headline_from_parts(request.action, &request.verb, &request.target));
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>

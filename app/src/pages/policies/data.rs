@@ -125,3 +125,9 @@ pub(super) async fn replay(id: Option<TemplateId>, form: &FormState) -> Option<R
     form.refused.as_ref().filter(|refused| refused.status == PREVIEW_STATUS)?;
     Some(replay_draft(id, PolicyForm::from(form).into_body_without_new_teams()).await)
 }
+
+/// Returns the names of the organization's production environments.
+pub async fn load_production_names(system: &System, caller: &Caller) -> Result<Vec<String>, AppError> {
+    let environments = directory::environments::list(system, caller).await?;
+    Ok(production_names(environments.iter().map(|environment| environment.name.as_str())))
+}

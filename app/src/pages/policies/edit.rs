@@ -61,8 +61,11 @@ fn render(
 ) -> impl IntoView + use<> {
     let id = policy.id;
     let draft = context.draft(&form, &policy.body, &NewPolicyDefaults::default());
-    let bound: Vec<String> =
-        policy.bindings.iter().map(|binding| binding_name(binding, &policy.body.conditions.environments)).collect();
+    let bound: Vec<String> = policy
+        .bindings
+        .iter()
+        .map(|binding| binding_name(binding, &policy.body.conditions.environments, &options.production))
+        .collect();
     let edited = EditedVersion { id, base: base_version(&form, policy.version) };
     let conflict_notice = form.has_edit_conflict().then(|| {
         let href = format!("/approval-policies/{id}/versions");

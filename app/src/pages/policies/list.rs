@@ -11,6 +11,7 @@ use service::page::PageRequest;
 use service::policies::PendingChange;
 use words::view;
 
+use super::data::load_production_names;
 use crate::components::policies::{FindingsSummary, PolicyList, PresetCards};
 use crate::components::settings::DuplicateNamesNotice;
 use crate::islands::studio::PrefetchEditor;
@@ -38,9 +39,12 @@ pub fn PoliciesPage() -> impl IntoView {
             let has_pending_change =
                 |finding: &PolicyFinding| pending.iter().any(|change| change.policy.0 == finding.policy.id);
             findings.retain(|finding| finding.code != PolicyFlaw::Unbound || !has_pending_change(finding));
-            Ok::<_, AppError>((viewer, archived, policies, findings, pending))
+            let production = load_production_names(&system, &viewer.caller).await?;
+            Ok::<_, AppError>((viewer, archived, policies, findings, pending, production))
         },
-        |(viewer, archived, policies, findings, pending)| render(&viewer, archived, policies, findings, pending),
+        |(viewer, archived, policies, findings, pending, production)| {
+            render(&viewer, archived, policies, findings, pending, production)
+        },
     )
 }
 
@@ -50,6 +54,7 @@ fn render(
     policies: Page<PolicyView>,
     findings: Vec<PolicyFinding>,
     pending: Vec<PendingChange>,
+    production: Vec<String>,
 ) -> impl IntoView + use<> {
     let summary = findings.clone();
     let can_manage = viewer.can(Permission::PoliciesManage);
@@ -70,7 +75,7 @@ fn render(
     let named = named.map(|policy| (policy.body.name.clone(), format!("/approval-policies/{}", policy.id))).collect();
     let list = match (policies.items.is_empty(), archived) {
         (false, _) => {
-            view! { <Card flush=true><PolicyList policies=policies.items findings pending organization /></Card> }
+            view! { <Card flush=true><PolicyList policies=policies.items findings pending production organization /></Card> }
                 .into_any()
         }
         (true, true) => view! {

@@ -13,6 +13,7 @@ use service::{Caller, System, directory};
 use words::view;
 
 use super::breadcrumbs;
+use super::data::load_production_names;
 use crate::components::policies::scope::{scope_icon, scope_title};
 use crate::components::policies::{
     ArchivePolicyCard, BindForm, BindFormChoice, BindingChangeErrors, BindingTable, ChangeRequestNotice,
@@ -41,6 +42,8 @@ struct PolicyPageData {
     findings: Vec<PolicyFinding>,
     /// Changes to any policy that await approval.
     pending: Vec<PendingChange>,
+    /// The names of all production environments.
+    production: Vec<String>,
     organization: OrganizationId,
     can_manage: bool,
     can_invite: bool,
@@ -66,6 +69,7 @@ async fn load() -> Result<PolicyPageData, AppError> {
         older_version_requests: service::requests::count_on_older_versions(&system, caller, id).await?,
         findings: findings_for_policy(&service::policies::findings(&system, caller).await?, id),
         pending: service::policies::pending_changes(&system, caller).await?,
+        production: load_production_names(&system, caller).await?,
         organization: caller.organization,
         can_manage: viewer.can(Permission::PoliciesManage),
         can_invite: viewer.can(Permission::MembersManage),
@@ -110,6 +114,7 @@ fn render(data: PolicyPageData) -> impl IntoView {
         older_version_requests: older,
         mut findings,
         mut pending,
+        production,
         organization,
         can_manage: manages,
         can_invite,
@@ -127,7 +132,7 @@ fn render(data: PolicyPageData) -> impl IntoView {
     findings.retain(|finding| finding.code != PolicyFlaw::Unbound);
     let (bound, all) = (policy.bindings.len(), policy.version);
     let (reasons, in_vain) = (policy.infeasible.clone(), policy.in_vain.clone());
-    let listed = (!archived).then(|| bindings_card(&policy, organization, manages));
+    let listed = (!archived).then(|| bindings_card(&policy, production, organization, manages));
     let actions = (manages && !archived).then(|| {
         view! {
             <LinkButton href=format!("/simulator?policy={id}") icon=Glyph::Play>{t!(policies.simulate)}</LinkButton>
@@ -175,7 +180,12 @@ fn render(data: PolicyPageData) -> impl IntoView {
     }
 }
 
-fn bindings_card(policy: &PolicyView, organization: OrganizationId, can_manage: bool) -> impl IntoView + use<> {
+fn bindings_card(
+    policy: &PolicyView,
+    production: Vec<String>,
+    organization: OrganizationId,
+    can_manage: bool,
+) -> impl IntoView + use<> {
     let next = can_manage.then(|| format!("/approval-policies/{}", policy.id));
     let list = if policy.bindings.is_empty() {
         let scope = &policy.body.scope;
@@ -189,7 +199,7 @@ fn bindings_card(policy: &PolicyView, organization: OrganizationId, can_manage: 
         .into_any()
     } else {
         let caption = t!(bindings.caption, policy = policy.body.name);
-        view! { <BindingTable caption bindings=policy.bindings.clone() environments=policy.body.conditions.environments.clone() organization next /> }.into_any()
+        view! { <BindingTable caption bindings=policy.bindings.clone() environments=policy.body.conditions.environments.clone() production organization next /> }.into_any()
     };
     view! {
         <BindingChangeErrors />

@@ -7,7 +7,7 @@ use words::view;
 use crate::AppError;
 use crate::components::replays::ReplaySummary;
 use crate::form;
-use crate::kit::{FormAnswer, Glyph, Icon};
+use crate::kit::{FormAnswer, Glyph, Icon, Notice, Tone};
 use crate::server_functions::policies::replay::ReplayPolicy;
 
 /// Shows which past requests would have required approval. A replay reads a month of requests, so it runs only on a
@@ -28,6 +28,7 @@ pub(super) fn ReplayDraft(
                         <button type="button" class="btn btn-secondary btn-sm"><Icon glyph=Glyph::History />{t!(replay.submit)}</button>
                     </div>
                 </div>
+                <div class="card-body pb-0" hidden=true data-outdated=""><Notice tone=Tone::Warn title=t!(replay.outdated_title)>{t!(replay.outdated_text)}</Notice></div>
                 <div class="card-body" aria-live="polite"><ReplayFragment answer=initial /></div>
             </section>
             <template>

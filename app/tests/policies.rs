@@ -318,7 +318,10 @@ fn missing_reason_is_one_error_that_links_to_the_reason_field() {
     let refused = AppError::from(service::Error::Refused(governance::Refusal::Violations(vec![violation])));
     let html = render_existing_policy_editor(FormState { values: Vec::new(), refused: Some(refused) });
     assert!(html.contains("Fix 1 field to continue"), "{html}");
-    assert!(html.contains(r##"href="#reason" class="link">Reason: Guard requires a reason."##), "{html}");
+    assert!(
+        html.contains(r##"href="#reason" class="link">Reason for this change: Guard requires a reason."##),
+        "{html}"
+    );
     assert!(html.contains(r#"id="reason-error""#) && !html.contains("policy violations"), "{html}");
 }
 

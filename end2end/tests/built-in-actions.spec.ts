@@ -87,7 +87,7 @@ test("a new version of a policy waits for approval, and the approver sees what i
 
   await visit(owner, `/approval-policies/${policy}/edit`);
   await field(owner, "Approvals").fill("1");
-  await field(owner, "Reason").fill("Two are too many.");
+  await field(owner, "Reason for this change").fill("Two are too many.");
   await owner.getByRole("button", { name: "Save new version" }).click();
   await expectNotice(owner, "This change is waiting for approval");
   await expect(card(owner, "Summary")).toContainText("2 approvals");

@@ -46,7 +46,9 @@ test.describe("an empty installation", () => {
     await field(page, "Approvals").fill("2");
     await field(page, "New team").fill("SRE");
     await field(page, "Name").fill("Production");
-    expect(await readSentence(page)).toBe("[Deployments] to [production] need [2] approvals, including 1 from [SRE]");
+    // Only the island puts the noun into the plural while you type.
+    const noun = hydrated ? "approvals" : "approval";
+    await expect.poll(() => readSentence(page)).toBe(`[Deployments] to [production] need [2] ${noun}, including 1 from [SRE]`);
     await button(page, "Create policy").click();
     await expect(card(page, "Bindings")).toContainText("All production environments");
 

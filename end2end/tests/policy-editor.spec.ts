@@ -456,7 +456,7 @@ test("a missing reason that a policy requires is reported at its field", { tag: 
   await owner.getByRole("button", { name: "Save new version" }).click();
   const alert = owner.getByRole("alert");
   await expect(alert).toContainText("Fix 1 field to continue");
-  await expect(alert.getByRole("link", { name: "Reason: Guard requires a reason." })).toHaveAttribute("href", "#reason");
+  await expect(alert.getByRole("link", { name: "Reason for this change: Guard requires a reason." })).toHaveAttribute("href", "#reason");
   await expectError(field(owner, "Reason for this change"), /Guard requires a reason\./);
   await expect(field(owner, "Description")).toHaveValue("Why.");
   await axe(owner);

@@ -102,12 +102,13 @@ pub(super) fn ChangeReasonField(
     /// The previously submitted value.
     submitted_value: String,
     #[prop(optional_no_strip)] error: Option<String>,
+    #[prop(default = t!(bindings.reason_label))] label: &'static str,
 ) -> impl IntoView {
     view! {
         <Field
             name="reason"
             id
-            label=t!(bindings.reason_label)
+            label
             error
             hint=t!(bindings.reason_hint)
         >

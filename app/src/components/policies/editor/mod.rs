@@ -127,10 +127,10 @@ pub fn PolicyEditor(
     let (reason_text, error) = (typed.value("reason", ""), typed.error("reason"));
     // A reason is only needed if the change requires approval. That is rare for a new policy, so collapse the field.
     let reason = if edited.is_some() {
-        view! { <Card title=t!(editor.note_title)><ChangeReasonField id="reason" submitted_value=reason_text error /></Card> }.into_any()
+        view! { <Card title=t!(editor.note_title)><ChangeReasonField id="reason" label=t!(editor.reason_label) submitted_value=reason_text error /></Card> }.into_any()
     } else {
         let open = !reason_text.is_empty() || error.is_some();
-        view! { <Disclosure summary=t!(editor.note_title) open><ChangeReasonField id="reason" submitted_value=reason_text error /></Disclosure> }
+        view! { <Disclosure summary=t!(editor.note_title) open><ChangeReasonField id="reason" label=t!(editor.reason_label) submitted_value=reason_text error /></Disclosure> }
             .into_any()
     };
     let defaults = edited.is_none().then_some(defaults);

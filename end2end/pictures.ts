@@ -30,6 +30,7 @@ const PICTURES: Picture[] = [
     open: async (page) => {
       await page.getByRole("link", { name: "Production Deploy Gate", exact: true }).click();
       await page.getByRole("main").getByRole("link", { name: "Edit", exact: true }).click();
+      await page.locator("[data-drawn]").waitFor();
     },
   },
   { file: "break-glass.png", member: "ruth", path: "/break-glass" },

@@ -3,30 +3,32 @@
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::js_sys::JsString;
-use leptos::web_sys::{Element, HtmlElement};
+use leptos::web_sys::{Element, HtmlElement, HtmlInputElement};
 use leptos::{ev, html};
 
 use super::{dom, hydrated};
 
 /// Filters the choices in the surrounding `.choice-search` as the user types. A matching legend keeps its whole group
-/// visible. The field has no name, so forms don't submit it, and it's hidden until it works.
+/// visible. The field is hidden until it works.
 #[island]
 pub fn ChoiceFilter(
-    /// The field's label and placeholder.
-    label: String,
+    /// The search field.
+    children: Children,
 ) -> impl IntoView {
     let hydrated = hydrated();
-    let field = NodeRef::<html::Input>::new();
+    let root = NodeRef::<html::Div>::new();
     let matches = RwSignal::new(None::<usize>);
     let filter = move || {
-        let Some(field) = field.get_untracked() else { return };
+        let Some(field) = root.get_untracked().and_then(|root| dom::find_in::<HtmlInputElement>(&root, "input")) else {
+            return;
+        };
         let Some(container) = dom::closest(&field, ".choice-search") else { return };
         let query = fold(&field.value());
         let count = filter_choices(&container, &query);
         matches.set((!query.is_empty()).then_some(count));
     };
-    field.on_load(move |field| {
-        move_below_legend(&field);
+    root.on_load(move |root| {
+        move_below_legend(&root);
         // The browser restores the field's value on back navigation.
         filter();
     });
@@ -35,26 +37,24 @@ pub fn ChoiceFilter(
         count => Some(t!(controls.found, count)),
     };
     view! {
-        <div class="choice-filter" hidden=move || hydrated().is_none() data-hydrated=hydrated>
-            <input
-                type="search"
-                class="input"
-                placeholder=label.clone()
-                aria-label=label
-                autocomplete="off"
-                node_ref=field
-                // Listeners on the form only need changes to the checkboxes.
-                on:input=move |event| {
-                    event.stop_propagation();
-                    filter();
+        <div
+            class="choice-filter"
+            hidden=move || hydrated().is_none()
+            data-hydrated=hydrated
+            node_ref=root
+            // Listeners on the form only need changes to the checkboxes.
+            on:input=move |event| {
+                event.stop_propagation();
+                filter();
+            }
+            on:change=|event| event.stop_propagation()
+            on:keydown=|event: ev::KeyboardEvent| {
+                if event.has_type::<ev::KeyboardEvent>() && event.key() == "Enter" && !event.is_composing() {
+                    event.prevent_default();
                 }
-                on:change=|event| event.stop_propagation()
-                on:keydown=|event: ev::KeyboardEvent| {
-                    if event.has_type::<ev::KeyboardEvent>() && event.key() == "Enter" && !event.is_composing() {
-                        event.prevent_default();
-                    }
-                }
-            />
+            }
+        >
+            {children()}
             <p class="field-hint" role="status">{status}</p>
         </div>
     }

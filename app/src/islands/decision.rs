@@ -52,9 +52,7 @@ impl Decision {
 /// Shows a decision in place of its form as soon as it's submitted. The browser still submits the form itself.
 #[island]
 pub fn DecisionBar(
-    /// Whether the form decides several requests.
-    is_bulk: bool,
-    /// The review form.
+    /// The review form. If it decides several requests, it has `data-bulk`.
     children: Children,
 ) -> impl IntoView {
     let root = NodeRef::<html::Div>::new();
@@ -78,9 +76,10 @@ pub fn DecisionBar(
             timer.set_value(set_timeout_with_handle(restore_form, SUBMIT_TIMEOUT).ok());
         }
     };
+    let is_bulk = move || root.get().is_some_and(|root| dom::find_in::<Element>(&root, "[data-bulk]").is_some());
     view! {
         <div node_ref=root data-hydrated=hydrated() on:submit=submit on:beforetoggle:capture=|event| _ = move_comment(&event)>
-            <div role="status">{move || sending.get().map(|decision| decision.view(is_bulk))}</div>
+            <div role="status">{move || sending.get().map(|decision| decision.view(is_bulk()))}</div>
             <div hidden=move || sending.get().is_some()>{children()}</div>
         </div>
     }

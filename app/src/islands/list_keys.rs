@@ -4,15 +4,13 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos::web_sys::{Element, HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 
-use super::{dom, hydrated};
+use super::{BESIDE_LIST_ID, INBOX_LIST_ID, dom, hydrated};
 
 const ROW_LINK: &str = ".row-title > a";
 
-/// Moves through a list, and opens or selects its rows.
+/// Moves through the inbox, and opens or selects its rows.
 #[island]
 pub fn ListKeys(
-    /// The id of the element that contains the rows.
-    list: String,
     /// The button that opens the help, and its dialog.
     children: Children,
 ) -> impl IntoView {
@@ -22,7 +20,7 @@ pub fn ListKeys(
     root.on_load(move |root| {
         let help = dom::find_in::<HtmlElement>(&root, "button");
         dom::on_shortcut(&root, move |key| {
-            let rows = rows_of(&list);
+            let rows = inbox_rows();
             let focused = document().active_element().and_then(|element| dom::closest(&element, ".row"));
             let focused = focused.filter(|row| rows.contains(row));
             let click = |selector| dom::find_in::<HtmlElement>(focused.as_ref()?, selector).map(|part| part.click());
@@ -49,31 +47,29 @@ pub fn ListKeys(
 
 /// Opens the next or the previous request of the list beside a request.
 #[island]
-pub fn NeighbourKeys(
-    /// The id of an element that contains the rows.
-    list: String,
-) -> impl IntoView {
+pub fn NeighbourKeys() -> impl IntoView {
     let root = NodeRef::<html::Span>::new();
     root.on_load(move |root| {
-        dom::on_shortcut(&root, move |key| matches!(key, "j" | "k") && open_neighbour(&list, key == "j").is_some());
+        dom::on_shortcut(&root, move |key| matches!(key, "j" | "k") && open_neighbour(key == "j").is_some());
     });
     view! { <span hidden node_ref=root data-hydrated=hydrated()></span> }
 }
 
-fn open_neighbour(list: &str, forward: bool) -> Option<()> {
+fn open_neighbour(forward: bool) -> Option<()> {
     // Leaving the page would lose a typed comment.
     let fields: Vec<HtmlTextAreaElement> = dom::find_all_in(&dom::find("main")?, "textarea");
     if fields.iter().any(|field| !field.value().trim().is_empty()) {
         return None;
     }
-    let links: Vec<HtmlElement> = dom::find_all_in(&document().get_element_by_id(list)?, ROW_LINK);
+    let links: Vec<HtmlElement> = dom::find_all_in(&document().get_element_by_id(BESIDE_LIST_ID)?, ROW_LINK);
     let current = links.iter().position(|link| link.has_attribute("aria-current"));
     let next = current.map_or(0, |current| neighbour(current, forward));
     links.get(next).filter(|_| current != Some(next)).map(HtmlElement::click)
 }
 
-fn rows_of(list: &str) -> Vec<Element> {
-    let rows = document().get_element_by_id(list).map(|list| dom::find_all_in(&list, ".row")).unwrap_or_default();
+fn inbox_rows() -> Vec<Element> {
+    let rows =
+        document().get_element_by_id(INBOX_LIST_ID).map(|list| dom::find_all_in(&list, ".row")).unwrap_or_default();
     rows.into_iter().filter(|row| !dom::is_folded(row)).collect()
 }
 

@@ -3,7 +3,8 @@
 //! An island's props are sent to the browser, so never pass data that the user isn't allowed to see.
 //!
 //! Every page with an island loads the code of all islands that aren't `lazy`. So make an island lazy if neither the
-//! inbox nor the audit log needs it.
+//! inbox nor the audit log needs it. Islands that aren't lazy take only children, and read the rest from the page: the
+//! JSON parser for props would make that code a fifth larger.
 
 pub mod audit_timeline;
 pub mod choice_filter;
@@ -18,6 +19,11 @@ pub mod selection;
 pub mod studio;
 
 use leptos::prelude::*;
+
+/// The id of the element that holds the inbox's rows.
+pub const INBOX_LIST_ID: &str = "inbox-list";
+/// The id of the element that holds the rows beside a request.
+pub const BESIDE_LIST_ID: &str = "beside-list";
 
 /// Returns the value of an island's `data-hydrated` attribute: `"true"` after hydration, and absent before.
 ///

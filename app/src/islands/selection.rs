@@ -7,7 +7,7 @@ use leptos::{ev, html};
 use words::view;
 
 use super::dom::{self, attribute};
-use super::hydrated;
+use super::{INBOX_LIST_ID, hydrated};
 
 /// The list's checkboxes refer to the form by this id.
 pub const SELECTION_FORM_ID: &str = "selection";
@@ -17,16 +17,12 @@ pub const SELECTION_FORM_ID: &str = "selection";
 ///
 /// The checkboxes are in server-rendered rows, because `public/live.js` replaces those.
 #[island]
-pub fn SelectionBar(
-    /// The id of the element that contains the rows.
-    list: String,
-) -> impl IntoView {
+pub fn SelectionBar() -> impl IntoView {
     let hydrated = hydrated();
-    let list = StoredValue::new(list);
     let selected = RwSignal::new(Vec::<String>::new());
     let addable = RwSignal::new(0);
     let (form, clear_button) = (NodeRef::<html::Form>::new(), NodeRef::<html::Button>::new());
-    let rows = move || list.with_value(|list| Rows::read(list));
+    let rows = Rows::read;
     let update = move |rows: Rows| {
         rows.mark_mismatches();
         selected.set(rows.selected().map(HtmlInputElement::value).collect());
@@ -39,7 +35,7 @@ pub fn SelectionBar(
         dom::listen(&form, ev::change, move |event| {
             let rows = rows();
             // A live update fires `change` on the list, after it has replaced rows.
-            if dom::target(&event).is_some_and(|target| list.with_value(|list| target.id() == *list)) {
+            if dom::target(&event).is_some_and(|target| target.id() == INBOX_LIST_ID) {
                 let selected = selected.get_untracked();
                 rows.0.iter().filter(|row| selected.contains(&row.value())).for_each(|row| row.set_checked(true));
             }
@@ -88,8 +84,8 @@ pub fn SelectionBar(
 struct Rows(Vec<HtmlInputElement>);
 
 impl Rows {
-    fn read(list: &str) -> Self {
-        let list = document().get_element_by_id(list);
+    fn read() -> Self {
+        let list = document().get_element_by_id(INBOX_LIST_ID);
         Self(list.map(|list| dom::find_all_in(&list, ".row-choose > input")).unwrap_or_default())
     }
 

@@ -78,7 +78,7 @@ pub fn ReviewForm(
         .into_any()
     };
     view! {
-        <DecisionBar is_bulk=false>
+        <DecisionBar>
             <Form action={form::action::<ReviewRequest>()}>
                 {problem}
                 <input type="hidden" name="request" value=id.to_string() />
@@ -131,8 +131,8 @@ pub fn BulkReviewForm(
         .into_any()
     };
     view! {
-        <DecisionBar is_bulk=true>
-            <Form action={form::action::<ReviewRequests>()}>
+        <DecisionBar>
+            <Form action={form::action::<ReviewRequests>()} attr:data-bulk="">
                 {problem}
                 {hidden_request_ids(requests)}
                 {fields}

@@ -20,17 +20,14 @@ const SHORTCUTS: [(&str, &str); 7] = [
     ("?", t!(inbox.shortcut_help)),
 ];
 
-/// Enables keyboard shortcuts for a list of requests, and adds a button that opens their help.
+/// Enables keyboard shortcuts for the inbox, and adds a button that opens their help.
 #[component]
-pub fn ListShortcuts(
-    /// The id of the element whose children are the rows.
-    list: &'static str,
-) -> impl IntoView {
+pub fn ListShortcuts() -> impl IntoView {
     let keys = SHORTCUTS.map(|(key, description)| {
         view! { <div><dt><kbd class="key">{key}</kbd></dt><dd>{description}</dd></div> }
     });
     view! {
-        <ListKeys list=list.to_owned()>
+        <ListKeys>
             <Button opens=HELP_DIALOG_ID variant=Variant::Ghost icon=Glyph::Keyboard label=t!(inbox.shortcuts_title) />
             <Dialog id=HELP_DIALOG_ID title=t!(inbox.shortcuts_title)>
                 <dl class="facts keys-list">{keys}</dl>

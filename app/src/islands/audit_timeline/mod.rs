@@ -26,6 +26,7 @@ use super::hydrated;
 /// The id of the element that holds the days, or the empty state.
 pub const EVENT_LIST_ID: &str = "audit-events";
 const OLDER_LINK_ID: &str = "audit-older";
+const NEWEST_LINK_ID: &str = "audit-newest";
 /// The shortest time between two fetches of new events, which limits the load that open pages put on a busy server.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_DELAY: Duration = Duration::from_secs(10);
@@ -52,20 +53,49 @@ struct Timeline {
     observer: StoredValue<Option<IntersectionObserver>, LocalStorage>,
 }
 
-#[island]
-pub fn AuditTimeline(
+/// The page of the log that the timeline starts with.
+#[derive(Clone, Debug)]
+pub struct TimelinePage {
     /// The number of displayed events.
-    count: usize,
+    pub count: usize,
     /// The URL of the next older page.
-    older: Option<String>,
+    pub older: Option<String>,
     /// The URL of the newest page, if this is an older one. Only the newest page shows new events.
-    newest: Option<String>,
+    pub newest: Option<String>,
     /// Whether the list is a text search, which reads one part of the log for each page.
-    is_search: bool,
-    has_shortcuts: bool,
+    pub is_search: bool,
+    pub has_shortcuts: bool,
+}
+
+impl TimelinePage {
+    /// Reads the page back from what the server rendered.
+    fn from_document() -> Self {
+        let href = |id| document().get_element_by_id(id)?.get_attribute("href");
+        let list = document().get_element_by_id(EVENT_LIST_ID);
+        Self {
+            count: list.map_or(0, |list| dom::find_all_in::<Element>(&list, merge::EVENT).len()),
+            older: href(OLDER_LINK_ID),
+            newest: href(NEWEST_LINK_ID),
+            is_search: dom::find::<Element>(".pagination[data-search]").is_some(),
+            has_shortcuts: dom::find::<Element>(".timeline-keys").is_some(),
+        }
+    }
+}
+
+#[component]
+pub fn AuditTimeline(
+    page: TimelinePage,
     /// A card with the element [`EVENT_LIST_ID`].
     children: Children,
 ) -> impl IntoView {
+    provide_context(page);
+    view! { <LiveTimeline>{children()}</LiveTimeline> }
+}
+
+#[island]
+fn LiveTimeline(children: Children) -> impl IntoView {
+    let TimelinePage { count, older, newest, is_search, has_shortcuts } =
+        use_context().unwrap_or_else(TimelinePage::from_document);
     let hydrated = hydrated();
     let (is_live, has_older) = (newest.is_none(), older.is_some());
     let timeline = Timeline {
@@ -114,10 +144,10 @@ pub fn AuditTimeline(
             {keys}
             <p class="live-more" hidden=move || !timeline.has_gap.get()><a class="btn btn-primary" href="">{t!(audit.show_new)}</a></p>
             {children()}
-            <nav class="pagination" aria-label=t!(controls.pagination_label) aria-busy=move || timeline.is_loading.get().then_some("true")>
+            <nav class="pagination" data-search=is_search aria-label=t!(controls.pagination_label) aria-busy=move || timeline.is_loading.get().then_some("true")>
                 <p>{summary}</p>
                 <div class="actions">
-                    {newest.map(|href| view! { <a class="btn btn-secondary btn-sm" href=href>{t!(controls.newest)}</a> })}
+                    {newest.map(|href| view! { <a id=NEWEST_LINK_ID class="btn btn-secondary btn-sm" href=href>{t!(controls.newest)}</a> })}
                     {has_older.then(|| view! {
                         <a
                             id=OLDER_LINK_ID
@@ -225,7 +255,6 @@ impl Timeline {
         let Some(link) = link.filter(|_| !self.is_loading.get_untracked()) else { return };
         self.is_loading.set(true);
         spawn_local(async move {
-            // The link has the server's base path, and the prop doesn't.
             let page = fetch_page(&attribute(&link, "href")).await;
             self.is_loading.set(false);
             let (Some(page), Some(list)) = (page, self.list()) else {

@@ -20,6 +20,7 @@ use super::filters::{InboxQuery, InboxTab};
 use crate::components::requests::row::RequestRow;
 use crate::components::requests::shortcuts::ListShortcuts;
 use crate::components::shell::Shortcuts;
+use crate::islands::INBOX_LIST_ID;
 use crate::islands::selection::SelectionBar;
 use crate::kit::{
     Card, Choice, Disclosure, FilterChips, FilterForm, Glyph, Icon, LinkButton, PageHeader, Pagination, Tab, Tabs,
@@ -40,9 +41,6 @@ struct InboxPageData {
     context: InboxContext,
     moment: Moment,
 }
-
-/// The element ID of the rows' container, for keys, row selection and the updates of `public/live.js`.
-const LIST_ID: &str = "inbox-list";
 
 /// `/approvals`
 #[component]
@@ -94,7 +92,7 @@ fn render_page(data: InboxPageData) -> impl IntoView {
     });
     let has_shortcuts = use_context::<Shortcuts>().unwrap_or_default() == Shortcuts::On;
     let actions = view! {
-        {has_shortcuts.then(|| view! { <ListShortcuts list=LIST_ID /> })}
+        {has_shortcuts.then(|| view! { <ListShortcuts /> })}
         {context.can_open_requests.then(|| view! {
             <LinkButton href="/requests/new" variant=Variant::Primary icon=Glyph::Plus class="inbox-new">{t!(inbox.new_request)}</LinkButton>
         })}
@@ -149,15 +147,15 @@ fn render_page(data: InboxPageData) -> impl IntoView {
                 <div>
                     <p
                         class="live-more"
-                        data-live-more=LIST_ID
+                        data-live-more=INBOX_LIST_ID
                         data-says-one=t!(inbox.arrived_one)
                         data-says-other=t!(inbox.arrived_other, count = "{count}")
                         hidden=true
                     >
                         <a class="btn btn-primary" href=refresh_url><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
                     </p>
-                    <Card flush=true><div id=LIST_ID data-live-list=reloads_for>{list}</div></Card>
-                    {choose.then(|| view! { <SelectionBar list=LIST_ID.to_owned() /> })}
+                    <Card flush=true><div id=INBOX_LIST_ID data-live-list=reloads_for>{list}</div></Card>
+                    {choose.then(|| view! { <SelectionBar /> })}
                 </div>
                 {(count > 0 || paged).then(|| view! {
                     <Pagination newest=start older=next_url summary to_newest=to_start to_older=to_next />

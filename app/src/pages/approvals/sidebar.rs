@@ -18,15 +18,13 @@ use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::progress::ApprovalProgress;
 use crate::components::requests::superseded::SupersededBadge;
 use crate::components::shell::Shortcuts;
+use crate::islands::BESIDE_LIST_ID;
 use crate::islands::list_keys::NeighbourKeys;
 use crate::kit::{Glyph, Icon, Script, classes};
 use crate::moment::Moment;
 
 /// The number of rows that stay visible above the current one if no script scrolls the list to it.
 const ROWS_BEFORE_CURRENT: usize = 2;
-
-/// The list's element ID. `public/live.js` uses it to update the rows in place.
-const LIVE_LIST_ID: &str = "beside-list";
 
 /// The inbox list from which a request was opened, according to the URL. Defaults to the requests that await the user's
 /// review.
@@ -88,11 +86,11 @@ impl InboxSidebar {
                 <current-line>
                     <nav class="beside" aria-label=t!(inbox.beside_label)>
                         <a class="beside-title" href=inbox_url><Icon glyph=Glyph::ChevronLeft /> {list.view.title()}</a>
-                        <div id=LIVE_LIST_ID data-live-list=reloads_for><ul class="rows">{rows}</ul></div>
+                        <div id=BESIDE_LIST_ID data-live-list=reloads_for><ul class="rows">{rows}</ul></div>
                         {others}
                     </nav>
                 </current-line>
-                {has_shortcuts.then(|| view! { <NeighbourKeys list=LIVE_LIST_ID.to_owned() /> })}
+                {has_shortcuts.then(|| view! { <NeighbourKeys /> })}
                 <Script name="current-line.js" text=include_str!("../../../../public/current-line.js") />
             }
             .into_any(),

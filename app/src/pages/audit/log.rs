@@ -14,7 +14,7 @@ use super::filter_form::{active_filters, export_menu, filter_form};
 use super::filters::AuditQuery;
 use crate::components::audit_status::AuditStatus;
 use crate::components::shell::Shortcuts;
-use crate::islands::audit_timeline::{AuditTimeline, EVENT_LIST_ID};
+use crate::islands::audit_timeline::{AuditTimeline, EVENT_LIST_ID, TimelinePage};
 use crate::kit::{Card, EmptyState, FilterChips, FilterForm, Glyph, LinkButton, PageHeader, Tabs};
 use crate::moment::Moment;
 use crate::pages::filters::{FilterChoices, Period, ignored_filters_notice, period_tabs};
@@ -100,7 +100,7 @@ fn render_page(data: AuditPageData) -> impl IntoView {
             <div id="audit-found" class="stack" data-found=announcement>
                 {ignored_filters_notice(&query.warnings, query.page_url(None))}
                 <FilterChips filters clear="/audit" />
-                <AuditTimeline count older newest is_search has_shortcuts>
+                <AuditTimeline page={TimelinePage { count, older, newest, is_search, has_shortcuts }}>
                     <Card flush=true><div id=EVENT_LIST_ID>{list}</div></Card>
                 </AuditTimeline>
             </div>

@@ -35,7 +35,10 @@ def main():
         if package["name"] in workspace:
             # The lock file also lists dev-dependencies, so leave them out.
             manifest = tomllib.loads((workspace[package["name"]] / "Cargo.toml").read_text())
-            dependencies = [dependency for dependency in dependencies if dependency.split()[0] in manifest["dependencies"]]
+            # The server's dependencies are all under a `cfg`. Those for wasm are in the server's site.
+            tables = [manifest, *manifest.get("target", {}).values()]
+            used = {name for table in tables for name in table.get("dependencies", {})}
+            dependencies = [dependency for dependency in dependencies if dependency.split()[0] in used]
         found[purl(package)] = (package, [packages[dependency] for dependency in dependencies])
         queue += found[purl(package)][1]
 

@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
-"""Builds the server's container image without a container engine and without root.
+"""Builds a container image without a container engine and without root.
 
-    image.py PROGRAM VERSION ARCHITECTURE EPOCH_SECONDS FILE
+    image.py server|cli PROGRAM VERSION ARCHITECTURE EPOCH_SECONDS FILE
 
 FILE is a tar archive with an OCI image layout, plus the manifest that `docker load` reads. The image contains the
-server, the shared libraries it needs (with their licenses) and the CA certificates, all copied from this machine. It
-has no shell.
+program, the shared libraries it needs (with their licenses) and the CA certificates, all copied from this machine. Only
+the command's image has a shell.
 """
 
+import dataclasses
 import datetime
 import gzip
 import hashlib
@@ -26,6 +27,7 @@ DATA_DIR = "/data"
 NONROOT_UID = 65532
 # Debian's copyright files for the libraries and the CA certificates.
 LICENSES = [f"/usr/share/doc/{package}/copyright" for package in ("ca-certificates", "libc6", "libgcc-s1")]
+SHELL_LICENSE = "/usr/share/doc/dash/copyright"
 # The libraries that glibc before 2.34 loads at run time for name resolution.
 RESOLVER_LIBRARIES = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"]
 ETC_FILES = {
@@ -35,12 +37,37 @@ ETC_FILES = {
 }
 
 
-def main():
-    program, version, architecture, mtime, file = sys.argv[1:]
-    mtime = int(mtime)
+@dataclasses.dataclass(frozen=True)
+class Image:
+    name: str
+    # The program's path inside the image.
+    entrypoint: str
+    # CI systems run their scripts with `sh`, and `countersign run -- true` needs `true`.
+    has_shell: bool
+    # Further fields of the image's configuration.
+    config: dict[str, object]
+
+
+IMAGES = {
+    "server": Image("countersign", "/usr/bin/countersign-server", has_shell=False, config={
+        "Env": ["COUNTERSIGN_LISTEN=0.0.0.0:3000"],
+        "Cmd": ["serve"],
+        "Volumes": {DATA_DIR: {}},
+        "ExposedPorts": {"3000/tcp": {}},
+    }),
+    "cli": Image("countersign-cli", "/usr/bin/countersign", has_shell=True, config={
+        "Env": ["PATH=/usr/bin:/bin"],
+        "Cmd": ["--help"],
+    }),
+}
+
+
+def main() -> None:
+    kind, program, version, architecture, epoch_seconds, file = sys.argv[1:]
+    image, mtime = IMAGES[kind], int(epoch_seconds)
     created = datetime.datetime.fromtimestamp(mtime, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
 
-    layer_tar = build_layer(program, mtime)
+    layer_tar = build_layer(image, program, mtime)
     layer_gzip = gzip.compress(layer_tar, compresslevel=6, mtime=0)
     labels = {
         "org.opencontainers.image.title": "Countersign",
@@ -55,13 +82,10 @@ def main():
         "os": "linux",
         "config": {
             "User": f"{NONROOT_UID}:{NONROOT_UID}",
-            "Env": ["COUNTERSIGN_LISTEN=0.0.0.0:3000"],
-            "Entrypoint": ["/usr/bin/countersign-server"],
-            "Cmd": ["serve"],
+            "Entrypoint": [image.entrypoint],
             "WorkingDir": "/",
-            "Volumes": {DATA_DIR: {}},
-            "ExposedPorts": {"3000/tcp": {}},
             "Labels": labels,
+            **image.config,
         },
         "rootfs": {"type": "layers", "diff_ids": [digest(layer_tar)]},
         "history": [{"created": created, "created_by": "script/package"}],
@@ -81,13 +105,13 @@ def main():
             "platform": {"architecture": architecture, "os": "linux"},
             "annotations": {
                 "org.opencontainers.image.ref.name": version,
-                "io.containerd.image.name": f"docker.io/library/countersign:{version}",
+                "io.containerd.image.name": f"docker.io/library/{image.name}:{version}",
             },
         }],
     })
     docker_manifest = as_json([{
         "Config": blob_path(config),
-        "RepoTags": [f"countersign:{version}"],
+        "RepoTags": [f"{image.name}:{version}"],
         "Layers": [blob_path(layer_gzip)],
     }])
 
@@ -99,11 +123,13 @@ def main():
             add_entry(archive, blob_path(contents), contents, mtime)
 
 
-def build_layer(program, mtime):
+def build_layer(image: Image, program: str, mtime: int) -> bytes:
     """Returns the image's file system as a tar archive."""
-    files = {"/usr/bin/countersign-server": program, CERTIFICATES: CERTIFICATES}
-    files |= {path: path for path in shared_libraries(program)}
-    files |= {path: path for path in LICENSES if pathlib.Path(path).exists()}
+    programs = {image.entrypoint: program} | ({"/bin/sh": "/bin/sh"} if image.has_shell else {})
+    licenses = LICENSES + ([SHELL_LICENSE] if image.has_shell else [])
+    files = programs | {CERTIFICATES: CERTIFICATES}
+    files |= {path: path for source in programs.values() for path in shared_libraries(source)}
+    files |= {path: path for path in licenses if pathlib.Path(path).exists()}
     for path in files.values():
         if not pathlib.Path(path).exists():
             sys.exit(f"{path} is missing. On Debian: sudo apt-get install ca-certificates")
@@ -116,13 +142,15 @@ def build_layer(program, mtime):
         add_entry(archive, DATA_DIR, None, mtime, mode=0o700, owner=NONROOT_UID)
         for path, contents in sorted(ETC_FILES.items()):
             add_entry(archive, path, contents.encode(), mtime)
+        if image.has_shell:
+            add_entry(archive, "/usr/bin/true", b"#!/bin/sh\n", mtime, mode=0o755)
         for path, source in sorted(files.items()):
-            executable = path.startswith(("/usr/bin/", "/lib"))
+            executable = path.startswith(("/bin/", "/usr/bin/", "/lib"))
             add_entry(archive, path, pathlib.Path(source).read_bytes(), mtime, mode=0o755 if executable else 0o644)
     return buffer.getvalue()
 
 
-def shared_libraries(program):
+def shared_libraries(program: str) -> list[str]:
     """Returns the libraries that the program links to or glibc loads at run time. Empty for a static program."""
     listed = subprocess.run(["ldd", program], capture_output=True, text=True, check=False).stdout
     if "not found" in listed:
@@ -134,7 +162,9 @@ def shared_libraries(program):
     return found
 
 
-def add_entry(archive, path, contents, mtime, mode=None, owner=0):
+def add_entry(
+    archive: tarfile.TarFile, path: str, contents: bytes | None, mtime: int, mode: int | None = None, owner: int = 0
+) -> None:
     """Adds a file, or a folder if `contents` is None."""
     entry = tarfile.TarInfo(path.lstrip("/"))
     entry.type = tarfile.DIRTYPE if contents is None else tarfile.REGTYPE
@@ -145,19 +175,19 @@ def add_entry(archive, path, contents, mtime, mode=None, owner=0):
     archive.addfile(entry, io.BytesIO(contents or b""))
 
 
-def as_json(value):
+def as_json(value: object) -> bytes:
     return json.dumps(value, separators=(",", ":")).encode()
 
 
-def digest(contents):
+def digest(contents: bytes) -> str:
     return f"sha256:{hashlib.sha256(contents).hexdigest()}"
 
 
-def blob_path(contents):
+def blob_path(contents: bytes) -> str:
     return "blobs/" + digest(contents).replace(":", "/")
 
 
-def descriptor(media_type, contents):
+def descriptor(media_type: str, contents: bytes) -> dict[str, object]:
     return {"mediaType": media_type, "digest": digest(contents), "size": len(contents)}
 
 

@@ -6,6 +6,8 @@
 # Until the request can run, the answer is 409, which Argo counts as an error. It asks again 10 seconds after each error,
 # whatever `interval` says, so the limit of 8640 errors in a row is a day. A rejected request waits that long, too: abort
 # the rollout (`kubectl argo rollouts abort api`).
+#
+# In a Helm chart, Helm would read the `args` placeholders as its own. Escape them, as in {{ `{{ args.request }}` }}.
 apiVersion: argoproj.io/v1alpha1
 kind: AnalysisTemplate
 metadata:

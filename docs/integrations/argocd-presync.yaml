@@ -1,15 +1,20 @@
 # Argo CD: a PreSync hook, next to the application's manifests.
 #
-# The sync waits for this job and fails if the job fails. The image needs the command `countersign`, and the secret
-# `countersign` holds `url` and `token`. The job runs nothing itself: Argo CD syncs once the request is approved and claimed.
+# The sync waits for this job and fails if the job fails. The image is the one with the command (see "Install" in the
+# manual), and the secret `countersign` holds `url` and `token`. The job runs nothing itself: Argo CD syncs once the request
+# is approved and claimed.
+#
+# A hook doesn't learn who started the sync. With a service account's token, the policies therefore need
+# `unknownTrigger: allow`, and whoever syncs can also approve.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  generateName: countersign-gate-
+  # Not `generateName`, which Kustomize refuses. The pod's name is still new for each sync, and so is the request.
+  name: countersign-gate
   annotations:
     argocd.argoproj.io/hook: PreSync
-    # Each sync creates a job with a new name. Those that succeed are removed, and the others stay for their logs.
-    argocd.argoproj.io/hook-delete-policy: HookSucceeded
+    # The job stays for its logs until the next sync.
+    argocd.argoproj.io/hook-delete-policy: BeforeHookCreation
 spec:
   # Don't ask again after a rejection.
   backoffLimit: 0
@@ -17,9 +22,19 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: gate
-          image: registry.example.com/countersign:latest
+          image: registry.example.com/countersign-cli:0.3.0
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           env:
             - name: COUNTERSIGN_URL
               valueFrom: { secretKeyRef: { name: countersign, key: url } }

@@ -3,6 +3,9 @@
 # The secret `countersign` in the project's namespace (type generic) holds `url` and `token`. The token needs the scopes
 # requests.open and requests.claim. The claim ensures that one approval promotes once.
 #
+# Whoever started the promotion counts as the requester, if Kargo knows their email address. For automatic promotions, the
+# policies need `unknownTrigger: allow`.
+#
 # Kargo fails a promotion at the first lost connection unless `errorThreshold` allows more errors. It counts them until the
 # step ends. Its pauses double from a few milliseconds, so 20 errors cover a restart of the server, and 100 cover several.
 apiVersion: kargo.akuity.io/v1alpha1
@@ -37,7 +40,8 @@ spec:
               ${{ quote({
                 "action": "promotion.execute",
                 "target": { "project": "api", "environment": "production" },
-                "reason": "Kargo promotes " + ctx.targetFreight.name
+                "reason": "Kargo promotes " + ctx.targetFreight.name,
+                "triggeredBy": trimPrefix(ctx.meta.promotion.actor, "email:")
               }) }}
             successExpression: response.status == 201 || response.status == 200
             failureExpression: response.status >= 400 && response.status < 429 && response.status != 408

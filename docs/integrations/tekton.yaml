@@ -1,6 +1,8 @@
 # Tekton: a task that deploys once Countersign approves, and a pipeline that uses it.
 #
 # The image needs the command `countersign` and your deployment tools. The secret `countersign` holds `url` and `token`.
+# Pass the email address of whoever started the run as `started-by`. Without it, policies block a service account's request,
+# unless they have `unknownTrigger: allow`.
 # Tekton has no queue, so each run waits on its own. If a newer release has gone out meanwhile, the older one is refused.
 apiVersion: tekton.dev/v1
 kind: Task
@@ -14,6 +16,9 @@ spec:
       type: string
     - name: reason
       type: string
+    - name: started-by
+      type: string
+      default: ""
     - name: image
       type: string
       default: registry.example.com/deploy:latest
@@ -32,6 +37,8 @@ spec:
           value: $(params.environment)
         - name: REASON
           value: $(params.reason)
+        - name: STARTED_BY
+          value: $(params.started-by)
         - name: KEY
           value: $(context.taskRun.uid)
         - name: COUNTERSIGN_URL
@@ -42,7 +49,7 @@ spec:
         #!/bin/sh
         # With `exec`, cancelling the run cancels the request.
         exec countersign run --action release.deploy --project "$PROJECT" --environment "$ENVIRONMENT" \
-          --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
+          --reason "$REASON" --triggered-by "$STARTED_BY" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
           --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
 ---
 apiVersion: tekton.dev/v1
@@ -53,6 +60,9 @@ spec:
   params:
     - name: reason
       type: string
+    - name: started-by
+      type: string
+      default: ""
   workspaces:
     - name: source
   tasks:
@@ -68,6 +78,8 @@ spec:
           value: production
         - name: reason
           value: $(params.reason)
+        - name: started-by
+          value: $(params.started-by)
       workspaces:
         - name: source
           workspace: source

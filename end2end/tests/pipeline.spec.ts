@@ -134,7 +134,7 @@ async function loadRecipes(): Promise<[string, string, Record<string, string>][]
     ["any shell", `bash ${shell} api production 'Fix checkout' release.yaml -- ./deploy.sh`, {}],
     ["GitHub Actions", chainJobs(github.jobs.approval.steps[1].run, github.jobs.deploy.steps[1].run), { REASON: "Fix checkout", KEY: "github-1-1" }],
     ["GitLab CI", chainJobs(gitlab.approval.script.join("\n"), gitlab.deploy.script.join("\n")), { CI_COMMIT_TITLE: "Fix checkout", CI_PIPELINE_URL: "https://ci.example/1", KEY: "gitlab-1" }],
-    ["Tekton", tekton.spec.steps[0].script, { PROJECT: "api", ENVIRONMENT: "production", REASON: "Fix checkout", KEY: "tekton-1" }],
+    ["Tekton", tekton.spec.steps[0].script, { PROJECT: "api", ENVIRONMENT: "production", REASON: "Fix checkout", STARTED_BY: "", KEY: "tekton-1" }],
     ["Jenkins", chainJobs(jenkins[1]!, jenkins[3]!), { JOB_NAME: "api", BUILD_NUMBER: "7", BUILD_URL: "https://ci.example/7", BUILD_TAG: "jenkins-api-7" }],
     ["Argo CD", argocd.spec.template.spec.containers[0].args[0], { POD: "gate-1" }],
   ];

@@ -5,7 +5,7 @@ publicUrl: ""
 # Put other secret settings there too, such as COUNTERSIGN_SMTP_URL. Required.
 secret: ""
 
-# Other settings: NAME: value.
+# Other settings: NAME: value. They override the settings that the chart derives from other values.
 settings: {}
 
 # A Secret whose keys are mounted as files in /etc/countersign, such as the audit log's signing key.
@@ -14,16 +14,25 @@ files: ""
 # Reads the client's address from X-Forwarded-For. Enable only if every request passes a proxy that sets it.
 trustProxy: false
 
+# Set it to null if an autoscaler or `kubectl scale` decides.
 replicas: 2
+
+# The name of the Deployment and the Service. By default, it's derived from the release's name.
+fullnameOverride: ""
 
 image:
   repository: countersign
   tag: ""     # default: the chart's appVersion
+  digest: ""  # sha256:…, used instead of the tag
   pullPolicy: IfNotPresent
   pullSecrets: []     # such as [{ name: registry }]
 
+# These four apply to the server and to the migration job.
 resources:
   requests: { cpu: 100m, memory: 512Mi }
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
 
 service:
   type: ClusterIP

@@ -1,5 +1,22 @@
+{{/* At most 53 characters, because "-migration" is appended and a Job's name is limited to 63. */}}
 {{- define "countersign.name" -}}
-{{- if contains .Chart.Name .Release.Name }}{{ .Release.Name }}{{ else }}{{ .Release.Name }}-{{ .Chart.Name }}{{ end }}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name .Chart.Name) (contains .Chart.Name .Release.Name) }}
+{{- $name = .Values.fullnameOverride | default $name | trunc 53 | trimSuffix "-" }}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $name) }}
+{{- fail (printf "%q can't name a Service. Set fullnameOverride to a name that starts with a letter and has only a-z, 0-9 and hyphens." $name) }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{/* Quotes a value. Helm reads numbers in a values file as floats, and would print 1000000 as 1e+06. */}}
+{{- define "countersign.text" -}}
+{{- if and (kindIs "float64" .) (eq (floor .) .) }}{{ int64 . | quote }}{{ else }}{{ quote . }}{{ end }}
+{{- end }}
+
+{{- define "countersign.image" -}}
+{{- $tag := .Values.image.tag | default .Chart.AppVersion | toString }}
+{{- if hasPrefix "sha256:" $tag }}{{ fail "image.tag holds a digest. Set image.digest instead." }}{{ end }}
+{{- .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ $tag }}{{ end }}
 {{- end }}
 
 {{- define "countersign.selector" -}}
@@ -19,6 +36,18 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets: {{ toJson . }}
 {{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector:
+  {{- range $name, $value := . }}
+  {{ $name | quote }}: {{ include "countersign.text" $value }}
+  {{- end }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . | quote }}
+{{- end }}
 automountServiceAccountToken: false
 securityContext:
   runAsNonRoot: true
@@ -32,8 +61,9 @@ volumes:
 {{- end }}
 
 {{- define "countersign.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+image: {{ include "countersign.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources: {{ toJson .Values.resources }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
@@ -41,21 +71,21 @@ securityContext:
 {{- $secret := required "Set secret to the name of a Secret with DATABASE_URL." .Values.secret | quote }}
 envFrom:
   - secretRef: { name: {{ $secret }} }
+{{- $settings := dict "COUNTERSIGN_TRUST_PROXY" .Values.trustProxy }}
+{{- $_ := set $settings "COUNTERSIGN_PUBLIC_URL" (required "Set publicUrl to the address that people open." .Values.publicUrl) }}
+{{- if .Values.metrics.enabled }}{{ $_ := set $settings "COUNTERSIGN_METRICS_LISTEN" "0.0.0.0:9000" }}{{ end }}
+{{- range $name, $value := .Values.settings }}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set $settings $name $value }}{{ end }}
+{{- end }}
 env:
+  {{- if not (hasKey $settings "DATABASE_URL") }}
   # Required, so that a pod fails to start instead of using a SQLite database that is lost with the pod.
   - name: DATABASE_URL
     valueFrom: { secretKeyRef: { name: {{ $secret }}, key: DATABASE_URL } }
-  - name: COUNTERSIGN_PUBLIC_URL
-    value: {{ required "Set publicUrl to the address that people open." .Values.publicUrl | quote }}
-  - name: COUNTERSIGN_TRUST_PROXY
-    value: {{ .Values.trustProxy | quote }}
-  {{- if .Values.metrics.enabled }}
-  - name: COUNTERSIGN_METRICS_LISTEN
-    value: 0.0.0.0:9000
   {{- end }}
-  {{- range $name, $value := .Values.settings }}
-  - name: {{ $name }}
-    value: {{ $value | quote }}
+  {{- range $name, $value := $settings }}
+  - name: {{ $name | quote }}
+    value: {{ include "countersign.text" $value }}
   {{- end }}
 {{- if .Values.files }}
 volumeMounts:

@@ -4,7 +4,9 @@ metadata:
   name: {{ include "countersign.name" . }}
   labels: {{- include "countersign.labels" . | nindent 4 }}
 spec:
-  replicas: {{ .Values.replicas }}
+  {{- if not (kindIs "invalid" .Values.replicas) }}
+  replicas: {{ int .Values.replicas }}
+  {{- end }}
   selector:
     matchLabels: {{- include "countersign.selector" . | nindent 6 }}
   strategy:
@@ -47,4 +49,3 @@ spec:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 5
             timeoutSeconds: 3
-          resources: {{- toYaml .Values.resources | nindent 12 }}

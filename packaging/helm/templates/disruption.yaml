@@ -1,4 +1,4 @@
-{{- if gt (int .Values.replicas) 1 }}
+{{- if or (kindIs "invalid" .Values.replicas) (gt (int .Values.replicas) 1) }}
 # Keeps a pod available while nodes are drained.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

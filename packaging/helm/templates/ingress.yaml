@@ -7,7 +7,12 @@ metadata:
   name: {{ include "countersign.name" . }}
   labels: {{- include "countersign.labels" . | nindent 4 }}
   {{- with .Values.ingress.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations:
+    {{- range $name, $value := . }}
+    {{- if not (kindIs "invalid" $value) }}
+    {{ $name | quote }}: {{ include "countersign.text" $value }}
+    {{- end }}
+    {{- end }}
   {{- end }}
 spec:
   {{- with .Values.ingress.className }}

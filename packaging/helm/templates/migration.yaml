@@ -9,6 +9,8 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 3
+  # Helm doesn't uninstall hooks. A failed job stays for a day, for its logs.
+  ttlSecondsAfterFinished: 86400
   template:
     metadata:
       labels:

@@ -1,0 +1,39 @@
+# Runs a temporary Kubernetes API server with its controllers, for tests. Sourced after common.sh and postgres.sh.
+
+KUBERNETES_VERSION=1.34.3
+HELM_VERSION=4.2.0
+KUBERNETES="$CACHE/tools/kubernetes-$KUBERNETES_VERSION-helm-$HELM_VERSION"
+
+# The cluster's folder. It's empty until the cluster starts.
+CLUSTER_DIR=
+
+# install_kubernetes: installs the programs from conda-forge, once. Fails without a conda client.
+install_kubernetes() {
+  local conda
+  [ ! -e "$KUBERNETES/installed" ] || return 0
+  conda="$(command -v micromamba || command -v mamba || command -v conda)" || return 1
+  rm -rf "$KUBERNETES"
+  (step "Installing Kubernetes and Helm" "$conda" create --yes --prefix "$KUBERNETES" --override-channels --channel conda-forge \
+    "kubernetes-server=$KUBERNETES_VERSION" "kubernetes-client=$KUBERNETES_VERSION" "kubernetes-helm=$HELM_VERSION" etcd) &&
+    touch "$KUBERNETES/installed"
+}
+
+# start_cluster FOLDER: starts the cluster below FOLDER.
+start_cluster() {
+  CLUSTER_DIR="$(mktemp -d "$1/countersign-cluster.XXXXXX")"
+  PORT="$(free_port)" ETCD_PORT="$(free_port)" ETCD_PEER_PORT="$(free_port)" CONTROLLERS=1 \
+    step "Starting a temporary Kubernetes" "$ROOT/script/lib/start-cluster" "$KUBERNETES/bin" "$CLUSTER_DIR"
+}
+
+# in_cluster COMMAND…: runs the command with kubectl and helm set up for the temporary cluster. Their variables could name
+# another cluster, so the command gets none of the user's.
+in_cluster() {
+  env -i PATH="$KUBERNETES/bin:$PATH" HOME="$CLUSTER_DIR" KUBECONFIG="$CLUSTER_DIR/kubeconfig" "$@"
+}
+
+stop_cluster() {
+  [ -n "$CLUSTER_DIR" ] || return 0
+  "$ROOT/script/lib/start-cluster" --stop "$CLUSTER_DIR" || true
+  rm -rf "$CLUSTER_DIR"
+  CLUSTER_DIR=
+}

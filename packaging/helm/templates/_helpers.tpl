@@ -14,7 +14,7 @@
 {{- end }}
 
 {{- define "countersign.image" -}}
-{{- $tag := .Values.image.tag | default .Chart.AppVersion | toString }}
+{{- $tag := .Values.image.tag | default .Chart.AppVersion | include "countersign.text" | trimAll "\"" }}
 {{- if hasPrefix "sha256:" $tag }}{{ fail "image.tag holds a digest. Set image.digest instead." }}{{ end }}
 {{- .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ $tag }}{{ end }}
 {{- end }}
@@ -77,12 +77,11 @@ envFrom:
 {{- range $name, $value := .Values.settings }}
 {{- if not (kindIs "invalid" $value) }}{{ $_ := set $settings $name $value }}{{ end }}
 {{- end }}
+{{- if hasKey $settings "DATABASE_URL" }}{{ fail "DATABASE_URL holds a password. Put it into the Secret that the value secret names." }}{{ end }}
 env:
-  {{- if not (hasKey $settings "DATABASE_URL") }}
   # Required, so that a pod fails to start instead of using a SQLite database that is lost with the pod.
   - name: DATABASE_URL
     valueFrom: { secretKeyRef: { name: {{ $secret }}, key: DATABASE_URL } }
-  {{- end }}
   {{- range $name, $value := $settings }}
   - name: {{ $name | quote }}
     value: {{ include "countersign.text" $value }}

@@ -9,7 +9,8 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 3
-  # Helm doesn't uninstall hooks. A failed job stays for a day, for its logs.
+  # Helm doesn't uninstall hooks. So a job that can't start fails after a day, and a failed one stays another, for its logs.
+  activeDeadlineSeconds: 86400
   ttlSecondsAfterFinished: 86400
   template:
     metadata:

@@ -12,6 +12,7 @@ mod write;
 
 pub(crate) use path::{Path, locate};
 pub use problem::Problem;
+pub use read::parse_as_json;
 pub(crate) use read::parse_documents;
 pub(crate) use scalars::parse_bool;
 pub(crate) use tree::Tree;

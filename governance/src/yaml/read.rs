@@ -7,6 +7,7 @@ use super::problem::Problem;
 use super::tree::Tree;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use std::cell::Cell;
 
 /// Limits nesting, because parsing time is quadratic in the number of open brackets. The limit is generous, because
 /// some brackets in strings count, too.
@@ -44,6 +45,20 @@ pub(crate) fn parse_documents<T: DeserializeOwned>(
         return Err(Problem::at(text, 1, &Path::default(), empty_message));
     }
     Ok(documents)
+}
+
+/// Parses all documents in `text` as JSON values, skipping empty ones. If a key repeats, its last value counts.
+/// `max_bytes` limits the memory of all documents, because aliases can repeat a large value many times.
+pub fn parse_as_json(text: &str, max_bytes: usize) -> Result<Vec<serde_json::Value>, Problem> {
+    let text = strip_bom(text);
+    check_depth(text)?;
+    let budget = Cell::new(max_bytes);
+    let mut values = Vec::new();
+    for (number, document) in (1..).zip(raw_documents(text)) {
+        let tree = Tree::read_within(document, &budget).map_err(|error| syntax_problem(text, number, &error))?;
+        values.extend((!tree.is_null()).then(|| tree.to_json()));
+    }
+    Ok(values)
 }
 
 fn check_depth(text: &str) -> Result<(), Problem> {

@@ -9,6 +9,7 @@ use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, IgnoredAny, MapAccess, SeqAccess, VariantAccess,
     Visitor,
 };
+use serde_json::Value;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -71,6 +72,29 @@ impl Tree {
         items.iter().position(same)
     }
 
+    /// Reads a document's structure, and takes the memory that it needs from `budget`.
+    pub(super) fn read_within<'de, D: Deserializer<'de>>(document: D, budget: &Cell<usize>) -> Result<Self, D::Error> {
+        StructureReader(budget).deserialize(document)
+    }
+
+    /// Converts the tree, with its merge keys resolved. A number that JSON can't hold becomes a text such as "inf".
+    pub(super) fn to_json(&self) -> Value {
+        match self {
+            Self::List(items) => items.iter().map(Self::to_json).collect(),
+            Self::Map(own) => {
+                resolve_entries(own, &Path::default()).iter().map(|entry| (entry.key, entry.value.to_json())).collect()
+            }
+            Self::Scalar(Scalar { text, kind }) => match *kind {
+                ScalarKind::Null => Value::Null,
+                ScalarKind::Bool(value) => value.into(),
+                ScalarKind::Integer(number) => number.into(),
+                ScalarKind::Float(number) if number.is_finite() => number.into(),
+                ScalarKind::Float(number) => number.to_string().into(),
+                ScalarKind::Text => text.as_str().into(),
+            },
+        }
+    }
+
     /// Fills in the scalars' source text from the document that this tree was parsed from.
     pub(super) fn read_texts<'de, D: Deserializer<'de>>(&mut self, document: D) -> Result<(), D::Error> {
         SourceTextReader(self).deserialize(document)
@@ -113,7 +137,7 @@ const MAX_EXPANDED_BYTES: usize = 128 * 1024 * 1024;
 
 impl<'de> Deserialize<'de> for Tree {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        StructureReader(&Cell::new(MAX_EXPANDED_BYTES)).deserialize(deserializer)
+        Self::read_within(deserializer, &Cell::new(MAX_EXPANDED_BYTES))
     }
 }
 

@@ -1,0 +1,149 @@
+//! What a review would do to a cluster.
+
+use crate::argocd::{ArgoCdAccounts, Sync};
+use crate::helm::Release;
+use crate::review::{Operation, Review};
+use crate::secrets::SecretKey;
+use governance::{Action, Digest};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// A gate's settings that affect how it reads reviews.
+#[derive(Clone, Copy, Debug)]
+pub struct Context<'a> {
+    pub secret_key: &'a SecretKey,
+    pub argocd: &'a ArgoCdAccounts,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Classified {
+    /// Passes unasked, like an event, a lease or an update that changes nothing.
+    Exempt,
+    /// Passes unasked, and reports the end of a Helm release or an Argo CD sync, whose object this is.
+    Finished {
+        object: ObjectRef,
+        succeeded: bool,
+    },
+    Change(Box<Change>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ObjectRef {
+    pub group: String,
+    pub resource: String,
+    pub subresource: String,
+    /// Empty for an object of the whole cluster. A namespace is in itself.
+    pub namespace: String,
+    /// Ends with `*` in place of a random suffix.
+    pub name: String,
+    /// Tells the object from a later one of the same name. Empty if the review has no stored object.
+    pub uid: String,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Change {
+    /// The change must satisfy the policies of each action. Never empty.
+    pub actions: BTreeSet<Action>,
+    pub operation: Operation,
+    pub object: ObjectRef,
+    pub kind: String,
+    /// The old values that the digest covers, or null. Approvers see only this and `after`.
+    pub before: Value,
+    /// The new values or the options that the digest covers.
+    pub after: Value,
+    pub reuse: Reuse,
+    /// Whether the API server stores and runs nothing.
+    pub is_dry_run: bool,
+    /// Why no approval can cover the change. It still passes if nothing protects it.
+    pub obstacle: Option<Obstacle>,
+    pub tool: Option<Tool>,
+    /// The whole cleaned objects with their generated values, for comparing with a manifest.
+    pub(crate) old: Value,
+    pub(crate) new: Value,
+}
+
+/// How often an approved change can pass. One command can send several reviews.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reuse {
+    /// Each call has its own effect: a token, a generated name or a connection.
+    Once,
+    /// The API server repeats it after a conflict. A second write would find other old values, or fail.
+    Briefly,
+    /// `kubectl drain` repeats an eviction for as long as a disruption budget refuses it.
+    WhilePermitted,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// The API server returns a working token, although the request is a dry run.
+    TokenDryRun,
+    /// A sync names no revision or a branch, or moves to a newer one on a retry.
+    UnpinnedRevision,
+    /// A sync brings its own manifests (`argocd app sync --local`), which can hold Secrets.
+    LocalManifests,
+    /// A Helm release is too large, isn't valid, or doesn't belong to its Secret.
+    UnreadableRelease,
+}
+
+/// A tool whose one change leads to further calls.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Tool {
+    Helm(Release),
+    ArgoCd(Sync),
+    /// `kubectl debug` attaches to this container next.
+    Debug {
+        pod: String,
+        container: String,
+    },
+}
+
+impl Change {
+    /// Starts a change without actions. `old` and `new` are the cleaned objects.
+    pub(crate) fn start(review: &Review, old: Value, new: Value) -> Self {
+        let stored = |field| review.old_object["metadata"][field].as_str().unwrap_or_default().to_owned();
+        let object = ObjectRef {
+            group: review.resource.group.clone(),
+            resource: review.resource.resource.clone(),
+            subresource: review.sub_resource.clone(),
+            namespace: if review.namespace.is_empty() { stored("namespace") } else { review.namespace.clone() },
+            name: if review.name.is_empty() { stored("name") } else { review.name.clone() },
+            uid: stored("uid"),
+        };
+        Self {
+            actions: BTreeSet::new(),
+            operation: review.operation,
+            object,
+            kind: review.kind.kind.clone(),
+            before: Value::Null,
+            after: Value::Null,
+            reuse: Reuse::Briefly,
+            is_dry_run: review.dry_run,
+            obstacle: None,
+            tool: None,
+            old,
+            new,
+        }
+    }
+
+    pub fn digest(&self) -> Digest {
+        let mut covered = json!([self.operation, self.object, self.before, self.after]);
+        // Not canonical JSON, which rounds large integers.
+        covered.sort_all_objects();
+        Digest::compute(covered.to_string())
+    }
+
+    pub(crate) fn is(&self, group: &str, resource: &str) -> bool {
+        self.object.group == group && self.object.resource == resource
+    }
+
+    /// Adds `action`, and finishes the change.
+    pub(crate) fn with_action(mut self, action: Action) -> Classified {
+        self.actions.insert(action);
+        self.finish()
+    }
+
+    pub(crate) fn finish(self) -> Classified {
+        if self.actions.is_empty() { Classified::Exempt } else { Classified::Change(Box::new(self)) }
+    }
+}

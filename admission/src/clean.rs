@@ -1,0 +1,30 @@
+//! Removes the bookkeeping from an object, which differs between two tries of one command.
+
+use crate::helm::RELEASE_PREFIX;
+use crate::json::{remove, remove_if_empty, text};
+use crate::secrets::SecretKey;
+use serde_json::Value;
+
+const BOOKKEEPING_FIELDS: [&str; 5] = ["uid", "resourceVersion", "generation", "creationTimestamp", "managedFields"];
+const BOOKKEEPING_ANNOTATIONS: [&str; 2] =
+    ["kubectl.kubernetes.io/last-applied-configuration", "deprecated.daemonset.template.generation"];
+
+/// Returns the object without its bookkeeping. If it's a Secret, keyed hashes replace its values.
+pub(crate) fn clean(object: &Value, key: &SecretKey) -> Value {
+    let mut object = object.clone();
+    for field in BOOKKEEPING_FIELDS {
+        remove(&mut object, &["metadata", field]);
+    }
+    for annotation in BOOKKEEPING_ANNOTATIONS {
+        remove(&mut object, &["metadata", "annotations", annotation]);
+    }
+    remove_if_empty(&mut object, &["metadata", "annotations"]);
+    remove_if_empty(&mut object, &["metadata", "labels"]);
+    if object["kind"] == "Secret" {
+        key.hide_values(&mut object);
+    } else if object["kind"] == "ConfigMap" && text(&object, &["metadata", "name"]).starts_with(RELEASE_PREFIX) {
+        // With HELM_DRIVER=configmap, this holds a whole release with its Secrets.
+        key.hide_values(&mut object);
+    }
+    object
+}

@@ -1,0 +1,74 @@
+//! Access to JSON objects of unknown shape. Nothing here panics on another shape.
+
+use serde_json::{Map, Value};
+use std::collections::HashSet;
+
+pub(crate) fn get<'a>(value: &'a Value, path: &[&str]) -> &'a Value {
+    path.iter().fold(value, |value, key| &value[key])
+}
+
+pub(crate) fn get_mut<'a>(value: &'a mut Value, path: &[&str]) -> Option<&'a mut Value> {
+    path.iter().try_fold(value, |value, key| value.get_mut(key))
+}
+
+/// Returns the text at `path`, or an empty one.
+pub(crate) fn text<'a>(value: &'a Value, path: &[&str]) -> &'a str {
+    get(value, path).as_str().unwrap_or_default()
+}
+
+pub(crate) fn items<'a>(value: &'a Value, path: &[&str]) -> &'a [Value] {
+    get(value, path).as_array().map_or(&[], Vec::as_slice)
+}
+
+/// Returns whether the list at `path` in `one` has an item that the list in `other` lacks.
+pub(crate) fn has_other_item(one: &Value, other: &Value, path: &[&str]) -> bool {
+    let known: HashSet<&Value> = items(other, path).iter().collect();
+    items(one, path).iter().any(|item| !known.contains(item))
+}
+
+pub(crate) fn items_mut<'a>(value: &'a mut Value, path: &[&str]) -> &'a mut [Value] {
+    get_mut(value, path).and_then(Value::as_array_mut).map_or(&mut [], Vec::as_mut_slice)
+}
+
+pub(crate) fn remove(value: &mut Value, path: &[&str]) -> Option<Value> {
+    let (key, parents) = path.split_last()?;
+    get_mut(value, parents)?.as_object_mut()?.remove(*key)
+}
+
+pub(crate) fn remove_if_empty(value: &mut Value, path: &[&str]) {
+    if get(value, path).as_object().is_some_and(Map::is_empty) {
+        remove(value, path);
+    }
+}
+
+/// Sets the value at `path`. Parents that are missing or aren't objects become objects.
+pub(crate) fn set(value: &mut Value, path: &[&str], new: Value) {
+    let place = path.iter().fold(value, |value, key| {
+        if !value.is_object() {
+            *value = Value::Object(Map::new());
+        }
+        &mut value[*key]
+    });
+    *place = new;
+}
+
+/// Returns `old` and `new` reduced to the paths at which they differ, or `None` if they're equal. A list is one value.
+pub(crate) fn difference(old: &Value, new: &Value) -> Option<(Value, Value)> {
+    let (Value::Object(old), Value::Object(new)) = (old, new) else {
+        return (old != new).then(|| (old.clone(), new.clone()));
+    };
+    let only_in = |one: &Map<String, Value>, other: &Map<String, Value>| -> Map<String, Value> {
+        one.iter()
+            .filter(|(key, _)| !other.contains_key(*key))
+            .map(|(key, value)| (key.clone(), value.clone()))
+            .collect()
+    };
+    let (mut before, mut after) = (only_in(old, new), only_in(new, old));
+    for (key, value) in old {
+        if let Some((was, is)) = new.get(key).and_then(|other| difference(value, other)) {
+            before.insert(key.clone(), was);
+            after.insert(key.clone(), is);
+        }
+    }
+    (!before.is_empty() || !after.is_empty()).then(|| (before.into(), after.into()))
+}

@@ -1,0 +1,127 @@
+//! Compares the object in a review with one in a manifest. It's not enough that the object contains the manifest,
+//! because anyone could add `hostNetwork`.
+
+use super::{defaults, scalars};
+use crate::change::Change;
+use serde_json::{Map, Value};
+use std::collections::{HashMap, HashSet};
+
+pub(super) struct Comparison<'a> {
+    change: &'a Change,
+    free_paths: &'a [String],
+    /// Whether Kubernetes itself defines the kind. Only then are its defaults known.
+    is_built_in: bool,
+}
+
+/// The keys that lead to a value. Positions in lists aren't part of it.
+type Path<'a> = Vec<&'a str>;
+
+impl<'a> Comparison<'a> {
+    pub(super) fn new(change: &'a Change, free_paths: &'a [String]) -> Self {
+        let group = &change.object.group;
+        Self { change, free_paths, is_built_in: !group.contains('.') || group.ends_with(".k8s.io") }
+    }
+
+    pub(super) fn conforms_to(&self, wanted: &'a Value) -> bool {
+        self.conforms(&mut Vec::new(), &self.change.new, wanted, Some(&self.change.old))
+    }
+
+    fn conforms(&self, path: &mut Path<'a>, new: &'a Value, wanted: &'a Value, old: Option<&Value>) -> bool {
+        match (new, wanted) {
+            (Value::Object(new), Value::Object(wanted)) => self.fields_conform(path, new, Some(wanted), old),
+            (Value::Array(new), Value::Array(wanted)) => self.items_conform(path, new, wanted, old),
+            _ => scalars::are_same(path, new, wanted),
+        }
+    }
+
+    fn fields_conform(
+        &self,
+        path: &mut Path<'a>,
+        new: &'a Map<String, Value>,
+        wanted: Option<&'a Map<String, Value>>,
+        old: Option<&Value>,
+    ) -> bool {
+        let only_wanted = wanted.into_iter().flat_map(Map::keys).filter(|key| !new.contains_key(*key));
+        new.keys().chain(only_wanted).all(|key| {
+            path.push(key);
+            let wanted =
+                wanted.and_then(|wanted| wanted.get(key)).filter(|wanted| !defaults::means_unset(path, wanted));
+            let old = old.and_then(|old| old.get(key));
+            let conforms = self.is_ignored(path)
+                || match (new.get(key), wanted) {
+                    (Some(value), Some(wanted)) => self.conforms(path, value, wanted, old),
+                    (Some(value), None) => self.can_be_added(path, value, new, old),
+                    (None, wanted) => wanted.is_none_or(|wanted| defaults::is_omitted(path, wanted)),
+                };
+            path.pop();
+            conforms
+        })
+    }
+
+    /// Whether the field identifies the object, which was found by it, or belongs to the API server.
+    fn is_ignored(&self, path: &[&str]) -> bool {
+        matches!(path, ["metadata", "name" | "namespace"])
+            || (self.is_built_in && matches!(path, ["apiVersion" | "status"]))
+    }
+
+    /// Whether a field that the manifest lacks is acceptable.
+    fn can_be_added(
+        &self,
+        path: &mut Path<'a>,
+        new: &'a Value,
+        siblings: &Map<String, Value>,
+        old: Option<&Value>,
+    ) -> bool {
+        if old == Some(new) || new.is_null() || self.is_free(path) || self.is_default(path, new, siblings, old) {
+            return true;
+        }
+        // An empty object has a meaning of its own: as a selector, it selects everything.
+        match new {
+            Value::Object(fields) => !fields.is_empty() && self.fields_conform(path, fields, None, old),
+            Value::Array(items) => self.items_conform(path, items, &[], old),
+            _ => false,
+        }
+    }
+
+    /// Whether the list has the manifest's items in their order, and others only if they're unchanged or defaults.
+    fn items_conform(&self, path: &mut Path<'a>, new: &'a [Value], wanted: &'a [Value], old: Option<&Value>) -> bool {
+        let old = old.and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        let old_by_name: HashMap<&Value, &Value> =
+            old.iter().filter_map(|item| Some((item.get("name")?, item))).collect();
+        let wanted_keys: HashSet<&Value> = wanted.iter().filter_map(merge_key).collect();
+        let kept: HashSet<&Value> =
+            old.iter().filter(|item| merge_key(item).is_some_and(|key| !wanted_keys.contains(key))).collect();
+        let mut remaining = wanted.iter().enumerate().peekable();
+        let all_acceptable = new.iter().all(|item| {
+            let is_next = |&(index, next): &(usize, &'a Value)| {
+                let earlier = match item.get("name") {
+                    Some(name) => old_by_name.get(name).copied(),
+                    None => old.get(index),
+                };
+                self.conforms(&mut path.clone(), item, next, earlier)
+            };
+            remaining.next_if(is_next).is_some()
+                || kept.contains(item)
+                || self.is_free(path)
+                || (self.is_built_in && defaults::is_default_item(path, item))
+        });
+        all_acceptable && remaining.next().is_none()
+    }
+
+    fn is_free(&self, path: &[&str]) -> bool {
+        self.free_paths.iter().any(|free| *free == path.join("."))
+    }
+
+    fn is_default(&self, path: &[&str], value: &Value, siblings: &Map<String, Value>, old: Option<&Value>) -> bool {
+        // A manifest without replicas must not scale a workload down to one.
+        let scales = old.is_some() && matches!(path, ["spec", "replicas"]);
+        defaults::is_helm_mark(path, value)
+            || (self.is_built_in && !scales && defaults::is_default(&self.change.kind, path, value, siblings))
+    }
+}
+
+/// Returns the value by which Kubernetes merges this item into its list. It replaces other lists as a whole, such as
+/// arguments and a role's rules, so none of their old items can stay.
+fn merge_key(item: &Value) -> Option<&Value> {
+    ["mountPath", "containerPort", "name", "uid"].iter().find_map(|key| item.get(key))
+}

@@ -1,0 +1,102 @@
+//! What the API server adds to the objects of built-in kinds, and what it leaves out.
+
+use crate::generated::{TOKEN_VOLUME_PREFIX, mask_name};
+use crate::json::text;
+use serde_json::{Map, Value, json};
+use std::sync::LazyLock;
+
+/// The end of a field's path, with `|` between alternatives, and the field's possible defaults. `null` stands for any
+/// value, where the cluster chooses one. A prefix such as `Job: ` limits a default to that kind.
+static DEFAULTS: LazyLock<Map<String, Value>> =
+    LazyLock::new(|| serde_json::from_str(include_str!("defaults.json")).expect("defaults.json is an object"));
+
+/// Fields that the API server leaves out if they're false, 0 or empty. It keeps such values of other fields, like
+/// `allowPrivilegeEscalation: false`, so if one of those is missing, someone has removed it.
+const OMITTED_IF_ZERO: &str = "annotations labels matchLabels nodeSelector data binaryData limits requests parameters \
+    hostNetwork hostPID hostIPC readOnly stdin stdinOnce tty paused publishNotReadyAddresses unschedulable globalDefault \
+    initialDelaySeconds minReadySeconds hostPort nodePort";
+
+pub(super) fn is_default(kind: &str, path: &[&str], value: &Value, siblings: &Map<String, Value>) -> bool {
+    let is_listed = |(pattern, allowed): (&String, &Value)| {
+        let (only_kind, pattern) = pattern.split_once(": ").unwrap_or((kind, pattern));
+        only_kind == kind
+            && ends_with(path, pattern)
+            && allowed.as_array().is_none_or(|allowed| allowed.contains(value))
+    };
+    match path {
+        [.., "ports", "targetPort"] => siblings.get("port") == Some(value),
+        // Each is a copy of the other, and the other must be in the manifest.
+        [.., "spec", "serviceAccount"] => siblings.get("serviceAccountName") == Some(value),
+        ["spec", "policyTypes"] if siblings.contains_key("egress") => *value == json!(["Ingress", "Egress"]),
+        ["spec", "policyTypes"] => *value == json!(["Ingress"]),
+        ["spec", "clusterIP"] => value != "None",
+        _ => DEFAULTS.iter().any(is_listed),
+    }
+}
+
+fn ends_with(path: &[&str], pattern: &str) -> bool {
+    let mut keys = path.iter().rev();
+    pattern.rsplit(' ').all(|choices| keys.next().is_some_and(|key| choices.split('|').any(|choice| choice == *key)))
+}
+
+/// Whether admission adds this item to a list of a new pod.
+pub(super) fn is_default_item(path: &[&str], item: &Value) -> bool {
+    let name = text(item, &["name"]);
+    let is_token_volume = mask_name(name, TOKEN_VOLUME_PREFIX).is_some();
+    match path {
+        ["spec", "tolerations"] => {
+            ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].iter().any(|key| {
+                *item == json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300 })
+            })
+        }
+        ["spec", "containers" | "initContainers", "volumeMounts"] if is_token_volume => {
+            *item
+                == json!({ "name": name, "readOnly": true, "mountPath": "/var/run/secrets/kubernetes.io/serviceaccount" })
+        }
+        ["spec", "volumes"] if is_token_volume => {
+            let namespace =
+                json!({ "path": "namespace", "fieldRef": { "apiVersion": "v1", "fieldPath": "metadata.namespace" } });
+            let sources = json!([
+                { "serviceAccountToken": { "expirationSeconds": 3607, "path": "token" } },
+                { "configMap": { "name": "kube-root-ca.crt", "items": [{ "key": "ca.crt", "path": "ca.crt" }] } },
+                { "downwardAPI": { "items": [namespace] } },
+            ]);
+            *item == json!({ "name": name, "projected": { "defaultMode": 420, "sources": sources } })
+        }
+        _ => false,
+    }
+}
+
+/// Whether Helm adds this field to the objects of a release.
+pub(super) fn is_helm_mark(path: &[&str], value: &Value) -> bool {
+    match path {
+        ["metadata", "labels", "app.kubernetes.io/managed-by"] => value == "Helm",
+        ["metadata", "annotations", "meta.helm.sh/release-name" | "meta.helm.sh/release-namespace"] => true,
+        _ => false,
+    }
+}
+
+/// Whether the API server reads this value of a manifest as if the field were missing, and can fill in a default.
+pub(super) fn means_unset(path: &[&str], wanted: &Value) -> bool {
+    wanted.is_null()
+        || (wanted == "" && matches!(path, [.., "spec", "clusterIP" | "serviceAccountName"] | [.., "imagePullPolicy"]))
+}
+
+/// Whether the API server leaves out a field that has this value.
+pub(super) fn is_omitted(path: &[&str], wanted: &Value) -> bool {
+    let is_listed = || path.last().is_some_and(|key| OMITTED_IF_ZERO.split(' ').any(|listed| listed == *key));
+    match wanted {
+        Value::Array(items) => items.is_empty(),
+        // Maps keep their empty values, and an empty storage class means "none" instead of "the default".
+        Value::String(text) => {
+            text.is_empty()
+                && !matches!(
+                    path,
+                    [.., "storageClassName"]
+                        | [.., "labels" | "matchLabels" | "annotations" | "nodeSelector" | "data", _]
+                )
+        }
+        Value::Object(fields) => fields.is_empty() && is_listed(),
+        _ => (wanted == false || wanted == 0) && is_listed(),
+    }
+}

@@ -1,0 +1,169 @@
+use crate::{actions, another, capture, change, classify, edited, leaves, names};
+use admission::{Classified, Obstacle, Release, Tool};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use flate2::Compression;
+use flate2::read::{GzDecoder, GzEncoder};
+use serde_json::{Value, json};
+use std::io::Read;
+
+/// The update that marks the upgrade as deployed.
+const LAST_CALL: &str = "helm4-upgrade.try2-allowed-20";
+
+fn release(review: &Value) -> Release {
+    let Some(Tool::Helm(release)) = change(review).tool else { panic!("not a release") };
+    release
+}
+
+fn edit_release(secret: &mut Value, edit: impl FnOnce(&mut Value)) {
+    let stored = STANDARD.decode(STANDARD.decode(secret["data"]["release"].as_str().unwrap()).unwrap()).unwrap();
+    let mut release: Value = serde_json::from_reader(GzDecoder::new(stored.as_slice())).unwrap();
+    edit(&mut release);
+    let mut stored = Vec::new();
+    GzEncoder::new(release.to_string().as_bytes(), Compression::fast()).read_to_end(&mut stored).unwrap();
+    secret["data"]["release"] = STANDARD.encode(STANDARD.encode(stored)).into();
+}
+
+#[test]
+fn one_approval_covers_every_call_of_a_command() {
+    for (command, action) in [
+        ("helm4-install", "manifest.apply"),
+        ("helm4-upgrade", "manifest.apply"),
+        ("helm3-upgrade", "manifest.apply"),
+        ("helm4-rollback", "cluster.rollback"),
+    ] {
+        let asked = capture(&format!("{command}.try1-denied"));
+        assert_eq!(actions(&asked), action, "{command}");
+        // The permit is stored between the calls.
+        let approved: Release = serde_json::from_value(change(&asked).after["release"].clone()).unwrap();
+        let calls = names(&format!("{command}.try2"));
+        for name in &calls[1..] {
+            if let Classified::Change(change) = classify(&capture(name)) {
+                assert!(approved.covers(&change, &[]), "{name}");
+            }
+        }
+        assert_eq!(actions(&capture(calls.last().unwrap())), "succeeded", "{command}");
+    }
+}
+
+#[test]
+fn release_covers_no_other_value() {
+    let approved = release(&capture("helm4-install.try1-denied"));
+    // The API server sets these, or Helm does.
+    let open = [
+        "/uid",
+        "/generation",
+        "/creationTimestamp",
+        "/managedFields",
+        "/status",
+        "template.generation",
+        "meta.helm.sh",
+        "/clusterIP",
+        "/ipFamilies",
+    ];
+    let mut tried = 0;
+    for number in 5..=16 {
+        let review = capture(&format!("helm4-install.try2-allowed-{number:02}"));
+        for pointer in leaves(&review["request"]["object"], "/request/object") {
+            let identifies = ["apiVersion", "metadata/name", "metadata/namespace"]
+                .iter()
+                .any(|key| pointer == format!("/request/object/{key}"));
+            if identifies || open.iter().any(|part| pointer.contains(part)) {
+                continue;
+            }
+            let mut other = review.clone();
+            let value = other.pointer_mut(&pointer).unwrap();
+            *value = another(value);
+            assert!(!approved.covers(&change(&other), &[]), "{number} {pointer}");
+            tried += 1;
+        }
+    }
+    assert!(tried > 150, "{tried}");
+}
+
+#[test]
+fn release_covers_no_other_object() {
+    let (install, upgrade) =
+        (release(&capture("helm4-install.try1-denied")), release(&capture("helm4-upgrade.try1-denied")));
+    let deployment = "helm4-install.try2-allowed-13";
+    assert!(!upgrade.covers(&change(&capture(deployment)), &[]), "the earlier image");
+    assert!(!install.covers(&change(&edited(deployment, |request| request["namespace"] = "shop".into())), &[]));
+    let renamed = edited(deployment, |request| {
+        request["name"] = "five".into();
+        request["object"]["metadata"]["name"] = "five".into();
+    });
+    assert!(!install.covers(&change(&renamed), &[]));
+
+    let dropped = change(&capture("helm4-upgrade.try2-allowed-18"));
+    assert!(upgrade.covers(&dropped, &[]) && !install.covers(&dropped, &[]));
+    for other in ["helm3-upgrade.try2-allowed-13", "delete.try1-denied", "exec.try2-allowed", "scale.try1-denied"] {
+        assert!(!upgrade.covers(&change(&capture(other)), &[]), "{other}");
+    }
+}
+
+#[test]
+fn other_manifest_or_hook_needs_another_approval() {
+    let name = "helm4-upgrade.try1-denied";
+    for pointer in ["/manifest", "/hooks/0/manifest"] {
+        let other = edited(name, |request| {
+            edit_release(&mut request["object"], |release| *release.pointer_mut(pointer).unwrap() = "kind: Pod".into());
+        });
+        assert_ne!(change(&other).digest(), change(&capture(name)).digest(), "{pointer}");
+    }
+}
+
+#[test]
+fn release_secret_is_exempt_only_while_it_keeps_its_manifest() {
+    let update =
+        |edit: &dyn Fn(&mut Value)| actions(&edited(LAST_CALL, |request| edit_release(&mut request["object"], edit)));
+    assert_eq!(update(&|release| release["info"]["status"] = "failed".into()), "failed");
+    assert_eq!(update(&|release| release["manifest"] = "kind: Pod".into()), "manifest.apply");
+    assert_eq!(
+        actions(&edited(LAST_CALL, |request| request["object"]["data"]["more"] = "eA==".into())),
+        "manifest.apply"
+    );
+
+    let delete = |name| {
+        actions(&edited(name, |request| {
+            request["operation"] = "DELETE".into();
+            request["oldObject"] = request["object"].take();
+        }))
+    };
+    assert_eq!(delete("helm4-upgrade.try2-allowed-19"), "exempt");
+    assert_eq!(delete(LAST_CALL), "resource.delete");
+}
+
+#[test]
+fn uninstall_covers_only_deleting_its_objects() {
+    let review = edited("helm4-install.try2-allowed-17", |request| {
+        edit_release(&mut request["object"], |release| release["info"]["status"] = json!("uninstalling"));
+    });
+    assert_eq!(actions(&review), "resource.delete");
+    let uninstall = release(&review);
+    assert!(uninstall.covers(&change(&capture("helm4-upgrade.try2-allowed-18")), &[]));
+    assert!(!uninstall.covers(&change(&capture("helm4-install.try2-allowed-13")), &[]));
+}
+
+#[test]
+fn release_must_belong_to_its_secret() {
+    for key in ["name", "namespace"] {
+        let review = edited("helm4-install.try1-denied", |request| {
+            edit_release(&mut request["object"], |release| release[key] = "shop".into());
+        });
+        let change = change(&review);
+        assert_eq!((change.obstacle, change.tool), (Some(Obstacle::UnreadableRelease), None), "{key}");
+    }
+}
+
+#[test]
+fn dry_run_finishes_no_release() {
+    assert_eq!(actions(&edited(LAST_CALL, |request| request["dryRun"] = true.into())), "exempt");
+}
+
+#[test]
+fn upgrade_deletes_nothing_that_helm_keeps() {
+    let kept = edited("helm4-upgrade.try2-allowed-18", |request| {
+        request["oldObject"]["metadata"]["annotations"]["helm.sh/resource-policy"] = "keep".into();
+    });
+    assert!(!release(&capture("helm4-upgrade.try1-denied")).covers(&change(&kept), &[]));
+}

@@ -4,7 +4,7 @@ use serde_json::json;
 
 #[test]
 fn commands_have_their_actions() {
-    let table: [(&str, &[&str]); 8] = [
+    let table: [(&str, &[&str]); 9] = [
         (
             "manifest.apply",
             &[
@@ -23,12 +23,12 @@ fn commands_have_their_actions() {
                 "edit",
                 "patch",
                 "put-",
-                "replace.",
                 "rollout-undo",
                 "conflict-apply",
                 "diff",
             ],
         ),
+        ("cluster.scale manifest.apply", &["replace."]),
         ("cluster.restart", &["rollout-restart", "conflict-restart"]),
         ("cluster.scale", &["scale", "apply-replicas-only", "conflict-scale"]),
         ("resource.delete", &["delete", "drain-dry-run", "eviction", "remove-finalizer", "conflict-delete"]),

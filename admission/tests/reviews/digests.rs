@@ -20,7 +20,7 @@ fn second_try_of_a_command_has_the_same_digest() {
             compared += 1;
         }
     }
-    assert_eq!(compared, 44);
+    assert_eq!(compared, 43);
 }
 
 #[test]

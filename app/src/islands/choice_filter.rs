@@ -3,32 +3,41 @@
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::js_sys::JsString;
-use leptos::web_sys::{Element, HtmlElement, HtmlInputElement};
+use leptos::web_sys::{Element, HtmlElement};
 use leptos::{ev, html};
 
 use super::{dom, hydrated};
 
 /// Filters the choices in the surrounding `.choice-search` as the user types. A matching legend keeps its whole group
-/// visible. The field is hidden until it works.
-#[island]
+/// visible. The field has no name, so forms don't submit it, and it's hidden until it works.
+#[component]
 pub fn ChoiceFilter(
-    /// The search field.
-    children: Children,
+    /// The field's label and placeholder.
+    label: String,
 ) -> impl IntoView {
+    provide_context(FieldLabel(label));
+    view! { <ChoiceFilterField /> }
+}
+
+#[derive(Clone)]
+struct FieldLabel(String);
+
+#[island]
+fn ChoiceFilterField() -> impl IntoView {
+    // Only the server has the label. Hydration leaves its attributes alone.
+    let label = use_context().map(|FieldLabel(label)| label);
     let hydrated = hydrated();
-    let root = NodeRef::<html::Div>::new();
+    let field = NodeRef::<html::Input>::new();
     let matches = RwSignal::new(None::<usize>);
     let filter = move || {
-        let Some(field) = root.get_untracked().and_then(|root| dom::find_in::<HtmlInputElement>(&root, "input")) else {
-            return;
-        };
+        let Some(field) = field.get_untracked() else { return };
         let Some(container) = dom::closest(&field, ".choice-search") else { return };
         let query = fold(&field.value());
         let count = filter_choices(&container, &query);
         matches.set((!query.is_empty()).then_some(count));
     };
-    root.on_load(move |root| {
-        move_below_legend(&root);
+    field.on_load(move |field| {
+        move_below_legend(&field);
         // The browser restores the field's value on back navigation.
         filter();
     });
@@ -37,24 +46,26 @@ pub fn ChoiceFilter(
         count => Some(t!(controls.found, count)),
     };
     view! {
-        <div
-            class="choice-filter"
-            hidden=move || hydrated().is_none()
-            data-hydrated=hydrated
-            node_ref=root
-            // Listeners on the form only need changes to the checkboxes.
-            on:input=move |event| {
-                event.stop_propagation();
-                filter();
-            }
-            on:change=|event| event.stop_propagation()
-            on:keydown=|event: ev::KeyboardEvent| {
-                if event.has_type::<ev::KeyboardEvent>() && event.key() == "Enter" && !event.is_composing() {
-                    event.prevent_default();
+        <div class="choice-filter" hidden=move || hydrated().is_none() data-hydrated=hydrated>
+            <input
+                type="search"
+                class="input"
+                placeholder=label.clone()
+                aria-label=label
+                autocomplete="off"
+                node_ref=field
+                // Listeners on the form only need changes to the checkboxes.
+                on:input=move |event| {
+                    event.stop_propagation();
+                    filter();
                 }
-            }
-        >
-            {children()}
+                on:change=|event| event.stop_propagation()
+                on:keydown=|event: ev::KeyboardEvent| {
+                    if event.has_type::<ev::KeyboardEvent>() && event.key() == "Enter" && !event.is_composing() {
+                        event.prevent_default();
+                    }
+                }
+            />
             <p class="field-hint" role="status">{status}</p>
         </div>
     }

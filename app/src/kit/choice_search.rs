@@ -19,10 +19,7 @@ pub fn ChoiceSearch(
     if count < MIN_CHOICES_FOR_SEARCH {
         return children().into_any();
     }
-    // The field has no name, so forms don't submit it.
-    let field =
-        view! { <input type="search" class="input" placeholder=label.clone() aria-label=label autocomplete="off" /> };
-    view! { <div class="choice-search"><ChoiceFilter>{field}</ChoiceFilter>{children()}</div> }.into_any()
+    view! { <div class="choice-search"><ChoiceFilter label />{children()}</div> }.into_any()
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use governance::event::EventKind;
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::ChoiceSearch;
+use crate::islands::choice_filter::ChoiceFilter;
 use crate::kit::{Button, Count, Glyph, Icon, Menu};
 
 /// A group of related event kinds.
@@ -85,7 +85,7 @@ pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
     view! {
         <div class="kinds">
             <Menu id="kinds" label=t!(audit.kinds_label) button=button.into_any() class="btn btn-secondary">
-                <ChoiceSearch label=t!(audit.search_kinds) count=EventKind::ALL.len()>{areas}</ChoiceSearch>
+                <div class="choice-search"><ChoiceFilter label=t!(audit.search_kinds).to_owned() />{areas}</div>
                 <div class="kinds-apply filters-send"><Button>{t!(audit.show_events)}</Button></div>
             </Menu>
         </div>

@@ -118,7 +118,7 @@ test("an unprotected binding changes at once, and archiving its policy removes i
   await expect(row).toContainText("Test mode");
 
   const archive = await openDialog(owner, main(owner).getByRole("button", { name: "Archive policy…" }), "Archive Deploys?");
-  await expect(archive).toContainText("It stops applying to 1 resource.");
+  await expect(archive).toContainText("It stops applying to 1 target.");
   await archive.getByRole("button", { name: "Archive policy" }).click();
   await expectNotice(owner, "Policy archived.");
   await visit(owner, "/approval-policies?archived=true");

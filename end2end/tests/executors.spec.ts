@@ -78,7 +78,7 @@ test("the new request form says who will run the request", async ({ rest, owner,
     await owner.getByRole("combobox", { name: "Environment" }).selectOption({ label: "api / production" });
     return owner.getByRole("complementary", { name: "Approvals required" });
   };
-  await expect(await openPreview()).toContainText("You run it yourself.");
+  await expect(await openPreview()).toContainText("You run it yourself:");
   const receiver = await new Receiver().open();
   await rest.post("/executors", { project, url: receiver.url });
   await expect(await openPreview()).toContainText("The executor of project api runs it.");

@@ -165,9 +165,8 @@ fn is_exact_version(text: &str) -> bool {
 fn hide_local_manifests(application: &mut Value, key: &SecretKey) {
     let path = ["status", "operationState", "operation", "sync", "manifests"];
     for path in [&path[..], &path[2..]] {
-        let hash = key.hash("manifests", get(application, path).to_string().as_bytes());
         if let Some(manifests) = get_mut(application, path) {
-            *manifests = hash;
+            *manifests = key.hash("manifests", manifests.to_string().as_bytes());
         }
     }
 }

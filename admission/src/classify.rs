@@ -24,9 +24,7 @@ pub fn classify(review: &Review, context: Context<'_>) -> Classified {
         Operation::Create => classify_create(review, change),
         Operation::Update => update::describe(change).finish(),
         Operation::Delete => {
-            // Preconditions can only prevent the deletion.
-            let after = without(&review.options, &["apiVersion", "kind", "dryRun", "preconditions"]);
-            Change { after, ..change }.with_action(Action::ResourceDelete)
+            Change { after: deletion_options(&review.options), ..change }.with_action(Action::ResourceDelete)
         }
         Operation::Connect => {
             let after = without(&review.object, &["apiVersion", "kind"]);
@@ -56,7 +54,7 @@ fn classify_create(review: &Review, change: Change) -> Classified {
             // `kubectl drain --dry-run=server` marks its dry run only here.
             let options = &change.new["deleteOptions"];
             let is_dry_run = review.dry_run || options["dryRun"] == json!(["All"]);
-            let after = without(options, &["apiVersion", "kind", "dryRun", "preconditions"]);
+            let after = deletion_options(options);
             Change { after, is_dry_run, reuse: Reuse::WhilePermitted, ..change }.with_action(Action::ResourceDelete)
         }
         _ => describe_new_object(review, change).finish(),
@@ -84,6 +82,11 @@ pub(crate) fn describe_new_object(review: &Review, mut change: Change) -> Change
         change.actions.insert(Action::ManifestApply);
     }
     change
+}
+
+/// Returns the options that a deletion's digest covers. Preconditions can only prevent the deletion.
+fn deletion_options(options: &Value) -> Value {
+    without(options, &["apiVersion", "kind", "dryRun", "preconditions"])
 }
 
 /// Returns the options without `keys`. Missing options are empty ones.

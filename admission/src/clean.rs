@@ -20,10 +20,9 @@ pub(crate) fn clean(object: &Value, key: &SecretKey) -> Value {
     }
     remove_if_empty(&mut object, &["metadata", "annotations"]);
     remove_if_empty(&mut object, &["metadata", "labels"]);
-    if object["kind"] == "Secret" {
-        key.hide_values(&mut object);
-    } else if object["kind"] == "ConfigMap" && text(&object, &["metadata", "name"]).starts_with(RELEASE_PREFIX) {
-        // With HELM_DRIVER=configmap, this holds a whole release with its Secrets.
+    // With HELM_DRIVER=configmap, a ConfigMap holds a whole release with its Secrets.
+    let is_release = object["kind"] == "ConfigMap" && text(&object, &["metadata", "name"]).starts_with(RELEASE_PREFIX);
+    if object["kind"] == "Secret" || is_release {
         key.hide_values(&mut object);
     }
     object

@@ -11,12 +11,11 @@ use crate::json::{items, text};
 use crate::review::Operation;
 use crate::secrets::SecretKey;
 use compare::Comparison;
+use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// The limit on a payload's size.
-const MAX_MANIFEST_BYTES: usize = 5 << 20;
-/// The limit on its memory, once aliases are expanded.
+/// The limit on a manifest's memory, once aliases are expanded.
 const MAX_EXPANDED_BYTES: usize = 32 << 20;
 
 /// Kubernetes objects, with the values of Secrets hidden.
@@ -26,7 +25,7 @@ pub struct Manifest(Vec<Value>);
 /// Says where a manifest is invalid. It never quotes the manifest, which can hold Secrets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestError {
-    #[error("the manifest is larger than {MAX_MANIFEST_BYTES} bytes")]
+    #[error("the manifest is larger than {MAX_PAYLOAD_BYTES} bytes")]
     TooLarge,
     #[error("the manifest isn't valid YAML or JSON at line {0}")]
     Syntax(usize),
@@ -37,7 +36,7 @@ pub enum ManifestError {
 impl Manifest {
     /// Reads YAML documents or JSON, as `kubectl apply` takes them.
     pub fn parse(yaml: &str, key: &SecretKey) -> Result<Self, ManifestError> {
-        if yaml.len() > MAX_MANIFEST_BYTES {
+        if yaml.len() > MAX_PAYLOAD_BYTES {
             return Err(ManifestError::TooLarge);
         }
         let mut objects = Vec::new();

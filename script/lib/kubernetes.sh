@@ -1,4 +1,4 @@
-# Runs a temporary Kubernetes API server with its controllers, for tests. Sourced after common.sh and postgres.sh.
+# Runs a temporary Kubernetes API server with its controllers, for tests. Sourced after common.sh, tools.sh and postgres.sh.
 
 KUBERNETES_VERSION=1.34.3
 HELM_VERSION=4.2.0
@@ -9,12 +9,10 @@ CLUSTER_DIR=
 
 # install_kubernetes: installs the programs from conda-forge, once. Fails without a conda client.
 install_kubernetes() {
-  local conda
   [ ! -e "$KUBERNETES/installed" ] || return 0
-  conda="$(command -v micromamba || command -v mamba || command -v conda)" || return 1
   rm -rf "$KUBERNETES"
-  (step "Installing Kubernetes and Helm" "$conda" create --yes --prefix "$KUBERNETES" --override-channels --channel conda-forge \
-    "kubernetes-server=$KUBERNETES_VERSION" "kubernetes-client=$KUBERNETES_VERSION" "kubernetes-helm=$HELM_VERSION" etcd) &&
+  conda_tool "Kubernetes and Helm" "$KUBERNETES" \
+    "kubernetes-server=$KUBERNETES_VERSION" "kubernetes-client=$KUBERNETES_VERSION" "kubernetes-helm=$HELM_VERSION" etcd &&
     touch "$KUBERNETES/installed"
 }
 

@@ -82,12 +82,15 @@ install_typos() {
   TOOLS="$TYPOS" step "Compiling typos" cargo_install 1 typos-cli --locked --version "=$TYPOS_VERSION"
 }
 
-install_cargo_deny() {
+# conda_tool NAME FOLDER PACKAGE…: installs packages from conda-forge. Returns 1 if that fails or there's no conda client.
+conda_tool() {
   local conda
-  if conda="$(command -v micromamba || command -v mamba || command -v conda)"; then
-    (step "Installing cargo-deny" "$conda" create --yes --prefix "$CARGO_DENY" --override-channels --channel conda-forge \
-      "cargo-deny=$CARGO_DENY_VERSION") && return
-  fi
+  conda="$(command -v micromamba || command -v mamba || command -v conda)" || return 1
+  (step "Installing $1" "$conda" create --yes --prefix "$2" --override-channels --channel conda-forge "${@:3}")
+}
+
+install_cargo_deny() {
+  conda_tool cargo-deny "$CARGO_DENY" "cargo-deny=$CARGO_DENY_VERSION" && return
   TOOLS="$CARGO_DENY" step "Compiling cargo-deny" cargo_install 0 cargo-deny --locked --version "=$CARGO_DENY_VERSION"
 }
 

@@ -7,6 +7,7 @@ use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::update;
 use governance::Action;
+use governance::resources::GateSettings;
 use serde_json::Value;
 
 const OPERATION_STATE: &[&str] = &["status", "operationState"];
@@ -22,10 +23,12 @@ pub struct ArgoCdAccounts {
 }
 
 impl ArgoCdAccounts {
-    /// Returns the accounts of a standard installation.
-    pub fn in_namespace(namespace: &str) -> Self {
-        let account = |name| format!("system:serviceaccount:{namespace}:{name}");
-        Self { server: account("argocd-server"), controller: account("argocd-application-controller") }
+    /// Returns the accounts of a standard installation in the gate's namespace for Argo CD.
+    pub fn for_gate(settings: &GateSettings) -> Self {
+        Self {
+            server: settings.argocd_account("argocd-server"),
+            controller: settings.argocd_account("argocd-application-controller"),
+        }
     }
 }
 
@@ -33,9 +36,6 @@ impl ArgoCdAccounts {
 pub struct Sync {
     /// The person who started it in Argo CD. `None` unless Argo CD's server names one.
     pub started_by: Option<String>,
-    /// The name or the URL of the destination cluster.
-    pub cluster: String,
-    pub namespace: String,
 }
 
 /// Returns `None` unless the review creates or updates an Application.
@@ -93,13 +93,10 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
         (operation["retry"]["refresh"] == true || !is_pinned(&operation["sync"], &spec))
             .then_some(Obstacle::UnpinnedRevision)
     };
-    let destination = |key| text(&spec, &["destination", key]).to_owned();
-    let cluster = Some(destination("name")).filter(|name| !name.is_empty()).unwrap_or_else(|| destination("server"));
-    let sync = Sync { started_by: started_by.map(str::to_owned), cluster, namespace: destination("namespace") };
-    change.tool = Some(Tool::ArgoCd(sync));
+    change.tool = Some(Tool::ArgoCd(Sync { started_by: started_by.map(str::to_owned) }));
     // Nothing marks a rollback, but it returns to an earlier entry of the history.
     let history = items(&change.old, &["status", "history"]);
-    let position = history.iter().rposition(|entry| repeats(&operation["sync"], entry, &spec));
+    let position = history.iter().rposition(repeats(&operation["sync"], &spec));
     let action =
         if position.is_some_and(|at| at + 1 < history.len()) { Action::ClusterRollback } else { Action::ClusterSync };
     // The start of the last sync makes an approval good for one more.
@@ -114,12 +111,13 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
 fn is_self_heal(change: &Change, operation: &Value) -> bool {
     let last = items(&change.old, &["status", "history"]).last();
     let attempts = operation["sync"]["autoHealAttemptsCount"].as_u64().unwrap_or_default();
-    attempts > 0 && last.is_some_and(|last| repeats(&operation["sync"], last, &change.new["spec"]))
+    attempts > 0 && last.is_some_and(repeats(&operation["sync"], &change.new["spec"]))
 }
 
-/// Whether a sync has the revisions and the sources of an entry of the history.
-fn repeats(sync: &Value, entry: &Value, spec: &Value) -> bool {
-    revisions(sync) == revisions(entry) && sources(sync, spec) == one_or_many(entry, "source", "sources")
+/// Returns a test for whether an entry of the history has the revisions and the sources of this sync.
+fn repeats<'a>(sync: &'a Value, spec: &'a Value) -> impl Fn(&Value) -> bool + 'a {
+    let (synced, sources) = (revisions(sync), sources(sync, spec));
+    move |entry| synced == revisions(entry) && sources == one_or_many(entry, "source", "sources")
 }
 
 fn sources<'a>(sync: &'a Value, spec: &'a Value) -> &'a [Value] {

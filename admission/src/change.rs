@@ -5,7 +5,7 @@ use crate::helm::Release;
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use governance::{Action, Digest};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -64,7 +64,8 @@ pub struct Change {
 }
 
 /// How often an approved change can pass. One command can send several reviews.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Reuse {
     /// Each call has its own effect: a token, a generated name or a connection.
     Once,
@@ -84,6 +85,33 @@ pub enum Obstacle {
     LocalManifests,
     /// A Helm release is too large, isn't valid, or doesn't belong to its Secret.
     UnreadableRelease,
+    /// A sync goes to a cluster that Countersign doesn't know, so its policies can't be found.
+    UnknownDestination,
+}
+
+impl Obstacle {
+    /// Whether break-glass lets the change pass. The others have no effect or no target that it could record.
+    pub const fn yields_to_break_glass(self) -> bool {
+        !matches!(self, Self::TokenDryRun | Self::UnknownDestination)
+    }
+
+    /// Says why the change is denied, and what to do.
+    pub const fn message(self) -> &'static str {
+        match self {
+            Self::TokenDryRun => t!(obstacles.token_dry_run),
+            Self::UnpinnedRevision => t!(obstacles.unpinned_revision),
+            Self::LocalManifests => t!(obstacles.local_manifests),
+            Self::UnreadableRelease => t!(obstacles.unreadable_release),
+            Self::UnknownDestination => t!(obstacles.unknown_destination),
+        }
+    }
+}
+
+impl ObjectRef {
+    /// Identifies the object across the calls of one command, during which it can be created.
+    pub fn key(&self) -> Digest {
+        Digest::compute(json!([self.group, self.resource, self.namespace, self.name]).to_string())
+    }
 }
 
 /// A tool whose one change leads to further calls.
@@ -133,6 +161,20 @@ impl Change {
         Digest::compute(covered.to_string())
     }
 
+    /// Returns the key of the attach that `kubectl debug` sends after this change.
+    pub fn follow_up(&self) -> Option<Digest> {
+        let Some(Tool::Debug { pod, container }) = &self.tool else { return None };
+        Some(attach_key(&self.object.namespace, pod, container))
+    }
+
+    /// Returns the keys under which a permit can list this change: its digest, and for an attach [`Self::follow_up`].
+    pub fn keys(&self) -> Vec<Digest> {
+        let ObjectRef { namespace, name, subresource, .. } = &self.object;
+        let is_attach = self.is("", "pods") && subresource == "attach";
+        let container = self.after["container"].as_str().filter(|_| is_attach);
+        [self.digest()].into_iter().chain(container.map(|container| attach_key(namespace, name, container))).collect()
+    }
+
     pub(crate) fn is(&self, group: &str, resource: &str) -> bool {
         self.object.group == group && self.object.resource == resource
     }
@@ -146,4 +188,8 @@ impl Change {
     pub(crate) fn finish(self) -> Classified {
         if self.actions.is_empty() { Classified::Exempt } else { Classified::Change(Box::new(self)) }
     }
+}
+
+fn attach_key(namespace: &str, pod: &str, container: &str) -> Digest {
+    Digest::compute(json!(["attach", namespace, pod, container]).to_string())
 }

@@ -1,8 +1,7 @@
 //! Removes the bookkeeping from an object, which differs between two tries of one command.
 
-use crate::helm::RELEASE_PREFIX;
-use crate::json::{remove, remove_if_empty, text};
-use crate::secrets::SecretKey;
+use crate::json::{remove, remove_if_empty};
+use crate::secrets::{SecretKey, holds_secrets};
 use serde_json::Value;
 
 const BOOKKEEPING_FIELDS: [&str; 5] = ["uid", "resourceVersion", "generation", "creationTimestamp", "managedFields"];
@@ -20,9 +19,7 @@ pub(crate) fn clean(object: &Value, key: &SecretKey) -> Value {
     }
     remove_if_empty(&mut object, &["metadata", "annotations"]);
     remove_if_empty(&mut object, &["metadata", "labels"]);
-    // With HELM_DRIVER=configmap, a ConfigMap holds a whole release with its Secrets.
-    let is_release = object["kind"] == "ConfigMap" && text(&object, &["metadata", "name"]).starts_with(RELEASE_PREFIX);
-    if object["kind"] == "Secret" || is_release {
+    if holds_secrets(&object) {
         key.hide_values(&mut object);
     }
     object

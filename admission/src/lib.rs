@@ -4,26 +4,41 @@
 //! one command give the same [`Change::digest`], and any other effect gives another. An approved [`Manifest`] or Helm
 //! [`Release`] covers the changes that apply exactly its objects.
 //!
+//! A [`Proposal`] is what a request asks for: the actions, targets and difference of one or more changes. [`Usage`] says
+//! how often an approved change passes. [`Endpoint`] writes the configuration that makes Kubernetes ask.
+//!
 //! No value of a Secret gets past [`classify`]: a [`SecretKey`] replaces each with a keyed hash.
 //!
 //! Objects are plain JSON, because the gate must handle every kind, custom ones too.
+
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
 
 mod argocd;
 mod change;
 mod classify;
 mod clean;
+mod configuration;
+mod documents;
 mod generated;
 mod helm;
 mod json;
 mod manifest;
+mod proposal;
 mod review;
 mod secrets;
 mod update;
+mod usage;
 
 pub use argocd::{ArgoCdAccounts, Sync};
 pub use change::{Change, Classified, Context, ObjectRef, Obstacle, Reuse, Tool};
 pub use classify::classify;
-pub use helm::Release;
-pub use manifest::{Manifest, ManifestError};
+pub use configuration::{Endpoint, PATH, revision};
+pub use helm::{Release, ReleaseHistory};
+pub use manifest::{Coverage, Manifest, ManifestError};
+pub use proposal::Proposal;
 pub use review::{Answer, InvalidReview, MAX_REVIEW_BYTES, Operation, Review};
 pub use secrets::SecretKey;
+pub use usage::{PERMIT_TTL, TOOL_PERMIT_TTL, Usage};

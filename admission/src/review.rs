@@ -1,5 +1,6 @@
 //! The request and the response of `AdmissionReview` v1.
 
+use crate::helm::RELEASE_PREFIX;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -57,6 +58,8 @@ pub(crate) struct GroupResource {
 #[derive(Clone, Deserialize)]
 struct UserInfo {
     username: String,
+    #[serde(default)]
+    groups: Vec<String>,
 }
 
 /// Says where a review is invalid. It never quotes the review, as the JSON parser's own messages do.
@@ -108,20 +111,27 @@ impl Review {
         &self.user_info.username
     }
 
+    pub fn groups(&self) -> &[String] {
+        &self.user_info.groups
+    }
+
     /// Returns the body of the response, which must be sent with HTTP 200.
     pub fn respond(&self, answer: Answer) -> Value {
+        // The API server drops a warning that has a line break.
+        let to_line = |text: &str| text.replace(char::is_control, " ");
         let response = match answer {
             Answer::Allow { warnings } => {
-                // The API server drops a warning that has a line break.
-                let warnings: Vec<_> = warnings.iter().map(|warning| warning.replace(char::is_control, " ")).collect();
+                let warnings: Vec<_> = warnings.iter().map(|warning| to_line(warning)).collect();
                 json!({ "uid": self.uid, "allowed": true, "warnings": warnings })
             }
             // Only 403 is safe. After 409 kubectl tries six times, and after 422 `apply --force` deletes the object.
-            Answer::Deny { message } => json!({
-                "uid": self.uid,
-                "allowed": false,
-                "status": { "code": 403, "reason": "Forbidden", "message": message },
-            }),
+            Answer::Deny { message } => {
+                // `helm uninstall` hides the denial of its release's update, but prints warnings.
+                let is_hidden = self.operation == Operation::Update && self.name.starts_with(RELEASE_PREFIX);
+                let warnings = Vec::from_iter(is_hidden.then(|| to_line(&message)));
+                let status = json!({ "code": 403, "reason": "Forbidden", "message": message });
+                json!({ "uid": self.uid, "allowed": false, "status": status, "warnings": warnings })
+            }
         };
         json!({ "apiVersion": API_VERSION, "kind": "AdmissionReview", "response": response })
     }

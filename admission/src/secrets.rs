@@ -1,7 +1,8 @@
 //! Replaces the values of Secrets with keyed hashes. Every member can read payloads, and could guess a password from a
 //! plain hash.
 
-use crate::json::{get_mut, remove, set};
+use crate::helm::RELEASE_PREFIX;
+use crate::json::{get_mut, remove, set, text};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, Mac};
@@ -11,6 +12,8 @@ use std::fmt;
 
 /// The prefixes of annotations that are known to hold only names. Tools such as kapp copy the whole Secret into others.
 const HARMLESS_ANNOTATIONS: [&str; 3] = ["kubernetes.io/service-account.", "meta.helm.sh/", "helm.sh/"];
+
+const HASH_PREFIX: &str = "hidden:";
 
 const KNOWN_FIELDS: [&str; 6] = ["apiVersion", "kind", "metadata", "type", "immutable", "data"];
 
@@ -34,7 +37,7 @@ impl SecretKey {
         mac.update(&(name.len() as u64).to_be_bytes());
         mac.update(name.as_bytes());
         mac.update(value);
-        format!("hidden:{}", hex::encode(&mac.finalize().into_bytes()[..16])).into()
+        format!("{HASH_PREFIX}{}", hex::encode(&mac.finalize().into_bytes()[..16])).into()
     }
 
     /// Hides a Secret's values. A manifest's `stringData` becomes `data`, as it does in the API server.
@@ -62,6 +65,34 @@ impl SecretKey {
             // A faulty manifest can have a value in place of the map.
             Some(other) => *other = self.hash("", &to_bytes(other, false)),
         }
+    }
+}
+
+/// Whether the object is a Secret. With HELM_DRIVER=configmap, a ConfigMap holds a whole release with its Secrets.
+pub(crate) fn holds_secrets(object: &Value) -> bool {
+    let is_release = object["kind"] == "ConfigMap" && text(object, &["metadata", "name"]).starts_with(RELEASE_PREFIX);
+    object["kind"] == "Secret" || is_release
+}
+
+/// Replaces the hashes in two versions of an object with words that only say whether a value changes. A member who saw
+/// a hash could send guesses to the gate, and compare.
+pub(crate) fn replace_hashes(before: Option<&mut Value>, after: Option<&mut Value>) {
+    if let Some(after) = after {
+        replace_with(after, before.as_deref().unwrap_or(&Value::Null), t!(titles.hidden_new));
+    }
+    if let Some(before) = before {
+        replace_with(before, &Value::Null, t!(titles.hidden));
+    }
+}
+
+fn replace_with(value: &mut Value, old: &Value, if_changed: &str) {
+    let is_hash = |text: &str| text.strip_prefix(HASH_PREFIX).is_some_and(|digits| hex::decode(digits).is_ok());
+    match value {
+        Value::Object(fields) => fields.iter_mut().for_each(|(key, child)| replace_with(child, &old[key], if_changed)),
+        Value::String(text) if is_hash(text) => {
+            *text = if old.as_str() == Some(text) { t!(titles.hidden) } else { if_changed }.to_owned();
+        }
+        _ => {}
     }
 }
 

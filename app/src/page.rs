@@ -151,6 +151,13 @@ pub fn redirect(path: &str) {
     }
 }
 
+/// Makes the browser load the page again after some seconds, even without JavaScript.
+pub fn reload_after(seconds: u16) {
+    if let Some(response) = use_context::<ResponseOptions>() {
+        response.insert_header(header::REFRESH, seconds.into());
+    }
+}
+
 /// Returns the URL of the login page that redirects to `next` after logging in.
 pub fn login_url(next: &str) -> String {
     let next: String = form_urlencoded::byte_serialize(next.as_bytes()).collect();

@@ -21,10 +21,10 @@ use crate::pages::requests::NewRequestPage;
 use crate::pages::resources::ResourcePage;
 use crate::pages::search::SearchPage;
 use crate::pages::settings::{
-    ActionPage, ActionsPage, ClusterPage, ClustersPage, CodeHostIdsPage, DeactivateMemberPage, DeliveryPage, EmailPage,
-    EnvironmentPage, InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage, NewOrgRolePage,
-    NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage, OrgRolesPage,
-    OrganizationPage, ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage,
+    ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, DeactivateMemberPage,
+    DeliveryPage, EmailPage, EnvironmentPage, InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage,
+    NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage,
+    OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage,
     SingleSignOnPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
@@ -90,6 +90,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/clusters") view=ClustersPage/>
                 <Route path=path!("/settings/clusters/new") view=NewClusterPage/>
                 <Route path=path!("/settings/clusters/:id") view=ClusterPage/>
+                <Route path=path!("/settings/clusters/:id/gate") view=ClusterGatePage/>
                 <Route path=path!("/settings/actions") view=ActionsPage/>
                 <Route path=path!("/settings/actions/:key") view=ActionPage/>
                 <Route path=path!("/settings/new-action") view=NewActionPage/>

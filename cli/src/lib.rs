@@ -12,6 +12,7 @@ mod audit;
 mod break_glass;
 mod ci;
 mod client;
+mod cluster;
 mod completions;
 mod credentials;
 mod download;
@@ -56,6 +57,8 @@ enum Command {
     BreakGlass(break_glass::Args),
     #[command(about = t!(help.policy_about))]
     Policy(policy::Args),
+    #[command(about = t!(help.cluster_about))]
+    Cluster(cluster::Args),
     #[command(about = t!(help.audit_about))]
     Audit(audit::Args),
     #[command(about = t!(help.login_about))]
@@ -136,6 +139,7 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
         Command::Inbox(args) => inbox::run(&args, streams),
         Command::BreakGlass(args) => break_glass::run(&args, streams),
         Command::Policy(args) => policy::run(args, streams),
+        Command::Cluster(args) => cluster::run(&args, streams),
         Command::Audit(args) => audit::run(&args, streams),
         Command::Login(args) => login::login(&args, streams),
         Command::Logout(args) => login::logout(&args, streams),

@@ -110,6 +110,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       ...["tokens", "service-accounts", "webhooks", "email", "organization"].map((list) => `/settings/${list}`),
       ...detailPaths,
       `${detailPaths[0]}/deactivate`,
+      `${detailPaths[4]}/gate`,
       ...forms,
       "/settings/webhooks/new?preset=security",
       ...(await createWebhookPaths(page)),

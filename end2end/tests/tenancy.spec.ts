@@ -45,6 +45,7 @@ test("another organization's ids return 404", async ({ server, rest, newPage, vi
     `/settings/projects/${project}`,
     `/settings/environments/${production}`,
     `/settings/clusters/${cluster.id}`,
+    `/settings/clusters/${cluster.id}/gate`,
   ];
 
   const invitation = await server.run("admin", "organization", "Globex", "--owner", "greta@globex.example");

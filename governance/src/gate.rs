@@ -6,7 +6,8 @@ use crate::actor::Actor;
 use crate::danger::Assessment;
 use crate::facts::Facts;
 use crate::finding::Finding;
-use crate::policy::{PolicyMatch, UnknownTrigger, resolve_assessed};
+use crate::ids::MemberId;
+use crate::policy::{PolicyMatch, UnknownTrigger, resolve_actions};
 use crate::refusal::Violation;
 use crate::resources::Target;
 use crate::sessions::Session;
@@ -53,6 +54,21 @@ pub struct GateDecision {
     pub findings: Vec<Finding>,
 }
 
+impl GateDecision {
+    /// Returns the policies that require approval.
+    pub fn enforced(&self) -> impl Iterator<Item = &PolicyMatch> {
+        self.matched.iter().filter(|matched| matched.enforced())
+    }
+
+    /// For a change that a cluster reports, returns a violation for each policy that blocks it because `requester` is a
+    /// service account. A cluster never says who started the account's job.
+    pub fn unattended_violations(&self, requester: MemberId, facts: &Facts) -> Vec<Violation> {
+        let is_account = facts.roster.service_account(requester).is_some();
+        let unknown = JobStarter { is_known: false, is_proved: false, claimed_name: None };
+        known_triggers_required(self.enforced().filter(|_| is_account), true, unknown)
+    }
+}
+
 /// A break-glass session that bypasses enforced policies and freezes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bypass {
@@ -91,13 +107,28 @@ pub fn decide_assessed(
     reason: &str,
     at: Timestamp,
 ) -> GateDecision {
+    decide_for_actions(facts, by, &[action], targets, assessment, reason, at)
+}
+
+/// Like [`decide_assessed`], for a change that holds several actions. The policies of all apply, and a break-glass
+/// session must cover all.
+pub fn decide_for_actions(
+    facts: &Facts,
+    by: &Actor,
+    actions: &[Action],
+    targets: &[Target],
+    assessment: Assessment,
+    reason: &str,
+    at: Timestamp,
+) -> GateDecision {
     let resolution =
-        resolve_assessed(&facts.policies, action, targets, assessment, &facts.directory, facts.settings.timezone, at);
+        resolve_actions(&facts.policies, actions, targets, assessment, &facts.directory, facts.settings.timezone, at);
     let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
     let mut violations = reasons_required(&enforced, reason);
-    let freezes = freezes(facts, action, targets);
+    let freezes = freezes(facts, actions, targets);
     let gated = !enforced.is_empty();
-    let session = facts.sessions.covering(by, action, targets, &facts.directory, &facts.roster, at);
+    let covering = |action: &Action| facts.sessions.covering(by, *action, targets, &facts.directory, &facts.roster, at);
+    let session = actions.iter().map(covering).reduce(Option::and).flatten();
     let bypass = session
         .filter(|_| gated || !freezes.is_empty())
         .map(|session| Bypass { session: session.clone(), freezes: freezes.clone() });
@@ -153,10 +184,10 @@ pub(crate) fn known_triggers_required<'a>(
     enforced.filter_map(violation).collect()
 }
 
-/// Returns the freezes that block an action on these targets, according to the action's current definition.
-fn freezes(facts: &Facts, action: Action, targets: &[Target]) -> Vec<Violation> {
-    let definition = facts.directory.actions().definition(action);
-    let blocked = definition.is_none_or(|definition| definition.blocked_by_freeze);
+/// Returns the freezes that block one of the actions on these targets, according to the actions' current definitions.
+fn freezes(facts: &Facts, actions: &[Action], targets: &[Target]) -> Vec<Violation> {
+    let mut definitions = actions.iter().map(|action| facts.directory.actions().definition(*action));
+    let blocked = definitions.any(|definition| definition.is_none_or(|definition| definition.blocked_by_freeze));
     if blocked { freezes_since(Timestamp::MIN_UTC, facts, targets) } else { Vec::new() }
 }
 

@@ -1,10 +1,12 @@
 //! Projects, environments and clusters, and the targets that refer to them.
 
+mod cluster_gate;
 mod labels;
 mod lookup;
 mod place;
 
 pub use crate::scope::Scope;
+pub use cluster_gate::{GateMode, GateSettings};
 pub use place::Place;
 
 use crate::Timestamp;
@@ -92,6 +94,7 @@ struct Resources {
     actions: Actions,
     /// The labels of environments and clusters. Resources without labels have no entry.
     labels: BTreeMap<Place, Labels>,
+    gates: BTreeMap<ClusterId, GateSettings>,
 }
 
 impl Directory {
@@ -107,6 +110,7 @@ impl Directory {
             aliases: BTreeMap::new(),
             actions: Actions::default(),
             labels: BTreeMap::new(),
+            gates: BTreeMap::new(),
         }))
     }
 

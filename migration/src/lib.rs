@@ -65,6 +65,7 @@ mod m0047_duplicate_members;
 mod m0048_user_verification;
 mod m0049_code_host_ids;
 mod m0050_change_summaries;
+mod m0051_cluster_gates;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
 /// append-only triggers.
@@ -125,6 +126,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0048_user_verification::Migration),
             Box::new(m0049_code_host_ids::Migration),
             Box::new(m0050_change_summaries::Migration),
+            Box::new(m0051_cluster_gates::Migration),
         ]
     }
 }

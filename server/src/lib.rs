@@ -5,6 +5,7 @@ extern crate words;
 
 words::track!();
 
+mod admission;
 pub mod auth;
 pub mod body;
 pub mod commands;

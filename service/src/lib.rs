@@ -21,6 +21,7 @@
 //! | [`insights`] | wait-time statistics, and the requests behind them |
 //! | [`webhooks`] | create, change, rotate, test, delete; deliveries, retry |
 //! | [`executors`] | create, change, rotate, delete; callbacks |
+//! | [`cluster_gates`] | connect, change, rotate the key; answer admission reviews; submit and discard drafts |
 //! | [`mail`] | delivery status, test, retry |
 //! | [`outbox`] | lease, settle and purge outgoing mails, deliveries and executions |
 //! | [`live`] | subscribe to live updates |
@@ -45,6 +46,7 @@ mod blocking;
 pub mod break_glass;
 pub mod caller;
 pub mod clock;
+pub mod cluster_gates;
 pub mod copy;
 pub mod delegations;
 mod deprecated;

@@ -12,6 +12,7 @@ mod audit_plans;
 mod break_glass;
 mod break_glass_plans;
 mod builtin_execution;
+mod cluster_gates;
 mod confirmation;
 mod conventions;
 mod custom_actions;

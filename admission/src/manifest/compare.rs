@@ -4,26 +4,32 @@
 use super::{defaults, scalars};
 use crate::change::Change;
 use serde_json::{Map, Value};
-use std::collections::{HashMap, HashSet};
+use std::cell::RefCell;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 pub(super) struct Comparison<'a> {
     change: &'a Change,
-    free_paths: &'a [String],
+    free_paths: &'a BTreeSet<String>,
     /// Whether Kubernetes itself defines the kind. Only then are its defaults known.
     is_built_in: bool,
+    /// The longest path that didn't conform, as a hint for the user.
+    mismatch: RefCell<Path<'a>>,
 }
 
 /// The keys that lead to a value. Positions in lists aren't part of it.
 type Path<'a> = Vec<&'a str>;
 
 impl<'a> Comparison<'a> {
-    pub(super) fn new(change: &'a Change, free_paths: &'a [String]) -> Self {
+    pub(super) fn new(change: &'a Change, free_paths: &'a BTreeSet<String>) -> Self {
         let group = &change.object.group;
-        Self { change, free_paths, is_built_in: !group.contains('.') || group.ends_with(".k8s.io") }
+        let is_built_in = !group.contains('.') || group.ends_with(".k8s.io");
+        Self { change, free_paths, is_built_in, mismatch: RefCell::default() }
     }
 
-    pub(super) fn conforms_to(&self, wanted: &'a Value) -> bool {
-        self.conforms(&mut Vec::new(), &self.change.new, wanted, Some(&self.change.old))
+    /// Returns the path of a field at which the change differs from `wanted`, or `None` if it conforms.
+    pub(super) fn find_difference(self, wanted: &'a Value) -> Option<String> {
+        let conforms = self.conforms(&mut Vec::new(), &self.change.new, wanted, Some(&self.change.old));
+        (!conforms).then(|| self.mismatch.take().join("."))
     }
 
     fn conforms(&self, path: &mut Path<'a>, new: &'a Value, wanted: &'a Value, old: Option<&Value>) -> bool {
@@ -44,8 +50,8 @@ impl<'a> Comparison<'a> {
         let only_wanted = wanted.into_iter().flat_map(Map::keys).filter(|key| !new.contains_key(*key));
         new.keys().chain(only_wanted).all(|key| {
             path.push(key);
-            let wanted =
-                wanted.and_then(|wanted| wanted.get(key)).filter(|wanted| !defaults::means_unset(path, wanted));
+            let wanted = wanted.and_then(|wanted| wanted.get(key).or_else(|| wanted.get(defaults::former_name(path)?)));
+            let wanted = wanted.filter(|wanted| !defaults::means_unset(path, wanted));
             let old = old.and_then(|old| old.get(key));
             let conforms = self.is_ignored(path)
                 || match (new.get(key), wanted) {
@@ -53,6 +59,9 @@ impl<'a> Comparison<'a> {
                     (Some(value), None) => self.can_be_added(path, value, new, old),
                     (None, wanted) => wanted.is_none_or(|wanted| defaults::is_omitted(path, wanted)),
                 };
+            if !conforms && !self.mismatch.borrow().starts_with(path) {
+                self.mismatch.replace(path.clone());
+            }
             path.pop();
             conforms
         })
@@ -115,8 +124,11 @@ impl<'a> Comparison<'a> {
     fn is_default(&self, path: &[&str], value: &Value, siblings: &Map<String, Value>, old: Option<&Value>) -> bool {
         // A manifest without replicas must not scale a workload down to one.
         let scales = old.is_some() && matches!(path, ["spec", "replicas"]);
-        defaults::is_helm_mark(path, value)
-            || (self.is_built_in && !scales && defaults::is_default(&self.change.kind, path, value, siblings))
+        let is_default = || {
+            defaults::is_default(&self.change.kind, path, value, siblings)
+                || defaults::is_copy(&self.change.new, path, value, siblings)
+        };
+        defaults::is_helm_mark(path, value) || (self.is_built_in && !scales && is_default())
     }
 }
 

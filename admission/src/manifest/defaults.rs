@@ -34,6 +34,29 @@ pub(super) fn is_default(kind: &str, path: &[&str], value: &Value, siblings: &Ma
     }
 }
 
+/// Whether the API server copies this value from another field of `object`, which is compared in its own place.
+pub(super) fn is_copy(object: &Value, path: &[&str], value: &Value, siblings: &Map<String, Value>) -> bool {
+    let kind = || text(object, &["spec", "names", "kind"]);
+    match (text(object, &["kind"]), path) {
+        ("Job" | "ReplicationController", ["metadata", "labels", key]) => {
+            object["spec"]["template"]["metadata"]["labels"][key] == *value
+        }
+        ("Pod", [.., "resources", "requests"]) => siblings.get("limits") == Some(value),
+        ("LimitRange", ["spec", "limits", "default"]) => siblings.get("max") == Some(value),
+        ("LimitRange", ["spec", "limits", "defaultRequest"]) => {
+            ["default", "min"].into_iter().find_map(|key| siblings.get(key)) == Some(value)
+        }
+        ("CustomResourceDefinition", ["spec", "names", "listKind"]) => *value == format!("{}List", kind()),
+        ("CustomResourceDefinition", ["spec", "names", "singular"]) => *value == kind().to_lowercase(),
+        _ => false,
+    }
+}
+
+/// Returns the deprecated field that the API server reads if the one at `path` is missing.
+pub(super) fn former_name(path: &[&str]) -> Option<&'static str> {
+    matches!(path, [.., "spec", "serviceAccountName"]).then_some("serviceAccount")
+}
+
 fn ends_with(path: &[&str], pattern: &str) -> bool {
     let mut keys = path.iter().rev();
     pattern.rsplit(' ').all(|choices| keys.next().is_some_and(|key| choices.split('|').any(|choice| choice == *key)))
@@ -79,6 +102,7 @@ pub(super) fn is_helm_mark(path: &[&str], value: &Value) -> bool {
 /// Whether the API server reads this value of a manifest as if the field were missing, and can fill in a default.
 pub(super) fn means_unset(path: &[&str], wanted: &Value) -> bool {
     wanted.is_null()
+        || (wanted == 0 && matches!(path, [.., "ports", "nodePort"]))
         || (wanted == "" && matches!(path, [.., "spec", "clusterIP" | "serviceAccountName"] | [.., "imagePullPolicy"]))
 }
 

@@ -26,13 +26,7 @@ fn operations_have_their_actions() {
 
 #[test]
 fn only_argo_cd_is_believed() {
-    let sync = |started_by: Option<&str>| {
-        Some(Tool::ArgoCd(Sync {
-            started_by: started_by.map(str::to_owned),
-            cluster: "eu-1".into(),
-            namespace: "shop".into(),
-        }))
-    };
+    let sync = |started_by: Option<&str>| Some(Tool::ArgoCd(Sync { started_by: started_by.map(str::to_owned) }));
     assert_eq!(change(&capture(SYNC)).tool, sync(Some("ana@example.com")));
     assert_eq!(change(&capture("argocd-sync-by-kubectl")).tool, sync(None));
     assert_eq!(change(&capture("argocd-auto-sync")).tool, sync(None));

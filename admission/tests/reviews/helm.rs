@@ -5,6 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::read::{GzDecoder, GzEncoder};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::io::Read;
 
 /// The update that marks the upgrade as deployed.
@@ -39,7 +40,7 @@ fn one_approval_covers_every_call_of_a_command() {
         let calls = names(&format!("{command}.try2"));
         for name in &calls[1..] {
             if let Classified::Change(change) = classify(&capture(name)) {
-                assert!(approved.covers(&change, &[]), "{name}");
+                assert!(approved.covers(&change, &BTreeSet::new()), "{name}");
             }
         }
         assert_eq!(actions(&capture(calls.last().unwrap())), "succeeded", "{command}");
@@ -74,7 +75,7 @@ fn release_covers_no_other_value() {
             let mut other = review.clone();
             let value = other.pointer_mut(&pointer).unwrap();
             *value = another(value);
-            assert!(!approved.covers(&change(&other), &[]), "{number} {pointer}");
+            assert!(!approved.covers(&change(&other), &BTreeSet::new()), "{number} {pointer}");
             tried += 1;
         }
     }
@@ -86,18 +87,20 @@ fn release_covers_no_other_object() {
     let (install, upgrade) =
         (release(&capture("helm4-install.try1-denied")), release(&capture("helm4-upgrade.try1-denied")));
     let deployment = "helm4-install.try2-allowed-13";
-    assert!(!upgrade.covers(&change(&capture(deployment)), &[]), "the earlier image");
-    assert!(!install.covers(&change(&edited(deployment, |request| request["namespace"] = "shop".into())), &[]));
+    assert!(!upgrade.covers(&change(&capture(deployment)), &BTreeSet::new()), "the earlier image");
+    assert!(
+        !install.covers(&change(&edited(deployment, |request| request["namespace"] = "shop".into())), &BTreeSet::new())
+    );
     let renamed = edited(deployment, |request| {
         request["name"] = "five".into();
         request["object"]["metadata"]["name"] = "five".into();
     });
-    assert!(!install.covers(&change(&renamed), &[]));
+    assert!(!install.covers(&change(&renamed), &BTreeSet::new()));
 
     let dropped = change(&capture("helm4-upgrade.try2-allowed-18"));
-    assert!(upgrade.covers(&dropped, &[]) && !install.covers(&dropped, &[]));
+    assert!(upgrade.covers(&dropped, &BTreeSet::new()) && !install.covers(&dropped, &BTreeSet::new()));
     for other in ["helm3-upgrade.try2-allowed-13", "delete.try1-denied", "exec.try2-allowed", "scale.try1-denied"] {
-        assert!(!upgrade.covers(&change(&capture(other)), &[]), "{other}");
+        assert!(!upgrade.covers(&change(&capture(other)), &BTreeSet::new()), "{other}");
     }
 }
 
@@ -140,8 +143,8 @@ fn uninstall_covers_only_deleting_its_objects() {
     });
     assert_eq!(actions(&review), "resource.delete");
     let uninstall = release(&review);
-    assert!(uninstall.covers(&change(&capture("helm4-upgrade.try2-allowed-18")), &[]));
-    assert!(!uninstall.covers(&change(&capture("helm4-install.try2-allowed-13")), &[]));
+    assert!(uninstall.covers(&change(&capture("helm4-upgrade.try2-allowed-18")), &BTreeSet::new()));
+    assert!(!uninstall.covers(&change(&capture("helm4-install.try2-allowed-13")), &BTreeSet::new()));
 }
 
 #[test]
@@ -165,5 +168,5 @@ fn upgrade_deletes_nothing_that_helm_keeps() {
     let kept = edited("helm4-upgrade.try2-allowed-18", |request| {
         request["oldObject"]["metadata"]["annotations"]["helm.sh/resource-policy"] = "keep".into();
     });
-    assert!(!release(&capture("helm4-upgrade.try1-denied")).covers(&change(&kept), &[]));
+    assert!(!release(&capture("helm4-upgrade.try1-denied")).covers(&change(&kept), &BTreeSet::new()));
 }

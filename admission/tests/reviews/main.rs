@@ -6,10 +6,12 @@ mod argocd;
 mod digests;
 mod helm;
 mod manifests;
+mod proposals;
 mod protocol;
 mod secrets;
 
 use admission::{ArgoCdAccounts, Change, Classified, Context, Review, SecretKey};
+use governance::resources::GateSettings;
 use serde_json::Value;
 use std::fs;
 use std::path::PathBuf;
@@ -43,7 +45,10 @@ fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Value {
 
 fn classify(review: &Value) -> Classified {
     let review = Review::parse(review.to_string().as_bytes()).unwrap();
-    admission::classify(&review, Context { secret_key: &KEY, argocd: &ArgoCdAccounts::in_namespace("argocd") })
+    admission::classify(
+        &review,
+        Context { secret_key: &KEY, argocd: &ArgoCdAccounts::for_gate(&GateSettings::default()) },
+    )
 }
 
 #[track_caller]

@@ -1,6 +1,7 @@
 use crate::{KEY, capture, change, edited};
 use admission::{Manifest, ManifestError};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 const CREATE: &str = "apply-create.try1-denied";
 
@@ -20,7 +21,7 @@ spec:
 }
 
 fn covers(manifest: &str, review: &Value) -> bool {
-    Manifest::parse(manifest, &KEY).unwrap().covers(&change(review), "default", &[])
+    Manifest::parse(manifest, &KEY).unwrap().covers(&change(review), "default", &BTreeSet::new())
 }
 
 /// Returns [`CREATE`] with further fields in its pod and in its container.
@@ -127,10 +128,11 @@ fn update_can_keep_what_others_added_but_no_replaced_value() {
 
 #[test]
 fn free_paths_allow_additions_but_no_other_values() {
-    let free = ["spec.template.spec.priorityClassName".to_owned()];
+    let free = BTreeSet::from(["spec.template.spec.priorityClassName".to_owned()]);
+    let none = BTreeSet::new();
     let change = change(&created(&json!({ "priorityClassName": "high" }), &json!({})));
     let covers = |pod, free| Manifest::parse(&deployment(pod, ""), &KEY).unwrap().covers(&change, "default", free);
-    assert_eq!([covers("", &free[..]), covers("", &[]), covers("priorityClassName: low", &free)], [true, false, false]);
+    assert_eq!([covers("", &free), covers("", &none), covers("priorityClassName: low", &free)], [true, false, false]);
 }
 
 #[test]

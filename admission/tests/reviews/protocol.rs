@@ -14,7 +14,7 @@ fn denial_is_a_403_and_warnings_are_one_line() {
     assert_eq!(review.user(), "ana@example.com");
     let status = json!({ "code": 403, "reason": "Forbidden", "message": "No.\nlink" });
     let denied = review.respond(Answer::Deny { message: "No.\nlink".into() });
-    assert_eq!(denied["response"], json!({ "uid": uid, "allowed": false, "status": status }));
+    assert_eq!(denied["response"], json!({ "uid": uid, "allowed": false, "status": status, "warnings": [] }));
     assert_eq!((&denied["apiVersion"], &denied["kind"]), (&sent["apiVersion"], &sent["kind"]));
     let allowed = review.respond(Answer::Allow { warnings: vec!["Would ask:\nlink".into()] });
     assert_eq!(allowed["response"], json!({ "uid": uid, "allowed": true, "warnings": ["Would ask: link"] }));
@@ -43,10 +43,12 @@ fn objects_of_any_shape_cause_no_panic() {
             let mut review = review.clone();
             *review.pointer_mut(pointer).unwrap() = other;
             if parse(&review).is_ok() {
-                classify(&review);
+                if let admission::Classified::Change(change) = classify(&review) {
+                    admission::Proposal::new(&change, BTreeSet::new(), &Default::default());
+                }
                 tried += 1;
             }
         }
     }
-    assert!(tried > 1000, "{tried}");
+    assert!(tried > 900, "{tried}");
 }

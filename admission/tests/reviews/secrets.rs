@@ -45,7 +45,8 @@ fn approvers_see_which_keys_change() {
 #[test]
 fn hash_depends_on_the_key() {
     let review = capture("create-secret.try1-denied");
-    let context = Context { secret_key: &SecretKey::new([8; 32]), argocd: &ArgoCdAccounts::in_namespace("argocd") };
+    let context =
+        Context { secret_key: &SecretKey::new([8; 32]), argocd: &ArgoCdAccounts::for_gate(&Default::default()) };
     let other = admission::classify(&Review::parse(review.to_string().as_bytes()).unwrap(), context);
     let Classified::Change(other) = other else { panic!("{other:?}") };
     assert_ne!(other.after["data"], change(&review).after["data"]);

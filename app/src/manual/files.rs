@@ -64,6 +64,7 @@ pub const SOURCES: &[PageSource] = sources! {
     t!(manual.group_connect) => {
         "docs/cli.md" => t!(manual.cli),
         "docs/integrations/README.md" => t!(manual.integrations),
+        "docs/kubernetes.md" => t!(manual.kubernetes),
         "docs/service-accounts.md" => t!(manual.service_accounts),
         "docs/rest.md" => t!(manual.rest),
         "docs/payload-digest.md" => t!(manual.payload_digest),

@@ -13,6 +13,8 @@ pub mod bindings;
 #[cfg(feature = "ssr")]
 pub mod break_glass;
 #[cfg(feature = "ssr")]
+pub mod cluster_gates;
+#[cfg(feature = "ssr")]
 pub mod clusters;
 #[cfg(feature = "ssr")]
 pub mod delegations;

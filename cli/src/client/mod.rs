@@ -71,6 +71,11 @@ impl Client {
         Self { retrier: retrier.clone(), ..self.clone() }
     }
 
+    /// Returns a copy that trusts the public root certificates instead of `--ca-file`.
+    pub fn with_public_roots(self) -> Result<Self, CliFailure> {
+        Ok(Self { agent: build_agent(&self.url, None)?, ..self })
+    }
+
     pub fn with_token(self, token: &str) -> Self {
         Self { credential: Credential::Token(token.to_owned()), ..self }
     }

@@ -475,7 +475,7 @@ fn every_help_text_has_an_example_and_no_secret() {
     let stub = Stub::new(|_| Reply::Disconnect);
     let commands = "run,request open,request show,request wait,request cancel,review approve,review reject,inbox,\
         break-glass start,break-glass revoke,break-glass status,policy test,policy list,policy actions,policy export,\
-        policy plan,policy apply,audit export,audit verify,login,logout,completions,man";
+        policy plan,policy apply,cluster connect,audit export,audit verify,login,logout,completions,man";
     for command in commands.split(',') {
         let args: Vec<&str> = command.split_whitespace().chain(["--help"]).collect();
         let done = Sandbox::new().with_token(&stub, &args).finish().expect(0, &["xample", "countersign"]);

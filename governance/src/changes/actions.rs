@@ -88,7 +88,7 @@ impl PolicyWorkingCopy<'_> {
 
     /// Checks that the new definition doesn't let requests bypass a policy or an active freeze.
     fn check_no_bypass(&self, before: &Definition, after: &Definition) -> Result<(), ChangeError> {
-        if let Some(loss) = self.set.loss_from_redefinition(after, self.directory) {
+        if let Some(loss) = self.set.loss_from_redefinition(after, &self.facts.directory) {
             return Err(ChangeError::Conflict(t!(
                 actions.gets_around_policy,
                 action = after.action,
@@ -97,11 +97,11 @@ impl PolicyWorkingCopy<'_> {
             )));
         }
         let lifted = before.blocked_by_freeze && !after.blocked_by_freeze;
-        let frozen = self.directory.environments().find(|environment| lifted && environment.freeze.is_some());
+        let frozen = self.facts.directory.environments().find(|environment| lifted && environment.freeze.is_some());
         match frozen {
             Some(environment) => Err(ChangeError::Conflict(t!(
                 actions.blocked_by_freeze,
-                environment = self.directory.name(&Target::for_environment(environment)),
+                environment = self.facts.directory.name(&Target::for_environment(environment)),
                 action = after.action
             ))),
             None => Ok(()),

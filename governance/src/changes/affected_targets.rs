@@ -19,7 +19,8 @@ impl ChangeSet {
                 | Change::CreateAction { .. }
                 | Change::ChangeAction { .. }
                 | Change::ArchiveAction { .. }
-                | Change::RestoreAction { .. } => Vec::new(),
+                | Change::RestoreAction { .. }
+                | Change::SetGate { .. } => Vec::new(),
                 Change::Save { policy, template, .. }
                     if set.policy(*policy).is_some_and(|known| known.template == *template) =>
                 {
@@ -35,7 +36,13 @@ impl ChangeSet {
             }
         };
         let places: BTreeSet<Place> = self.changes.iter().flat_map(places).collect();
-        places.iter().flat_map(|place| targets_within(place, &facts.directory)).collect()
+        let behind_gates = self.changes.iter().flat_map(|change| match change {
+            Change::SetGate { cluster, settings, .. } => {
+                super::cluster_gate::affected_targets(*cluster, settings, &facts.directory)
+            }
+            _ => BTreeSet::new(),
+        });
+        places.iter().flat_map(|place| targets_within(place, &facts.directory)).chain(behind_gates).collect()
     }
 }
 
@@ -54,7 +61,8 @@ fn targets_within(place: &Place, directory: &Directory) -> Vec<Target> {
 }
 
 impl Target {
-    /// Returns the narrowest target containing all `targets`: the only one, their common project, or the organization.
+    /// Returns the narrowest target containing all `targets`: the only one, their common project, the cluster that they
+    /// all name, or the organization.
     pub fn enclosing(targets: &BTreeSet<Self>) -> Self {
         let mut all = targets.iter();
         let Some(first) = all.next() else { return Self::ORGANIZATION };
@@ -62,6 +70,8 @@ impl Target {
             *first
         } else if first.project.is_some() && all.all(|other| other.project == first.project) {
             Self { project: first.project, ..Self::ORGANIZATION }
+        } else if targets.iter().all(|other| other.cluster == first.cluster) {
+            Self { cluster: first.cluster, ..Self::ORGANIZATION }
         } else {
             Self::ORGANIZATION
         }

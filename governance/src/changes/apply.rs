@@ -53,7 +53,7 @@ impl ChangeSet {
     /// Applies all changes to a copy of the state, or fails on the first error.
     pub fn apply(&self, facts: &Facts) -> Result<AppliedChanges, ChangeError> {
         let (set, actions) = (PolicySet::clone(&facts.policies), facts.directory.actions().clone());
-        let mut edit = PolicyWorkingCopy { set, actions, directory: &facts.directory };
+        let mut edit = PolicyWorkingCopy { set, actions, facts };
         let mut steps = Vec::new();
         for change in &self.changes {
             if let Some(ChangeEvent { subject, place, happening }) = edit.apply_change(change)? {
@@ -88,7 +88,7 @@ impl ChangeEvent {
 pub(super) struct PolicyWorkingCopy<'a> {
     pub set: PolicySet,
     pub actions: Actions,
-    pub directory: &'a Directory,
+    pub facts: &'a Facts,
 }
 
 impl PolicyWorkingCopy<'_> {
@@ -115,12 +115,13 @@ impl PolicyWorkingCopy<'_> {
                 }
                 found.mode = *mode;
                 let found = found.clone();
-                let happening = Happening::BindingChanged { place: found.place.name(self.directory), mode: *mode };
+                let happening =
+                    Happening::BindingChanged { place: found.place.name(&self.facts.directory), mode: *mode };
                 ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, happening)
             }
             Change::Unbind { binding } => {
                 let found = self.binding(*binding)?;
-                let place = found.place.name(self.directory);
+                let place = found.place.name(&self.facts.directory);
                 let happening = Happening::BindingRemoved { place, by_administrator: false };
                 self.set.bindings.retain(|known| known.id != *binding);
                 ChangeEvent::for_binding(&self.policy(found.policy)?.template.name, found.place, happening)
@@ -129,6 +130,7 @@ impl PolicyWorkingCopy<'_> {
             Change::ChangeAction { action, base } => return self.change_action(action, *base),
             Change::ArchiveAction { action } => return self.archive_action(*action),
             Change::RestoreAction { action } => return self.restore_action(*action),
+            Change::SetGate { cluster, base, settings } => return self.set_gate(*cluster, *base, settings),
         };
         Ok(Some(event))
     }
@@ -177,13 +179,14 @@ impl PolicyWorkingCopy<'_> {
             let message = t!(policy_changes.wrong_level, policy = name, scope);
             return Err(ChangeError::Field(binding.place.scope().word(), message));
         }
-        if !place_exists(&binding.place, self.directory) {
+        if !place_exists(&binding.place, &self.facts.directory) {
             return Err(ChangeError::Gone(binding.place.scope().word()));
         }
         if self.set.bindings_of(binding.policy).any(|known| known.place == binding.place) {
             return Err(ChangeError::Conflict(t!(policy_changes.already_bound).to_owned()));
         }
-        let happening = Happening::BindingCreated { place: binding.place.name(self.directory), mode: binding.mode };
+        let happening =
+            Happening::BindingCreated { place: binding.place.name(&self.facts.directory), mode: binding.mode };
         let place = binding.place;
         self.set.bindings.push(binding);
         Ok(ChangeEvent::for_binding(&name, place, happening))

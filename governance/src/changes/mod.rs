@@ -3,6 +3,7 @@
 pub(crate) mod actions;
 mod affected_targets;
 mod apply;
+pub(crate) mod cluster_gate;
 mod warnings;
 
 pub use apply::{AppliedChanges, ChangeError, ChangeStep};
@@ -16,7 +17,9 @@ impl ChangeSet {
     /// Returns a copy with the current policies and actions in place of the new versions, for showing a diff. Returns
     /// `None` if no change replaces anything.
     pub fn with_current_versions(&self, facts: &Facts) -> Option<Self> {
-        let replaces = |change: &Change| matches!(change, Change::Save { .. } | Change::ChangeAction { .. });
+        let replaces = |change: &Change| {
+            matches!(change, Change::Save { .. } | Change::ChangeAction { .. } | Change::SetGate { .. })
+        };
         let with_current = |change: &Change| match change {
             Change::Save { policy, base, template } => {
                 let current = facts.policies.policy(*policy).map_or(template, |current| &current.template);
@@ -25,6 +28,10 @@ impl ChangeSet {
             Change::ChangeAction { action, base } => {
                 let current = facts.directory.actions().custom_for(action.definition.action).unwrap_or(action);
                 Change::ChangeAction { action: current.clone(), base: *base }
+            }
+            Change::SetGate { cluster, base, .. } => {
+                let settings = facts.directory.gate(*cluster).cloned().unwrap_or_default();
+                Change::SetGate { cluster: *cluster, base: *base, settings }
             }
             other => other.clone(),
         };

@@ -77,7 +77,8 @@ fn affected_policy(change: &Change, policies: &PolicySet) -> Option<TemplateId> 
         | Change::CreateAction { .. }
         | Change::ChangeAction { .. }
         | Change::ArchiveAction { .. }
-        | Change::RestoreAction { .. } => None,
+        | Change::RestoreAction { .. }
+        | Change::SetGate { .. } => None,
     }
 }
 

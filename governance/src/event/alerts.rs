@@ -6,7 +6,11 @@
 use super::{Event, EventKind};
 use crate::ids::MemberId;
 use crate::people::{OWNER, Permission, Roster};
+use chrono::TimeDelta;
 use std::collections::BTreeSet;
+
+/// The time in which a cluster's gate raises one alert for a session's bypasses of one action on one target.
+pub const BYPASS_BURST: TimeDelta = TimeDelta::minutes(1);
 
 /// The audience that is alerted about a kind of event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -293,6 +293,7 @@ happenings! {
     ClusterCreated = "cluster.created", t!(event_titles.cluster_created);
     ClusterChanged = "cluster.changed", t!(event_titles.cluster_changed);
     ClusterLabelled = "cluster.labels_changed", t!(event_titles.cluster_labelled), { change: String };
+    ClusterGateChanged = "cluster.gate_changed", t!(event_titles.cluster_gate_changed), { change: String };
     ClusterDeleted = "cluster.deleted", t!(event_titles.cluster_deleted);
     MemberInvited = "member.invited", t!(event_titles.member_invited);
     InvitationRevoked = "member.invitation_revoked", t!(event_titles.invitation_revoked);

@@ -9,7 +9,7 @@ mod quoting;
 mod sentence;
 
 pub use crate::actor::Actor;
-pub use alerts::{Alert, affected_members, alert_recipients};
+pub use alerts::{Alert, BYPASS_BURST, affected_members, alert_recipients};
 pub use kinds::{DelegationRef, EventKind, Happening, MemberRef, PolicyRef, TeamRef, TriggerRef};
 pub use notice::{AttributedEvent, Notice};
 pub use notification::NotificationKind;

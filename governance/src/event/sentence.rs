@@ -151,6 +151,7 @@ impl Happening {
             Self::MemberJoined => t!(events.member_joined),
             Self::EnvironmentLabelled { change }
             | Self::ClusterLabelled { change }
+            | Self::ClusterGateChanged { change }
             | Self::MemberChanged { change }
             | Self::MemberSynced { change, .. }
             | Self::TeamChanged { change }

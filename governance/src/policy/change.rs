@@ -1,4 +1,4 @@
-//! Changes to policies, bindings and custom actions.
+//! Changes to policies, bindings, custom actions and the gates of clusters.
 //!
 //! Changing the policies of an environment is itself a protected action (`environment.policy_update`, docs/rules.md,
 //! section 12). Changes are therefore values, which travel as a request's payload and are applied when the request
@@ -11,11 +11,12 @@
 
 use super::{Mode, Place, Template};
 use crate::action::{Action, CustomAction};
-use crate::ids::{BindingId, TemplateId};
+use crate::ids::{BindingId, ClusterId, TemplateId};
 use crate::payload::Digest;
+use crate::resources::GateSettings;
 use serde::{Deserialize, Serialize};
 
-/// One change to a policy, a binding or an action.
+/// One change to a policy, a binding, an action or a gate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "change", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Change {
@@ -40,6 +41,8 @@ pub enum Change {
     ArchiveAction { action: Action },
     /// Restores an archived action, so new requests can use it again.
     RestoreAction { action: Action },
+    /// Replaces the settings of a cluster's gate. `base` is the digest of the edited settings.
+    SetGate { cluster: ClusterId, base: Digest, settings: GateSettings },
 }
 
 /// Changes that are applied together, in order.

@@ -33,6 +33,7 @@ pub use labels::RequiredLabels;
 pub use protects::RECOVERY_ACTIONS;
 pub use quorum::Quorum;
 pub use reminders::{Escalation, Reminders};
+pub(crate) use resolve::resolve_actions;
 pub use resolve::{PolicyMatch, Resolution, resolve, resolve_assessed, resolve_over};
 pub use template::{Policy, Template};
 pub use week::Week;

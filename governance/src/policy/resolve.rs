@@ -11,6 +11,7 @@ use crate::danger::Assessment;
 use crate::finding::{Finding, Rule};
 use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
+use crate::names;
 use crate::resources::{Directory, Target};
 use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
@@ -129,6 +130,30 @@ pub fn resolve_assessed(
         }
     }
     resolution
+}
+
+/// Like [`resolve_assessed`], for a change that holds several actions. It must satisfy the policies of all of them.
+pub(crate) fn resolve_actions(
+    set: &PolicySet,
+    actions: &[Action],
+    targets: &[Target],
+    assessment: Assessment,
+    directory: &Directory,
+    zone: Tz,
+    at: Timestamp,
+) -> Resolution {
+    let each = actions.iter().map(|action| resolve_assessed(set, *action, targets, assessment, directory, zone, at));
+    let merge = |mut all: Resolution, next: Resolution| {
+        for matched in next.matched {
+            if all.matched.iter().all(|known| known.policy.id != matched.policy.id) {
+                all.matched.push(matched);
+            }
+        }
+        all.matched.sort_by_cached_key(|matched| names::sort_key(&matched.policy.template.name));
+        all.findings.extend(next.findings);
+        all
+    };
+    each.reduce(merge).unwrap_or_default()
 }
 
 /// The attributes of a target that resolution needs, looked up once for all policies.

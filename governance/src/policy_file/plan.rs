@@ -4,8 +4,8 @@ use super::PolicyFile;
 use crate::Timestamp;
 use crate::action::{Action, CustomAction};
 use crate::analysis::{self, compare_within};
-use crate::changes::PolicyWarning;
 use crate::changes::actions::{differences, summarize};
+use crate::changes::{PolicyWarning, cluster_gate};
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
@@ -98,6 +98,8 @@ pub enum Verb {
     ChangeAction,
     ArchiveAction,
     RestoreAction,
+    /// Only in requests, because policy files have no gates.
+    SetGate,
 }
 
 impl PolicyFile {
@@ -152,6 +154,7 @@ impl Planned {
             (Verb::ChangeAction, _) => t!(policy_files.change_action, action = policy, key = self.key_suffix()),
             (Verb::ArchiveAction, _) => t!(policy_files.archive_action, action = policy, key = self.key_suffix()),
             (Verb::RestoreAction, _) => t!(policy_files.restore_action, action = policy, key = self.key_suffix()),
+            (Verb::SetGate, _) => t!(cluster_gate.headline, cluster = policy),
         }
     }
 
@@ -245,6 +248,22 @@ impl Planner<'_> {
             }
             Change::ArchiveAction { action } => action_entry(Verb::ArchiveAction, self.custom_action(*action)?),
             Change::RestoreAction { action } => action_entry(Verb::RestoreAction, self.custom_action(*action)?),
+            Change::SetGate { cluster, settings, .. } => {
+                let current = self.facts.directory.gate(*cluster).cloned().unwrap_or_default();
+                let effect = if cluster_gate::is_weaker(&current, settings) {
+                    Some(analysis::Change::Weaker)
+                } else if (&settings.users, &settings.user_prefix) != (&current.users, &current.user_prefix) {
+                    // Someone whose login is mapped to a colleague can approve their own changes.
+                    Some(analysis::Change::Undecided)
+                } else {
+                    (settings.mode > current.mode).then_some(analysis::Change::Stronger)
+                };
+                Planned {
+                    fields: cluster_gate::differences(&current, settings, self.facts),
+                    effect,
+                    ..new_entry(Verb::SetGate, &self.facts.directory.cluster(*cluster)?.slug, Scope::Cluster)
+                }
+            }
         })
     }
 

@@ -70,7 +70,8 @@ impl Request {
     /// has ended, or if it no longer covers the request, for example because the environment moved to another cluster.
     pub(super) fn active_bypass_session<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
         let session = facts.sessions.find_usable(self.session?, &facts.roster, now)?;
-        session.grant.covers(self.action, &self.targets(), &facts.directory).then_some(session)
+        let covers = |action| session.grant.covers(action, &self.targets(), &facts.directory);
+        self.actions().into_iter().all(covers).then_some(session)
     }
 
     /// For a pending request, returns the session that would have bypassed approval if it had covered the API token

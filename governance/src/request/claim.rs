@@ -5,9 +5,10 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::execution::GiveUpReason;
 use crate::facts::Facts;
+use crate::gate::freezes_since;
 use crate::ids::ClaimId;
 use crate::payload::Digest;
-use crate::policy::{PolicyMatch, resolve_assessed};
+use crate::policy::PolicyMatch;
 use crate::refusal::{Refusal, Violation};
 
 /// The result of an attempt to claim a request.
@@ -229,9 +230,9 @@ impl Request {
 
     fn non_quorum_violations(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Vec<Violation> {
         let mut violations = self.payload_and_target_violations(facts, digest);
-        let directory = &facts.directory;
-        let freeze = directory.freeze(&self.target).filter(|_| self.definition.blocked_by_freeze);
-        violations.extend(freeze.map(|(environment, freeze)| Violation::environment_frozen(environment, freeze)));
+        if self.definition.blocked_by_freeze {
+            violations.extend(freezes_since(Timestamp::MIN_UTC, facts, &self.targets()));
+        }
         let added = self.added_policies(facts, now);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
         violations.extend(self.out_of_date_by().map(Violation::newer_released));
@@ -240,10 +241,7 @@ impl Request {
 
     /// Returns the enforced policies that apply now but didn't when the request was opened.
     pub(super) fn added_policies(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyMatch> {
-        let (targets, zone) = (self.targets(), facts.settings.timezone);
-        let current =
-            resolve_assessed(&facts.policies, self.action, &targets, self.assessment, &facts.directory, zone, now)
-                .matched;
+        let current = self.resolve(facts, now);
         let was_enforced = |matched: &PolicyMatch| self.enforced().any(|frozen| frozen.policy.id == matched.policy.id);
         current.into_iter().filter(|matched| matched.enforced() && !was_enforced(matched)).collect()
     }

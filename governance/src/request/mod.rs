@@ -48,10 +48,11 @@ use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, TokenId};
 use crate::payload::{Digest, Payload};
 use crate::people::{Permission, Requesters, Roster};
-use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch};
+use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch, resolve_actions};
 use crate::resources::{Directory, Target};
 use crate::shared::Shared;
 use chrono::TimeDelta;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One review by one member.
@@ -131,6 +132,23 @@ pub struct Request {
     pub reopened_at: Option<Timestamp>,
     /// The reminder stages already sent, with the time of each.
     pub reminded: BTreeMap<ReminderStage, Timestamp>,
+    /// Set if a cluster's gate opened the request.
+    pub admission: Option<Admission>,
+}
+
+/// The details of a request that a cluster's gate opened. Only that gate claims it, when the command runs again. It
+/// goes to no executor and replaces no other request, because it's about particular objects.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Admission {
+    /// The further actions in the command, whose policies apply too.
+    pub other_actions: Vec<Action>,
+}
+
+/// Returns a request's action, followed by its further ones.
+fn all_actions(action: Action, admission: Option<&Admission>) -> Vec<Action> {
+    [action].into_iter().chain(admission.into_iter().flat_map(|admission| admission.other_actions.clone())).collect()
 }
 
 /// The waiting time after which a pending request is shown as stale.
@@ -193,6 +211,17 @@ impl Request {
     /// Returns the targets to match policies against: `touches`, or `target` if that is empty.
     fn targets(&self) -> Vec<Target> {
         targets(self.target, &self.touches)
+    }
+
+    /// Returns the request's action, followed by the further ones of a command at a cluster's gate.
+    pub fn actions(&self) -> Vec<Action> {
+        all_actions(self.action, self.admission.as_ref())
+    }
+
+    /// Returns the current policies that would apply to the request at `at`.
+    fn resolve(&self, facts: &Facts, at: Timestamp) -> Vec<PolicyMatch> {
+        let (actions, targets, zone) = (self.actions(), self.targets(), facts.settings.timezone);
+        resolve_actions(&facts.policies, &actions, &targets, self.assessment, &facts.directory, zone, at).matched
     }
 
     /// Returns the projects, environments and clusters that the request targets or affects.

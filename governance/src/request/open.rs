@@ -1,6 +1,6 @@
 //! Opening a request (docs/rules.md, section 6).
 
-use super::{Basis, BypassRecord, Outcome, Request, State, bypass, targets};
+use super::{Admission, Basis, BypassRecord, Outcome, Request, State, all_actions, bypass, targets};
 use crate::Timestamp;
 use crate::action::Action;
 use crate::danger::Assessment;
@@ -77,6 +77,17 @@ impl Request {
         facts: &Facts,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
+        Self::open_admitted(input, None, assessment, facts, now)
+    }
+
+    /// Like [`Self::open_assessed`]. `admission` is set if a cluster's gate opens the request.
+    pub fn open_admitted(
+        input: RequestInput,
+        admission: Option<Admission>,
+        assessment: Assessment,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Outcome, Refusal> {
         let actor = input.actor();
         let has_permission =
             |needed: Permission| actor.member_id().is_some_and(|id| facts.roster.has_permission(id, needed));
@@ -84,8 +95,12 @@ impl Request {
             return Err(Refusal::MayNot(*missing));
         }
         let targets = targets(input.target, &input.touches);
-        let decision = gate::decide_assessed(facts, &actor, input.action, &targets, assessment, &input.reason, now);
-        let unknown = input.trigger_violations(&decision, facts);
+        let actions = all_actions(input.action, admission.as_ref());
+        let decision = gate::decide_for_actions(facts, &actor, &actions, &targets, assessment, &input.reason, now);
+        let unknown = match admission {
+            Some(_) => decision.unattended_violations(input.requester, facts),
+            None => input.trigger_violations(&decision, facts),
+        };
         if !unknown.is_empty() {
             return Err(Refusal::Violations(decision.violations.into_iter().chain(unknown).collect()));
         }
@@ -124,6 +139,7 @@ impl Request {
             nudged_at: None,
             reopened_at: None,
             reminded: BTreeMap::new(),
+            admission,
         };
         let refs = |enforced: bool| {
             let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);

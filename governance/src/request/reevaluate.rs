@@ -8,7 +8,6 @@ use crate::facts::Facts;
 use crate::gate::{JobStarter, known_triggers_required};
 use crate::ids::TemplateId;
 use crate::people::Permission;
-use crate::policy::resolve_assessed;
 use crate::refusal::{Refusal, Violation};
 
 impl Request {
@@ -41,18 +40,7 @@ impl Request {
         if newer.is_empty() {
             return Err(Refusal::NothingNewer);
         }
-        let targets = self.targets();
-        let zone = facts.settings.timezone;
-        let current = resolve_assessed(
-            &facts.policies,
-            self.action,
-            &targets,
-            self.assessment,
-            &facts.directory,
-            zone,
-            self.opened_at,
-        )
-        .matched;
+        let current = self.resolve(facts, self.opened_at);
         let (mut policies, mut dropped) = (Vec::new(), Vec::new());
         for id in newer {
             let Some(index) = self.matched.iter().position(|matched| matched.policy.id == id) else { continue };

@@ -54,7 +54,8 @@ impl Request {
             id(target.environment.map(|environment| environment.0)),
             id(target.cluster.map(|cluster| cluster.0)),
         ];
-        self.definition.replaces_older.then(|| format!("{} {}", self.action.key(), places.join(" ")))
+        let replaces = self.definition.replaces_older && self.admission.is_none();
+        replaces.then(|| format!("{} {}", self.action.key(), places.join(" ")))
     }
 
     /// Returns whether this request supersedes `older`, a request of the same organization, at `now`.

@@ -5,6 +5,7 @@ pub mod accounts;
 pub mod actions;
 pub mod audit;
 pub mod break_glass;
+pub mod cluster_gates;
 pub mod comparisons;
 pub mod delegations;
 pub mod directory;

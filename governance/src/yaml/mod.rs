@@ -16,4 +16,4 @@ pub use read::parse_as_json;
 pub(crate) use read::parse_documents;
 pub(crate) use scalars::parse_bool;
 pub(crate) use tree::Tree;
-pub(crate) use write::write;
+pub use write::write;

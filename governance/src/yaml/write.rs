@@ -7,7 +7,7 @@ use serde::Serialize;
 use yaml_serde::Value;
 
 /// Serializes `value` as YAML. `value` must contain only strings, numbers, lists and structs, which always serialize.
-pub(crate) fn write(value: &impl Serialize) -> String {
+pub fn write(value: &impl Serialize) -> String {
     let plain = yaml_serde::to_string(value).unwrap_or_default();
     // The library has no option to force quotes, so an unused character serves as a placeholder for them.
     let mark = ('\u{e000}'..='\u{f8ff}').find(|letter| !plain.contains(*letter));

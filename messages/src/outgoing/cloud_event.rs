@@ -86,6 +86,7 @@ impl ApprovalStep {
             | K::ClusterCreated
             | K::ClusterChanged
             | K::ClusterLabelled
+            | K::ClusterGateChanged
             | K::ClusterDeleted
             | K::MemberInvited
             | K::InvitationRevoked

@@ -10,6 +10,7 @@ mod audit;
 mod audit_chain;
 mod bindings;
 mod break_glass;
+mod cluster_gates;
 mod clusters;
 mod common;
 mod delegations;
@@ -72,6 +73,7 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(projects::routes())
         .merge(environments::routes())
         .merge(clusters::routes())
+        .merge(cluster_gates::routes())
         .merge(executors::routes())
         .merge(members::routes())
         .merge(delegations::routes())

@@ -9,7 +9,7 @@ use std::time::Duration;
 use service::accounts::sessions;
 use service::directory::erasure;
 use service::outbox::{AccountMails, Executions, Mails, Outbox, Webhooks};
-use service::{Error, System, audit, insights, live, notifications, requests};
+use service::{Error, System, audit, cluster_gates, insights, live, notifications, requests};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 use tokio_util::sync::CancellationToken;
@@ -38,6 +38,8 @@ pub fn start(
 
     workers.spawn_timer("upkeep", 5 * SECOND, async |system| requests::upkeep::run(&system).await);
     workers.spawn_timer("notifications", SECOND, async |system| notifications::late::run(&system).await);
+    workers.spawn_timer("permits", SECOND, async |system| cluster_gates::upkeep::run(&system).await);
+    workers.spawn_timer("gate users", HOUR, async |system| cluster_gates::upkeep::purge_users(&system).await);
     workers.spawn_timer("audit", MINUTE, async |system| audit::upkeep::run(&system).await);
     workers.spawn_timer("insights", 5 * SECOND, async |system| insights::upkeep::run(&system).await);
     workers.spawn_timer("sessions", HOUR, async |system| sessions::delete_expired(&system).await);

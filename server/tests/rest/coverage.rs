@@ -116,6 +116,8 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         (_, "/environments" | "/environments/{id}") => json!({ "project": "shop", "name": "new" }),
         ("POST", "/environments/{id}/freeze") => json!({ "reason": "Incident" }),
         (_, "/clusters" | "/clusters/{id}") => json!({ "slug": "new", "name": "New" }),
+        ("PATCH", "/clusters/{id}/gate") => json!({ "mode": "observe" }),
+        ("POST", "/clusters/{id}/gate/connection") => json!({ "gateUrl": "https://countersign.example" }),
         ("POST", "/members/{id}/erasure") => json!({ "memberName": "Gus", "reason": "They asked for it" }),
         ("PUT", "/message-settings") => json!({ "showChanges": false }),
         ("PUT", "/retention") => json!({ "payloadMonths": 12 }),

@@ -8,6 +8,7 @@ mod audit;
 mod audit_chain;
 mod bound_inputs;
 mod break_glass;
+mod cluster_gates;
 mod command;
 mod confirmation;
 mod coverage;

@@ -54,6 +54,7 @@ pub async fn start(
             bound: BoundInputs::default(),
             resubmission_of: None,
             triggered_by: None,
+            admission: None,
         };
         let RequestAndFacts { request, facts, .. } = open_in_transaction(&tx, system, caller, new, facts).await?;
         record_created(&tx, caller, key, request.id.0, system.now()).await?;

@@ -12,7 +12,7 @@ use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ClusterId;
 use governance::labels::{self, Labels};
-use governance::resources::{Cluster, Directory};
+use governance::resources::{Cluster, Directory, GateMode};
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
@@ -147,7 +147,8 @@ async fn update_with_consent(
     Ok(views::cluster_view(&after, &changed))
 }
 
-/// Deletes a cluster. Fails with [`Error::Conflict`] if it hosts an environment or a policy is bound to it.
+/// Deletes a cluster. Fails with [`Error::Conflict`] if it hosts an environment, a policy is bound to it, or its gate
+/// is on.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -160,6 +161,9 @@ pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(
         return Err(Error::Conflict(t!(directory.cluster_hosts, cluster = cluster.slug, count = hosted)));
     }
     policy_guards::check_unbound(&tx, caller, Place::Cluster(id), &directory).await?;
+    if directory.gate(id).is_some_and(|gate| gate.mode != GateMode::Off) {
+        return Err(Error::Conflict(t!(cluster_gate.still_on, cluster = cluster.slug)));
+    }
     if resources::delete_cluster(&tx, id, system.now()).await? {
         let executor = EventSubject::for_executor(Place::Cluster(id), &directory);
         events::record(&tx, system, caller, executor, Happening::ExecutorDeleted).await?;

@@ -6,8 +6,8 @@
 
 use crate::store::{Tx, facts, policies};
 use crate::{Caller, Error};
-use governance::ids::ClusterId;
-use governance::resources::{Directory, Environment, Target};
+use governance::ids::{ClusterId, EnvironmentId};
+use governance::resources::{Directory, Environment, GateMode, GateSettings, Target};
 use governance::{Permission, Place};
 
 /// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound
@@ -57,6 +57,16 @@ pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, directory: &D
         return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(directory))));
     }
     Ok(())
+}
+
+/// Fails with [`Error::Conflict`] if a cluster's gate maps a namespace to an environment that is about to be deleted.
+/// The namespace would leave the environment's policies without the approval that a change of the gate needs.
+pub fn check_unmapped(id: EnvironmentId, directory: &Directory) -> Result<(), Error> {
+    let maps = |gate: &GateSettings| gate.mode != GateMode::Off && gate.namespaces.values().any(|mapped| *mapped == id);
+    match directory.clusters().find(|cluster| directory.gate(cluster.id).is_some_and(maps)) {
+        Some(cluster) => Err(Error::Conflict(t!(cluster_gate.still_mapped, cluster = cluster.slug))),
+        None => Ok(()),
+    }
 }
 
 /// Fails with [`Error::Conflict`] if a change to resources would remove a protected target from a policy.

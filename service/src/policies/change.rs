@@ -1,4 +1,4 @@
-//! The single path for all changes to policies, bindings and custom actions.
+//! The single path for all changes to policies, bindings, custom actions and the gates of clusters.
 //!
 //! A change that affects a bound policy opens an `environment.policy_update` request with the changes as its payload.
 //! The policies of all affected environments apply to that request, and the changes are made once it's approved
@@ -8,7 +8,7 @@ use super::ChangeReason;
 use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in_transaction};
 use crate::store::idempotency::{find_created, record_created};
-use crate::store::{Tx, actions, events, facts, policies};
+use crate::store::{Tx, actions, cluster_gates, events, facts, policies};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::changes::{AppliedChanges, ChangeError, ChangeStep};
 use governance::event::{Actor, Event};
@@ -120,6 +120,7 @@ fn build_policy_update_request(
         bound: BoundInputs::default(),
         resubmission_of: None,
         triggered_by: None,
+        admission: None,
     })
 }
 
@@ -175,6 +176,9 @@ async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change) -> Result
             actions::set_archived(tx, author.organization, *action, Some(author.at)).await
         }
         Change::RestoreAction { action } => actions::set_archived(tx, author.organization, *action, None).await,
+        Change::SetGate { cluster, settings, .. } => {
+            cluster_gates::save(tx, author.organization, *cluster, settings).await
+        }
     }
 }
 

@@ -35,6 +35,9 @@ pub async fn claim(
         if let Some(claimed) = find_created(&tx, caller, key).await? {
             return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }
+        if loaded.request.admission.is_some() {
+            return Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()));
+        }
         if let Some(execution) = executions::find_if_hinted(&tx, id, &loaded.hints).await? {
             loaded.request.check_can_manage(caller.member, &facts)?;
             return Err(Refusal::ExecutorInCharge(execution.executor_label).into());

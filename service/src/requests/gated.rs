@@ -118,6 +118,7 @@ async fn open_resource_request(
         bound: BoundInputs::default(),
         resubmission_of: None,
         triggered_by: None,
+        admission: None,
     };
     let RequestAndFacts { request, .. } = open_in_transaction(&tx, system, caller, new, facts).await?;
     tx.commit().await?;

@@ -13,7 +13,7 @@ use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::change_summary::ChangeSummary;
 use governance::ids::RequestId;
 use governance::payload::{self, BoundInputs, Payload};
-use governance::request::{Request, RequestInput};
+use governance::request::{Admission, Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, check_text};
 use governance::{Action, Executor, Facts, FieldErrors, Permission};
@@ -137,6 +137,8 @@ pub(crate) struct NewRequest {
     pub resubmission_of: Option<(RequestId, u64)>,
     /// The person who started the CI job, as reported by the caller.
     pub triggered_by: Option<String>,
+    /// Set if a cluster's gate opens the request, with the ID that its denials have linked to.
+    pub admission: Option<(RequestId, Admission)>,
 }
 
 async fn validate(
@@ -199,6 +201,7 @@ async fn validate(
                 bound,
                 resubmission_of,
                 triggered_by,
+                admission: None,
             })
         }
         _ => Err(Error::internal("a validated request lacks a required field")),
@@ -231,8 +234,9 @@ pub(crate) async fn open_in_transaction(
     let number = events::next_request_number(tx, caller.organization).await?;
     let RequesterAttribution { requester, opened_by, triggered_by } =
         RequesterAttribution::resolve(caller, new.triggered_by.as_deref(), &facts.roster)?;
+    let (id, admission) = new.admission.unzip();
     let input = RequestInput {
-        id: system.new_id(),
+        id: id.unwrap_or_else(|| system.new_id()),
         number: u64::try_from(number).or_internal()?,
         action: new.action,
         target: new.target,
@@ -248,7 +252,7 @@ pub(crate) async fn open_in_transaction(
     // A payload says nothing about an action that Countersign runs itself.
     let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
     let outcome = match &summary {
-        Some(summary) => Request::open_assessed(input, summary.assessment(), &facts, system.now())?,
+        Some(summary) => Request::open_admitted(input, admission, summary.assessment(), &facts, system.now())?,
         None => Request::open(input, &facts, system.now())?,
     };
     let recorded =

@@ -1,12 +1,12 @@
 //! Alerts: events that members must see. They are written together with the event, regardless of the actor, and can't
 //! be turned off.
 
-use super::entities::{alerts, events};
+use super::entities::{alerts, events, requests};
 use super::{Tx, facts, log, mails};
 use crate::{Caller, Error};
 use alerts::Column as C;
 use governance::Timestamp;
-use governance::event::{Alert, Event, affected_members, alert_recipients};
+use governance::event::{Alert, BYPASS_BURST, Event, EventKind, affected_members, alert_recipients};
 use governance::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId};
 use governance::wire::notifications::AlertView;
 use sea_orm::sea_query::Expr;
@@ -24,7 +24,13 @@ pub(super) async fn raise(
         let Event { concerns, happening, .. } = event;
         concerns.is_some() || !happening.parties().is_empty() || Alert::for_kind(happening.kind()).is_some()
     };
-    let appended: Vec<_> = appended.filter(|(event, _, _)| can_alert(event)).collect();
+    let candidates: Vec<_> = appended.filter(|(event, _, _)| can_alert(event)).collect();
+    let mut appended = Vec::new();
+    for candidate in candidates {
+        if !continues_burst(tx, organization, candidate.0).await? {
+            appended.push(candidate);
+        }
+    }
     if appended.is_empty() {
         return Ok(());
     }
@@ -47,6 +53,31 @@ pub(super) async fn raise(
         alerts::Entity::insert_many(rows.to_vec()).exec_without_returning(&**tx).await?;
     }
     mails::enqueue_alerts(tx, organization, &mailed).await
+}
+
+/// Whether a cluster's gate bypassed approval within [`BYPASS_BURST`] of an alert for the same session and action on
+/// the same target. One command can change hundreds of objects, and each is a request.
+async fn continues_burst(tx: &Tx, organization: OrganizationId, event: &Event) -> Result<bool, Error> {
+    let is_bypass = event.happening.kind() == EventKind::BreakGlassBypassed;
+    let (true, Some(id)) = (is_bypass, event.request) else { return Ok(false) };
+    let from_gate = requests::Column::Admission.is_not_null();
+    let Some(request) = requests::Entity::find_by_id(id.0).filter(from_gate.clone()).one(&**tx).await? else {
+        return Ok(false);
+    };
+    let burst = requests::Entity::find()
+        .select_only()
+        .column(requests::Column::Id)
+        .filter(requests::Column::OrganizationId.eq(organization.0))
+        .filter(requests::Column::SessionId.eq(request.session_id))
+        .filter(requests::Column::Action.eq(request.action))
+        .filter(requests::Column::TargetName.eq(request.target_name))
+        .filter(requests::Column::OpenedAt.gt(event.at - BYPASS_BURST))
+        .filter(from_gate);
+    let its_events = events::Entity::find()
+        .select_only()
+        .column(events::Column::Id)
+        .filter(events::Column::RequestId.in_subquery(burst.into_query()));
+    Ok(alerts::Entity::find().filter(C::EventId.in_subquery(its_events.into_query())).one(&**tx).await?.is_some())
 }
 
 /// Returns the caller's alerts with a sequence below `before`, newest first.

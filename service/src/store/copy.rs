@@ -15,7 +15,8 @@ use sea_orm::{
 const MAX_VALUES_PER_STATEMENT: usize = 32_000;
 
 /// The tables whose rows can hold whole payloads, and the smaller batch size for them.
-const LARGE_ROW_TABLES: ([&str; 3], usize) = (["payloads", "deliveries", "executions"], 8);
+const LARGE_ROW_TABLES: ([&str; 5], usize) =
+    (["payloads", "deliveries", "executions", "gate_changes", "gate_releases"], 8);
 
 /// Generates `tables` and `copy_all_tables` from one list of tables. List each table after the tables that it refers
 /// to. Rows are copied in primary key order, or `by` other columns if they refer to rows of the same table.
@@ -117,6 +118,11 @@ tables! {
     insight_progress,
     insight_days,
     insight_requests,
+    cluster_gates,
+    gate_permits,
+    gate_changes,
+    gate_releases,
+    gate_users,
 }
 
 fn table_and_column_names<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {

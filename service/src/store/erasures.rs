@@ -12,7 +12,7 @@ use super::entities::{
 };
 use super::facts::snapshot;
 use super::logins::Login;
-use super::{Tx, audit, code_host_ids, deliveries, json, scim, sessions};
+use super::{Tx, audit, cluster_gates, code_host_ids, deliveries, json, scim, sessions};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
@@ -170,6 +170,7 @@ pub async fn begin(
     erase_tokens(tx, &person, now).await?;
     erase_jobs(tx, organization, &person).await?;
     code_host_ids::erase(tx, organization, &person).await?;
+    cluster_gates::erase(tx, organization, &person).await?;
     // A link to a duplicate member would reveal the person's identity.
     for (duplicate, _) in roster.duplicates().filter(|(duplicate, counted)| [*duplicate, *counted].contains(&member.id))
     {

@@ -56,7 +56,7 @@ pub fn find_for_request<'a>(
     request: &Request,
     directory: &Directory,
 ) -> Option<&'a Executor> {
-    find_for_action(executors, request.action, &request.target, directory)
+    find_for_action(executors, request.action, &request.target, directory).filter(|_| request.admission.is_none())
 }
 
 /// Finds the executor that is responsible for an action on a target.

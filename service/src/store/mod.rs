@@ -15,6 +15,7 @@ pub mod break_glass;
 pub mod cache;
 mod cancellation;
 mod changes;
+pub mod cluster_gates;
 pub mod code_host_ids;
 mod connect;
 pub mod copy;

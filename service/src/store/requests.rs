@@ -225,6 +225,7 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         nudged_at: row.nudged_at,
         reopened_at: row.reopened_at,
         reminded: BTreeMap::new(),
+        admission: row.admission.as_deref().map(json::deserialize).transpose()?,
     })
 }
 
@@ -277,6 +278,7 @@ pub async fn insert(
         version: Set(1),
         opened_by_id: Set(request.opened_by.map(|id| id.0)),
         assessment: Set(Some(json::serialize(&request.assessment)?)),
+        admission: Set(request.admission.as_ref().map(json::serialize).transpose()?),
     };
     requests::Entity::insert(row).exec_without_returning(&**tx).await?;
     if let Some(payload) = payload {

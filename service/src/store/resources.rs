@@ -281,6 +281,7 @@ fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::Act
         aliases: Set(None),
         labels: Set(None),
         deleted_at: Set(None),
+        gate: Set(None),
     }
 }
 

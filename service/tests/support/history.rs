@@ -107,6 +107,7 @@ impl History<'_> {
         let target = self.target(number);
         requests::ActiveModel {
             assessment: Set(None),
+            admission: Set(None),
             id: Set(Uuid::now_v7()),
             organization_id: Set(self.organization.0),
             number: Set(i64::from(number) + 1_000),

@@ -56,7 +56,9 @@ pub fn icon_and_tone(event: &EventView) -> (Glyph, Tone) {
         K::EnvironmentCreated | K::EnvironmentChanged | K::EnvironmentLabelled => (Glyph::Layers, Tone::Neutral),
         K::EnvironmentFrozen => (Glyph::Snowflake, Tone::Info),
         K::EnvironmentUnfrozen => (Glyph::SunSnow, Tone::Neutral),
-        K::ClusterCreated | K::ClusterChanged | K::ClusterLabelled => (Glyph::Server, Tone::Neutral),
+        K::ClusterCreated | K::ClusterChanged | K::ClusterLabelled | K::ClusterGateChanged => {
+            (Glyph::Server, Tone::Neutral)
+        }
         K::MemberInvited | K::MemberJoined | K::MemberReactivated => (Glyph::UserPlus, Tone::Neutral),
         K::MemberChanged | K::MemberSynced => (Glyph::User, Tone::Neutral),
         K::MemberErased | K::PayloadsRemoved => (Glyph::Trash2, Tone::Neutral),

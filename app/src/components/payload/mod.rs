@@ -29,4 +29,4 @@ pub use concurrency::{RenderPermit, render_cached};
 pub use options::{PayloadLayout, ViewerOptions};
 pub use rendered::RenderedPayload;
 pub use resubmission::{RenderedResubmissionDiff, ResubmissionCard};
-pub use view::{ChangeSummaryCard, DangerBadge, LinkedSummary, PayloadCard};
+pub use view::{ChangeSummaryCard, DangerBadge, LinkedSummary, PayloadCard, PayloadViewer};

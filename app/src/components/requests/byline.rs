@@ -23,6 +23,7 @@ pub fn Byline(
         (None, Some(name)) => t!(request.via_token, token = reveal_hidden(&name).0),
         (None, None) => t!(request.via_unnamed_token).to_owned(),
     });
+    let via = via.or_else(|| request.admission.as_ref().map(|_| t!(request.via_cluster).to_owned()));
     let link = |of: RequestRef| {
         view! { <a class="link" href=format!("/approvals/{}", of.id)>{format!("#{}", of.number)}</a> " " }
     };

@@ -37,13 +37,23 @@ pub fn RequestFacts(
     let description = actions::known().definition(action).map(|definition| definition.description.to_string());
     let description = description.filter(|text| !text.is_empty());
     let description = description.map(|text| view! { <p class="text-muted">{text}</p> });
-    let execution = given_up.unwrap_or_else(|| executor::describe_runner(&request));
+    let by_gate = request.admission.as_ref().map(|_| t!(request.run_by_gate).to_owned());
+    let execution = given_up.or(by_gate).unwrap_or_else(|| executor::describe_runner(&request));
+    let others: Vec<String> = request
+        .admission
+        .iter()
+        .flat_map(|admission| &admission.other_actions)
+        .map(|other| actions::name(*other))
+        .collect();
+    let others =
+        (!others.is_empty()).then(|| view! { <p>{t!(request.other_actions, actions = others.join(", "))}</p> });
     view! {
         <Facts>
             <Fact term=t!(request.requester_term)><Person name=request.requester.name /></Fact>
             <Fact term=t!(request.action_term)>
                 {request.action_name} " " <Code>{action.to_string()}</Code>
                 {description}
+                {others}
             </Fact>
             <Fact term=t!(request.risk_term)><RiskBadge risk=request.risk brief=true /></Fact>
             <Fact term=t!(request.target_term)>

@@ -76,6 +76,7 @@ pub fn OutcomeCard(
     let can_resubmit =
         matches!(state, StateName::Rejected | StateName::Cancelled | StateName::Expired | StateName::Failed)
             && can_open_requests
+            && request.admission.is_none()
             && super::is_in_request_form(request.action);
     let from = format!("/requests/new?from={}", request.id);
     let approvers = approvers_line(&request, approved_at, moment);
@@ -162,6 +163,8 @@ fn ClaimInstructions(request: RequestView, moment: Moment) -> impl IntoView {
             {button}
         }
         .into_any()
+    } else if request.admission.is_some() {
+        view! { <p>{t!(request_run.run_command_again, name = reveal_hidden(&request.requester.name).0)}</p> }.into_any()
     } else {
         let is_manual = !request.via_token;
         let start = (is_manual && request.can_cancel && request.blocked_by.is_empty())

@@ -2,6 +2,7 @@
 
 pub mod actions;
 mod aliases;
+pub mod cluster_gate;
 mod destructive;
 mod duplicates;
 mod email;

@@ -4,12 +4,14 @@
 use governance::event::EventKind;
 use governance::ids::{MemberId, RequestId};
 use governance::{Action, Executor, Permission, Risk, StateName};
+use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
 use service::requests::{self, RequestDetail};
 use words::view;
 
+use super::draft;
 use super::sidebar::InboxSidebar;
 use crate::components::break_glass::{BypassBadge, BypassNotice, RequestedSession, requested_session_title};
 use crate::components::events::EventItem;
@@ -76,63 +78,70 @@ struct RequestPageData {
 /// `/approvals/{id}`
 #[component]
 pub fn RequestPage() -> impl IntoView {
-    page::load_in_frame(
-        async {
-            let id: RequestId = page::param("id")?;
-            let read = |prefix| ViewerOptions::from_query(&format!("/approvals/{id}"), prefix, page::query);
-            let beside = InboxSidebar::load(&system()?, &caller().await?).await?;
-            let (payload_options, since_options) = (
-                read("").with_extra_params(beside.list.sidebar_params()),
-                read("since-").with_extra_params(beside.list.sidebar_params()),
-            );
-            let (payload_options, since_options) = (
-                payload_options.clone().preserving_options_of(&since_options),
-                since_options.preserving_options_of(&payload_options),
-            );
-            if page::is_user_visit() {
-                notifications::mark_request_read(&system()?, &caller().await?, id).await?;
-            }
-            let viewer = viewer().await?;
-            let large = requests::has_large_payload(&system()?, &viewer.caller, id).await?;
-            let turn = RenderPermit::acquire(large).await?;
-            let mut detail = requests::detail(&system()?, &viewer.caller, id).await?;
-            let step_up =
-                step_up_factors(detail.request.require_step_up && detail.request.can_approve.eligible).await?;
-            let may_open = viewer.can(Permission::RequestsOpen);
-            let may_reevaluate = viewer.can(Permission::PoliciesManage);
-            let may_manage = viewer.can(Permission::RequestsManage);
-            let (me, moment) = (viewer.caller.member, Moment::load().await?);
-            let lacks_approvers = detail.request.policies.iter().any(|policy| !policy.infeasible.is_empty());
-            let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
-            let work = move || {
-                let since = RenderedResubmissionDiff::from_detail(&detail, since_options, large);
-                let shown =
-                    |payload| render_cached(large, payload_options, |reading| RenderedPayload::new(payload, reading));
-                let payload = detail.payload.as_ref().map(shown);
-                if large && detail.request.action != Action::BreakGlassInitiate {
-                    // Free the large payloads now, because rendering doesn't need them.
-                    (detail.payload, detail.earlier) = (None, None);
-                }
-                (detail, payload, since)
-            };
-            let (detail, payload, since) = turn.run(work).await?;
-            Ok::<_, AppError>(RequestPageData {
-                detail,
-                me,
-                can_open_requests: may_open,
-                can_reevaluate: may_reevaluate,
-                can_manage_requests: may_manage,
-                can_invite: viewer.can(Permission::MembersManage),
-                invited,
-                moment,
-                payload,
-                changes_since_earlier: since,
-                sidebar: beside,
-                step_up,
-            })
-        },
-        render_page,
-    )
+    let load = async {
+        let id: RequestId = page::param("id")?;
+        match load_request(id).await {
+            // A cluster's gate links to a request before it's opened.
+            Err(missing) if missing.status == 404 => draft::load(id).await?.map(Either::Right).ok_or(missing),
+            loaded => loaded.map(Either::Left),
+        }
+    };
+    page::load_in_frame(load, |data| match data {
+        Either::Left(request) => render_page(request).into_any(),
+        Either::Right(draft) => draft::render(draft).into_any(),
+    })
+}
+
+async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
+    let read = |prefix| ViewerOptions::from_query(&format!("/approvals/{id}"), prefix, page::query);
+    let beside = InboxSidebar::load(&system()?, &caller().await?).await?;
+    let (payload_options, since_options) = (
+        read("").with_extra_params(beside.list.sidebar_params()),
+        read("since-").with_extra_params(beside.list.sidebar_params()),
+    );
+    let (payload_options, since_options) = (
+        payload_options.clone().preserving_options_of(&since_options),
+        since_options.preserving_options_of(&payload_options),
+    );
+    if page::is_user_visit() {
+        notifications::mark_request_read(&system()?, &caller().await?, id).await?;
+    }
+    let viewer = viewer().await?;
+    let large = requests::has_large_payload(&system()?, &viewer.caller, id).await?;
+    let turn = RenderPermit::acquire(large).await?;
+    let mut detail = requests::detail(&system()?, &viewer.caller, id).await?;
+    let step_up = step_up_factors(detail.request.require_step_up && detail.request.can_approve.eligible).await?;
+    let may_open = viewer.can(Permission::RequestsOpen);
+    let may_reevaluate = viewer.can(Permission::PoliciesManage);
+    let may_manage = viewer.can(Permission::RequestsManage);
+    let (me, moment) = (viewer.caller.member, Moment::load().await?);
+    let lacks_approvers = detail.request.policies.iter().any(|policy| !policy.infeasible.is_empty());
+    let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
+    let work = move || {
+        let since = RenderedResubmissionDiff::from_detail(&detail, since_options, large);
+        let shown = |payload| render_cached(large, payload_options, |reading| RenderedPayload::new(payload, reading));
+        let payload = detail.payload.as_ref().map(shown);
+        if large && detail.request.action != Action::BreakGlassInitiate {
+            // Free the large payloads now, because rendering doesn't need them.
+            (detail.payload, detail.earlier) = (None, None);
+        }
+        (detail, payload, since)
+    };
+    let (detail, payload, since) = turn.run(work).await?;
+    Ok(RequestPageData {
+        detail,
+        me,
+        can_open_requests: may_open,
+        can_reevaluate: may_reevaluate,
+        can_manage_requests: may_manage,
+        can_invite: viewer.can(Permission::MembersManage),
+        invited,
+        moment,
+        payload,
+        changes_since_earlier: since,
+        sidebar: beside,
+        step_up,
+    })
 }
 
 fn render_page(data: RequestPageData) -> impl IntoView {
@@ -230,7 +239,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         pending.then(|| view! { <DecisionCard request=request.clone() me form=review context after step_up /> });
     // A member who started the run in person also reports its result. If a token claimed it, the pipeline reports.
     let started = by(EventKind::RequestClaimed).filter(|event| event.actor.is_some() && event.token.is_none());
-    let running = started.is_some() && (request.requester.id == me.0 || may_manage);
+    let running = started.is_some() && request.admission.is_none() && (request.requester.id == me.0 || may_manage);
     let outcome = (!pending).then(
         || view! { <OutcomeCard request=request.clone() claimed_by approved_at given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running moment /> },
     );
@@ -252,7 +261,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     ];
     let reason = request.reason.clone();
     let why = if reason.is_empty() {
-        view! { <p class="text-muted">{t!(request.no_reason)}</p> }.into_any()
+        view! { <p class="text-muted">{if request.admission.is_some() { t!(request.no_reason_from_cluster) } else { t!(request.no_reason) }}</p> }.into_any()
     } else {
         view! { <div class="quote request-why"><PlainText text=reason /></div> }.into_any()
     };

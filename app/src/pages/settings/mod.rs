@@ -21,7 +21,7 @@ mod tokens;
 mod webhooks;
 
 pub use actions::{ActionPage, ActionsPage, NewActionPage};
-pub use clusters::{ClusterPage, ClustersPage, NewClusterPage};
+pub use clusters::{ClusterGatePage, ClusterPage, ClustersPage, NewClusterPage};
 pub use email::EmailPage;
 pub use environment::EnvironmentPage;
 pub use invitations::InvitationsPage;

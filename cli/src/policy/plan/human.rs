@@ -33,7 +33,7 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         planned;
     let (mark, style) = match change {
         Verb::Create | Verb::Bind | Verb::CreateAction | Verb::RestoreAction => ("+", GREEN),
-        Verb::Save | Verb::SetMode | Verb::ChangeAction => ("~", YELLOW),
+        Verb::Save | Verb::SetMode | Verb::ChangeAction | Verb::SetGate => ("~", YELLOW),
         Verb::Archive | Verb::Unbind | Verb::ArchiveAction => ("-", RED),
     };
     let target_names = places.join(", ");
@@ -58,6 +58,7 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
             write!(out, "{}", t!(policies.set_mode, BOLD, policy, target = target_names, mode, DIM, level))?
         }
         Verb::Unbind => write!(out, "{}", t!(policies.unbind, BOLD, policy, target = target_names, DIM, level, mode))?,
+        Verb::SetGate => write!(out, "{}", planned.headline())?,
         Verb::CreateAction => write!(out, "{}", t!(policies.create_action, BOLD, action = policy))?,
         Verb::ChangeAction => write!(out, "{}", t!(policies.change_action, BOLD, action = policy))?,
         Verb::ArchiveAction => write!(out, "{}", t!(policies.archive_action, BOLD, action = policy))?,

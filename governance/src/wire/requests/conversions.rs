@@ -126,6 +126,7 @@ impl RequestView {
             requester: Ref::new(request.requester.0, roster.member_name(request.requester)),
             opened_by: request.opened_for_requester_by().map(|id| Ref::new(id.0, roster.member_name(id))),
             via_token: request.token.is_some(),
+            admission: request.admission.clone(),
             reason: request.reason.clone(),
             gate: request.gate,
             bypass: BypassView::for_request(request, facts, now),

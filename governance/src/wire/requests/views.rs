@@ -12,7 +12,7 @@ use crate::payload::{Digest, ExactJson, Payload};
 use crate::policy::approvals::NeededApprovals;
 use crate::policy::{Mode, Scope};
 use crate::refusal::Violation;
-use crate::request::{Basis, StateName, Verdict};
+use crate::request::{Admission, Basis, StateName, Verdict};
 use crate::wire::Ref;
 use crate::wire::break_glass::BypassView;
 use crate::wire::delegations::Absence;
@@ -46,6 +46,9 @@ pub struct RequestView {
     pub opened_by: Option<Ref>,
     /// Whether the request was opened with an API token.
     pub via_token: bool,
+    /// Present if a cluster's gate opened the request. You can't claim it: run the command again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub admission: Option<Admission>,
     pub reason: String,
     pub gate: Gate,
     /// The break-glass session that bypassed the request, with the approvals and freezes that it skipped.

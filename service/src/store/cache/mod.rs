@@ -1,11 +1,12 @@
 //! The in-memory caches of one process.
 //!
-//! Each cache checks its entries against the organization's row on every use. So none needs invalidation, and none is
-//! stale after another process writes. `docs/scaling.md` lists their size limits.
+//! Each cache of data that can change checks its entries against the organization's row on every use. So none needs
+//! invalidation, and none is stale after another process writes. `docs/scaling.md` lists their size limits.
 
 mod facts;
 mod lru;
 pub mod open_requests;
+mod parsed;
 pub mod quorums;
 pub mod search_index;
 
@@ -19,4 +20,6 @@ pub(crate) struct Caches {
     pub(super) open_requests: open_requests::OpenRequestsCache,
     pub(super) search_index: search_index::SearchIndexCache,
     pub(crate) quorums: quorums::QuorumCheckCache,
+    pub(crate) manifests: parsed::ParsedCache<admission::Manifest>,
+    pub(crate) releases: parsed::ParsedCache<admission::Release>,
 }

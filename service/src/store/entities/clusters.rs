@@ -17,6 +17,8 @@ pub struct Model {
     /// The labels, as a JSON object.
     pub labels: Option<String>,
     pub deleted_at: Option<DateTimeUtc>,
+    /// The settings of the cluster's gate, as JSON.
+    pub gate: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

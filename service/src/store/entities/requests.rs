@@ -58,6 +58,8 @@ pub struct Model {
     pub opened_by_id: Option<Uuid>,
     /// The dangers in the payload, as JSON. `None` if an earlier release opened the request.
     pub assessment: Option<String>,
+    /// Set if a cluster's gate opened the request, as JSON.
+    pub admission: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -101,6 +101,12 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
             labels.push((place, json::deserialize(text)?));
         }
     }
+    let mut gates = Vec::new();
+    for row in &clusters {
+        if let Some(text) = &row.gate {
+            gates.push((ClusterId(row.id), json::deserialize(text)?));
+        }
+    }
     let directory = Directory::new(
         projects.into_iter().map(|row| Project { id: ProjectId(row.id), slug: row.slug, name: row.name }),
         environments.into_iter().map(environment_from_row),
@@ -112,6 +118,7 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
         }),
     );
     let directory = directory.with_actions(actions::read(tx, organization).await?);
+    let directory = gates.into_iter().fold(directory, |directory, (cluster, gate)| directory.with_gate(cluster, gate));
     let directory =
         aliases.into_iter().fold(directory, |directory, (place, aliases)| directory.with_aliases(place, aliases));
     Ok(labels.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels)))

@@ -1,9 +1,11 @@
 //! Settings pages for clusters.
 
+mod gate;
 mod list;
 mod new;
 mod show;
 
+pub use gate::ClusterGatePage;
 pub use list::ClustersPage;
 pub use new::NewClusterPage;
 pub use show::ClusterPage;

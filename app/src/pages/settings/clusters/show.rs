@@ -3,6 +3,7 @@
 use governance::ids::ClusterId;
 use governance::labels::Labels;
 use governance::wire::Ref;
+use governance::wire::cluster_gates::ClusterGateView;
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Permission, Place};
 use leptos::prelude::*;
@@ -11,6 +12,7 @@ use words::view;
 
 use super::LABELS;
 use crate::components::settings::ConfirmCoverageLoss;
+use crate::components::settings::cluster_gate::GateSummaryCard;
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use crate::components::settings::{
     ClusterFields, DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection, format_labels,
@@ -22,15 +24,21 @@ use crate::server_functions::clusters::{DeleteCluster, UpdateCluster};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, form, page};
 
-/// Shows a cluster's environments and executor, with forms to edit and delete the cluster.
+/// Shows a cluster's environments, gate and executor, with forms to edit and delete the cluster.
 #[component]
 pub fn ClusterPage() -> impl IntoView {
-    page::load_in_frame(load(), |(viewer, cluster, hosted, executor_section)| {
-        render(viewer, cluster, hosted, executor_section)
-    })
+    page::load_in_frame(load(), render)
 }
 
-async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<ExecutionSectionData>), AppError> {
+struct ClusterPageData {
+    viewer: Viewer,
+    cluster: ClusterView,
+    hosted: Vec<Ref>,
+    gate: ClusterGateView,
+    executor_section: Option<ExecutionSectionData>,
+}
+
+async fn load() -> Result<ClusterPageData, AppError> {
     let id: ClusterId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let cluster = clusters::show(&system, &viewer.caller, id).await?;
@@ -41,15 +49,12 @@ async fn load() -> Result<(Viewer, ClusterView, Vec<Ref>, Option<ExecutionSectio
         .map(|environment| Ref::new(environment.id, format!("{} / {}", environment.project.name, environment.name)))
         .collect();
     let executor_section = load_executor(&system, &viewer, Place::Cluster(id)).await?;
-    Ok((viewer, cluster, hosted, executor_section))
+    let gate = service::cluster_gates::show(&system, &viewer.caller, id).await?;
+    Ok(ClusterPageData { viewer, cluster, hosted, gate, executor_section })
 }
 
-fn render(
-    viewer: Viewer,
-    cluster: ClusterView,
-    hosted: Vec<Ref>,
-    executor_section: Option<ExecutionSectionData>,
-) -> impl IntoView {
+fn render(ClusterPageData { viewer, cluster, hosted, gate, executor_section }: ClusterPageData) -> impl IntoView {
+    let (id, can_manage_gate) = (ClusterId(cluster.id), viewer.can(Permission::PoliciesManage));
     let moment = viewer.moment;
     let title = cluster.name.clone();
     let policies_url = format!("/resources/cluster/{}", cluster.id);
@@ -78,6 +83,7 @@ fn render(
                     <Fact term=t!(clusters.environments)><LinkChips items=hosted base_path="/settings/environments" /></Fact>
                 </Facts>
             </Card>
+            <GateSummaryCard cluster=id gate can_manage=can_manage_gate moment />
             {edit}
             {executor_section.map(|executor_section| view! { <ExecutionSection data=executor_section moment /> })}
             {delete}

@@ -1,0 +1,247 @@
+//! The actions, targets and difference that a request asks for.
+
+use crate::change::{Change, Obstacle, Tool};
+use crate::documents::Documents;
+use crate::helm::{Release, ReleaseHistory};
+use crate::json::text;
+use crate::review::Operation;
+use governance::change_summary::ChangeSummary;
+use governance::danger::{Danger, Doubt};
+use governance::difference::read_changes;
+use governance::ids::ClusterId;
+use governance::wire::requests::MAX_PAYLOAD_BYTES;
+use governance::{Action, Directory, Payload, Target};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+/// The actions in the order in which they name a request that holds several.
+const PRECEDENCE: [Action; 8] = [
+    Action::CommandExecute,
+    Action::ResourceDelete,
+    Action::ClusterRollback,
+    Action::ClusterSync,
+    Action::ManifestApply,
+    Action::TokenIssue,
+    Action::ClusterRestart,
+    Action::ClusterScale,
+];
+
+/// Argo CD's names for the cluster that it runs in.
+const OWN_CLUSTER: [&str; 2] = ["https://kubernetes.default.svc", "in-cluster"];
+
+/// Built-in kinds without a namespace, besides those that start with `Cluster`. A manifest doesn't mark them.
+const CLUSTER_WIDE_KINDS: [&str; 7] = [
+    "APIService",
+    "CustomResourceDefinition",
+    "IngressClass",
+    "PersistentVolume",
+    "PriorityClass",
+    "RuntimeClass",
+    "StorageClass",
+];
+
+/// One change, or all changes of one command. It holds no hash of a Secret's value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Proposal {
+    /// The action that names the request, followed by the others.
+    pub actions: Vec<Action>,
+    pub targets: BTreeSet<Target>,
+    /// One line for each change.
+    pub titles: Vec<String>,
+    documents: Documents,
+    /// Whether the documents don't show the effect, as for a command, a token or a sync.
+    is_opaque: bool,
+    /// Whether every change is such a call, and edits no object.
+    edits_nothing: bool,
+    /// Whether something is deleted that the documents show as an update.
+    deletes: bool,
+}
+
+impl Change {
+    /// Returns the targets of the change, which the gate of `cluster` received. If an Application's destination is
+    /// unknown, that is an obstacle, and every target is possible.
+    pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> (BTreeSet<Target>, Option<Obstacle>) {
+        let at = |namespace: &str| directory.namespace_target(cluster, namespace);
+        let mut targets = BTreeSet::from([at(&self.object.namespace)]);
+        targets.extend(self.release().into_iter().flat_map(Release::namespaces).map(at));
+        if matches!(self.tool, Some(Tool::ArgoCd(_))) && self.actions.len() == 1 {
+            targets.clear();
+        }
+        // The trusted controller carries an Application's changes to its destination, and its deletion too.
+        let applications = [&self.old, &self.new].into_iter().filter(|_| self.is("argoproj.io", "applications"));
+        for application in applications.filter(|application| !application.is_null()) {
+            let Some(destination) = find_destination(&application["spec"]["destination"], cluster, directory) else {
+                let all = directory.clusters().flat_map(|any| directory.gate_targets(any.id));
+                return (all.collect(), Some(Obstacle::UnknownDestination));
+            };
+            targets.extend(destination);
+        }
+        (targets, self.obstacle)
+    }
+
+    /// Returns every action that this change and its tool's later calls can have.
+    pub fn possible_actions(&self) -> Vec<Action> {
+        let later: &[Action] = match self.tool {
+            Some(Tool::Helm(_)) => {
+                &[Action::ManifestApply, Action::ClusterScale, Action::ClusterRestart, Action::ResourceDelete]
+            }
+            _ => &[],
+        };
+        let issues_token = self.release().is_some_and(Release::issues_token).then_some(Action::TokenIssue);
+        ordered(self.actions.iter().chain(later).copied().chain(issues_token))
+    }
+
+    pub fn release(&self) -> Option<&Release> {
+        match &self.tool {
+            Some(Tool::Helm(release)) => Some(release),
+            _ => None,
+        }
+    }
+}
+
+/// Returns the targets at an Application's destination. Without a gate, the namespace can be any hosted environment.
+fn find_destination(destination: &Value, own: ClusterId, directory: &Directory) -> Option<BTreeSet<Target>> {
+    let names = ["name", "server"].map(|key| text(destination, &[key]).trim_end_matches('/'));
+    let name = names.into_iter().find(|name| !name.is_empty())?;
+    let cluster = if OWN_CLUSTER.contains(&name) { own } else { directory.find_cluster(name)?.id };
+    Some(match directory.gate(cluster) {
+        Some(_) => BTreeSet::from([directory.namespace_target(cluster, text(destination, &["namespace"]))]),
+        None => directory.gate_targets(cluster),
+    })
+}
+
+impl Release {
+    fn all_objects(&self) -> impl Iterator<Item = &Value> {
+        self.objects.objects().iter().chain(self.hooks.objects())
+    }
+
+    /// Returns the namespace of each object, or an empty one for an object of the whole cluster.
+    fn namespaces(&self) -> impl Iterator<Item = &str> {
+        self.all_objects().map(|object| match (text(object, &["kind"]), text(object, &["metadata", "namespace"])) {
+            ("Namespace", _) => text(object, &["metadata", "name"]),
+            (kind, _) if kind.starts_with("Cluster") || CLUSTER_WIDE_KINDS.contains(&kind) => "",
+            (_, "") => &self.namespace,
+            (_, namespace) => namespace,
+        })
+    }
+
+    fn issues_token(&self) -> bool {
+        !self.is_uninstall && self.all_objects().any(|object| object["type"] == "kubernetes.io/service-account-token")
+    }
+
+    /// Returns the actions in the release besides its own. Without the release that it replaces, none is ruled out.
+    fn further_actions(&self, history: &ReleaseHistory) -> Vec<Action> {
+        if self.is_uninstall {
+            return Vec::new();
+        }
+        let replicas = |object: &Value| object["spec"]["replicas"].as_u64();
+        let (scales, deletes) = match history.replaced_by(self) {
+            _ if self.revision == 1 => (false, false),
+            None => (self.objects.objects().iter().any(|object| replicas(object).is_some()), true),
+            Some(current) => {
+                let pairs = current.objects.pair_with(&self.objects);
+                let scales = pairs
+                    .iter()
+                    .filter_map(|(old, new)| old.zip(*new))
+                    .any(|(old, new)| replicas(old) != replicas(new));
+                (scales, pairs.iter().any(|(_, new)| new.is_none()))
+            }
+        };
+        // The caller says that it's a rollback, so believe it only for a release that was deployed.
+        let applies = !history.has_deployed(self);
+        let actions = [
+            (applies, Action::ManifestApply),
+            (scales, Action::ClusterScale),
+            (deletes, Action::ResourceDelete),
+            (self.issues_token(), Action::TokenIssue),
+        ];
+        actions.into_iter().filter_map(|(holds, action)| holds.then_some(action)).collect()
+    }
+}
+
+impl Proposal {
+    /// `history` is that of the change's Helm release. Other changes ignore it.
+    pub fn new(change: &Change, targets: BTreeSet<Target>, history: &ReleaseHistory) -> Self {
+        let title = change.title();
+        let mut actions = ordered(change.actions.iter().copied());
+        let documents = match change.release() {
+            Some(release) => {
+                let further =
+                    release.further_actions(history).into_iter().filter(|action| !change.actions.contains(action));
+                actions.extend(further);
+                release.documents(&title, history.replaced_by(release))
+            }
+            None => change.documents(),
+        };
+        let is_opaque = matches!(change.tool, Some(Tool::ArgoCd(_)))
+            || [Action::CommandExecute, Action::TokenIssue].iter().any(|action| actions.contains(action));
+        let deletes = change.actions.contains(&Action::ResourceDelete);
+        let edits_nothing = change.operation == Operation::Connect
+            || change.object.subresource == "token"
+            || (matches!(change.tool, Some(Tool::ArgoCd(_))) && change.actions.len() == 1);
+        Self { actions, targets, titles: vec![title], documents, is_opaque, edits_nothing, deletes }
+    }
+
+    /// Joins the changes of one command. Returns `None` if there are none.
+    pub fn join(all: impl IntoIterator<Item = Self>) -> Option<Self> {
+        all.into_iter().reduce(|mut all, next| {
+            all.actions = ordered(all.actions.into_iter().chain(next.actions));
+            all.targets.extend(next.targets);
+            all.titles.extend(next.titles);
+            all.documents.after.push_str(&next.documents.after);
+            all.documents.before = all.documents.before.zip(next.documents.before).map(|(all, next)| all + &next);
+            all.is_opaque |= next.is_opaque;
+            all.edits_nothing &= next.edits_nothing;
+            all.deletes |= next.deletes;
+            all
+        })
+    }
+
+    /// Returns the target that names the request: its only environment if it has just one, and otherwise the cluster.
+    pub fn target(&self) -> Target {
+        let mut environments = self.targets.iter().filter(|target| target.environment.is_some());
+        match (environments.next(), environments.next()) {
+            (Some(only), None) => *only,
+            _ => Target { cluster: self.targets.first().and_then(|first| first.cluster), ..Target::ORGANIZATION },
+        }
+    }
+
+    /// Returns the size of the longer text of the payload.
+    pub fn size(&self) -> usize {
+        self.documents.after.len().max(self.documents.before.as_ref().map_or(0, String::len))
+    }
+
+    /// Whether a payload that has `size` bytes has room for this proposal.
+    pub fn fits_after(&self, size: usize) -> bool {
+        size + self.size() <= MAX_PAYLOAD_BYTES
+    }
+
+    pub fn payload(&self) -> Payload {
+        let Documents { before, after } = self.documents.clone();
+        Payload::Text { media_type: "application/yaml".to_owned(), text: after, before }
+    }
+
+    /// Reads the payload for its dangers. That takes up to a second for the largest.
+    pub fn summary(&self) -> ChangeSummary {
+        let mut summary = read_changes(&self.payload()).summary();
+        if let (true, [first, others @ ..]) = (self.edits_nothing, &self.titles[..]) {
+            summary.headline =
+                if others.is_empty() { first.clone() } else { t!(titles.and_more, first, count = others.len()) };
+            (summary.counts, summary.lines, summary.more) = Default::default();
+        }
+        if self.deletes {
+            summary.dangers |= Danger::Destroy.into();
+        }
+        if self.is_opaque {
+            summary.doubt = Some(Doubt::Unreadable);
+            summary.notes.insert(0, t!(titles.opaque).to_owned());
+        }
+        summary
+    }
+}
+
+fn ordered(actions: impl Iterator<Item = Action>) -> Vec<Action> {
+    let actions: BTreeSet<Action> = actions.collect();
+    PRECEDENCE.into_iter().filter(|action| actions.contains(action)).collect()
+}

@@ -1,0 +1,149 @@
+//! A gate's settings besides its mode: as a form, or as facts for members who can't change them.
+
+use std::collections::BTreeMap;
+
+use governance::ids::ClusterId;
+use governance::wire::cluster_gates::ClusterGateBody;
+use leptos::prelude::*;
+use words::view;
+
+use super::ReasonField;
+use crate::form::{self, FormHandle};
+use crate::kit::{
+    Button, Card, Checkbox, Disclosure, ErrorSummary, Fact, Facts, Field, Form, TextArea, TextInput, Variant,
+};
+use crate::server_functions::cluster_gates::UpdateGate;
+
+/// One setting as text.
+struct Setting {
+    name: &'static str,
+    label: &'static str,
+    hint: &'static str,
+    example: &'static str,
+    is_list: bool,
+    value: String,
+}
+
+/// The number of settings that most gates need. The others are folded.
+const COMMON: usize = 4;
+
+fn settings(body: ClusterGateBody) -> [Setting; 8] {
+    let list = |names: Option<Vec<String>>| (true, names.unwrap_or_default().join("\n"));
+    let map = |pairs: Option<BTreeMap<String, String>>| {
+        list(Some(pairs.into_iter().flatten().map(|(name, value)| format!("{name} = {value}")).collect()))
+    };
+    let one = |text: Option<String>| (false, text.unwrap_or_default());
+    let setting = |name, label, hint, example, (is_list, value)| Setting { name, label, hint, example, is_list, value };
+    let flux = "system:serviceaccount:flux-system:kustomize-controller";
+    [
+        setting(
+            "namespaces",
+            t!(cluster_gate.namespaces),
+            t!(cluster_gate.namespaces_hint),
+            "shop = api/production",
+            map(body.namespaces),
+        ),
+        setting(
+            "users",
+            t!(cluster_gate.users),
+            t!(cluster_gate.users_hint),
+            "ana-example.com = ana@example.com",
+            map(body.users),
+        ),
+        setting(
+            "trustedUsers",
+            t!(cluster_gate.trusted_users),
+            t!(cluster_gate.trusted_users_hint),
+            flux,
+            list(body.trusted_users),
+        ),
+        setting(
+            "trustedGroups",
+            t!(cluster_gate.trusted_groups),
+            t!(cluster_gate.trusted_groups_hint),
+            "system:serviceaccounts:cert-manager",
+            list(body.trusted_groups),
+        ),
+        setting(
+            "userPrefix",
+            t!(cluster_gate.user_prefix),
+            t!(cluster_gate.user_prefix_hint),
+            "oidc:",
+            one(body.user_prefix),
+        ),
+        setting(
+            "exemptNamespaces",
+            t!(cluster_gate.exempt),
+            t!(cluster_gate.exempt_hint),
+            "",
+            list(body.exempt_namespaces),
+        ),
+        setting(
+            "argocdNamespace",
+            t!(cluster_gate.argocd),
+            t!(cluster_gate.argocd_hint),
+            "",
+            one(body.argocd_namespace),
+        ),
+        setting(
+            "freePaths",
+            t!(cluster_gate.free_paths),
+            t!(cluster_gate.free_paths_hint),
+            "spec.template.spec.priorityClassName",
+            list(body.free_paths),
+        ),
+    ]
+}
+
+#[component]
+pub fn SettingsCard(cluster: ClusterId, stored: ClusterGateBody) -> impl IntoView {
+    let form = FormHandle::new(form::state_for::<UpdateGate>());
+    let checked = form.is_selected("requireToken", "true", stored.require_token.unwrap_or_default());
+    let all = settings(stored);
+    let errors = form.problems(&all.each_ref().map(|setting| (setting.name, setting.label)));
+    let mut common: Vec<_> = all.into_iter().map(|setting| field(form, setting)).collect();
+    let more = common.split_off(COMMON);
+    view! {
+        <Card title=t!(cluster_gate.settings_title) description=t!(cluster_gate.settings_text)>
+            <Form action={form::action::<UpdateGate>()}>
+                <ErrorSummary errors />
+                <input type="hidden" name="id" value=cluster.to_string() />
+                {common}
+                <Disclosure summary=t!(cluster_gate.more_settings) open=form.is_refused()>
+                    <div class="form">
+                        {more}
+                        <Checkbox name="requireToken" label=t!(cluster_gate.require_token) hint=t!(cluster_gate.require_token_hint) checked />
+                    </div>
+                </Disclosure>
+                <ReasonField form id="settings-reason" />
+                <div class="actions"><Button variant=Variant::Primary>{t!(cluster_gate.save)}</Button></div>
+            </Form>
+        </Card>
+    }
+}
+
+fn field(form: FormHandle, setting: Setting) -> AnyView {
+    let Setting { name, label, hint, example, is_list, value } = setting;
+    let value = form.value(name, &value);
+    let rows = u32::try_from(value.lines().count() + 1).unwrap_or(u32::MAX).clamp(2, 12);
+    view! {
+        <Field name label hint error=form.error(name)>
+            {if is_list {
+                view! { <TextArea rows value placeholder=example mono=true /> }.into_any()
+            } else {
+                view! { <TextInput value placeholder=example mono=true /> }.into_any()
+            }}
+        </Field>
+    }
+    .into_any()
+}
+
+#[component]
+pub fn SettingsFacts(stored: ClusterGateBody) -> impl IntoView {
+    let fact = |Setting { label, value, .. }| {
+        let text = if value.is_empty() { t!(settings.none).to_owned() } else { value };
+        view! { <Fact term=label><span class="whitespace-pre-line break-all">{text}</span></Fact> }
+    };
+    let facts: Vec<_> = settings(stored).into_iter().map(fact).collect();
+    view! { <Card title=t!(cluster_gate.settings_title)><Facts>{facts}</Facts></Card> }
+}

@@ -1,0 +1,107 @@
+//! Changes to a cluster's gate. The gate decides whether policies reach the cluster, so they're changes of policy.
+
+use super::ChangeError;
+use super::apply::{ChangeEvent, PolicyWorkingCopy};
+use crate::event::Happening;
+use crate::facts::Facts;
+use crate::ids::ClusterId;
+use crate::payload::Digest;
+use crate::policy::describe::FieldChange;
+use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl PolicyWorkingCopy<'_> {
+    pub(super) fn set_gate(
+        &self,
+        id: ClusterId,
+        base: Digest,
+        settings: &GateSettings,
+    ) -> Result<Option<ChangeEvent>, ChangeError> {
+        let directory = &self.facts.directory;
+        let cluster = directory.cluster(id).ok_or(ChangeError::Gone(t!(cluster_gate.gone)))?;
+        let current = directory.gate(id).cloned().unwrap_or_default();
+        if current.digest() != base {
+            return Err(ChangeError::Conflict(t!(cluster_gate.changed_meanwhile).to_owned()));
+        }
+        let describe = |FieldChange { field, was, is }| t!(policy_files.field_change, field, new = is, old = was);
+        let fields: Vec<String> = differences(&current, settings, self.facts).into_iter().map(describe).collect();
+        Ok((current != *settings).then(|| ChangeEvent {
+            subject: format!("cluster {}", cluster.slug),
+            place: Some(Place::Cluster(id)),
+            happening: Happening::ClusterGateChanged { change: t!(cluster_gate.changed, fields = fields.join("; ")) },
+        }))
+    }
+}
+
+/// Returns the targets that the gate protects before or after the change. A new gate that only observes affects none.
+pub(super) fn affected_targets(id: ClusterId, settings: &GateSettings, directory: &Directory) -> BTreeSet<Target> {
+    let is_new = directory.gate(id).is_none();
+    if is_new && *settings == (GateSettings { mode: GateMode::Observe, ..GateSettings::default() }) {
+        return BTreeSet::new();
+    }
+    let after = directory.clone().with_gate(id, settings.clone()).gate_targets(id);
+    directory.gate_targets(id).into_iter().chain(after).collect()
+}
+
+/// Lists the settings that differ, with one entry for each item of a list.
+pub(crate) fn differences(before: &GateSettings, after: &GateSettings, facts: &Facts) -> Vec<FieldChange> {
+    let (mut before, mut after) = (entries(before, facts), entries(after, facts));
+    let keys: BTreeSet<(usize, String)> = before.keys().chain(after.keys()).cloned().collect();
+    let change = |key: (usize, String)| {
+        let (was, is) = (before.remove(&key), after.remove(&key));
+        let text = |entry: Option<(String, String)>| entry.map_or(t!(cluster_gate.no).to_owned(), |(_, text)| text);
+        (was != is).then(|| FieldChange { field: key.1, was: text(was), is: text(is) })
+    };
+    keys.into_iter().filter_map(change).collect()
+}
+
+/// Returns each setting by its position and label, with its value and its text. Two members can have the same name.
+fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), (String, String)> {
+    let GateSettings {
+        mode,
+        namespaces,
+        users,
+        user_prefix,
+        trusted_users,
+        trusted_groups,
+        exempt_namespaces,
+        argocd_namespace,
+        free_paths,
+        require_token,
+    } = settings;
+    let plain = |label: String, text: &str| (label, (text.to_owned(), text.to_owned()));
+    let one = |label: &str, text: &str| Vec::from_iter((!text.is_empty()).then(|| plain(label.to_owned(), text)));
+    let each = |names: &BTreeSet<String>, label: fn(&str) -> String| {
+        names.iter().map(|name| plain(label(name), t!(cluster_gate.yes))).collect()
+    };
+    let groups: [Vec<(String, (String, String))>; 10] = [
+        one(t!(cluster_gate.mode), mode.word()),
+        Vec::from_iter(namespaces.iter().map(|(name, id)| {
+            (t!(cluster_gate.namespace, name), (id.to_string(), Place::Environment(*id).name(&facts.directory)))
+        })),
+        Vec::from_iter(users.iter().map(|(name, id)| {
+            (t!(cluster_gate.user, name), (id.to_string(), facts.roster.member_name(*id).to_owned()))
+        })),
+        one(t!(cluster_gate.user_prefix), user_prefix),
+        each(trusted_users, |name| t!(cluster_gate.trusted_user, name)),
+        each(trusted_groups, |name| t!(cluster_gate.trusted_group, name)),
+        each(exempt_namespaces, |name| t!(cluster_gate.exempt_namespace, name)),
+        one(t!(cluster_gate.argocd_namespace), argocd_namespace),
+        each(free_paths, |name| t!(cluster_gate.free_path, name)),
+        one(t!(cluster_gate.require_token), if *require_token { t!(cluster_gate.yes) } else { "" }),
+    ];
+    let numbered = groups.into_iter().enumerate();
+    numbered.flat_map(|(at, group)| group.into_iter().map(move |(label, value)| ((at, label), value))).collect()
+}
+
+/// Returns whether something could pass under `after` that needs approval under `before`.
+pub(crate) fn is_weaker(before: &GateSettings, after: &GateSettings) -> bool {
+    after.mode < before.mode
+        || before.namespaces.iter().any(|(name, id)| after.namespaces.get(name) != Some(id))
+        || !after.trusted_users.is_subset(&before.trusted_users)
+        || !after.trusted_groups.is_subset(&before.trusted_groups)
+        || !after.exempt_namespaces.is_subset(&before.exempt_namespaces)
+        || !after.free_paths.is_subset(&before.free_paths)
+        || (after.argocd_namespace != before.argocd_namespace && !after.argocd_namespace.is_empty())
+        || (before.require_token && !after.require_token)
+}

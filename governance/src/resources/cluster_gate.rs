@@ -1,0 +1,145 @@
+//! The settings of a cluster's gate, the admission webhook that Kubernetes asks about each change (docs/kubernetes.md).
+
+use super::{Directory, Target};
+use crate::ids::{ClusterId, EnvironmentId, MemberId};
+use crate::payload::Digest;
+use crate::people::Roster;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The users of Kubernetes's own controllers. Other `system:` users, and the group `system:masters`, are asked.
+const CONTROLLER_USERS: [&str; 3] = ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"];
+const CONTROLLER_GROUPS: [&str; 2] = ["system:nodes", "system:serviceaccounts:kube-system"];
+
+/// The effect of a cluster's gate.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "lowercase")]
+pub enum GateMode {
+    /// Allows everything.
+    #[default]
+    Off,
+    /// Allows everything, and records who would have been asked.
+    Observe,
+    /// Denies protected changes until they're approved.
+    Enforce,
+}
+
+impl GateMode {
+    pub const ALL: [Self; 3] = [Self::Off, Self::Observe, Self::Enforce];
+
+    /// Returns the serialized name.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Off => "off",
+            Self::Observe => "observe",
+            Self::Enforce => "enforce",
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct GateSettings {
+    pub mode: GateMode,
+    /// Other namespaces count as the cluster alone.
+    pub namespaces: BTreeMap<String, EnvironmentId>,
+    /// The member or service account for each Kubernetes user whose name isn't a member's email address.
+    pub users: BTreeMap<String, MemberId>,
+    /// The text that the API server puts before email addresses, such as `oidc:`.
+    pub user_prefix: String,
+    pub trusted_users: BTreeSet<String>,
+    pub trusted_groups: BTreeSet<String>,
+    /// The namespaces that the gate isn't asked about, so that it can't block Countersign's own upgrade.
+    pub exempt_namespaces: BTreeSet<String>,
+    /// Empty if the cluster has no Argo CD.
+    pub argocd_namespace: String,
+    /// The fields that an object can have beyond its approved manifest, such as `spec.template.spec.priority`.
+    pub free_paths: BTreeSet<String>,
+    /// Whether the API server must send the gate's key as a bearer token, instead of in the URL.
+    pub require_token: bool,
+}
+
+impl Default for GateSettings {
+    fn default() -> Self {
+        Self {
+            mode: GateMode::Off,
+            namespaces: BTreeMap::new(),
+            users: BTreeMap::new(),
+            user_prefix: String::new(),
+            trusted_users: BTreeSet::new(),
+            trusted_groups: BTreeSet::new(),
+            exempt_namespaces: BTreeSet::from(["countersign".to_owned()]),
+            argocd_namespace: "argocd".to_owned(),
+            free_paths: BTreeSet::new(),
+            require_token: false,
+        }
+    }
+}
+
+impl GateSettings {
+    /// Returns a digest by which a change names the settings that it's based on.
+    pub fn digest(&self) -> Digest {
+        Digest::compute(serde_json::to_string(self).unwrap_or_default())
+    }
+
+    /// Returns the users that pass unasked: the controllers of Kubernetes and Argo CD, and the listed ones.
+    pub fn all_trusted_users(&self) -> Vec<String> {
+        let argocd = (!self.argocd_namespace.is_empty()).then(|| self.argocd_account("argocd-application-controller"));
+        CONTROLLER_USERS.map(str::to_owned).into_iter().chain(argocd).chain(self.trusted_users.clone()).collect()
+    }
+
+    pub fn all_trusted_groups(&self) -> Vec<String> {
+        CONTROLLER_GROUPS.map(str::to_owned).into_iter().chain(self.trusted_groups.clone()).collect()
+    }
+
+    /// Returns the Kubernetes user of one of Argo CD's service accounts.
+    pub fn argocd_account(&self, name: &str) -> String {
+        format!("system:serviceaccount:{}:{name}", self.argocd_namespace)
+    }
+
+    pub fn trusts(&self, user: &str, groups: &[String]) -> bool {
+        self.all_trusted_users().iter().any(|trusted| trusted == user)
+            || self.all_trusted_groups().iter().any(|trusted| groups.contains(trusted))
+    }
+
+    /// Returns the active member or service account that a Kubernetes user acts as. A mapping wins over an address.
+    pub fn requester(&self, user: &str, roster: &Roster) -> Option<MemberId> {
+        if let Some(mapped) = self.users.get(user) {
+            return roster.can_act(*mapped).then_some(*mapped);
+        }
+        let email = user.strip_prefix(&self.user_prefix)?;
+        roster
+            .members()
+            .find(|member| member.active && member.email.eq_ignore_ascii_case(email))
+            .map(|member| member.id)
+    }
+}
+
+impl Directory {
+    #[must_use]
+    pub fn with_gate(mut self, cluster: ClusterId, settings: GateSettings) -> Self {
+        self.0.gates.insert(cluster, settings);
+        self
+    }
+
+    /// Returns the settings of a cluster's gate, or `None` if it was never set up.
+    pub fn gate(&self, cluster: ClusterId) -> Option<&GateSettings> {
+        self.0.gates.get(&cluster)
+    }
+
+    /// Returns the target of a change in a namespace: the cluster, with the environment that its gate maps it to.
+    pub fn namespace_target(&self, cluster: ClusterId, namespace: &str) -> Target {
+        let environment = self.gate(cluster).and_then(|gate| self.environment(*gate.namespaces.get(namespace)?));
+        Target { cluster: Some(cluster), ..environment.map_or(Target::ORGANIZATION, Target::for_environment) }
+    }
+
+    /// Returns the cluster, and each environment that it hosts or that its gate maps a namespace to.
+    pub fn gate_targets(&self, cluster: ClusterId) -> BTreeSet<Target> {
+        let hosted = self.environments().filter(|environment| environment.cluster == Some(cluster));
+        let hosted =
+            hosted.map(|environment| Target { cluster: Some(cluster), ..Target::for_environment(environment) });
+        let mapped = self.gate(cluster).into_iter().flat_map(|gate| gate.namespaces.keys().map(String::as_str));
+        mapped.chain([""]).map(|namespace| self.namespace_target(cluster, namespace)).chain(hosted).collect()
+    }
+}

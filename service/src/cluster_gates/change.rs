@@ -1,0 +1,72 @@
+//! Changes the settings of a cluster's gate. That's a change of policy, so it can require approval.
+
+use crate::policies::ChangeReason;
+use crate::{Caller, Error, System};
+use governance::Facts;
+use governance::ids::ClusterId;
+use governance::policy::Change;
+use governance::resources::GateSettings;
+use governance::wire::cluster_gates::ClusterGateBody;
+use governance::wire::policies::Gated;
+
+/// Changes the settings that `body` names. Needs `policies.manage`.
+#[tracing::instrument(skip_all)]
+pub async fn change(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    body: &ClusterGateBody,
+    reason: &str,
+) -> Result<Gated, Error> {
+    edit(system, caller, id, reason, |_, facts| Ok(body.apply_to(id, facts)?)).await
+}
+
+/// Adds a trusted Kubernetes user.
+#[tracing::instrument(skip_all)]
+pub async fn trust_user(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    user: &str,
+    reason: &str,
+) -> Result<Gated, Error> {
+    edit(system, caller, id, reason, |current, facts| {
+        let trusted_users = Some(current.trusted_users.iter().cloned().chain([user.to_owned()]).collect());
+        Ok(ClusterGateBody { trusted_users, ..ClusterGateBody::default() }.apply_to(id, facts)?)
+    })
+    .await
+}
+
+/// Maps a Kubernetes user to a member or service account, which `member` names by email address, name or ID.
+#[tracing::instrument(skip_all)]
+pub async fn map_user(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    user: &str,
+    member: &str,
+    reason: &str,
+) -> Result<Gated, Error> {
+    edit(system, caller, id, reason, |current, facts| {
+        let known = current.users.iter().map(|(user, member)| (user.clone(), member.to_string()));
+        let users = Some(known.chain([(user.to_owned(), member.to_owned())]).collect());
+        Ok(ClusterGateBody { users, ..ClusterGateBody::default() }.apply_to(id, facts)?)
+    })
+    .await
+}
+
+pub(super) async fn edit(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    reason: &str,
+    edit: impl FnOnce(&GateSettings, &Facts) -> Result<GateSettings, Error>,
+) -> Result<Gated, Error> {
+    let prepare = |facts: &Facts| {
+        facts.directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
+        let current = facts.directory.gate(id).cloned().unwrap_or_default();
+        Ok(Change::SetGate { cluster: id, base: current.digest(), settings: edit(&current, facts)? }.into())
+    };
+    let gated = crate::policies::change::change(system, caller, ChangeReason::from(reason), None, prepare).await?;
+    Ok(gated.unwrap_or(Gated::Done { request: None }))
+}

@@ -1,0 +1,140 @@
+//! Gathers the denied changes of one command in a draft, and opens one request for them. kubectl goes on after a
+//! denial, so a command has ended when its user is quiet.
+
+use super::enforce::Enforcement;
+use crate::blocking::blocking;
+use crate::requests::open::{NewRequest, open_in_transaction};
+use crate::store::Tx;
+use crate::store::cluster_gates::changes::{self, ListedChange};
+use crate::store::cluster_gates::permits::{self, Permit, Stage};
+use crate::{Caller, Error, System};
+use admission::{Change, Proposal, Tool};
+use chrono::TimeDelta;
+use governance::change_summary::ChangeSummary;
+use governance::ids::{MemberId, OrganizationId, RequestId};
+use governance::payload::BoundInputs;
+use governance::request::Admission;
+use governance::{Facts, Permission, Refusal};
+use std::collections::BTreeSet;
+
+const QUIET_TIME: TimeDelta = TimeDelta::seconds(3);
+/// The time between two checks of whether a permit's request has ended.
+pub(super) const RECHECK_INTERVAL: TimeDelta = TimeDelta::minutes(5);
+
+const MAX_CHANGES: i32 = 2000;
+/// The limit on one member's drafts and pending requests at a gate. Anyone with its key can send reviews in their name.
+const MAX_WAITING: u64 = 50;
+
+/// Returns the member for whom the gate acts.
+pub(super) fn as_caller(organization: OrganizationId, member: MemberId, facts: &Facts) -> Caller {
+    let name = facts.roster.member_name(member).to_owned();
+    Caller { organization, member, name, token: None, on_page: false, confirmed: None }
+}
+
+/// Returns the draft that the change joins. A second version of a release or a sync starts its own, as only one can run.
+pub(super) async fn find_gathering(step: &Enforcement<'_>) -> Result<Option<Permit>, Error> {
+    let found = permits::find_gathering(step.tx, step.blank.cluster, &step.blank.holder, step.now).await?;
+    let Some(draft) = found.filter(|draft| draft.member == step.asked.member) else { return Ok(None) };
+    let Some(object) = reporter(&step.asked.change) else { return Ok(Some(draft)) };
+    let listed = changes::list(step.tx, draft.id).await?;
+    Ok(listed.iter().all(|change| change.reported_by.as_ref() != Some(&object)).then_some(draft))
+}
+
+/// Returns the key of the object that will report the end of a Helm release or an Argo CD sync.
+fn reporter(change: &Change) -> Option<String> {
+    matches!(change.tool, Some(Tool::Helm(_) | Tool::ArgoCd(_))).then(|| change.object.key().to_string())
+}
+
+/// Returns a message if the change can't join the `gathering` draft, or start a new one.
+pub(super) async fn refuse_addition(
+    step: &Enforcement<'_>,
+    gathering: Option<&Permit>,
+) -> Result<Option<String>, Error> {
+    Ok(match gathering {
+        Some(draft) if draft.count >= MAX_CHANGES || !step.asked.proposal.fits_after(draft.size) => {
+            Some(t!(cluster_gate.draft_full, max = MAX_CHANGES))
+        }
+        None if permits::count_waiting(step.tx, step.blank.cluster, step.blank.member).await? >= MAX_WAITING => {
+            Some(t!(cluster_gate.too_many_waiting, max = MAX_WAITING))
+        }
+        _ => None,
+    })
+}
+
+/// Adds the change to a draft, and stores the draft if it's empty so far.
+pub(super) async fn add(step: &Enforcement<'_>, draft: Permit) -> Result<(Permit, ListedChange), Error> {
+    let (change, proposal) = (&step.asked.change, &step.asked.proposal);
+    let listed = ListedChange {
+        position: Some(draft.count),
+        reported_by: reporter(change),
+        ..ListedChange::new(change.digest(), change.reuse)
+    };
+    let draft =
+        Permit { size: draft.size + proposal.size(), count: draft.count + 1, due_at: step.now + QUIET_TIME, ..draft };
+    if draft.count == 1 {
+        permits::insert(step.tx, &draft).await?;
+    } else {
+        permits::update(step.tx, &draft).await?;
+    }
+    changes::insert(step.tx, draft.id, &listed, Some(proposal), change.release()).await?;
+    Ok((draft, listed))
+}
+
+/// A draft with its joined changes. Reading those can take a second, so it's done before any write.
+pub(super) struct ReadDraft {
+    pub permit: Permit,
+    pub proposal: Proposal,
+    pub summary: ChangeSummary,
+}
+
+/// Returns `None` unless `id` is a draft of this organization.
+pub(super) async fn read(
+    system: &System,
+    organization: OrganizationId,
+    id: RequestId,
+) -> Result<Option<ReadDraft>, Error> {
+    let tx = system.store.read().await?;
+    let Some(permit) = permits::find(&tx, organization, id).await? else { return Ok(None) };
+    let Some(proposal) = changes::proposal(&tx, id).await? else { return Ok(None) };
+    drop(tx);
+    blocking(move || Some(ReadDraft { permit, summary: proposal.summary(), proposal })).await
+}
+
+/// Checks that a member can submit or discard a draft: it's their own, or they have `requests.manage`.
+pub(super) fn check_can_manage(draft: &Permit, member: MemberId, facts: &Facts) -> Result<(), Error> {
+    let can_manage = draft.member == member || facts.roster.has_permission(member, Permission::RequestsManage);
+    if can_manage { Ok(()) } else { Err(Error::Forbidden(Permission::RequestsManage)) }
+}
+
+/// Opens the request for a draft, in the name of its member. The organization must be locked.
+pub(super) async fn open(
+    tx: &Tx,
+    system: &System,
+    draft: Permit,
+    proposal: &Proposal,
+    summary: &ChangeSummary,
+    reason: &str,
+    facts: &Facts,
+) -> Result<Permit, Error> {
+    if !facts.roster.has_permission(draft.member, Permission::RequestsOpen) {
+        return Err(Refusal::MayNot(Permission::RequestsOpen).into());
+    }
+    let (action, others) = proposal.actions.split_first().ok_or_else(|| Error::internal("a draft has no action"))?;
+    let new = NewRequest {
+        action: *action,
+        target: proposal.target(),
+        touches: if proposal.targets.len() == 1 { BTreeSet::new() } else { proposal.targets.clone() },
+        reason: reason.to_owned(),
+        payload: Some(proposal.payload()),
+        summary: Some(summary.clone()),
+        bound: BoundInputs::default(),
+        resubmission_of: None,
+        triggered_by: None,
+        admission: Some((draft.id, Admission { other_actions: others.to_vec() })),
+    };
+    open_in_transaction(tx, system, &as_caller(draft.organization, draft.member, facts), new, facts.clone()).await?;
+    changes::clear_proposals(tx, draft.id).await?;
+    let permit = Permit { stage: Stage::Requested, due_at: system.now() + RECHECK_INTERVAL, ..draft };
+    permits::update(tx, &permit).await?;
+    Ok(permit)
+}

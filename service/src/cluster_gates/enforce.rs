@@ -1,0 +1,235 @@
+//! Lets a protected change pass if an approval or break-glass covers it, and otherwise adds it to a draft. All of it is
+//! one transaction under the organization's lock, so two calls can't use one approval.
+
+use super::manifests::{self, RunVerdict};
+use super::review::{allow, ask_policies};
+use super::{GateCaller, denials, draft, permit};
+use crate::store::cluster_gates::changes::{self, ListedChange};
+use crate::store::cluster_gates::permits::{Permit, Stage};
+use crate::store::requests::{self, LoadedRequest};
+use crate::store::{Tx, facts};
+use crate::{Error, System};
+use admission::{Answer, Change, Proposal, Usage};
+use chrono::TimeDelta;
+use governance::change_summary::ChangeSummary;
+use governance::event::Actor;
+use governance::gate::{Gate, GateDecision};
+use governance::ids::MemberId;
+use governance::time::length_in_words;
+use governance::{Facts, Permission, StateName, Timestamp};
+
+/// The time after a rejection in which the same change opens no request. Argo CD retries a denied sync by itself.
+pub(super) const REJECTION_PAUSE: TimeDelta = TimeDelta::minutes(5);
+
+/// A change that a policy or a freeze protects, from a known user.
+pub(super) struct ProtectedChange {
+    pub change: Change,
+    pub proposal: Proposal,
+    pub summary: ChangeSummary,
+    pub member: MemberId,
+    pub holder: String,
+}
+
+/// The state that the steps of one decision share.
+pub(super) struct Enforcement<'a> {
+    pub tx: &'a Tx,
+    pub system: &'a System,
+    pub gate: &'a GateCaller,
+    pub facts: &'a Facts,
+    pub asked: &'a ProtectedChange,
+    /// The policies' answer for this change alone.
+    pub decision: GateDecision,
+    /// An empty draft for the change's user, which isn't stored.
+    pub blank: Permit,
+    pub now: Timestamp,
+}
+
+pub(super) async fn enforce(system: &System, gate: &GateCaller, asked: &ProtectedChange) -> Result<Answer, Error> {
+    let ProtectedChange { proposal, summary, member, .. } = asked;
+    let tx = system.store.write_as(&draft::as_caller(gate.organization(), *member, &gate.facts)).await?;
+    let (facts, now) = (facts::load_and_pin_for_change(&tx, gate.organization()).await?, system.now());
+    let decision =
+        ask_policies(&facts, Actor::member(*member), &proposal.actions, &proposal.targets, summary.assessment(), now);
+    let blank = Permit {
+        id: system.new_id(),
+        organization: gate.organization(),
+        cluster: gate.cluster(),
+        holder: asked.holder.clone(),
+        member: *member,
+        stage: Stage::Gathering,
+        is_break_glass: false,
+        size: 0,
+        count: 0,
+        due_at: now,
+    };
+    let answer = Enforcement { tx: &tx, system, gate, facts: &facts, asked, decision, blank, now }.decide().await?;
+    tx.commit().await?;
+    Ok(answer)
+}
+
+impl Enforcement<'_> {
+    async fn decide(&self) -> Result<Answer, Error> {
+        let mut listed = Vec::new();
+        for key in self.asked.change.keys() {
+            listed.extend(changes::find_by_key(self.tx, &self.blank, key).await?);
+        }
+        if let Some((permit, change)) = self.find_claimed(&listed, &[Usage::Unused, Usage::Repeatable]) {
+            self.pass(permit.clone(), change.clone(), None).await?;
+            return Ok(allow());
+        }
+        let releases = manifests::find_releases(self).await?;
+        if manifests::passes_in_release(self, &releases).await? {
+            return Ok(allow());
+        }
+        let hint = match manifests::try_runs(self).await? {
+            RunVerdict::Passes => return Ok(allow()),
+            RunVerdict::Denied { hint } => manifests::release_hint(self, &releases).unwrap_or(hint),
+        };
+        let mut requested = Vec::new();
+        for (permit, change) in listed.iter().filter(|(permit, _)| permit.stage == Stage::Requested) {
+            let loaded = requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?;
+            let is_approved = loaded.request.state_at(self.now) == StateName::Approved;
+            if is_approved && loaded.request.claim_violations(self.facts, self.now).is_empty() {
+                self.claim_and_pass(permit.clone(), change.clone(), loaded).await?;
+                return Ok(allow());
+            }
+            requested.push(loaded);
+        }
+
+        if let Some(denial) = self.refuse_request() {
+            // A release that needs no approval only goes without its permit.
+            return Ok(if self.decision.gate == Gate::Allowed { allow() } else { denial });
+        }
+        if self.decision.gate != Gate::Pending {
+            return self.pass_without_approval().await;
+        }
+        if let Some((permit, _)) = self.find_claimed(&listed, &[Usage::JustUsed]) {
+            return Ok(denials::with_link(self.system, permit.id, t!(cluster_gate.already_used)));
+        }
+        // `helm uninstall` goes on to delete the objects after its release was denied.
+        let uninstalls =
+            releases.iter().filter(|found| found.covers && found.release.is_uninstall).map(|found| &found.permit);
+        for permit in uninstalls.clone().filter(|permit| permit.stage == Stage::Requested) {
+            requested.push(requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?);
+        }
+        let drafted = listed.iter().map(|(permit, _)| permit).chain(uninstalls).find(|permit| permit.stage.is_draft());
+        if let Some(permit) = drafted {
+            let message = denials::draft(&self.decision, self.facts, permit.stage == Stage::Blocked);
+            return Ok(denials::with_link(self.system, permit.id, &message));
+        }
+        self.deny_with_request(requested, hint).await
+    }
+
+    /// Whether a freeze holds that the permit's request didn't bypass.
+    pub(super) fn is_frozen_for(&self, is_break_glass: bool) -> bool {
+        let bypasses_freeze = self.decision.bypass.as_ref().is_some_and(|bypass| !bypass.freezes.is_empty());
+        !is_break_glass && (bypasses_freeze || !self.decision.violations.is_empty())
+    }
+
+    pub(super) fn is_live(&self, permit: &Permit) -> bool {
+        permit.stage == Stage::Claimed && self.now < permit.due_at && !self.is_frozen_for(permit.is_break_glass)
+    }
+
+    fn find_claimed<'l>(
+        &self,
+        listed: &'l [(Permit, ListedChange)],
+        usages: &[Usage],
+    ) -> Option<&'l (Permit, ListedChange)> {
+        listed.iter().find(|(permit, change)| {
+            self.is_live(permit)
+                && change.succeeded.is_none()
+                && usages.contains(&change.reuse.usage(change.used_at, self.now))
+        })
+    }
+
+    /// Returns a denial if no request could be opened for the change.
+    fn refuse_request(&self) -> Option<Answer> {
+        let member = self.asked.member;
+        let name = self.facts.roster.member_name(member);
+        let unattended = self.decision.unattended_violations(member, self.facts);
+        let message = if !self.decision.violations.is_empty() {
+            return Some(denials::frozen(&self.decision.violations));
+        } else if !self.facts.roster.has_permission(member, Permission::RequestsOpen) {
+            t!(cluster_gate.cannot_request, name)
+        } else if let Some(violation) = unattended.first() {
+            t!(cluster_gate.unattended, name, policy = violation.policy.as_deref().unwrap_or_default())
+        } else if !self.asked.proposal.fits_after(0) {
+            t!(cluster_gate.too_large).to_owned()
+        } else {
+            return None;
+        };
+        Some(Answer::Deny { message })
+    }
+
+    /// Opens and claims a request for the change alone, under break-glass or for a release that needs no approval.
+    async fn pass_without_approval(&self) -> Result<Answer, Error> {
+        let ProtectedChange { proposal, summary, .. } = self.asked;
+        let reason = self.decision.bypass.as_ref().map_or("", |bypass| &bypass.session.reason);
+        let (permit, change) = draft::add(self, self.blank.clone()).await?;
+        let permit = draft::open(self.tx, self.system, permit, proposal, summary, reason, self.facts).await?;
+        let loaded = requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?;
+        self.claim_and_pass(permit, change, loaded).await?;
+        Ok(allow())
+    }
+
+    /// Claims an approved request. If the claim is refused, the refusal is recorded and the second value is `false`.
+    async fn claim(&self, loaded: &LoadedRequest) -> Result<(LoadedRequest, bool), Error> {
+        let (request, actor) = (loaded.request.clone(), Actor::member(self.asked.member));
+        let decision = request.claim(self.facts, actor, self.system.new_id(), loaded.request.digest, self.now)?;
+        Ok((requests::record(self.tx, loaded, &decision.outcome, self.facts).await?, decision.answer.is_ok()))
+    }
+
+    async fn claim_and_pass(&self, permit: Permit, change: ListedChange, loaded: LoadedRequest) -> Result<(), Error> {
+        let (claimed, true) = self.claim(&loaded).await? else {
+            return Err(Error::internal("a claim without violations was refused"));
+        };
+        let permit = permit::start(self.tx, permit, &claimed.request, self.now).await?;
+        self.pass(permit, change, Some(claimed)).await
+    }
+
+    async fn pass(&self, permit: Permit, change: ListedChange, loaded: Option<LoadedRequest>) -> Result<(), Error> {
+        if change.used_at.is_some() {
+            return Ok(());
+        }
+        changes::update(self.tx, permit.id, &ListedChange { used_at: Some(self.now), ..change }).await?;
+        if let Some(attach) = self.asked.change.follow_up() {
+            changes::insert(self.tx, permit.id, &ListedChange::new(attach, admission::Reuse::Once), None, None).await?;
+        }
+        permit::settle(self.tx, permit, loaded, self.facts, self.now).await
+    }
+
+    /// Denies with the link of the request that holds the change, or else of the draft that it joins. `requested` has
+    /// the open requests that list the change and can't be claimed.
+    async fn deny_with_request(&self, requested: Vec<LoadedRequest>, mut hint: String) -> Result<Answer, Error> {
+        let in_state = |state| requested.iter().find(|loaded| loaded.request.state_at(self.now) == state);
+        if let Some(LoadedRequest { request, .. }) = in_state(StateName::Pending) {
+            return Ok(denials::pending(self.system, request, self.facts));
+        }
+        if let Some(LoadedRequest { request, .. }) = in_state(StateName::Rejected) {
+            let wait = request.state_since(self.now) + REJECTION_PAUSE - self.now;
+            if wait > TimeDelta::zero() {
+                let message = t!(cluster_gate.rejected, number = request.number, wait = length_in_words(wait));
+                return Ok(denials::with_link(self.system, request.id, &message));
+            }
+        }
+        let gathering = draft::find_gathering(self).await?;
+        // A command's first change records the refused claim for all of them.
+        if let Some(approved) = in_state(StateName::Approved).filter(|_| gathering.is_none()) {
+            let violations = approved.request.claim_violations(self.facts, self.now);
+            if !violations.is_empty() {
+                let (refused, _) = self.claim(approved).await?;
+                if refused.request.state_at(self.now) == StateName::Pending {
+                    return Ok(denials::pending(self.system, &refused.request, self.facts));
+                }
+                let violations = denials::join_violations(&violations);
+                hint = t!(cluster_gate.cannot_claim, number = approved.request.number, violations);
+            }
+        }
+        if let Some(message) = draft::refuse_addition(self, gathering.as_ref()).await? {
+            return Ok(Answer::Deny { message });
+        }
+        let (permit, _) = draft::add(self, gathering.unwrap_or_else(|| self.blank.clone())).await?;
+        let message = format!("{hint} {}", denials::draft(&self.decision, self.facts, false));
+        Ok(denials::with_link(self.system, permit.id, message.trim_start()))
+    }
+}

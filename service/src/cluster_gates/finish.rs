@@ -1,0 +1,34 @@
+//! Records the end of a Helm release or an Argo CD sync, which their own updates report.
+
+use super::{GateCaller, manifests, permit};
+use crate::store::cluster_gates::changes::{self, ListedChange};
+use crate::store::cluster_gates::releases;
+use crate::store::facts;
+use crate::{Error, System};
+use admission::ObjectRef;
+
+/// Ends the permitted changes that wait for `object`. `holder` identifies the user who sent the report.
+pub(super) async fn record_report(
+    system: &System,
+    gate: &GateCaller,
+    object: &ObjectRef,
+    holder: &str,
+    succeeded: bool,
+) -> Result<(), Error> {
+    if changes::find_unreported(&system.store.read_autocommit().await?, gate.cluster(), object.key()).await?.is_empty()
+    {
+        return Ok(());
+    }
+    let tx = system.store.write().await?;
+    let facts = facts::load_and_pin_for_change(&tx, gate.organization()).await?;
+    for (permit, change) in changes::find_unreported(&tx, gate.cluster(), object.key()).await? {
+        let release = manifests::load_release(&tx, system, permit.id, &change.key).await?;
+        // Only the holder's word makes a release the one that the next is compared with.
+        if let Some(release) = release.filter(|_| succeeded && permit.holder == holder) {
+            releases::record(&tx, &gate.row, &release).await?;
+        }
+        changes::update(&tx, permit.id, &ListedChange { succeeded: Some(succeeded), ..change }).await?;
+        permit::settle(&tx, permit, None, &facts, system.now()).await?;
+    }
+    tx.commit().await
+}

@@ -1,0 +1,166 @@
+//! Permits whose request holds a manifest instead of the changes: a Helm release, or the payload of `countersign run`.
+//!
+//! A manifest covers a change only if its request has every policy that the change would need. Otherwise an
+//! unprotected action would open the door.
+
+use super::enforce::Enforcement;
+use super::review::ask_policies;
+use crate::store::cluster_gates::changes::{self, ListedChange};
+use crate::store::cluster_gates::permits::{self, Permit, Stage};
+use crate::store::{Tx, requests};
+use crate::{Error, System};
+use admission::{Coverage, Manifest, Release, TOOL_PERMIT_TTL, Usage};
+use governance::event::Actor;
+use governance::gate::GateDecision;
+use governance::ids::RequestId;
+use governance::visible::one_line;
+use governance::{Digest, Request, Target};
+use std::sync::Arc;
+
+/// The limit on the running requests of one member that a change is compared with.
+const MAX_RUNS: u64 = 20;
+
+pub(super) struct ListedRelease {
+    pub permit: Permit,
+    pub release: Arc<Release>,
+    /// Whether the release covers the change that is being decided.
+    pub covers: bool,
+    pub is_running: bool,
+}
+
+pub(super) async fn load_release(
+    tx: &Tx,
+    system: &System,
+    permit: RequestId,
+    key: &str,
+) -> Result<Option<Arc<Release>>, Error> {
+    let parse = |text: &str| serde_json::from_str(text).ok();
+    system.store.caches.releases.get(format!("{permit} {key}"), changes::release(tx, permit, key), parse).await
+}
+
+/// Returns the user's unfinished releases, whether or not they're approved.
+pub(super) async fn find_releases(step: &Enforcement<'_>) -> Result<Vec<ListedRelease>, Error> {
+    let mut found = Vec::new();
+    for (permit, listed) in changes::find_releases(step.tx, &step.blank).await? {
+        if let Some(release) = load_release(step.tx, step.system, permit.id, &listed.key).await? {
+            let covers = release.covers(&step.asked.change, &step.gate.settings.free_paths);
+            let is_running = listed.used_at.is_some() && step.is_live(&permit);
+            found.push(ListedRelease { permit, release, covers, is_running });
+        }
+    }
+    Ok(found)
+}
+
+/// Says where the change differs from a release that Helm is deploying.
+pub(super) fn release_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Option<String> {
+    let mut running = releases.iter().filter(|found| found.is_running);
+    let path =
+        running.find_map(|found| found.release.difference(&step.asked.change, &step.gate.settings.free_paths))?;
+    Some(t!(cluster_gate.release_differs, path = one_line(&path, 200)))
+}
+
+pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<bool, Error> {
+    let (change, targets) = (&step.asked.change, &step.asked.proposal.targets);
+    for ListedRelease { permit, release, .. } in releases.iter().filter(|found| found.covers && found.is_running) {
+        let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
+        let Some(actions) = release.required_actions(change, &request.actions()) else { continue };
+        // The approvers saw the dangers of the whole release. The object's own include what differs from Helm's records.
+        let needed = ask_policies(step.facts, Actor::System, &actions, targets, request.assessment, step.now);
+        if missing_policy(&request, &needed).is_some() {
+            continue;
+        }
+        let keys = release.usage_keys(change);
+        if keys.is_empty() {
+            return Ok(true);
+        }
+        for key in keys {
+            if use_object(step, permit.id, key).await? {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// Returns the name of a policy that a change needs, and that the request didn't have to satisfy.
+fn missing_policy<'a>(request: &Request, needed: &'a GateDecision) -> Option<&'a str> {
+    let mut needed = needed.enforced().map(|matched| &matched.policy);
+    let missing = needed.find(|policy| request.enforced().all(|had| had.policy.id != policy.id));
+    missing.map(|policy| policy.template.name.as_str())
+}
+
+pub(super) enum RunVerdict {
+    Passes,
+    /// `hint` says why a running request that lists the object doesn't cover the change. It's empty if none does.
+    Denied {
+        hint: String,
+    },
+}
+
+/// Lets the change pass if it applies an object of a request that its member is running. Each object passes once.
+pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error> {
+    let (tx, change, cluster) = (step.tx, &step.asked.change, step.blank.cluster);
+    let (mapped, since) = (step.gate.settings.namespaces.values().copied(), step.now - TOOL_PERMIT_TTL);
+    let mut hint = String::new();
+    for (id, claimed_at) in permits::find_runs(tx, &step.blank, mapped.collect(), since, MAX_RUNS).await? {
+        let text = async { Ok(requests::payload(tx, id).await?.map(|payload| payload.text())) };
+        let key = step.gate.secret_key()?;
+        let parse = move |text: &str| Manifest::parse(text, &key).ok();
+        let cached = step.system.store.caches.manifests.get(format!("{id} {cluster}"), text, parse);
+        let Some(manifest) = cached.await? else { continue };
+        let coverage = manifest.coverage(change, &change.object.namespace, &step.gate.settings.free_paths);
+        if coverage == Coverage::Unlisted {
+            continue;
+        }
+        let request = requests::read(tx, step.blank.organization, id, step.now).await?;
+        let number = request.number;
+        hint = match (coverage, missing_policy(&request, &step.decision)) {
+            _ if step.is_frozen_for(request.session.is_some()) => continue,
+            _ if !reaches(step, &request, &manifest) => {
+                t!(cluster_gate.run_elsewhere, number, target = request.target_name)
+            }
+            (_, Some(policy)) => t!(cluster_gate.run_lacks_policy, number, policy),
+            (Coverage::Differs(path), None) => t!(cluster_gate.run_differs, number, path = one_line(&path, 200)),
+            (Coverage::Covered(position), None) => {
+                if permits::find(tx, step.blank.organization, id).await?.is_none() {
+                    let due_at = claimed_at + TOOL_PERMIT_TTL;
+                    permits::insert(tx, &Permit { id, stage: Stage::Run, due_at, ..step.blank.clone() }).await?;
+                }
+                if use_object(step, id, Digest::compute(format!("{cluster} {position}"))).await? {
+                    return Ok(RunVerdict::Passes);
+                }
+                t!(cluster_gate.run_used, number)
+            }
+            (Coverage::Unlisted, None) => continue,
+        };
+    }
+    Ok(RunVerdict::Denied { hint })
+}
+
+/// Whether a running request reaches the change's namespace. Outside the request's environment, the manifest must name
+/// that namespace, because approvers can't see `kubectl --namespace`. A break-glass session must cover it.
+fn reaches(step: &Enforcement<'_>, request: &Request, manifest: &Manifest) -> bool {
+    let (facts, targets) = (step.facts, Vec::from_iter(step.asked.proposal.targets.iter().copied()));
+    let named = request.target.environment;
+    let is_reached = |target: &Target| match (target.environment, named) {
+        (Some(environment), Some(named)) => environment == named,
+        _ => manifest.lists(&step.asked.change, "default"),
+    };
+    let is_in_session = |id| {
+        let session = facts.sessions.find_usable(id, &facts.roster, step.now);
+        session.is_some_and(|session| session.grant.covers(request.action, &targets, &facts.directory))
+    };
+    targets.iter().all(is_reached) && request.session.is_none_or(is_in_session)
+}
+
+/// Records the use of a manifest's object. Returns `false` if it's spent, or was applied to another namespace.
+async fn use_object(step: &Enforcement<'_>, permit: RequestId, key: Digest) -> Result<bool, Error> {
+    let change = &step.asked.change;
+    let namespace = Some(one_line(&change.object.namespace, 253));
+    if let Some(used) = changes::find(step.tx, permit, key).await? {
+        return Ok(used.reuse.usage(used.used_at, step.now) == Usage::Repeatable && used.namespace == namespace);
+    }
+    let used = ListedChange { used_at: Some(step.now), namespace, ..ListedChange::new(key, change.reuse) };
+    changes::insert(step.tx, permit, &used, None, None).await?;
+    Ok(true)
+}

@@ -1,0 +1,42 @@
+//! The gates of clusters: Kubernetes asks about each change, and the policies answer (docs/kubernetes.md).
+//!
+//! ```text
+//! denied change → draft → request → approved → the same change again: claim → permit → result
+//! ```
+//!
+//! | step | module |
+//! |---|---|
+//! | find the gate, and whether anything protects the change | `authenticate`, `review` |
+//! | let a protected change pass, or deny it | `enforce`, with `permit` for listed changes and `manifests` for the others |
+//! | turn denied changes into a request | `draft`, `upkeep`, `submit_draft` |
+//! | end a permit | `permit`, `finish`, `upkeep` |
+//!
+//! The crate `admission` reads the reviews. No review is stored or logged.
+
+mod authenticate;
+mod change;
+mod connect;
+mod denials;
+mod discard_draft;
+mod draft;
+mod enforce;
+mod finish;
+mod manifests;
+mod permit;
+mod review;
+mod rotate_key;
+mod show;
+mod show_draft;
+mod submit_draft;
+pub mod upkeep;
+
+pub use admission::{MAX_REVIEW_BYTES, PATH};
+pub use authenticate::{GateCaller, authenticate};
+pub use change::{change, map_user, trust_user};
+pub use connect::{configuration, connect};
+pub use discard_draft::discard_draft;
+pub use review::review;
+pub use rotate_key::rotate_key;
+pub use show::show;
+pub use show_draft::{DraftView, show_draft};
+pub use submit_draft::submit_draft;

@@ -1,0 +1,147 @@
+//! Answers an admission review. Only a protected change gets as far as a write.
+
+use super::enforce::{ProtectedChange, enforce};
+use super::{GateCaller, denials, finish};
+use crate::blocking::blocking;
+use crate::store::cluster_gates::{releases, users};
+use crate::store::facts;
+use crate::{Error, System};
+use admission::{
+    Answer, ArgoCdAccounts, Change, Classified, Context, Proposal, ReleaseHistory, Review, Tool, classify,
+};
+use governance::danger::Assessment;
+use governance::event::Actor;
+use governance::gate::{Gate, GateDecision, decide_for_actions};
+use governance::resources::GateMode;
+use governance::visible::{cut, sanitize};
+use governance::wire::cluster_gates::MAX_USER_CHARS;
+use governance::{Action, Digest, Facts, Target, Timestamp};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use tokio::sync::Semaphore;
+
+/// Up to this size, reading a review inline is about as fast as waking another thread.
+const MAX_INLINE_BYTES: usize = 32 << 10;
+
+/// A parsed review takes several times its size in memory, so large ones take turns.
+static LARGE_REVIEWS: Semaphore = Semaphore::const_new(4);
+
+/// Returns the response to an `AdmissionReview`. If deciding fails, an enforcing gate denies.
+///
+/// Fails with [`Error::Invalid`] if `body` isn't a review.
+#[tracing::instrument(skip_all)]
+pub async fn review(system: &System, gate: &GateCaller, body: Vec<u8>) -> Result<Value, Error> {
+    let is_large = body.len() > MAX_INLINE_BYTES;
+    let _turn = if is_large { LARGE_REVIEWS.acquire().await.ok() } else { None };
+    let (secret_key, argocd) = (gate.secret_key()?, ArgoCdAccounts::for_gate(&gate.settings));
+    let read = move || {
+        let review = Review::parse(&body).map_err(|invalid| Error::field("request", invalid.to_string()))?;
+        let classified = classify(&review, Context { secret_key: &secret_key, argocd: &argocd });
+        Ok::<_, Error>((review, classified))
+    };
+    let (review, classified) = if is_large { blocking(read).await?? } else { read()? };
+    let answer = match classified {
+        _ if gate.settings.mode == GateMode::Off => Ok(allow()),
+        Classified::Exempt => Ok(allow()),
+        Classified::Finished { object, succeeded } => {
+            finish::record_report(system, gate, &object, &holder(review.user(), None), succeeded)
+                .await
+                .map(|()| allow())
+        }
+        Classified::Change(change) => decide(system, gate, &review, *change).await,
+    };
+    Ok(review.respond(answer.unwrap_or_else(|error| {
+        let id = error.log("failed to decide an admission review");
+        match gate.settings.mode {
+            GateMode::Enforce => Answer::Deny { message: t!(cluster_gate.failed, id) },
+            GateMode::Observe | GateMode::Off => allow(),
+        }
+    })))
+}
+
+pub(super) const fn allow() -> Answer {
+    Answer::Allow { warnings: Vec::new() }
+}
+
+/// Identifies whom a permit serves. Everyone in Argo CD shares a Kubernetes user.
+fn holder(user: &str, started_by: Option<&str>) -> String {
+    Digest::compute(json!([user, started_by]).to_string()).to_string()
+}
+
+/// Asks the policies about a change. kubectl can't send a reason, so a missing one is left to the draft.
+pub(super) fn ask_policies(
+    facts: &Facts,
+    actor: Actor,
+    actions: &[Action],
+    targets: &BTreeSet<Target>,
+    assessment: Assessment,
+    now: Timestamp,
+) -> GateDecision {
+    decide_for_actions(facts, &actor, actions, &Vec::from_iter(targets.iter().copied()), assessment, "later", now)
+}
+
+async fn decide(system: &System, gate: &GateCaller, review: &Review, change: Change) -> Result<Answer, Error> {
+    let GateCaller { settings, facts, .. } = gate;
+    let sync = if let Some(Tool::ArgoCd(sync)) = &change.tool { Some(sync) } else { None };
+    let is_trusted = sync.is_none() && settings.trusts(review.user(), review.groups());
+    if is_trusted || settings.exempt_namespaces.contains(&change.object.namespace) {
+        return Ok(allow());
+    }
+    let (now, (targets, obstacle)) = (system.now(), change.targets(gate.cluster(), &facts.directory));
+    // Most changes end here, before anything reads their content.
+    let at_worst = ask_policies(facts, Actor::System, &change.possible_actions(), &targets, Assessment::NOT_READ, now);
+    if at_worst.gate == Gate::Allowed && at_worst.matched.is_empty() {
+        return Ok(allow());
+    }
+
+    let started_by = sync.and_then(|sync| sync.started_by.clone());
+    let user = started_by.as_deref().unwrap_or(review.user());
+    // Argo CD names people without the API server's prefix.
+    let with_prefix =
+        || settings.requester(&format!("{}{}", settings.user_prefix, started_by.as_ref()?), &facts.roster);
+    let requester = settings.requester(user, &facts.roster).or_else(with_prefix);
+    let history = match change.release() {
+        Some(release) => releases::history(&system.store.read_autocommit().await?, &gate.row, release).await?,
+        None => ReleaseHistory::default(),
+    };
+    let (change, proposal, summary) = blocking(move || {
+        let proposal = Proposal::new(&change, targets, &history);
+        let summary = proposal.summary();
+        (change, proposal, summary)
+    })
+    .await?;
+    let actor = requester.map_or(Actor::System, Actor::member);
+    let decision = ask_policies(facts, actor, &proposal.actions, &proposal.targets, summary.assessment(), now);
+
+    let is_protected = decision.gate != Gate::Allowed;
+    // A release needs a permit even if it needs no approval, or a policy could deny one of its objects halfway.
+    let needs_permit = change.release().is_some() && at_worst.gate != Gate::Allowed && requester.is_some();
+    let is_enforced = settings.mode == GateMode::Enforce && (is_protected || needs_permit);
+    if change.is_dry_run || !is_enforced {
+        if !is_protected && decision.matched.is_empty() {
+            return Ok(allow());
+        }
+        if !change.is_dry_run {
+            record_user(system, gate, user, &change).await?;
+        }
+        let warning = denials::warning(&decision, facts, requester.is_some(), user, is_enforced && is_protected);
+        return Ok(Answer::Allow { warnings: vec![warning] });
+    }
+    if let Some(obstacle) = obstacle.filter(|obstacle| decision.bypass.is_none() || !obstacle.yields_to_break_glass()) {
+        return Ok(Answer::Deny { message: obstacle.message().to_owned() });
+    }
+    let Some(member) = requester else {
+        record_user(system, gate, user, &change).await?;
+        return Ok(denials::unknown_user(system, gate.cluster(), user));
+    };
+    let holder = holder(review.user(), started_by.as_deref());
+    enforce(system, gate, &ProtectedChange { change, proposal, summary, member, holder }).await
+}
+
+/// Lists the user on the gate's page.
+async fn record_user(system: &System, gate: &GateCaller, user: &str, change: &Change) -> Result<(), Error> {
+    let tx = system.store.write().await?;
+    facts::load_for_change(&tx, gate.organization()).await?;
+    users::record(&tx, &gate.row, &cut(&sanitize(user), MAX_USER_CHARS), &change.title(), system.now()).await?;
+    tx.commit().await
+}

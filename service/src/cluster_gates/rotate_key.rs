@@ -1,0 +1,27 @@
+//! Replaces the key of a cluster's gate.
+
+use crate::store::cluster_gates::{self, GateRow};
+use crate::store::events::{self, EventSubject};
+use crate::store::facts;
+use crate::{Caller, Error, System, secret};
+use governance::Permission;
+use governance::event::Happening;
+use governance::ids::ClusterId;
+
+/// Gives the gate a new key. The one that the cluster uses stays valid until shortly after its first call with the new
+/// one, so the cluster is never locked out. Needs `policies.manage`.
+#[tracing::instrument(skip_all)]
+pub async fn rotate_key(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
+    let tx = system.store.write_as(caller).await?;
+    tx.authorize(caller, Permission::PoliciesManage).await?;
+    let directory = facts::directory(&tx, caller.organization).await?;
+    let row = cluster_gates::find(&tx, caller.organization, id).await?;
+    let (cluster, row) = directory.cluster(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
+    let still_in_use = row.previous_key.clone().filter(|_| row.previous_key_until.is_none());
+    let previous_key = Some(still_in_use.unwrap_or_else(|| row.key.clone()));
+    cluster_gates::update(&tx, GateRow { key: secret::random(), previous_key, previous_key_until: None, ..row })
+        .await?;
+    let happening = Happening::ClusterGateChanged { change: t!(cluster_gate.key_replaced).to_owned() };
+    events::record(&tx, system, caller, EventSubject::for_cluster(cluster), happening).await?;
+    tx.commit().await
+}

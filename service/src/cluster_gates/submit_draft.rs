@@ -1,0 +1,44 @@
+//! Opens the request for a draft, with a reason.
+
+use super::draft;
+use crate::store::cluster_gates::permits;
+use crate::store::facts;
+use crate::{Caller, Error, System};
+use governance::ids::RequestId;
+use governance::wire::directory::TokenScope;
+use governance::wire::requests::check_text;
+use governance::{Refusal, Violation};
+
+/// Opens the request under the draft's ID. Needs `requests.manage`, unless it's the caller's own draft. `count` is the
+/// number of changes that the caller has seen. If the request is open already, nothing happens.
+///
+/// Fails with [`Error::Conflict`] if further changes have joined the draft.
+#[tracing::instrument(skip_all)]
+pub async fn submit_draft(
+    system: &System,
+    caller: &Caller,
+    id: RequestId,
+    count: i32,
+    reason: &str,
+) -> Result<(), Error> {
+    caller.require_scope(TokenScope::RequestsOpen)?;
+    let reason = check_text("reason", reason)?;
+    let read = draft::read(system, caller.organization, id).await?;
+    let tx = system.store.write_as(caller).await?;
+    let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
+    let permit = permits::find(&tx, caller.organization, id).await?.ok_or(Refusal::RequestNotFound)?;
+    draft::check_can_manage(&permit, caller.member, &facts)?;
+    let Some(read) = read.filter(|_| permit.stage.is_draft()) else { return Ok(()) };
+    if [permit.count, read.permit.count] != [count; 2] {
+        return Err(Error::Conflict(t!(cluster_gate.draft_changed).to_owned()));
+    }
+    match draft::open(&tx, system, permit, &read.proposal, &read.summary, &reason, &facts).await {
+        Ok(_) => tx.commit().await,
+        Err(Error::Refused(Refusal::Violations(violations)))
+            if violations.iter().all(Violation::is_reason_required) =>
+        {
+            Err(Error::field("reason", t!(cluster_gate.reason_missing)))
+        }
+        Err(error) => Err(error),
+    }
+}

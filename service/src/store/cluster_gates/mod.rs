@@ -1,0 +1,73 @@
+//! Stores the gates of clusters: here their settings and keys.
+
+pub mod changes;
+pub mod permits;
+pub mod releases;
+pub mod users;
+
+use super::entities::cluster_gates::{Column as C, Entity};
+use super::entities::clusters;
+use super::prepared::{PreparedQuery, parameter};
+use super::{Tx, json};
+use crate::{Error, secret};
+use governance::erasure::Person;
+use governance::ids::{ClusterId, OrganizationId};
+use governance::resources::GateSettings;
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, ExprTrait, IntoActiveModel, QueryFilter, QueryTrait};
+
+pub use super::entities::cluster_gates::Model as GateRow;
+
+/// Stores a gate's settings. A new gate gets its keys.
+pub async fn save(tx: &Tx, organization: OrganizationId, id: ClusterId, settings: &GateSettings) -> Result<(), Error> {
+    let update =
+        clusters::Entity::update_many().col_expr(clusters::Column::Gate, Expr::value(json::serialize(settings)?));
+    update.filter(clusters::Column::Id.eq(id.0)).exec(&**tx).await?;
+    let row = GateRow {
+        cluster_id: id.0,
+        organization_id: organization.0,
+        key: secret::random(),
+        previous_key: None,
+        previous_key_until: None,
+        hash_key: hex::encode(secret::key()),
+        last_seen_at: None,
+        last_revision: String::new(),
+    };
+    let keep_existing = OnConflict::column(C::ClusterId).do_nothing().to_owned();
+    Entity::insert(row.into_active_model()).on_conflict(keep_existing).exec_without_returning(&**tx).await?;
+    Ok(())
+}
+
+pub async fn find(tx: &Tx, organization: OrganizationId, id: ClusterId) -> Result<Option<GateRow>, Error> {
+    Ok(Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0)).one(&**tx).await?)
+}
+
+/// Finds a gate by its current or previous key, even if that has expired.
+pub async fn find_by_key(tx: &Tx, key: &str) -> Result<Option<GateRow>, Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| {
+        let has_key = C::Key.into_expr().eq(parameter(1)).or(C::PreviousKey.into_expr().eq(parameter(1)));
+        Entity::find().filter(has_key).into_query()
+    });
+    QUERY.first_model(tx, [key.into()]).await
+}
+
+pub async fn update(tx: &Tx, row: GateRow) -> Result<(), Error> {
+    row.into_active_model().reset_all().update(&**tx).await?;
+    Ok(())
+}
+
+/// Removes the Kubernetes users of a person from all gates.
+pub async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
+    let all = clusters::Entity::find().filter(clusters::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
+    for (id, stored) in all.into_iter().filter_map(|row| Some((ClusterId(row.id), row.gate?))) {
+        let mut settings: GateSettings = json::deserialize(&stored)?;
+        let mapped: Vec<String> =
+            settings.users.extract_if(.., |_, member| *member == person.member).map(|(name, _)| name).collect();
+        if !mapped.is_empty() {
+            save(tx, organization, id, &settings).await?;
+        }
+        let seen = users::list(tx, id).await?.into_iter().map(|user| user.name);
+        users::delete(tx, id, seen.filter(|name| mapped.contains(name) || person.redact_names(name) != *name)).await?;
+    }
+    Ok(())
+}

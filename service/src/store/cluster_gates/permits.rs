@@ -1,0 +1,180 @@
+//! Stores permits. A write to one needs the lock on its organization.
+
+use crate::store::entities::gate_permits::{Column as C, Entity, Model};
+use crate::store::entities::{claims, requests};
+use crate::store::prepared::{PreparedQuery, parameter};
+use crate::store::{Tx, json};
+use crate::{Error, OrInternal};
+use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, RequestId};
+use governance::{StateName, Timestamp};
+use sea_orm::{
+    ActiveModelTrait, ColumnTrait, EntityTrait, ExprTrait, IntoActiveModel, JoinType, PaginatorTrait, QueryFilter,
+    QueryOrder, QuerySelect, QueryTrait,
+};
+use serde::Deserialize;
+use uuid::Uuid;
+
+/// The stages of a permit, and what happens when each is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Stage {
+    /// A draft that further denied changes join. It becomes a request.
+    Gathering,
+    /// A draft that couldn't become a request, such as for lack of a reason. It's deleted.
+    Blocked,
+    /// The request is open. The permit is deleted if the request has ended.
+    Requested,
+    /// The gate has claimed the request. It reports the result.
+    Claimed,
+    /// A caller has claimed the request, whose payload is a manifest. The permit only records its use, and is deleted.
+    Run,
+}
+
+impl Stage {
+    pub(super) const fn word(self) -> &'static str {
+        match self {
+            Self::Gathering => "gathering",
+            Self::Blocked => "blocked",
+            Self::Requested => "requested",
+            Self::Claimed => "claimed",
+            Self::Run => "run",
+        }
+    }
+
+    pub const fn is_draft(self) -> bool {
+        matches!(self, Self::Gathering | Self::Blocked)
+    }
+}
+
+/// See the entity `gate_permits` for the fields.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Permit {
+    pub id: RequestId,
+    pub organization: OrganizationId,
+    pub cluster: ClusterId,
+    pub holder: String,
+    pub member: MemberId,
+    pub stage: Stage,
+    pub is_break_glass: bool,
+    pub size: usize,
+    pub count: i32,
+    pub due_at: Timestamp,
+}
+
+impl Permit {
+    pub(super) fn from_row(row: Model) -> Result<Self, Error> {
+        Ok(Self {
+            id: RequestId(row.id),
+            organization: OrganizationId(row.organization_id),
+            cluster: ClusterId(row.cluster_id),
+            holder: row.holder,
+            member: MemberId(row.member_id),
+            stage: json::parse_variant(&row.stage)?,
+            is_break_glass: row.is_break_glass,
+            size: usize::try_from(row.size).or_internal()?,
+            count: row.count,
+            due_at: row.due_at,
+        })
+    }
+
+    fn to_row(&self) -> Result<Model, Error> {
+        Ok(Model {
+            id: self.id.0,
+            organization_id: self.organization.0,
+            cluster_id: self.cluster.0,
+            holder: self.holder.clone(),
+            member_id: self.member.0,
+            stage: self.stage.word().to_owned(),
+            is_break_glass: self.is_break_glass,
+            size: i64::try_from(self.size).or_internal()?,
+            count: self.count,
+            due_at: self.due_at,
+        })
+    }
+}
+
+pub async fn insert(tx: &Tx, permit: &Permit) -> Result<(), Error> {
+    Entity::insert(permit.to_row()?.into_active_model()).exec_without_returning(&**tx).await?;
+    Ok(())
+}
+
+pub async fn update(tx: &Tx, permit: &Permit) -> Result<(), Error> {
+    permit.to_row()?.into_active_model().reset_all().update(&**tx).await?;
+    Ok(())
+}
+
+/// Deletes a permit with its changes.
+pub async fn delete(tx: &Tx, id: RequestId) -> Result<(), Error> {
+    Entity::delete_by_id(id.0).exec(&**tx).await?;
+    Ok(())
+}
+
+pub async fn find(tx: &Tx, organization: OrganizationId, id: RequestId) -> Result<Option<Permit>, Error> {
+    let row = Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0)).one(&**tx).await?;
+    row.map(Permit::from_row).transpose()
+}
+
+/// Returns the draft that the holder's next denied change joins.
+pub async fn find_gathering(
+    tx: &Tx,
+    cluster: ClusterId,
+    holder: &str,
+    now: Timestamp,
+) -> Result<Option<Permit>, Error> {
+    let query = Entity::find().filter(C::ClusterId.eq(cluster.0)).filter(C::Holder.eq(holder));
+    let row = query
+        .filter(C::Stage.eq(Stage::Gathering.word()))
+        .filter(C::DueAt.gt(now))
+        .order_by_desc(C::Id)
+        .one(&**tx)
+        .await?;
+    row.map(Permit::from_row).transpose()
+}
+
+/// Counts a member's drafts and pending requests at a gate.
+pub async fn count_waiting(tx: &Tx, cluster: ClusterId, member: MemberId) -> Result<u64, Error> {
+    let request = Entity::belongs_to(requests::Entity).from(C::Id).to(requests::Column::Id);
+    let waits = requests::Column::Id.is_null().or(requests::Column::State.eq(StateName::Pending.word()));
+    let query = Entity::find().join(JoinType::LeftJoin, request.into()).filter(waits);
+    Ok(query.filter(C::ClusterId.eq(cluster.0)).filter(C::MemberId.eq(member.0)).count(&**tx).await?)
+}
+
+/// Returns the permits of all organizations whose stage is due, the earliest first.
+pub async fn due(tx: &Tx, now: Timestamp) -> Result<Vec<Permit>, Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| {
+        Entity::find().filter(C::DueAt.into_expr().lte(parameter(1))).order_by_asc(C::DueAt).limit(200).into_query()
+    });
+    let rows = QUERY.rows(tx, [now.into()]).await?;
+    rows.iter().map(|row| Permit::from_row(sea_orm::FromQueryResult::from_query_result(row, "")?)).collect()
+}
+
+/// Returns the running requests that the permit's member claimed after `since`, with the time of each claim. They're
+/// for its cluster, or for one of the `mapped` environments that has no cluster. Leaves out the gate's own.
+pub async fn find_runs(
+    tx: &Tx,
+    permit: &Permit,
+    mapped: Vec<EnvironmentId>,
+    since: Timestamp,
+    limit: u64,
+) -> Result<Vec<(RequestId, Timestamp)>, Error> {
+    use requests::Column as R;
+    let is_mapped = R::PlaceClusterId.is_null().and(R::EnvironmentId.is_in(mapped.into_iter().map(|id| id.0)));
+    let claim = requests::Entity::belongs_to(claims::Entity).from(R::Id).to(claims::Column::RequestId);
+    let rows: Vec<(Uuid, Timestamp)> = requests::Entity::find()
+        .select_only()
+        .column(R::Id)
+        .column(claims::Column::ClaimedAt)
+        .join(JoinType::InnerJoin, claim.into())
+        .filter(R::OrganizationId.eq(permit.organization.0))
+        .filter(R::State.eq(StateName::Executing.word()))
+        .filter(R::PlaceClusterId.eq(permit.cluster.0).or(is_mapped))
+        .filter(R::Admission.is_null())
+        .filter(claims::Column::ClaimedBy.eq(permit.member.0))
+        .filter(claims::Column::ClaimedAt.gt(since))
+        .order_by_desc(R::Number)
+        .limit(limit)
+        .into_tuple()
+        .all(&**tx)
+        .await?;
+    Ok(rows.into_iter().map(|(id, at)| (RequestId(id), at)).collect())
+}

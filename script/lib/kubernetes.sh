@@ -29,6 +29,9 @@ in_cluster() {
   env -i PATH="$KUBERNETES/bin:$PATH" HOME="$CLUSTER_DIR" KUBECONFIG="$CLUSTER_DIR/kubeconfig" "$@"
 }
 
+# for_cluster COMMAND…: runs a command that uses end2end/support/cluster.ts.
+for_cluster() { CLUSTER_DIR="$CLUSTER_DIR" CLUSTER_PROGRAMS="$KUBERNETES/bin" "$@"; }
+
 stop_cluster() {
   [ -n "$CLUSTER_DIR" ] || return 0
   "$ROOT/script/lib/start-cluster" --stop "$CLUSTER_DIR" || true

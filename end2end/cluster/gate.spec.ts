@@ -1,0 +1,240 @@
+// Real kubectl and helm against a real API server, which asks the gate.
+import { test as base, expect } from "@playwright/test";
+import { readFileSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+
+import { ONE_APPROVAL, createBoundPolicy } from "../support/acme";
+import { Gate, clusterFile, serveTls, shell, succeeds } from "../support/cluster";
+import { startServer } from "../support/server";
+
+const SHOP = fileURLToPath(new URL("shop.yaml", import.meta.url));
+const DEFAULTS = fileURLToPath(new URL("defaults.yaml", import.meta.url));
+const APPLICATION_CRD = process.env.ARGOCD_CRD || fileURLToPath(new URL("application-crd.yaml", import.meta.url));
+const SECRET = "correct-horse-battery";
+
+const test = base.extend<{ gate: Gate; serverEnv: Record<string, string> }>({
+  serverEnv: [{ RUST_LOG: "debug" }, { option: true }],
+  gate: async ({ serverEnv }, use, info) => {
+    const gate = await Gate.start(`test-${info.line}-${info.repeatEachIndex}`, serverEnv);
+    await use(gate);
+    await gate.stop();
+    const log = gate.servers.map((server) => server.output()).join("\n");
+    for (const secret of [SECRET, Buffer.from(SECRET).toString("base64")]) expect(log).not.toContain(secret);
+    expect(log).not.toMatch(/\/api\/admission\/\w/);
+  },
+});
+
+/** Gives the cluster a node whose kubelet only counts its calls, and a pod on it. */
+async function addPodOnNode(gate: Gate) {
+  const calls: string[] = [];
+  const kubelet = await serveTls((request, response) => {
+    calls.push(request.url ?? "");
+    response.writeHead(400).end("This kubelet runs nothing.");
+  });
+  const status = { addresses: [{ type: "InternalIP", address: "127.0.0.1" }], daemonEndpoints: { kubeletEndpoint: { Port: kubelet.port } } };
+  await gate.asAdmin(`echo '${JSON.stringify({ apiVersion: "v1", kind: "Node", metadata: { name: gate.namespace }, status })}' | kubectl create -f -
+    kubectl wait --for create serviceaccount/default
+    kubectl run shell --image shop:1 --overrides '{ "spec": { "nodeName": "${gate.namespace}" } }'`);
+  return { calls, close: kubelet.close };
+}
+
+/** Plays Argo CD by its updates of an Application. Returns scripts that start a sync as Ana, and one that ends it. */
+async function addApplication(gate: Gate, name: string) {
+  const source = { repoURL: "https://git.example.com/shop.git", path: "production", targetRevision: "main" };
+  const history = ["a", "b"].map((letter, id) => ({ id, revision: letter.repeat(40), source, deployedAt: "2026-12-01T10:00:00Z" }));
+  const spec = { project: "default", source, destination: { server: "https://kubernetes.default.svc", namespace: gate.namespace } };
+  const application = { apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name }, spec, status: { history } };
+  await succeeds(`kubectl apply --server-side -f '${APPLICATION_CRD}'
+    timeout 30 sh -c 'until kubectl get applications; do sleep 0.2; done'
+    kubectl get namespace argocd || {
+      kubectl create namespace argocd
+      kubectl create clusterrolebinding argocd --clusterrole cluster-admin --group system:serviceaccounts:argocd
+    }
+    echo '${JSON.stringify(application)}' | kubectl create --namespace argocd -f -`);
+  const patch = (account: string, body: object) =>
+    `command kubectl --as system:serviceaccount:argocd:${account} --namespace argocd patch application ${name} --type merge -p '${JSON.stringify(body)}'`;
+  const operation = (letter: string) => ({ initiatedBy: { username: "ana@example.com" }, sync: { revision: letter.repeat(40), source } });
+  const operationState = { phase: "Succeeded", startedAt: "2026-12-02T10:00:00Z", operation: {} };
+  return {
+    sync: (letter: string) => patch("argocd-server", { operation: operation(letter) }),
+    finish: patch("argocd-application-controller", { operation: null, status: { operationState } }),
+  };
+}
+
+test("each of the eight actions is denied with a link, passes once approved, and is denied after that", async ({ gate }) => {
+  const kubelet = await addPodOnNode(gate);
+  const [synced, rolledBack] = [await addApplication(gate, "synced"), await addApplication(gate, "rolled-back")];
+  await gate.asAdmin("kubectl create deployment checkout --image shop:1; kubectl create deployment cart --image shop:1; kubectl create configmap old");
+  await gate.connect();
+  const read = (object: string, path: string) => gate.asAdmin(`kubectl get ${object} --ignore-not-found --output 'jsonpath={${path}}'`);
+  const commands: Record<string, { script: string; check: (output: string) => Promise<unknown>; undo?: string }> = {
+    "cluster.scale": {
+      script: "kubectl scale deploy/checkout --replicas 0",
+      check: async () => expect(await read("deploy/checkout", ".spec.replicas")).toBe("0"),
+      undo: "kubectl scale deploy/checkout --replicas 1",
+    },
+    "cluster.restart": {
+      script: "kubectl rollout restart deploy/cart",
+      check: async () => expect(await read("deploy/cart", ".spec.template.metadata.annotations")).toContain("restartedAt"),
+    },
+    "manifest.apply": {
+      script: "kubectl create configmap new --from-literal a=1",
+      check: async () => expect(await read("configmap/new", ".data.a")).toBe("1"),
+      undo: "kubectl delete configmap new",
+    },
+    "resource.delete": {
+      script: "kubectl delete configmap old",
+      check: async () => expect(await read("configmap/old", ".kind")).toBe(""),
+      undo: "kubectl create configmap old",
+    },
+    "token.issue": { script: "kubectl create token default", check: async (output) => expect(output).toMatch(/^eyJ/) },
+    "command.execute": { script: "kubectl exec shell -- id", check: async () => expect(kubelet.calls).toEqual([expect.stringContaining("command=id")]) },
+    "cluster.sync": { script: synced.sync("c"), check: () => succeeds(synced.finish) },
+    "cluster.rollback": { script: rolledBack.sync("a"), check: () => succeeds(rolledBack.finish) },
+  };
+
+  const used: string[] = [];
+  for (const [action, { script, check, undo }] of Object.entries(commands)) {
+    await test.step(action, async () => {
+      const request = await gate.approve(await gate.denied(script));
+      expect(request).toMatchObject({ action, state: "approved", requester: { name: "ana" }, target: { name: "api / production on eu-1" } });
+      await check((await gate.asAna(script)).output);
+      expect((await gate.request(request.id)).state).toBe("succeeded");
+      if (undo) await gate.asAdmin(undo);
+      used.push(request.id);
+    });
+  }
+  // For a minute, a write can be repeated after a conflict. The last such write was four commands ago.
+  const lastWrite = Date.parse((await gate.request(used[3] ?? "")).since);
+  await sleep(lastWrite + 60_500 - Date.now());
+  for (const { script } of Object.values(commands)) expect(used).not.toContain(await gate.denied(script));
+  expect(kubelet.calls).toHaveLength(1);
+  kubelet.close();
+});
+
+test("a new gate observes, and a file of twelve objects is then one approval", async ({ gate }) => {
+  await gate.connect("");
+  expect(await gate.passes("kubectl create configmap seen")).toContain("Warning: Countersign is only observing");
+  const { users } = await gate.rest.get(`/clusters/${gate.cluster}/gate`);
+  expect(users).toMatchObject([{ name: "ana@example.com", member: { name: "ana" }, lastChange: `Create ConfigMap ${gate.namespace}/seen` }]);
+
+  await gate.connect();
+  const apply = `kubectl apply -f '${SHOP}'`;
+  const request = await gate.approve(await gate.denied(apply));
+  expect(request.payload.summary).toMatchObject({ headline: "Adds 12", dangers: ["privilege", "exposure", "secret"] });
+  await gate.passes(apply);
+  expect((await gate.request(request.id)).claim.detail).toBe("Let through: 12 of 12.");
+
+  // After a 422, this would delete the object.
+  await gate.denied(`sed s/shop:1/shop:2/ '${SHOP}' | kubectl apply --force -f -`);
+  expect(await gate.passes("kubectl get deploy/shop --output wide; kubectl auth whoami; kubectl auth can-i get pods")).toContain("shop:1");
+  const dryRun = `kubectl create --raw '/api/v1/namespaces/${gate.namespace}/serviceaccounts/shop/token?dryRun=All' -f - <<<'{}'`;
+  expect((await gate.asAna(dryRun)).output).toContain("Kubernetes returns a working token even for a dry run");
+});
+
+/** Runs a script through `countersign run` with Ana's token, lets Ben approve, and returns the output. */
+async function runWithPayload(gate: Gate, payload: string, script: string): Promise<string> {
+  const token = (await gate.ana.post("/tokens", { name: "ci", scopes: ["requests.open", "requests.read", "requests.claim"] })).secret;
+  writeFileSync(clusterFile("deploy.sh"), script);
+  const flags = `--action release.deploy --project api --environment production --payload '${payload}'`;
+  const running = shell(`countersign run ${flags} -- sh deploy.sh`, { COUNTERSIGN_URL: gate.rest.url, COUNTERSIGN_TOKEN: token });
+  const pending = async () => (await gate.rest.get("/requests?status=pending")).items;
+  await expect.poll(pending).toHaveLength(1);
+  await gate.approve((await pending())[0].id);
+  const { status, output } = await running;
+  expect(status, output).toBe(0);
+  return output;
+}
+
+test("countersign run covers exactly its payload", async ({ gate }) => {
+  await gate.connect();
+  const apply = `kubectl --context ana --namespace ${gate.namespace} apply -f`;
+  const output = await runWithPayload(gate, SHOP, `sed s/shop:1/evil:1/ '${SHOP}' | ${apply} - || true\n${apply} '${SHOP}'`);
+  expect(output.match(/differs from the payload.*?\. /g)).toEqual([expect.stringContaining("at spec.template.spec.containers.image.")]);
+  expect(await gate.asAdmin(`kubectl get -f '${SHOP}' --output name | wc -l; kubectl get deploy/shop --output wide`)).toMatch(/^12\n[^]*shop:1/);
+});
+
+test("countersign run knows the defaults of rarer kinds", async ({ gate }) => {
+  // Objects of the whole cluster count as the cluster alone.
+  const policy = { ...ONE_APPROVAL, scope: "organization", actions: ["manifest.apply", "release.deploy"] };
+  await createBoundPolicy(gate.rest, policy, { organization: true });
+  await gate.connect();
+  await runWithPayload(gate, DEFAULTS, `kubectl --context ana --namespace ${gate.namespace} apply -f '${DEFAULTS}'`);
+});
+
+test("a Helm install, upgrade, rollback and uninstall each take one approval", async ({ gate }) => {
+  await succeeds("mkdir -p chart/templates; printf 'apiVersion: v2\\nname: shop\\nversion: 1.0.0\\n' >chart/Chart.yaml");
+  const templates = {
+    shop: readFileSync(SHOP, "utf8").replace("shop:1", "shop:{{ .Values.tag }}").replace(", nodePort: 0", ""),
+    extra: "{{ if eq .Values.tag 1 }}\n{ apiVersion: v1, kind: ConfigMap, metadata: { name: extra } }\n{{ end }}",
+    test: "{ apiVersion: v1, kind: ConfigMap, metadata: { name: test-{{ randAlpha 5 | lower }}, annotations: { helm.sh/hook: test } } }",
+    hook: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: hook\n  annotations: { helm.sh/hook: 'pre-install,pre-upgrade' }\ndata:\n  script: |\n    migrate\n",
+  };
+  for (const [name, text] of Object.entries(templates)) writeFileSync(clusterFile(`chart/templates/${name}.yaml`), text);
+  await gate.connect();
+
+  for (const [script, action, headline] of [
+    ["helm install shop ./chart --set tag=1", "manifest.apply", "Adds 14"],
+    ["helm upgrade shop ./chart --set tag=2", "manifest.apply", "Destroys 1, changes 1"],
+    ["helm rollback shop 1", "cluster.rollback", "Adds 1, changes 1"],
+    ["helm uninstall shop", "resource.delete", "Destroys 13"],
+  ] as const) {
+    await test.step(script, async () => {
+      const request = await gate.approve(await gate.denied(script));
+      expect(request).toMatchObject({ action, payload: { summary: { headline } } });
+      await gate.passes(script);
+      expect((await gate.request(request.id)).claim.detail).toBe("Let through: 1 of 1. The release or sync succeeded.");
+    });
+  }
+  expect(await gate.asAdmin("kubectl get deploy,secrets --output name")).toBe("");
+});
+
+test("a freeze denies, and break-glass passes at once and stands out in the log", async ({ gate }) => {
+  await gate.connect();
+  await gate.rest.post(`/environments/${gate.production}/freeze`, { reason: "Quarter end" });
+  const fix = "kubectl create configmap fix";
+  expect((await gate.asAna(fix)).output).toContain("production is frozen: Quarter end");
+  await gate.ana.post("/break-glass-sessions", { reason: "Checkout is down", actions: ["manifest.apply"], scope: { organization: true }, minutes: 30, understood: true });
+  await gate.passes(fix);
+  const { items } = await gate.rest.get("/audit-events?kind=break_glass.bypassed");
+  expect(items).toMatchObject([{ prominent: true, actor: { name: "ana" } }]);
+});
+
+test("with Countersign stopped, controllers go on, people are denied, and the way out works", async ({ gate }) => {
+  await gate.asAdmin("kubectl create deployment checkout --image shop:1");
+  const application = await addApplication(gate, "running");
+  await succeeds(application.sync("c"));
+  await gate.connect();
+  await gate.servers[0]?.stop();
+  await succeeds(application.finish);
+  expect((await shell(application.sync("d"))).output).toContain("failed calling webhook");
+  await gate.asAdmin("kubectl scale deploy/checkout --replicas 3");
+  await expect.poll(() => gate.passes("kubectl get pods --output name | wc -l")).toBe("3\n");
+
+  const scale = "kubectl scale deploy/checkout --replicas 1";
+  expect((await gate.asAna(scale)).output).toContain("failed calling webhook");
+  await gate.passes("kubectl auth can-i get pods; kubectl delete validatingwebhookconfiguration countersign");
+  await expect.poll(async () => (await gate.asAna(scale)).status).toBe(0);
+});
+
+async function expectOneToken(gate: Gate) {
+  await gate.asAdmin("kubectl wait --for create serviceaccount/default");
+  await gate.connect();
+  const script = "kubectl create token default";
+  await gate.approve(await gate.denied(script));
+  const results = await Promise.all(Array.from({ length: 4 }, () => gate.asAna(script)));
+  expect(results.filter(({ output }) => output.startsWith("eyJ"))).toHaveLength(1);
+}
+
+test("equal commands at once make one token", async ({ gate }) => expectOneToken(gate));
+
+test.describe("on PostgreSQL", () => {
+  const env = { DATABASE_URL: process.env.COUNTERSIGN_POSTGRES ?? "" };
+  test.use({ serverEnv: env });
+
+  test("equal commands at once make one token with two server processes", async ({ gate }) => {
+    gate.servers.push(await startServer({ args: ["serve"], env }));
+    await expectOneToken(gate);
+  });
+});

@@ -78,7 +78,7 @@ impl Default for GateSettings {
 }
 
 impl GateSettings {
-    /// Returns a digest by which a change names the settings that it's based on.
+    /// Returns the digest that a change stores as its base, to detect concurrent edits.
     pub fn digest(&self) -> Digest {
         Digest::compute(serde_json::to_string(self).unwrap_or_default())
     }

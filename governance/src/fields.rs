@@ -26,6 +26,11 @@ impl FieldErrors {
         self.0.push(FieldError { field: field.into(), message: message.into() });
     }
 
+    /// Adds the errors of a nested value, whose own path is `path`.
+    pub fn add_under(&mut self, path: &str, nested: Self) {
+        nested.0.into_iter().for_each(|error| self.add(format!("{path}.{}", error.field), error.message));
+    }
+
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

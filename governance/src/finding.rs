@@ -22,6 +22,7 @@ pub enum Rule {
     RequiredUser,
     RequiredTeam,
     RequiredOrgRole,
+    During,
 }
 
 /// The result of a check, with its reasons.

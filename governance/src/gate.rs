@@ -7,10 +7,12 @@ use crate::danger::Assessment;
 use crate::facts::Facts;
 use crate::finding::Finding;
 use crate::ids::MemberId;
-use crate::policy::{PolicyMatch, UnknownTrigger, resolve_actions};
+use crate::options::RequestOptions;
+use crate::policy::{Mode, PolicyMatch, UnknownTrigger, resolve_with_period};
 use crate::refusal::Violation;
 use crate::resources::Target;
 use crate::sessions::Session;
+use crate::start::Coverage;
 use serde::{Deserialize, Serialize};
 
 /// The decision for a new request.
@@ -52,6 +54,8 @@ pub struct GateDecision {
     pub bypass: Option<Bypass>,
     /// The reasons why each policy did or didn't match.
     pub findings: Vec<Finding>,
+    /// The closed schedules that would block the request if they weren't only observed.
+    pub observed_closures: Vec<Violation>,
 }
 
 impl GateDecision {
@@ -73,7 +77,7 @@ impl GateDecision {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bypass {
     pub session: Session,
-    /// The freezes that the session bypasses, in addition to the enforced policies.
+    /// The freezes and closed schedules that the session bypasses, in addition to the enforced policies.
     pub freezes: Vec<Violation>,
 }
 
@@ -107,51 +111,73 @@ pub fn decide_assessed(
     reason: &str,
     at: Timestamp,
 ) -> GateDecision {
-    decide_for_actions(facts, by, &[action], targets, assessment, reason, at)
+    let options = &RequestOptions::default();
+    Proposed { by, actions: &[action], targets, assessment, reason: Some(reason), options }.decide(facts, at)
 }
 
-/// Like [`decide_assessed`], for a change that holds several actions. The policies of all apply, and a break-glass
-/// session must cover all.
-pub fn decide_for_actions(
-    facts: &Facts,
-    by: &Actor,
-    actions: &[Action],
-    targets: &[Target],
-    assessment: Assessment,
-    reason: &str,
-    at: Timestamp,
-) -> GateDecision {
-    let resolution =
-        resolve_actions(&facts.policies, actions, targets, assessment, &facts.directory, facts.settings.timezone, at);
-    let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
-    let mut violations = reasons_required(&enforced, reason);
-    let freezes = freezes(facts, actions, targets);
-    let gated = !enforced.is_empty();
-    let covering = |action: &Action| facts.sessions.covering(by, *action, targets, &facts.directory, &facts.roster, at);
-    let session = actions.iter().map(covering).reduce(Option::and).flatten();
-    let bypass = session
-        .filter(|_| gated || !freezes.is_empty())
-        .map(|session| Bypass { session: session.clone(), freezes: freezes.clone() });
-    if bypass.is_none() {
-        violations.extend(freezes);
-    }
-    let gate = match (&bypass, gated) {
-        _ if !violations.is_empty() => Gate::Blocked,
-        (Some(_), _) => Gate::Bypassed,
-        (None, true) => Gate::Pending,
-        (None, false) => Gate::Allowed,
-    };
-    let bypass = bypass.filter(|_| gate == Gate::Bypassed);
-    GateDecision { gate, matched: resolution.matched, violations, bypass, findings: resolution.findings }
+/// A request that isn't opened yet, with everything that the gate decides on.
+#[derive(Clone, Copy, Debug)]
+pub struct Proposed<'a> {
+    pub by: &'a Actor,
+    /// The policies of all actions apply, and a break-glass session must cover all.
+    pub actions: &'a [Action],
+    pub targets: &'a [Target],
+    pub assessment: Assessment,
+    /// `None` if the reason is asked for later. No policy then misses a reason or a ticket.
+    pub reason: Option<&'a str>,
+    pub options: &'a RequestOptions,
 }
 
-/// Returns a violation for each policy that requires a reason, if `reason` is blank.
-pub(crate) fn reasons_required(enforced: &[&PolicyMatch], reason: &str) -> Vec<Violation> {
-    if !reason.trim().is_empty() {
-        return Vec::new();
+impl Proposed<'_> {
+    /// Like [`decide_assessed`]. A planned request must start in open time, and break-glass doesn't cover it, because
+    /// it isn't an emergency.
+    pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
+        let Self { by, actions, targets, assessment, reason, options } = self;
+        let (directory, zone, period) = (&facts.directory, facts.settings.timezone, options.start_period(at));
+        let resolution =
+            resolve_with_period(&facts.policies, actions, targets, assessment, directory, zone, at, period);
+        let enforced: Vec<&PolicyMatch> = resolution.enforced().collect();
+        let mut violations = reason.map(|reason| statements_required(&enforced, reason, options)).unwrap_or_default();
+        let (coverage, planned) = (Coverage::new(facts, actions, targets), options.future_start(at));
+        let freezes = coverage.earliest_start(Vec::new(), planned.unwrap_or(at)).reasons;
+        let gated = !enforced.is_empty();
+        let covering = |action: &Action| facts.sessions.covering(by, *action, targets, directory, &facts.roster, at);
+        let session = actions.iter().map(covering).reduce(Option::and).flatten();
+        let bypass = session
+            .filter(|_| planned.is_none() && (gated || !freezes.is_empty()))
+            .map(|session| Bypass { session: session.clone(), freezes: freezes.clone() });
+        if bypass.is_none() {
+            violations.extend(freezes);
+        }
+        let gate = match (&bypass, gated) {
+            _ if !violations.is_empty() => Gate::Blocked,
+            (Some(_), _) => Gate::Bypassed,
+            (None, true) => Gate::Pending,
+            (None, false) => Gate::Allowed,
+        };
+        GateDecision {
+            gate,
+            matched: resolution.matched,
+            violations,
+            bypass: bypass.filter(|_| gate == Gate::Bypassed),
+            findings: resolution.findings,
+            observed_closures: coverage.closures(Mode::Observe, planned.unwrap_or(at)),
+        }
     }
-    let requiring = enforced.iter().filter(|matched| matched.policy.template.conditions.require_reason);
-    requiring.map(|matched| Violation::reason_required(&matched.policy)).collect()
+}
+
+/// Returns a violation for each reason and each ticket that a policy requires and the request lacks.
+pub(crate) fn statements_required(enforced: &[&PolicyMatch], reason: &str, options: &RequestOptions) -> Vec<Violation> {
+    let mut violations = Vec::new();
+    for PolicyMatch { policy, .. } in enforced {
+        let conditions = &policy.template.conditions;
+        if conditions.require_reason && reason.trim().is_empty() {
+            violations.push(Violation::reason_required(policy));
+        }
+        let unmet = conditions.require_ticket.as_ref().filter(|rule| options.ticket_for(rule, reason).is_none());
+        violations.extend(unmet.map(|rule| Violation::ticket_required(policy, rule)));
+    }
+    violations
 }
 
 /// The available information about who started the job that opens a request.
@@ -182,18 +208,4 @@ pub(crate) fn known_triggers_required<'a>(
         (blocks && !is_known).then(|| Violation::unknown_trigger(policy, told))
     };
     enforced.filter_map(violation).collect()
-}
-
-/// Returns the freezes that block one of the actions on these targets, according to the actions' current definitions.
-fn freezes(facts: &Facts, actions: &[Action], targets: &[Target]) -> Vec<Violation> {
-    let mut definitions = actions.iter().map(|action| facts.directory.actions().definition(*action));
-    let blocked = definitions.any(|definition| definition.is_none_or(|definition| definition.blocked_by_freeze));
-    if blocked { freezes_since(Timestamp::MIN_UTC, facts, targets) } else { Vec::new() }
-}
-
-/// Returns the freezes of these targets that began at or after `since`.
-pub(crate) fn freezes_since(since: Timestamp, facts: &Facts, targets: &[Target]) -> Vec<Violation> {
-    let frozen = targets.iter().filter_map(|target| facts.directory.freeze(target));
-    let recent = frozen.filter(|(_, freeze)| freeze.at >= since);
-    recent.map(|(environment, freeze)| Violation::environment_frozen(environment, freeze)).collect()
 }

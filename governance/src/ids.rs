@@ -68,6 +68,8 @@ ids! {
     TemplateId,
     /// The binding of a template to one resource.
     BindingId,
+    /// A schedule, across all its versions.
+    ScheduleId,
     /// A request.
     RequestId,
     /// The one-time claim of an approved request.

@@ -13,6 +13,7 @@
 //! | [`evaluation`] | quorum evaluation, with explanations and missing approvals |
 //! | [`changes`], [`impact`] | the effects of policy and membership changes, including unsatisfiable quorums |
 //! | [`gate`] | the decision on a newly opened request |
+//! | [`schedule`], [`options`], [`start`] | freeze calendars, planned starts, and the earliest time at which a request can run |
 //! | [`analysis`] | exhaustive policy analysis: findings, and whether an edit is weaker or stronger |
 //! | [`break_glass`] | sessions that bypass the gate, their limits and their mandatory review |
 //! | [`request`] | the request lifecycle: review, supersede, nudge, cancel, expire, claim, result |
@@ -87,10 +88,12 @@ mod list;
 pub mod machine_text;
 pub mod markdown;
 mod memo;
+mod mode;
 pub mod names;
 pub mod nearest;
 #[cfg(feature = "openapi")]
 mod openapi;
+pub mod options;
 pub mod payload;
 pub mod people;
 mod permission;
@@ -104,12 +107,14 @@ pub mod request;
 mod requesters;
 pub mod resources;
 pub mod samples;
+pub mod schedule;
 pub mod scim;
 mod scope;
 mod sessions;
 pub mod shared;
 pub mod simulation;
 pub mod single_sign_on;
+pub mod start;
 mod state;
 pub mod terminal;
 pub mod time;

@@ -1,13 +1,15 @@
 //! The reasons for refusing an operation. Clients rely on the messages in docs/rules.md, section 13. HTTP handlers map
 //! a refusal to a status code in one table outside this crate.
 
+use crate::Timestamp;
 use crate::ids::RequestId;
 use crate::people::Permission;
-use crate::policy::Policy;
+use crate::policy::{Policy, TicketRule};
 use crate::resources::{Environment, Freeze};
 use crate::sessions::OwedReview;
 use crate::state::StateName;
-use crate::time::length_in_words;
+use crate::time::{instant_in_words, length_in_words};
+use crate::zone::Tz;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -22,6 +24,13 @@ pub struct Violation {
     pub message: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<String>,
+    /// The name of the schedule that is closed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<String>,
+    /// The time at which the violation ends by itself, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub until: Option<Timestamp>,
 }
 
 impl Violation {
@@ -30,6 +39,8 @@ impl Violation {
             code: code.to_owned(),
             message: message.into(),
             policy: policy.map(|policy| policy.template.name.clone()),
+            schedule: None,
+            until: None,
         }
     }
 
@@ -41,9 +52,60 @@ impl Violation {
         Self::new(Self::REASON_REQUIRED_CODE, message, Some(policy))
     }
 
-    /// Returns whether giving a reason would resolve this violation.
+    /// Returns whether giving a reason would resolve this violation. A reason can name a ticket.
     pub fn is_reason_required(&self) -> bool {
-        self.code == Self::REASON_REQUIRED_CODE
+        matches!(self.code.as_str(), Self::REASON_REQUIRED_CODE | Self::TICKET_REQUIRED_CODE)
+    }
+
+    const TICKET_REQUIRED_CODE: &str = "ticket-required";
+
+    /// A matched policy requires a ticket, and the request names none that it accepts.
+    pub fn ticket_required(policy: &Policy, rule: &TicketRule) -> Self {
+        let message = t!(timing.ticket_required, policy = policy.template.name, examples = rule.examples());
+        Self::new(Self::TICKET_REQUIRED_CODE, message, Some(policy))
+    }
+
+    /// A schedule is closed. Without `until`, no opening was found.
+    pub fn window_closed(schedule: &str, until: Option<Timestamp>, zone: Tz) -> Self {
+        let message = match until {
+            Some(until) => t!(timing.window_closed, schedule, until = instant_in_words(until, zone)),
+            None => t!(timing.window_never_opens, schedule),
+        };
+        Self { schedule: Some(schedule.to_owned()), until, ..Self::new("window-closed", message, None) }
+    }
+
+    /// The request's planned start hasn't come.
+    pub fn before_start(start: Timestamp, zone: Tz) -> Self {
+        let message = t!(timing.before_start, start = instant_in_words(start, zone));
+        Self { until: Some(start), ..Self::new("too-early", message, None) }
+    }
+
+    /// A policy's cool-off of this `length` hasn't ended.
+    pub fn cool_off(policy: &Policy, length: TimeDelta, until: Timestamp) -> Self {
+        let message = t!(timing.cool_off, policy = policy.template.name, length = length_in_words(length));
+        Self { until: Some(until), ..Self::new("too-early", message, Some(policy)) }
+    }
+
+    /// The request's wait would end in the hours of a policy that it wasn't approved under.
+    pub fn in_policy_hours(policy: &Policy, until: Timestamp, zone: Tz) -> Self {
+        let message = t!(timing.in_policy_hours, policy = policy.template.name, until = instant_in_words(until, zone));
+        Self { until: Some(until), ..Self::new("too-early", message, Some(policy)) }
+    }
+
+    /// The request's artifact doesn't meet a policy's `requireSuccessIn`, for the reason `why`.
+    pub fn not_promoted(policy: &Policy, why: &str, until: Option<Timestamp>) -> Self {
+        let message = t!(timing.not_promoted, policy = policy.template.name, why);
+        Self { until, ..Self::new("not-promoted", message, Some(policy)) }
+    }
+
+    /// A policy has `requireSuccessIn`, and the request has nothing to look for. No wait changes that.
+    pub fn artifact_required(policy: &Policy, why: &str) -> Self {
+        Self { code: "artifact-required".to_owned(), ..Self::not_promoted(policy, why, None) }
+    }
+
+    /// Returns the text that a break-glass event records if a session skips this freeze or closed schedule.
+    pub fn skipped_text(&self) -> String {
+        self.schedule.as_ref().map_or_else(|| self.message.clone(), |schedule| t!(timing.skipped_schedule, schedule))
     }
 
     /// The code for a job whose starter is unknown or unproved.
@@ -119,9 +181,14 @@ impl Violation {
         Self::new(refusal.code(), refusal.to_string(), None)
     }
 
-    /// Returns whether the violation can clear without a change to the request: a freeze ends, or people approve again.
+    /// Returns whether the violation can clear without a change to the request: a wait ends, or people approve again.
     pub fn is_temporary(&self) -> bool {
-        matches!(self.code.as_str(), "environment-frozen" | "quorum-lost")
+        self.is_wait() || self.code == "quorum-lost"
+    }
+
+    /// Returns whether the violation only delays an approved request, whose approval doesn't expire meanwhile.
+    pub fn is_wait(&self) -> bool {
+        matches!(self.code.as_str(), "environment-frozen" | "window-closed" | "too-early" | "not-promoted")
     }
 
     /// Returns whether the violation prevents the request from ever running.
@@ -145,6 +212,9 @@ pub enum Refusal {
     /// The request is in a state that no longer allows a review, retraction or cancellation.
     #[error("{}", t!(refusals.closed, state = .0.phrase()))]
     Closed(StateName),
+    /// The reviewer can approve only in a stage that isn't open yet. Holds the stage that is.
+    #[error("{}", t!(timing.not_your_turn, stage = .0))]
+    NotYourTurn(u32),
     /// A newer request supersedes this one, and the approver didn't acknowledge it.
     #[error("{}", t!(refusals.superseded, newer = by))]
     Superseded {
@@ -236,6 +306,7 @@ impl Refusal {
             Self::NotEligible => "not-eligible",
             Self::AlreadyReviewed => "already-reviewed",
             Self::Closed(_) => "closed",
+            Self::NotYourTurn(_) => "not-your-turn",
             Self::Superseded { .. } => "superseded",
             Self::StepUpRequired => "step-up-required",
             Self::NotStale(_) => "not-stale",

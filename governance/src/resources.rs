@@ -4,10 +4,12 @@ mod cluster_gate;
 mod labels;
 mod lookup;
 mod place;
+mod schedules;
 
 pub use crate::scope::Scope;
 pub use cluster_gate::{GateMode, GateSettings};
 pub use place::Place;
+pub use schedules::{BoundSchedule, ScheduleBinding};
 
 use crate::Timestamp;
 use crate::action::{Action, Actions, Definition};
@@ -95,6 +97,7 @@ struct Resources {
     /// The labels of environments and clusters. Resources without labels have no entry.
     labels: BTreeMap<Place, Labels>,
     gates: BTreeMap<ClusterId, GateSettings>,
+    schedules: Shared<Vec<BoundSchedule>>,
 }
 
 impl Directory {
@@ -111,6 +114,7 @@ impl Directory {
             actions: Actions::default(),
             labels: BTreeMap::new(),
             gates: BTreeMap::new(),
+            schedules: Shared::default(),
         }))
     }
 

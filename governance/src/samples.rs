@@ -111,6 +111,9 @@ pub fn policy(number: u128, name: &str, scope: Scope, quorum: Quorum) -> Policy 
             require_step_up: false,
             allow_delegates: false,
             reminders: None,
+            stage: None,
+            wait_minutes: None,
+            require_success_in: None,
         },
     }
 }
@@ -153,6 +156,9 @@ pub fn production_gate_body() -> PolicyBody {
         require_step_up: false,
         allow_delegates: false,
         reminders: None,
+        stage: None,
+        wait_minutes: None,
+        require_success_in: None,
     }
 }
 

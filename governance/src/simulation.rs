@@ -5,8 +5,9 @@ use crate::Timestamp;
 use crate::danger::Assessment;
 use crate::evaluation::{ApproverSuggestion, Finding, PolicyVerdict, evaluate, feasibility};
 use crate::facts::Facts;
-use crate::gate::{self, Gate, GateDecision};
+use crate::gate::{Gate, GateDecision, Proposed};
 use crate::ids::{MemberId, OrgRoleId};
+use crate::options::RequestOptions;
 use crate::people::{OrgRole, Permission, Roster};
 use crate::policy::Approval;
 use crate::policy::approvers::{EligibilityReason, eligible};
@@ -40,10 +41,24 @@ pub fn dry_run_assessed(
     facts: &Facts,
     at: Timestamp,
 ) -> DryRun {
-    let decision =
-        gate::decide_assessed(facts, &input.actor(), input.action, &[input.target], assessment, &input.reason, at);
+    dry_run_with_options(input, &RequestOptions::default(), assessment, reviews, facts, at)
+}
+
+/// Like [`dry_run_assessed`], for a request with options.
+pub fn dry_run_with_options(
+    input: &RequestInput,
+    options: &RequestOptions,
+    assessment: Assessment,
+    reviews: &[(MemberId, Verdict)],
+    facts: &Facts,
+    at: Timestamp,
+) -> DryRun {
+    let (by, reason) = (&input.actor(), Some(input.reason.as_str()));
+    let decision = Proposed { by, actions: &[input.action], targets: &[input.target], assessment, reason, options }
+        .decide(facts, at);
     let authorized = facts_with_authorized_requester(input, facts);
-    let mut opened = Request::open_assessed(input.clone(), assessment, &authorized, at).map(|outcome| outcome.request);
+    let opened = Request::open_with_options(input.clone(), options.clone(), None, assessment, &authorized, at);
+    let mut opened = opened.map(|outcome| outcome.request);
     let mut results = Vec::new();
     for (by, verdict) in reviews {
         let reviewed = opened.clone().and_then(|request| request.review(facts, *by, *verdict, "", at));

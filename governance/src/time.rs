@@ -1,8 +1,8 @@
 //! Helpers for local days and for formatting durations.
 
 use crate::Timestamp;
-use crate::zone::Tz;
-use chrono::{NaiveDate, NaiveTime, TimeDelta, TimeZone};
+use crate::zone::{Tz, offset_in_words};
+use chrono::{NaiveDate, NaiveTime, Offset, TimeDelta, TimeZone};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
@@ -30,6 +30,12 @@ pub fn deserialize_optional_day<'de, D: Deserializer<'de>>(deserializer: D) -> R
 /// Formats a date, such as "12 December 2026".
 pub fn day_in_words(day: NaiveDate) -> String {
     day.format("%-d %B %Y").to_string()
+}
+
+/// Formats an instant with the offset that the zone has on that day, such as "Mon 4 Jan 2027, 08:00 UTC+1".
+pub fn instant_in_words(at: Timestamp, zone: Tz) -> String {
+    let local = at.with_timezone(&zone);
+    format!("{} {}", local.format("%a %-d %b %Y, %H:%M"), offset_in_words(local.offset().fix().local_minus_utc()))
 }
 
 /// Only durations shorter than this are shown with seconds.

@@ -76,6 +76,9 @@ pub fn policy(number: u64, quorum: Quorum, approvers: Option<Approvers>) -> Poli
     let template = Template {
         name: format!("policy {number}"),
         description: String::new(),
+        stage: None,
+        wait_minutes: None,
+        require_success_in: None,
         scope: Scope::Organization,
         actions: BTreeSet::new(),
         except_actions: BTreeSet::new(),

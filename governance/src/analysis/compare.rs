@@ -159,7 +159,7 @@ fn compare_at_places(
     }
 }
 
-/// Whether two templates are equal, ignoring their names, descriptions and reminders.
+/// Whether two templates are equal, ignoring their names, descriptions, reminders and stages.
 pub(super) fn has_same_rules(template: &Template, other: &Template) -> bool {
     let Template {
         name: _,
@@ -174,6 +174,9 @@ pub(super) fn has_same_rules(template: &Template, other: &Template) -> bool {
         require_step_up,
         allow_delegates,
         reminders: _,
+        stage: _,
+        wait_minutes,
+        require_success_in,
     } = template;
     *scope == other.scope
         && *actions == other.actions
@@ -184,6 +187,8 @@ pub(super) fn has_same_rules(template: &Template, other: &Template) -> bool {
         && *requester_can_approve == other.requester_can_approve
         && *require_step_up == other.require_step_up
         && *allow_delegates == other.allow_delegates
+        && *wait_minutes == other.wait_minutes
+        && *require_success_in == other.require_success_in
 }
 
 fn as_policy(template: &Template) -> Policy {
@@ -251,21 +256,32 @@ fn find_gap(
         }))
     };
     let quorum = &strict.template.quorum;
-    let outside = space.first_outside(&strict.coverage, &lenient.coverage).map(|cell| (cell, None)).or_else(|| {
-        let dangers = strict.template.conditions.changes.change_outside(lenient.template.conditions.changes)?;
-        Some((space.first(&strict.coverage)?, Some(dangers)))
+    let (strict_conditions, lenient_conditions) = (&strict.template.conditions, &lenient.template.conditions);
+    let outside =
+        space.first_outside(&strict.coverage, &lenient.coverage).map(|cell| (cell, ExampleScenario::default()));
+    let outside = outside.or_else(|| {
+        let scenario = match strict_conditions.changes.change_outside(lenient_conditions.changes) {
+            Some(dangers) => ExampleScenario { dangers: Some(dangers), ..ExampleScenario::default() },
+            None => {
+                let schedule = lenient_conditions.schedule_beyond(strict_conditions)?;
+                ExampleScenario { detail: t!(timing.example_schedule_open, schedule), ..ExampleScenario::default() }
+            }
+        };
+        Some((space.first(&strict.coverage)?, scenario))
     });
-    if let Some((cell, dangers)) = outside {
+    if let Some((cell, mut scenario)) = outside {
         if !quorum.asks_for_nothing() {
             return gap(
                 cell,
-                ExampleScenario { dangers, ..ExampleScenario::default() },
+                scenario,
                 t!(analysis.does_not_apply),
                 t!(analysis.needs, approvals = quorum.sentence(roster)),
             );
         }
-        if strict.template.conditions.require_reason {
-            let scenario = ExampleScenario { without_reason: true, dangers, ..ExampleScenario::default() };
+        let held_back = strict.template.holds_back_more_than(None);
+        if strict_conditions.require_reason || held_back.is_some() {
+            scenario.without_reason = strict_conditions.require_reason;
+            scenario.detail.extend(held_back);
             return gap(cell, scenario, t!(analysis.does_not_apply), t!(analysis.blocks).to_owned());
         }
     }
@@ -285,7 +301,8 @@ fn find_gap(
         }
     }
     let Some(cell) = space.first(&both) else { return GapSearchResult::None };
-    // The conditions bound to `_` decide which requests a version covers, which was compared above.
+    // The conditions bound to `_` decide which requests a version covers, which was compared above, or are part
+    // of `held_back`.
     let Conditions {
         environments: _,
         labels: _,
@@ -296,7 +313,10 @@ fn find_gap(
         changes: _,
         require_reason,
         unknown_trigger,
+        during: _,
+        require_ticket: _,
     } = strict.template.conditions;
+    let held_back = strict.template.holds_back_more_than(Some(lenient.template));
     let delegates = |version: &ComparedVersion| version.template.allow_delegates;
     // Step-up discards unconfirmed approvals, which doesn't matter if the quorum is empty.
     let stops_unconfirmed = strict.template.require_step_up && !quorum.asks_for_nothing();
@@ -304,6 +324,14 @@ fn find_gap(
         Some(approvals) if require_reason && !lenient.template.conditions.require_reason => {
             let scenario =
                 ExampleScenario { approvals: approvals.clone(), without_reason: true, ..ExampleScenario::default() };
+            gap(cell, scenario, t!(analysis.allows), t!(analysis.blocks).to_owned())
+        }
+        Some(approvals) if held_back.is_some() => {
+            let scenario = ExampleScenario {
+                approvals: approvals.clone(),
+                detail: held_back.unwrap_or_default(),
+                ..ExampleScenario::default()
+            };
             gap(cell, scenario, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if stops_unconfirmed && !lenient.template.require_step_up => {

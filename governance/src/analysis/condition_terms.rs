@@ -32,6 +32,8 @@ impl ConditionTerms {
                 changes: _,
                 require_reason: _,
                 unknown_trigger: _,
+                during: _,
+                require_ticket: _,
             } = conditions;
             mentioned.names.extend(conditions.environment_keys());
             for (label, values) in labels.iter() {

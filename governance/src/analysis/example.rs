@@ -88,7 +88,7 @@ impl<'a> ExampleBuilder<'a> {
             requester = requester_name,
             action = self.directory.actions().name(cell.action),
             target = target_name,
-            labels = self.describe_labels(&cell.target) + &change.unwrap_or_default(),
+            labels = self.describe_labels(&cell.target) + &change.unwrap_or_default() + &scenario.detail,
             when = when.unwrap_or_default(),
             reason = if scenario.without_reason { t!(analysis.without_reason) } else { "" },
             approvals,
@@ -146,6 +146,8 @@ pub(super) struct ExampleScenario {
     /// The member who must be the requester for the versions to differ. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
     pub(super) without_reason: bool,
+    /// A further circumstance, such as " without a ticket".
+    pub(super) detail: String,
     /// See [`Example::dangers`].
     pub(super) dangers: Option<Dangers>,
     /// Whether the approvers confirmed with neither a passkey nor a code.

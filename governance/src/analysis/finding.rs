@@ -23,6 +23,8 @@ pub enum PolicyFlaw {
     Twin,
     /// A stricter policy applies everywhere that this one does.
     Shadowed,
+    /// Some approvers are also in an earlier stage, so their one approval counts for both.
+    SeveralStages,
 }
 
 impl PolicyFlaw {
@@ -36,6 +38,7 @@ impl PolicyFlaw {
             Self::Unbound => t!(analysis.unbound_title),
             Self::Twin => t!(analysis.twin_title),
             Self::Shadowed => t!(analysis.shadowed_title),
+            Self::SeveralStages => t!(timing.several_stages_title),
         }
     }
 }

@@ -12,6 +12,8 @@ use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::names::{key, same};
 use crate::nearest::nearest;
+use crate::people::summarize_names;
+use crate::policy::approvers::{eligibility, eligible};
 use crate::policy::production::PRODUCTION;
 use crate::policy::{Conditions, Mode, Place, Policy, Scope, Template, UnknownTrigger};
 use crate::resources::{Directory, Environment};
@@ -47,6 +49,7 @@ pub fn findings_within(facts: &Facts, now: Timestamp, budget: &SearchBudget) -> 
         all.extend(check_unknown_environments(current.policy, &known_environments, &facts.directory));
         all.extend(check_unknown_labels(current.policy, &labels));
         all.extend(check_unbound(current));
+        all.extend(check_several_stages(current, &analyzed, &space, facts));
         all.extend(check_redundant(index, &analyzed, &space, facts, budget));
     }
     all
@@ -186,7 +189,9 @@ fn check_unknown_environments(
     known: &BTreeMap<String, &str>,
     directory: &Directory,
 ) -> Vec<PolicyFinding> {
-    let names = policy.template.conditions.environments.iter().filter(|name| !known.contains_key(&key(name)));
+    let upstream = policy.template.require_success_in.iter().flat_map(|rule| &rule.environments);
+    let names =
+        policy.template.conditions.environments.iter().chain(upstream).filter(|name| !known.contains_key(&key(name)));
     // An organization-wide policy can name production before any production environment exists.
     let is_future_production = |name: &&String| policy.template.scope == Scope::Organization && same(name, PRODUCTION);
     let finding = |name: &String| {
@@ -195,14 +200,44 @@ fn check_unknown_environments(
         let aliased = directory.environments().find(is_named).map(|found| found.name.as_str());
         let suggestion = aliased.or_else(|| nearest(name, known.values().copied()));
         let suggestion = suggestion.map(|suggestion| t!(analysis.did_you_mean, name = suggestion));
+        let (says, advice) = if policy.template.conditions.environments.contains(name) {
+            (t!(analysis.unknown_environment, name), t!(analysis.unknown_environment_advice))
+        } else {
+            (t!(timing.unknown_upstream, name), t!(timing.unknown_upstream_advice))
+        };
         PolicyFinding::new(
             PolicyFlaw::UnknownEnvironment,
             policy,
-            t!(analysis.unknown_environment, name),
-            suggestion.unwrap_or_else(|| t!(analysis.unknown_environment_advice).to_owned()),
+            says,
+            suggestion.unwrap_or_else(|| advice.to_owned()),
         )
     };
     names.filter(|name| !is_future_production(name)).map(finding).collect()
+}
+
+/// Names the members who can approve for this policy and for one in an earlier stage of the same requests.
+fn check_several_stages(
+    current: &AnalyzedPolicy,
+    all: &[AnalyzedPolicy],
+    space: &Space,
+    facts: &Facts,
+) -> Option<PolicyFinding> {
+    let (stage, roster) = (current.policy.template.stage?, &facts.roster);
+    let mut earlier = all.iter().filter(|other| {
+        other.policy.template.stage.is_some_and(|earlier| earlier < stage)
+            && space.first(&current.enforced_coverage.intersection(&other.enforced_coverage)).is_some()
+    });
+    earlier.find_map(|other| {
+        let members = eligible(current.policy, None, roster).map(|(member, _)| member);
+        let in_both = members.filter(|member| eligibility(other.policy, member.id, None, roster).is_eligible());
+        let names: Vec<&str> = in_both.map(|member| member.name.as_str()).collect();
+        (!names.is_empty()).then(|| {
+            let people = summarize_names(names.iter().copied(), names.len() as u64);
+            let says = t!(timing.several_stages, people, policy = other.name());
+            let advice = t!(timing.several_stages_advice).to_owned();
+            PolicyFinding::new(PolicyFlaw::SeveralStages, current.policy, says, advice).with_other(other.policy)
+        })
+    })
 }
 
 fn check_unbound(analyzed: &AnalyzedPolicy) -> Option<PolicyFinding> {
@@ -274,11 +309,17 @@ fn shadows(
         changes,
         require_reason,
         unknown_trigger,
+        during: _,
+        require_ticket: _,
     } = shadow.policy.template.conditions;
+    let (shadow_template, shadowed_template) = (&shadow.policy.template, &shadowed.policy.template);
     let step_up = |analyzed: &AnalyzedPolicy| analyzed.policy.template.require_step_up;
     let delegates = |analyzed: &AnalyzedPolicy| analyzed.policy.template.allow_delegates;
     (require_reason || !shadowed.policy.template.conditions.require_reason)
         && (step_up(shadow) || !step_up(shadowed) || shadowed.policy.template.quorum.asks_for_nothing())
+        && shadow_template.conditions.schedule_beyond(&shadowed_template.conditions).is_none()
+        && shadowed_template.holds_back_more_than(Some(shadow_template)).is_none()
+        && shadow_template.stage == shadowed_template.stage
         && (delegates(shadowed) || !delegates(shadow))
         && UnknownTrigger::covers(unknown_trigger, shadowed.policy.template.conditions.unknown_trigger)
         && shadowed.policy.template.conditions.changes.change_outside(changes).is_none()

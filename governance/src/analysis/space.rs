@@ -4,7 +4,7 @@
 //! target's environment name and labels, and the local weekday and hour. A few thousand points therefore represent
 //! every request in a year, and can be searched exhaustively. Every point is a valid request.
 //!
-//! The `changes` condition isn't a dimension. Every point stands for a request without a payload, which meets any such
+//! The conditions `changes` and `during` aren't dimensions. Every point stands for a request that meets any such
 //! condition. `compare` and `findings` compare these conditions separately.
 //!
 //! An organization can have hundreds of custom actions. An action's valid targets depend only on its target kinds, so

@@ -2,14 +2,17 @@
 
 use super::DocumentIssue;
 use super::facts::{not_found_message, unknown_cluster, unknown_project};
-use super::file::{CaseEntry, CaseExpectations, ExpectedReviewResult, ReviewEntry, TargetEntry, TestDocument};
+use super::file::{
+    CaseEntry, CaseExpectations, ExpectedReviewResult, RequestEntry, ReviewEntry, TargetEntry, TestDocument,
+};
 use crate::Timestamp;
 use crate::danger::{Assessment, Danger};
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId};
 use crate::names;
+use crate::options::{OptionsBody, RequestOptions};
 use crate::payload;
-use crate::request::{RequestInput, Verdict};
+use crate::request::{ArtifactHistory, ArtifactRun, RequestInput, Verdict};
 use crate::resources::{Directory, Target};
 use crate::yaml::Path;
 use std::collections::BTreeSet;
@@ -20,6 +23,8 @@ pub(super) struct ResolvedCase {
     pub path: Path,
     pub name: String,
     pub input: RequestInput,
+    pub options: RequestOptions,
+    pub history: ArtifactHistory,
     pub assessment: Assessment,
     pub at: Timestamp,
     pub reviews: Vec<ResolvedReview>,
@@ -73,13 +78,26 @@ fn resolve_case(
         };
         Assessment::certain(words.iter().filter_map(parse).collect())
     });
+    let (request, target) = (&entry.request, target.ok()?);
+    let options = OptionsBody {
+        not_before: request.not_before.clone(),
+        not_after: request.not_after.clone(),
+        artifact: Some(t!(policy_tests.artifact).to_owned()),
+        ticket: request.ticket.clone(),
+    };
+    let options = options.check(request.action, &target, facts, request.at).map_err(|found| {
+        errors
+            .extend(found.0.into_iter().map(|error| DocumentIssue::new(request_path.key(&error.field), error.message)));
+    });
     Some(ResolvedCase {
+        history: resolve_history(request, &target, &request_path.key("succeededIn"), facts, errors),
+        options: options.ok()?,
         assessment,
         input: RequestInput {
             id: RequestId(Uuid::from_u128(1)),
             number: 1,
             action: entry.request.action,
-            target: target.ok()?,
+            target,
             touches: Default::default(),
             requester: requester?,
             token: None,
@@ -95,6 +113,29 @@ fn resolve_case(
         reviews: reviews.into_iter().collect::<Option<_>>()?,
         expect: normalize_names(&entry.expect, document),
     })
+}
+
+fn resolve_history(
+    request: &RequestEntry,
+    target: &Target,
+    path: &Path,
+    facts: &Facts,
+    errors: &mut Vec<DocumentIssue>,
+) -> ArtifactHistory {
+    let mut history = ArtifactHistory::default();
+    for (name, at) in request.succeeded_in.iter() {
+        let run =
+            ArtifactRun { request: RequestId(Uuid::nil()), number: 0, succeeded: true, at: at.0, replaced_at: None };
+        match facts.directory.find_environment(target.project, name).map(|environment| environment.id) {
+            None => errors.push(DocumentIssue::new(
+                path.key(name),
+                facts.directory.environment_lookup_error(target.project, name),
+            )),
+            Some(id) if Some(id) == target.environment => history.on_target = Some(run),
+            Some(id) => drop(history.runs.insert(id, run)),
+        }
+    }
+    history
 }
 
 fn resolve_review(

@@ -4,6 +4,7 @@ use super::case::ResolvedCase;
 use super::explain::CaseExplainer;
 use super::file::{CaseExpectations, ExpectedReviewResult, ExpectedState};
 use super::report::{Difference, ReportValue};
+use crate::Timestamp;
 use crate::evaluation::{PolicyVerdict, evaluate};
 use crate::facts::Facts;
 use crate::policy::approvers::eligible;
@@ -45,6 +46,18 @@ pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -
         });
         compare_sets("eligible", expected, eligible_names.collect(), |name| explainer.explain_eligibility(name))
     });
+    let start = actual.opened.as_ref().ok().map(|request| request.earliest_start(facts, case.at));
+    let reasons = start.as_ref().map_or(&actual.decision.violations, |start| &start.reasons);
+    let explain_start = || reasons.iter().map(|reason| reason.message.clone()).collect::<Vec<_>>();
+    let waits_for = expect.waits_for.as_ref().and_then(|expected| {
+        compare_sets("waitsFor", expected, violation_codes(reasons).collect(), |_| explain_start())
+    });
+    let starts_at = expect.starts_at.and_then(|expected| {
+        let format = |at: Timestamp| at.with_timezone(&facts.settings.timezone).to_rfc3339();
+        let earliest = reasons.iter().try_fold(case.at, |at, reason| Some(at.max(reason.until?)));
+        let actual = earliest.map_or_else(|| t!(policy_tests.none).to_owned(), format);
+        compare_values("startsAt", &format(expected.0), &actual, explain_start)
+    });
     let reviews = case.reviews.iter().zip(&actual.reviews).enumerate().filter_map(|(number, (review, received))| {
         let expected = review.expect?.as_str();
         let actual = format_review_result(received);
@@ -53,7 +66,11 @@ pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -
             || received.as_ref().err().map(|refusal| format!("{name}: {refusal}")).into_iter().collect();
         compare_values(&format!("reviews[{number}].expect"), expected, &actual, refusal_messages)
     });
-    [gate, state, policies, unsatisfied, violations, eligible].into_iter().flatten().chain(reviews).collect()
+    [gate, state, policies, unsatisfied, violations, eligible, waits_for, starts_at]
+        .into_iter()
+        .flatten()
+        .chain(reviews)
+        .collect()
 }
 
 /// Returns the matched enforced policies, even if the request was blocked.

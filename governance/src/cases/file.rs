@@ -9,6 +9,7 @@ use crate::people::Permission;
 use crate::policy::PolicyBody;
 use crate::policy_file::BindingEntry;
 use crate::request::{StateName, Verdict};
+use crate::schedule::ScheduleBody;
 use crate::wire::break_glass::ScopeBody;
 use crate::zone::Tz;
 use serde::de::value::MapAccessDeserializer;
@@ -30,6 +31,8 @@ pub(super) struct TestDocument {
     pub clusters: OrderedEntries<ClusterEntry>,
     #[serde(default)]
     pub actions: Vec<ActionBody>,
+    #[serde(default)]
+    pub schedules: Vec<ScheduleBody>,
     #[serde(default)]
     pub policies: Vec<PolicyBody>,
     #[serde(default)]
@@ -108,7 +111,7 @@ pub(super) struct CaseEntry {
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct RequestEntry {
     pub requester: String,
     pub action: Action,
@@ -121,7 +124,16 @@ pub(super) struct RequestEntry {
     pub changes: Option<Vec<String>>,
     #[serde(deserialize_with = "deserialize_timestamp")]
     pub at: Timestamp,
+    pub not_before: Option<String>,
+    pub not_after: Option<String>,
+    pub ticket: Option<String>,
+    /// The times at which the request's artifact succeeded in environments of its project.
+    #[serde(default)]
+    pub succeeded_in: OrderedEntries<TimestampField>,
 }
+
+#[derive(Clone, Copy, Deserialize)]
+pub(super) struct TimestampField(#[serde(deserialize_with = "deserialize_timestamp")] pub Timestamp);
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -146,6 +158,7 @@ pub(super) enum ExpectedReviewResult {
     NotEligible,
     AlreadyReviewed,
     Closed,
+    NotYourTurn,
 }
 
 impl ExpectedReviewResult {
@@ -156,13 +169,14 @@ impl ExpectedReviewResult {
             Self::NotEligible => "not-eligible",
             Self::AlreadyReviewed => "already-reviewed",
             Self::Closed => "closed",
+            Self::NotYourTurn => "not-your-turn",
         }
     }
 }
 
 /// A test case's expectations. Missing fields aren't checked.
 #[derive(Clone, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
+#[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub(super) struct CaseExpectations {
     pub gate: Option<Gate>,
     pub state: Option<ExpectedState>,
@@ -170,6 +184,8 @@ pub(super) struct CaseExpectations {
     pub unsatisfied: Option<BTreeSet<String>>,
     pub violations: Option<BTreeSet<String>>,
     pub eligible: Option<BTreeSet<String>>,
+    pub waits_for: Option<BTreeSet<String>>,
+    pub starts_at: Option<TimestampField>,
 }
 
 /// The states that a request can be in after it's opened and reviewed.
@@ -238,8 +254,6 @@ fn deserialize_timestamp<'de, D: Deserializer<'de>>(deserializer: D) -> Result<T
 }
 
 fn deserialize_optional_timestamp<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
-    #[derive(Deserialize)]
-    struct TimestampField(#[serde(deserialize_with = "deserialize_timestamp")] Timestamp);
     Ok(Option::<TimestampField>::deserialize(deserializer)?.map(|instant| instant.0))
 }
 

@@ -14,16 +14,18 @@
 //! | `projects` | by name: `environments`, by name: `cluster`, `labels`, and `frozen`: true, or `{ reason }` |
 //! | `clusters` | by name: `labels`, and `environment`, the environment name that conditions see if the target is only the cluster |
 //! | `actions` | custom actions, with the fields of [`crate::action::ActionBody`]. Only `key` is required |
+//! | `schedules` | schedules, with the fields of [`crate::schedule::ScheduleBody`] |
 //! | `policies` | policies, with the fields of [`crate::policy::PolicyBody`]. An empty quorum can't be saved in the product, but only causes a warning here |
-//! | `bindings` | `policy`, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
+//! | `bindings` | `policy` or `schedule`, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
 //! | `breakGlass` | sessions: `holder`, `actions`, `scope` (`organization: true`, lists of `projects`, `environments`, `clusters`), `from` (inclusive), `until` (exclusive), and optionally `revokedAt`. A session that can't cover any request causes a warning |
 //! | `cases` | at least one: `name`, `request`, `reviews`, `expect` |
 //!
 //! A `request` has `requester`, `action`, `target` (`project`, `environment`, `cluster`, or none for the organization),
 //! `reason`, `changes` (the dangers in its payload; omit it for no payload) and `at`, the RFC 3339 time of the request
-//! and all its reviews. Policy tests don't check that the requester
+//! and all its reviews. It can have `notBefore`, `notAfter`, `ticket`, and `succeededIn`: the time at which its artifact
+//! succeeded, by environment. Policy tests don't check that the requester
 //! is active and has permission, or that the target is valid for the action. A review has `by`, `verdict` (approve or
-//! reject) and optionally `expect`: recorded, not-eligible, already-reviewed or closed.
+//! reject) and optionally `expect`: recorded, not-eligible, already-reviewed, closed or not-your-turn.
 //!
 //! # Expectations
 //!
@@ -38,6 +40,8 @@
 //! | `unsatisfied` | the names of the matched enforced policies whose quorum isn't met after the reviews |
 //! | `violations` | the codes of the violations that block the request |
 //! | `eligible` | the members who can approve for at least one matched enforced policy |
+//! | `waitsFor` | the codes of the reasons why the request can't run at once if it's approved at `at` |
+//! | `startsAt` | the earliest time at which it can run then |
 //!
 //! As an exception, an empty `unsatisfied` is ignored together with `state: pending`, which contradicts it. Imported
 //! cases have this combination if their source names no policy.
@@ -54,7 +58,7 @@ pub use crate::yaml::Problem;
 pub use report::{CaseReport, Difference, Report, ReportValue};
 
 use crate::policy_file::empty_approvers_warnings;
-use crate::simulation::dry_run_assessed;
+use crate::simulation::dry_run_with_options;
 use crate::yaml::{Path, locate, parse_documents};
 use file::TestDocument;
 
@@ -93,7 +97,9 @@ pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
         report.warnings.extend(empty_approvers_warnings(text, number, &read.tree));
         for case in cases {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();
-            let actual = dry_run_assessed(&case.input, case.assessment, &reviews, &facts, case.at);
+            let mut actual =
+                dry_run_with_options(&case.input, &case.options, case.assessment, &reviews, &facts, case.at);
+            actual.opened.iter_mut().for_each(|request| request.history = Some(case.history.clone()));
             let differences = compare::differences(&case, &actual, &facts);
             // Finding the line parses the file again, so do it only for failed cases.
             let line = (!differences.is_empty()).then(|| locate(text, number, &case.path).0);

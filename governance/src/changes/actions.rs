@@ -5,9 +5,9 @@ use crate::action::{Action, CustomAction, Definition};
 use crate::event::Happening;
 use crate::letters::capital;
 use crate::payload::Digest;
-use crate::policy::Template;
 use crate::policy::describe::FieldChange;
-use crate::resources::Target;
+use crate::policy::{Mode, Template};
+use crate::resources::{BoundSchedule, Target};
 
 impl PolicyWorkingCopy<'_> {
     pub(super) fn create_action(&mut self, action: &CustomAction) -> Result<ChangeEvent, ChangeError> {
@@ -45,6 +45,9 @@ impl PolicyWorkingCopy<'_> {
         }
         if let Some(policy) = self.set.by_name().into_iter().find(|policy| mentions_action(&policy.template, action)) {
             return Err(ChangeError::Conflict(t!(actions.named_by_policy, policy = policy.template.name, action)));
+        }
+        if let Some(bound) = self.schedules.iter().find(|bound| bound.schedule.mentions(action)) {
+            return Err(ChangeError::Conflict(t!(schedules.action_named, schedule = bound.schedule.name)));
         }
         Ok(Some(self.put_action(CustomAction { archived: true, ..before }, Happening::ActionArchived)))
     }
@@ -86,7 +89,7 @@ impl PolicyWorkingCopy<'_> {
         }
     }
 
-    /// Checks that the new definition doesn't let requests bypass a policy or an active freeze.
+    /// Checks that the new definition doesn't let requests bypass a policy, a schedule or an active freeze.
     fn check_no_bypass(&self, before: &Definition, after: &Definition) -> Result<(), ChangeError> {
         if let Some(loss) = self.set.loss_from_redefinition(after, &self.facts.directory) {
             return Err(ChangeError::Conflict(t!(
@@ -97,6 +100,14 @@ impl PolicyWorkingCopy<'_> {
             )));
         }
         let lifted = before.blocked_by_freeze && !after.blocked_by_freeze;
+        let would_escape = |bound: &&BoundSchedule| {
+            bound.bindings.iter().any(|binding| binding.mode == Mode::Enforce)
+                && bound.schedule.covers(after.action, true)
+                && !bound.schedule.covers(after.action, false)
+        };
+        if let Some(bound) = self.schedules.iter().filter(|_| lifted).find(would_escape) {
+            return Err(ChangeError::Conflict(t!(schedules.action_covered, schedule = bound.schedule.name)));
+        }
         let frozen = self.facts.directory.environments().find(|environment| lifted && environment.freeze.is_some());
         match frozen {
             Some(environment) => Err(ChangeError::Conflict(t!(

@@ -1,5 +1,6 @@
 //! The targets that a policy change affects, and the target of the request for that change.
 
+use super::schedules::affected_places;
 use crate::facts::Facts;
 use crate::policy::{Change, ChangeSet, Place};
 use crate::resources::{Directory, Target};
@@ -29,6 +30,8 @@ impl ChangeSet {
                 Change::Save { policy, .. } | Change::Archive { policy } => {
                     set.bindings_of(*policy).map(|binding| binding.place).collect()
                 }
+                Change::SaveSchedule { next } => affected_places(next.id, Some(next), facts),
+                Change::ArchiveSchedule { schedule } => affected_places(*schedule, None, facts),
                 Change::Bind { place, .. } => vec![*place],
                 Change::SetMode { binding, .. } | Change::Unbind { binding } => {
                     place_of(*binding).into_iter().collect()

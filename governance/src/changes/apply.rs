@@ -6,7 +6,7 @@ use crate::facts::Facts;
 use crate::ids::{BindingId, TemplateId};
 use crate::names;
 use crate::policy::{Binding, Change, ChangeSet, Place, Policy, PolicySet, Template};
-use crate::resources::{Directory, Target};
+use crate::resources::{BoundSchedule, Target};
 
 #[derive(Clone, Debug)]
 pub struct AppliedChanges {
@@ -53,7 +53,7 @@ impl ChangeSet {
     /// Applies all changes to a copy of the state, or fails on the first error.
     pub fn apply(&self, facts: &Facts) -> Result<AppliedChanges, ChangeError> {
         let (set, actions) = (PolicySet::clone(&facts.policies), facts.directory.actions().clone());
-        let mut edit = PolicyWorkingCopy { set, actions, facts };
+        let mut edit = PolicyWorkingCopy { set, actions, schedules: facts.directory.schedules().to_vec(), facts };
         let mut steps = Vec::new();
         for change in &self.changes {
             if let Some(ChangeEvent { subject, place, happening }) = edit.apply_change(change)? {
@@ -88,6 +88,7 @@ impl ChangeEvent {
 pub(super) struct PolicyWorkingCopy<'a> {
     pub set: PolicySet,
     pub actions: Actions,
+    pub schedules: Vec<BoundSchedule>,
     pub facts: &'a Facts,
 }
 
@@ -131,12 +132,15 @@ impl PolicyWorkingCopy<'_> {
             Change::ArchiveAction { action } => return self.archive_action(*action),
             Change::RestoreAction { action } => return self.restore_action(*action),
             Change::SetGate { cluster, base, settings } => return self.set_gate(*cluster, *base, settings),
+            Change::SaveSchedule { next } => return self.save_schedule(next),
+            Change::ArchiveSchedule { schedule } => self.archive_schedule(*schedule)?,
         };
         Ok(Some(event))
     }
 
     fn create(&mut self, id: TemplateId, template: &Template) -> Result<ChangeEvent, ChangeError> {
         self.check_name_available(id, &template.name)?;
+        self.check_schedule_exists(template)?;
         self.check_actions_available(template, None)?;
         self.set.policies.push(Policy { id, version: 1, template: template.clone() });
         Ok(ChangeEvent::for_policy(&template.name, Happening::PolicyCreated { version: 1 }))
@@ -154,6 +158,7 @@ impl PolicyWorkingCopy<'_> {
             return Err(ChangeError::Field("scope", message));
         }
         self.check_name_available(id, &template.name)?;
+        self.check_schedule_exists(template)?;
         self.check_actions_available(template, self.set.policy(id).map(|policy| &policy.template))?;
         let Some(policy) = self.set.policies.iter_mut().find(|policy| policy.id == id) else {
             return Err(ChangeError::Gone(t!(policy_changes.gone_policy)));
@@ -179,7 +184,7 @@ impl PolicyWorkingCopy<'_> {
             let message = t!(policy_changes.wrong_level, policy = name, scope);
             return Err(ChangeError::Field(binding.place.scope().word(), message));
         }
-        if !place_exists(&binding.place, &self.facts.directory) {
+        if !binding.place.exists(&self.facts.directory) {
             return Err(ChangeError::Gone(binding.place.scope().word()));
         }
         if self.set.bindings_of(binding.policy).any(|known| known.place == binding.place) {
@@ -214,14 +219,5 @@ impl PolicyWorkingCopy<'_> {
             return Err(ChangeError::Field("name", t!(policy_changes.name_taken).to_owned()));
         }
         Ok(())
-    }
-}
-
-fn place_exists(place: &Place, directory: &Directory) -> bool {
-    match *place {
-        Place::Organization => true,
-        Place::Project(id) => directory.project(id).is_some(),
-        Place::Cluster(id) => directory.cluster(id).is_some(),
-        Place::Environment(id) => directory.environment(id).is_some(),
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod actions;
 mod affected_targets;
 mod apply;
 pub(crate) mod cluster_gate;
+pub(crate) mod schedules;
 mod warnings;
 
 pub use apply::{AppliedChanges, ChangeError, ChangeStep};
@@ -19,6 +20,7 @@ impl ChangeSet {
     pub fn with_current_versions(&self, facts: &Facts) -> Option<Self> {
         let replaces = |change: &Change| {
             matches!(change, Change::Save { .. } | Change::ChangeAction { .. } | Change::SetGate { .. })
+                || matches!(change, Change::SaveSchedule { next } if next.version > 1)
         };
         let with_current = |change: &Change| match change {
             Change::Save { policy, base, template } => {
@@ -32,6 +34,9 @@ impl ChangeSet {
             Change::SetGate { cluster, base, .. } => {
                 let settings = facts.directory.gate(*cluster).cloned().unwrap_or_default();
                 Change::SetGate { cluster: *cluster, base: *base, settings }
+            }
+            Change::SaveSchedule { next } => {
+                Change::SaveSchedule { next: facts.directory.schedule(next.id).unwrap_or(next).clone() }
             }
             other => other.clone(),
         };

@@ -16,9 +16,10 @@ use std::collections::BTreeSet;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PolicyWarning {
     /// A machine-readable code. For a policy, a code from `GET /approval-policies/analysis`, `cannot-be-satisfied` or
-    /// `not-for-everyone`. For an action, `ignored-in-schema` or `lower-risk`.
+    /// `not-for-everyone`. For an action, `ignored-in-schema` or `lower-risk`. For a schedule, `never-opens` or
+    /// `never-closes`.
     pub code: String,
-    /// The name of the policy or action.
+    /// The name of the policy, action or schedule.
     pub policy: String,
     /// A description of the problem, and advice for fixing it.
     pub says: String,
@@ -27,7 +28,8 @@ pub struct PolicyWarning {
 impl ChangeSet {
     /// Returns warnings about the actions and policies that the changes create, save, bind or unbind.
     pub fn warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
-        self.changes.iter().flat_map(action_warnings).chain(self.policy_warnings(facts, now)).collect()
+        let schedules = self.changes.iter().filter_map(|change| schedule_warning(change, now));
+        self.changes.iter().flat_map(action_warnings).chain(schedules).chain(self.policy_warnings(facts, now)).collect()
     }
 
     /// Returns warnings about the changed policies, or none if the changes can't be applied.
@@ -46,6 +48,12 @@ impl ChangeSet {
         }
         warnings
     }
+}
+
+fn schedule_warning(change: &Change, now: Timestamp) -> Option<PolicyWarning> {
+    let Change::SaveSchedule { next } = change else { return None };
+    let (code, says) = next.schedule.finding(now)?;
+    Some(PolicyWarning { code: code.to_owned(), policy: next.schedule.name.clone(), says: says.to_owned() })
 }
 
 fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
@@ -78,7 +86,9 @@ fn affected_policy(change: &Change, policies: &PolicySet) -> Option<TemplateId> 
         | Change::ChangeAction { .. }
         | Change::ArchiveAction { .. }
         | Change::RestoreAction { .. }
-        | Change::SetGate { .. } => None,
+        | Change::SetGate { .. }
+        | Change::SaveSchedule { .. }
+        | Change::ArchiveSchedule { .. } => None,
     }
 }
 

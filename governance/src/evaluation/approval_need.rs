@@ -1,6 +1,7 @@
 //! Determines which requests need a particular member's approval.
 
 use super::contributors::{can_contribute, can_contribute_alone};
+use super::open_stage;
 use crate::ids::MemberId;
 use crate::memo::{ApprovalNeedKey, MemberProfile};
 use crate::people::{Permission, Requesters, Roster};
@@ -9,6 +10,7 @@ use std::collections::BTreeSet;
 
 /// Checks whether requests need one member's approval, given directly or by a delegate. An approval is needed if it can
 /// contribute to satisfying all of a request's policies (see [`can_contribute`]). Being eligible isn't enough.
+/// Policies whose stage isn't open yet are left out.
 ///
 /// The approval alone usually decides the check. Otherwise the result is cached per roster, because thousands of
 /// requests often share the same policies and equivalent approvers. Requests with a delegated approval aren't cached.
@@ -34,6 +36,10 @@ impl<'a> ApprovalNeedCheck<'a> {
         approved: &BTreeSet<Approval>,
         requester: impl Into<Requesters>,
     ) -> bool {
+        let requester: Requesters = requester.into();
+        let stage = open_stage(policies, approved.iter().copied(), requester, self.roster);
+        let asked: Vec<&Policy> = policies.iter().copied().filter(|policy| policy.is_asked_in(stage)).collect();
+        let policies = asked.as_slice();
         let matters = |id: MemberId| approved.iter().chain([&self.approval]).any(|one| [one.of, one.by].contains(&id));
         let requester = self.roster.counted_requesters(requester).filter(matters);
         if let Some(answer) = can_contribute_alone(policies, approved, self.approval, requester, self.roster) {

@@ -7,6 +7,7 @@ pub mod feasibility;
 mod grouped_needs;
 pub mod matching;
 pub mod smallest;
+mod stages;
 pub mod suggestion;
 mod supply;
 
@@ -17,6 +18,7 @@ pub use evaluate::{MissingRequirement, PolicyVerdict, evaluate};
 pub use feasibility::{Feasibility, FeasibilityOutlook, blocked_requesters, feasibility, outlook};
 pub use grouped_needs::GroupedNeed;
 pub use smallest::{BoundedSearchResult, SearchBudget, SmallestApproverSet, find_at_most, smallest, smallest_within};
+pub use stages::open_stage;
 pub use suggestion::{ApproverSlot, ApproverSuggestion, suggest_approvers};
 pub(crate) use supply::ApproverPool;
 

@@ -7,6 +7,7 @@ use crate::execution::GiveUpReason;
 use crate::factor::Factor;
 use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClaimId, MemberId, TeamId, TemplateId};
+use crate::options::RequestOptions;
 use crate::policy::{Mode, Policy};
 use crate::refusal::Violation;
 use crate::state::{Basis, StateName, Verdict};
@@ -111,6 +112,12 @@ happenings! {
         resubmission_of: Option<u64>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         triggered_by: Option<TriggerRef>,
+        /// The planned start and end, the artifact and the tickets.
+        #[serde(default, skip_serializing_if = "RequestOptions::is_empty")]
+        options: RequestOptions,
+        /// The closed schedules that would have blocked the request if they weren't only observed.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        observed_schedules: Vec<String>,
     };
     RequestReviewed = "request.reviewed", t!(event_titles.request_reviewed), {
         verdict: Verdict,
@@ -171,6 +178,13 @@ happenings! {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unconfirmed: Vec<MemberRef>,
     };
+    RequestWaiting = "request.waiting", t!(event_titles.request_waiting), {
+        /// The earliest start, if it's known.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        until: Option<Timestamp>,
+        violations: Vec<Violation>,
+    };
+    RequestReady = "request.ready", t!(event_titles.request_ready);
     RequestResumed = "request.resumed", t!(event_titles.request_resumed);
     OlderAllowed = "request.older_allowed", t!(event_titles.older_allowed), {
         /// The number of the newer request that has run.
@@ -277,6 +291,9 @@ happenings! {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         by_administrator: bool,
     };
+    ScheduleCreated = "schedule.created", t!(event_titles.schedule_created), { change: String };
+    ScheduleChanged = "schedule.changed", t!(event_titles.schedule_changed), { version: u32, change: String };
+    ScheduleArchived = "schedule.archived", t!(event_titles.schedule_archived);
     ActionCreated = "action.created", t!(event_titles.action_created);
     ActionChanged = "action.changed", t!(event_titles.action_changed), { change: String };
     ActionArchived = "action.archived", t!(event_titles.action_archived);

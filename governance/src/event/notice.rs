@@ -118,6 +118,7 @@ impl Notice<'_> {
         let Some(AttributedEvent { actor, happening }) = self.deed else { return request_label.to_owned() };
         match happening {
             Happening::RequestApproved { .. } => t!(notifications.approved, request = request_label),
+            Happening::RequestReady => t!(timing.notice_ready, request = request_label),
             Happening::RequestRejected => t!(notifications.rejected, request = request_label, actor),
             Happening::RequestCancelled { .. } => t!(notifications.cancelled, request = request_label, actor),
             Happening::RequestClaimed { executor: Some(executor_name), .. } => {
@@ -201,6 +202,7 @@ fn outcome_phrase(happening: &Happening) -> Option<&'static str> {
             return Some(t!(notifications.was_approved));
         }
         Happening::RequestReopened { .. } => return Some(t!(notifications.is_pending_again)),
+        Happening::RequestReady => return Some(t!(timing.can_run_now)),
         Happening::RequestSuperseded { .. } => return Some(t!(notifications.was_superseded)),
         Happening::ClaimRefused { .. } => return Some(t!(notifications.could_not_run)),
         Happening::RequestReviewed { verdict: Verdict::Reject, .. } => Some(StateName::Rejected),

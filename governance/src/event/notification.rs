@@ -68,12 +68,13 @@ impl NotificationKind {
     pub(crate) fn for_event(event: &Event, after: StateName) -> Option<Self> {
         match event.happening.kind() {
             // A caller sees its own refused claim, but a refused claim by Countersign needs a notification. If the
-            // refusal also removes the approval, that loss is notified instead. Countersign doesn't retry by itself, so
-            // no refusal is notified twice.
+            // refusal also removes the approval, that loss is notified instead. Countersign doesn't retry a refused
+            // claim, so no refusal is notified twice.
             EventKind::ClaimRefused if event.actor == Actor::System && after == StateName::Approved => {
                 Some(Self::Decided)
             }
             EventKind::RequestApproved
+            | EventKind::RequestReady
             | EventKind::RequestRejected
             | EventKind::RequestCancelled
             | EventKind::RequestClaimed

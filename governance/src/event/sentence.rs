@@ -14,11 +14,13 @@ impl Happening {
     /// text is rendered on display and never stored, so its wording can change.
     pub fn sentence(&self) -> String {
         let fixed = match self {
-            Self::RequestOpened { gate, policies, resubmission_of, triggered_by, .. } => {
+            Self::RequestOpened {
+                gate, policies, resubmission_of, triggered_by, options, observed_schedules, ..
+            } => {
                 let names = join_policy_names(policies);
                 let again = resubmission_of.map(|number| t!(events.opened_again, number)).unwrap_or_default();
                 let job = triggered_by_suffix(triggered_by.as_ref());
-                return match gate {
+                let opened = match gate {
                     Gate::Pending => t!(events.opened_pending, again, job),
                     // No policy was skipped, only a freeze, which the separate bypass event names.
                     Gate::Bypassed if names.is_empty() => t!(events.opened_under_break_glass, again, job),
@@ -27,6 +29,7 @@ impl Happening {
                         t!(events.opened_allowed, again, job)
                     }
                 };
+                return opened + &opening_notes(&options.tickets, observed_schedules);
             }
             Self::RequestReviewed { verdict, on_behalf_of, confirmed, .. } => {
                 let did = match verdict {
@@ -80,6 +83,13 @@ impl Happening {
             Self::RequestReevaluated { policies, dropped, unconfirmed } => {
                 return describe_reevaluation(policies, dropped, unconfirmed);
             }
+            Self::RequestWaiting { violations, .. } => {
+                return t!(timing.event_waiting, reasons = join_violations(violations));
+            }
+            Self::RequestReady => t!(timing.event_ready),
+            Self::ScheduleCreated { change } => return t!(schedules.event_created, change),
+            Self::ScheduleChanged { version, change } => return t!(schedules.event_changed, version, change),
+            Self::ScheduleArchived => t!(schedules.event_archived),
             Self::RequestResumed => t!(events.resumed),
             Self::OlderAllowed { newer } => {
                 return t!(events.older_allowed, newer);
@@ -293,6 +303,13 @@ impl Happening {
     }
 }
 
+/// Names a new request's tickets, and the observed schedules that would have blocked it.
+fn opening_notes(tickets: &[String], observed_schedules: &[String]) -> String {
+    let tickets = (!tickets.is_empty()).then(|| format!(" ({})", tickets.join(", ")));
+    let observed = observed_schedules.iter().map(|schedule| t!(timing.event_would_block, schedule));
+    tickets.into_iter().chain(observed).collect()
+}
+
 /// Returns the suffix that names who started the requesting job: " for a job that Bo started".
 pub(super) fn triggered_by_suffix(triggered_by: Option<&TriggerRef>) -> String {
     let name = triggered_by.map(|by| if by.name.is_empty() { t!(events.unknown_person) } else { &by.name });
@@ -339,15 +356,23 @@ pub(crate) fn describe_bypass<'a>(
 ) -> String {
     let policies =
         policies.into_iter().map(|policy| t!(events.skipped_policy, policy = policy.name, version = policy.version));
-    let freezes =
-        freezes.into_iter().map(|freeze| t!(events.skipped_freeze, environment = parse_freeze_message(freeze).0));
+    let freezes = freezes.into_iter().map(|freeze| match frozen_environment(freeze) {
+        Some((environment, _)) => t!(events.skipped_freeze, environment),
+        None => freeze.clone(),
+    });
     t!(events.skipped, checks = policies.chain(freezes).collect::<Vec<_>>().join(", "))
 }
 
 /// Splits a freeze message ("production is frozen: Quarter end") into the environment and the reason.
 pub fn parse_freeze_message(freeze: &str) -> (&str, Option<&str>) {
-    let (environment, reason) = freeze.split_once(" is frozen").unwrap_or((freeze, ""));
-    (environment, reason.strip_prefix(": "))
+    frozen_environment(freeze).unwrap_or((freeze, None))
+}
+
+/// Like [`parse_freeze_message`], but returns `None` for the other waits that break-glass skips, such as "the schedule
+/// Weekend freeze".
+pub fn frozen_environment(skipped: &str) -> Option<(&str, Option<&str>)> {
+    let (environment, reason) = skipped.split_once(" is frozen").filter(|_| !skipped.starts_with("the "))?;
+    Some((environment, reason.strip_prefix(": ")))
 }
 
 /// Joins the violations' messages into one line.

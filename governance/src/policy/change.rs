@@ -1,4 +1,4 @@
-//! Changes to policies, bindings, custom actions and the gates of clusters.
+//! Changes to policies, bindings, schedules, custom actions and the gates of clusters.
 //!
 //! Changing the policies of an environment is itself a protected action (`environment.policy_update`, docs/rules.md,
 //! section 12). Changes are therefore values, which travel as a request's payload and are applied when the request
@@ -11,12 +11,12 @@
 
 use super::{Mode, Place, Template};
 use crate::action::{Action, CustomAction};
-use crate::ids::{BindingId, ClusterId, TemplateId};
+use crate::ids::{BindingId, ClusterId, ScheduleId, TemplateId};
 use crate::payload::Digest;
-use crate::resources::GateSettings;
+use crate::resources::{BoundSchedule, GateSettings};
 use serde::{Deserialize, Serialize};
 
-/// One change to a policy, a binding, an action or a gate.
+/// One change to a policy, a binding, a schedule, an action or a gate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "change", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Change {
@@ -43,6 +43,10 @@ pub enum Change {
     RestoreAction { action: Action },
     /// Replaces the settings of a cluster's gate. `base` is the digest of the edited settings.
     SetGate { cluster: ClusterId, base: Digest, settings: GateSettings },
+    /// Creates a schedule as version 1, or saves the version that follows the current one.
+    SaveSchedule { next: BoundSchedule },
+    /// Archives a schedule, which ends its bindings.
+    ArchiveSchedule { schedule: ScheduleId },
 }
 
 /// Changes that are applied together, in order.

@@ -4,8 +4,9 @@
 //! so the server sends it a table of offsets for a few weeks instead. The same rules run on both.
 
 use crate::Timestamp;
+use crate::schedule::first_second;
 use crate::zone::Tz;
-use chrono::{DateTime, Offset, TimeDelta, TimeZone};
+use chrono::{Offset, TimeDelta, TimeZone};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -76,13 +77,7 @@ impl Clocks for ZoneTable {
 /// Finds the second at which the zone's offset changes, by binary search. The offsets at `from` and `to` must differ.
 pub(super) fn find_transition(clocks: &impl Clocks, zone: Tz, from: Timestamp, to: Timestamp) -> Timestamp {
     let before = clocks.offset(zone, from);
-    let (mut low, mut high) = (from.timestamp(), to.timestamp());
-    while high - low > 1 {
-        let middle = low.midpoint(high);
-        let changed = DateTime::from_timestamp(middle, 0).is_some_and(|at| clocks.offset(zone, at) != before);
-        if changed { high = middle } else { low = middle }
-    }
-    DateTime::from_timestamp(high, 0).unwrap_or(to)
+    first_second(from..to, |at| clocks.offset(zone, at) != before)
 }
 
 impl From<Vec<ZoneGroup>> for ZoneTable {

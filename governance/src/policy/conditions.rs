@@ -3,6 +3,7 @@
 use super::clocks::ZoneDatabase;
 use super::labels::RequiredLabels;
 use super::next_days::LocalTime;
+use super::ticket::TicketRule;
 use crate::Timestamp;
 use crate::danger::Dangers;
 use crate::finding::{Finding, Rule};
@@ -183,6 +184,12 @@ pub struct Conditions {
     /// Doesn't affect whether the policy applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown_trigger: Option<UnknownTrigger>,
+    /// The name of a schedule. The policy applies only while that is closed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub during: Option<String>,
+    /// The ticket that requests under the policy must name. Doesn't affect whether the policy applies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub require_ticket: Option<TicketRule>,
 }
 
 /// A policy's handling of a request from a job that no known member started.
@@ -224,7 +231,7 @@ impl UnknownTrigger {
 impl Conditions {
     /// Whether no condition restricts when the policy applies.
     pub fn always(&self) -> bool {
-        !self.limits_targets() && !self.limits_time() && self.changes.is_empty()
+        !self.limits_targets() && !self.limits_time() && self.changes.is_empty() && self.during.is_none()
     }
 
     /// Whether there's a weekday or hour condition.
@@ -239,6 +246,8 @@ impl Conditions {
             changes: _,
             require_reason: _,
             unknown_trigger: _,
+            during: _,
+            require_ticket: _,
         } = self;
         !weekdays.is_empty() || hours.is_some()
     }
@@ -269,6 +278,32 @@ impl Conditions {
         self.covers(day, hour)
     }
 
+    /// Whether the `during` condition holds at `at`. It holds if its schedule is missing.
+    pub fn matches_schedule(&self, at: Timestamp, directory: &Directory) -> bool {
+        let named = self.during.as_deref().and_then(|name| directory.schedule_named(name));
+        named.is_none_or(|bound| bound.schedule.is_closed(at))
+    }
+
+    /// Explains the result of [`Self::matches_schedule`], if there is such a condition.
+    pub(crate) fn check_schedule(&self, holds: bool) -> Option<Finding> {
+        let schedule = self.during.as_ref()?;
+        let says = if holds { t!(timing.during_holds, schedule) } else { t!(timing.during_does_not_hold, schedule) };
+        Some(Finding::new(Rule::During, holds, says))
+    }
+
+    /// Returns the schedule that limits these conditions and not `other`. Two schedules count as different whatever
+    /// their windows are, because those can change.
+    pub(crate) fn schedule_beyond(&self, other: &Self) -> Option<&str> {
+        self.during
+            .as_deref()
+            .filter(|own| !other.during.as_deref().is_some_and(|other| crate::names::same(own, other)))
+    }
+
+    /// Describes the `during` condition, if there is one: "while Year end is closed".
+    pub fn describe_schedule(&self) -> Option<String> {
+        self.during.as_ref().map(|schedule| t!(timing.during, schedule))
+    }
+
     /// Whether the environment and label conditions match a target. Ignores time.
     pub fn matches_target(&self, target: &Target, directory: &Directory) -> bool {
         self.matches_attributes(directory.environment_name(target), || directory.labels_at(target))
@@ -291,6 +326,8 @@ impl Conditions {
             changes: _,
             require_reason: _,
             unknown_trigger: _,
+            during: _,
+            require_ticket: _,
         } = self;
         self.matches_environment(environment) && (labels.is_empty() || labels.matches(target_labels().borrow()))
     }
@@ -307,6 +344,8 @@ impl Conditions {
             changes: _,
             require_reason: _,
             unknown_trigger: _,
+            during: _,
+            require_ticket: _,
         } = self;
         !environments.is_empty() || !labels.is_empty()
     }
@@ -339,6 +378,8 @@ impl Conditions {
             changes: _,
             require_reason: _,
             unknown_trigger: _,
+            during: _,
+            require_ticket: _,
         } = self;
         let mut findings = Vec::new();
         if !environments.is_empty() {
@@ -418,6 +459,7 @@ impl Conditions {
         if let Some(time) = time {
             parts.push(format!("{time} ({})", self.zone(organization_zone)));
         }
+        parts.extend(self.describe_schedule());
         parts.extend(self.describe_changes());
         if parts.is_empty() { t!(policy.always).to_owned() } else { parts.join(", ") }
     }

@@ -5,7 +5,7 @@
 
 use super::protects::every_action;
 use super::reminders::format_hours as in_hours;
-use super::{Approvers, Conditions, Escalation, Hours, Quorum, Template, TimeMatch, UnknownTrigger};
+use super::{Approvers, Conditions, Escalation, Hours, Quorum, Template, TicketRule, TimeMatch, UnknownTrigger};
 use crate::action::Actions;
 use crate::danger::Danger;
 use crate::letters::capital;
@@ -51,6 +51,9 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
         require_step_up,
         allow_delegates,
         reminders,
+        stage,
+        wait_minutes,
+        require_success_in,
     } = template;
     let approvers = approvers
         .as_ref()
@@ -66,7 +69,11 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
         changes: dangers,
         require_reason,
         unknown_trigger,
+        during,
+        require_ticket,
     } = conditions;
+    let minutes = |count: i64| t!(time.minutes, count);
+    let or_none = |text: Option<String>| text.unwrap_or_else(|| t!(policy.none).to_owned());
     let both = if *time_match == TimeMatch::Any { t!(policy.match_either) } else { t!(policy.match_both) };
     let unknown = match unknown_trigger {
         Some(UnknownTrigger::Block) => t!(policy.unknown_starter_blocked),
@@ -123,8 +130,15 @@ pub fn describe_fields(template: &Template, roster: &Roster, known_actions: &Act
         (t!(policy.field_hours), hour_range.map_or_else(|| t!(policy.any).to_owned(), format_hour_range)),
         (t!(policy.field_zone), zone.to_owned()),
         (t!(policy.field_time_match), both.to_owned()),
+        (t!(timing.field_during), or_none(during.clone())),
         (t!(policy.field_reason_required), yes_no(*require_reason)),
         (t!(policy.field_unknown_starter), unknown.to_owned()),
+        (t!(timing.field_ticket), or_none(require_ticket.as_ref().map(TicketRule::examples))),
+        (t!(timing.field_ticket_link), or_none(require_ticket.as_ref().and_then(|rule| rule.link.clone()))),
+        (t!(timing.field_stage), or_none(stage.map(|stage| stage.to_string()))),
+        (t!(timing.field_promotion), or_none(require_success_in.as_ref().map(|rule| rule.environments.join(", ")))),
+        (t!(timing.field_soak), or_none(require_success_in.as_ref().and_then(|rule| rule.soak_minutes).map(minutes))),
+        (t!(timing.field_cool_off), or_none(wait_minutes.map(i64::from).map(minutes))),
         (
             t!(policy.field_reminder),
             reminder

@@ -2,7 +2,8 @@
 
 use super::labels::{LabelValues, RequiredLabels};
 use super::reminders::RemindersBody;
-use super::{Approvers, Conditions, Hours, Quorum, Template, TimeMatch, UnknownTrigger};
+use super::requirements::{check_minutes, check_stage};
+use super::{Approvers, Conditions, Hours, PromotionRule, Quorum, Template, TicketRule, TimeMatch, UnknownTrigger};
 use crate::action::{Action, Actions};
 use crate::fields::{FieldErrors, optional_text, required_line};
 use crate::letters::lower;
@@ -47,6 +48,15 @@ pub struct PolicyBody {
     /// Reminders and escalation for requests that wait a long time. Omit to notify no one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<RemindersBody>,
+    /// From 1 to 9. The policy's approvers are asked once the request's policies with a lower stage are satisfied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stage: Option<i64>,
+    /// A cool-off: the minutes between the approval and the earliest run, up to 30 days.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wait_minutes: Option<i64>,
+    /// The request runs only after its artifact has succeeded in other environments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub require_success_in: Option<PromotionRule>,
 }
 
 /// The approvers of a policy, as IDs, names or email addresses.
@@ -113,6 +123,12 @@ pub struct ConditionsBody {
     /// only service accounts. With `block-unproved`, jobs must prove who started them with an ID token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unknown_trigger: Option<String>,
+    /// The name of a schedule. The policy applies only while that schedule is closed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub during: Option<String>,
+    /// Requests must name a ticket, in `ticket` or in their reason.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub require_ticket: Option<TicketRule>,
 }
 
 /// The maximum number of approvals or teams. A higher number is almost certainly a typo.
@@ -146,6 +162,9 @@ impl PolicyBody {
         let quorum = self.quorum.check(&mut errors, roster);
         let conditions = self.conditions.check(&mut errors);
         let reminders = self.reminders.as_ref().and_then(|body| body.check(&mut errors, roster));
+        let stage = check_stage(&mut errors, self.stage);
+        let wait_minutes = check_minutes(&mut errors, "waitMinutes", self.wait_minutes);
+        let require_success_in = self.require_success_in.as_ref().map(|rule| rule.check(&mut errors));
         let Ok(scope) = scope else { return Err(errors) };
         errors.or(Template {
             name,
@@ -160,13 +179,19 @@ impl PolicyBody {
             require_step_up: self.require_step_up,
             allow_delegates: self.allow_delegates,
             reminders,
+            stage,
+            wait_minutes,
+            require_success_in,
         })
     }
 
-    /// Like [`Self::check`], but also rejects a quorum that requires nothing.
+    /// Like [`Self::check`], but also rejects a policy that requires nothing.
     pub fn check_for_save(&self, roster: &Roster, known_actions: &Actions) -> Result<Template, FieldErrors> {
         let checked = self.check(roster, known_actions);
-        if !self.quorum.requires_nothing() {
+        let requires_more = self.wait_minutes.is_some_and(|minutes| minutes != 0)
+            || self.require_success_in.is_some()
+            || self.conditions.require_ticket.is_some();
+        if requires_more || !self.quorum.requires_nothing() {
             return checked;
         }
         let mut errors = checked.err().unwrap_or_default();
@@ -187,6 +212,8 @@ impl PolicyBody {
             changes,
             require_reason,
             unknown_trigger,
+            during,
+            require_ticket,
         } = &template.conditions;
         Self {
             name: template.name.clone(),
@@ -217,11 +244,16 @@ impl PolicyBody {
                 changes: changes.words(),
                 require_reason: *require_reason,
                 unknown_trigger: unknown_trigger.map(|asked| asked.word().to_owned()),
+                during: during.clone(),
+                require_ticket: require_ticket.clone(),
             },
             requester_can_approve: template.requester_can_approve,
             require_step_up: template.require_step_up,
             allow_delegates: template.allow_delegates,
             reminders: template.reminders.as_ref().map(RemindersBody::from),
+            stage: template.stage.map(i64::from),
+            wait_minutes: template.wait_minutes.map(i64::from),
+            require_success_in: template.require_success_in.clone(),
         }
     }
 }
@@ -310,6 +342,8 @@ impl ConditionsBody {
             changes,
             require_reason,
             unknown_trigger,
+            during: self.during.as_deref().map(|name| required_line(errors, "conditions.during", name, 120)),
+            require_ticket: self.require_ticket.as_ref().map(|rule| rule.check(errors)),
         }
     }
 }

@@ -9,6 +9,7 @@ use super::{Binding, Mode, Policy, PolicySet};
 use crate::action::{Action, Definition};
 use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
+use crate::names;
 use crate::resources::{Directory, Environment, Place, Scope, Target};
 use std::collections::BTreeSet;
 
@@ -32,13 +33,18 @@ impl PolicySet {
         self.policies.iter().filter(holds).collect()
     }
 
-    /// Returns the policies that guarded targets would lose through a resource change.
+    /// Returns the policies and schedules that guarded targets would lose through a resource change.
     pub fn coverage_losses(&self, before: &Directory, after: &Directory) -> Vec<CoverageLoss> {
         let lost = self.guarded_targets(changed_targets(before, after), before).flat_map(|(target, held)| {
-            self.no_longer_enforced(held, &target, after).map(move |policy| (policy, target))
+            let skipped = held.iter().copied().find(|policy| skips_promotion(policy, &target, before, after));
+            let lost = self.no_longer_enforced(held, &target, after).chain(skipped);
+            let policies = lost.map(|policy| &policy.template.name);
+            let schedule = before.lost_schedule(&target, &target, after).map(|schedule| &schedule.name);
+            policies
+                .chain(schedule)
+                .map(move |name| CoverageLoss { target: before.name(&target), policy: name.clone() })
         });
-        lost.map(|(policy, target)| CoverageLoss { target: before.name(&target), policy: policy.template.name.clone() })
-            .collect()
+        lost.collect()
     }
 
     /// Returns each policy that a target, guarded or not, would lose through a resource change, with that target.
@@ -65,10 +71,30 @@ impl PolicySet {
     /// `later`. `self` and `before` are the state before the move, and `now` and `after` the state after it.
     pub fn loss_from_moved_name<'a>(
         &'a self,
-        (earlier, before): (Place, &'a Directory),
+        earlier: (Place, &'a Directory),
         now: &Self,
         (later, after): (Place, &Directory),
     ) -> Option<&'a Policy> {
+        let mut moved = self.moved_targets(earlier, (later, after));
+        moved.find_map(|(_, held, target)| now.no_longer_enforced(held, &target, after).next())
+    }
+
+    /// Like [`Self::loss_from_moved_name`], for schedules. Returns the name of one.
+    pub fn schedule_lost_by_moved_name(
+        &self,
+        earlier: (Place, &Directory),
+        later: (Place, &Directory),
+    ) -> Option<String> {
+        let mut moved = self.moved_targets(earlier, later);
+        moved.find_map(|(from, _, to)| Some(earlier.1.lost_schedule(&from, &to, later.1)?.name.clone()))
+    }
+
+    /// Returns the guarded targets that name `earlier`, each with its policies and the target that names `later`.
+    fn moved_targets<'a>(
+        &'a self,
+        (earlier, before): (Place, &'a Directory),
+        (later, after): (Place, &Directory),
+    ) -> impl Iterator<Item = (Target, Vec<&'a Policy>, Target)> {
         let projects = before.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });
         let all = projects.chain(guardable_targets(before)).chain(unhosted_environment_targets(before));
         let named = all.filter(move |target| match earlier {
@@ -77,8 +103,8 @@ impl PolicySet {
             Place::Environment(id) => target.environment == Some(id),
             Place::Cluster(id) => target.cluster == Some(id),
         });
-        self.guarded_targets(named, before).find_map(|(target, held)| {
-            let target = match later {
+        self.guarded_targets(named, before).map(move |(target, held)| {
+            let moved = match later {
                 Place::Organization => target,
                 Place::Project(id) => Target { project: Some(id), ..target },
                 Place::Environment(id) => {
@@ -87,12 +113,12 @@ impl PolicySet {
                 }
                 Place::Cluster(id) => Target { cluster: Some(id), ..target },
             };
-            now.no_longer_enforced(held, &target, after).next()
+            (target, held, moved)
         })
     }
 
-    /// Returns a policy that a guarded target would lose if an action were redefined. That happens if requests could
-    /// then name another kind of target, at which the policy isn't enforced.
+    /// Returns a policy or schedule that a guarded target would lose if an action were redefined. That happens if
+    /// requests could then name another kind of target, at which it isn't enforced.
     pub fn loss_from_redefinition(&self, after: &Definition, directory: &Directory) -> Option<CoverageLoss> {
         let action = after.action;
         let before = directory.actions().definition(action)?;
@@ -108,9 +134,16 @@ impl PolicySet {
             let escaped = others.find_map(|other| {
                 let there: BTreeSet<TemplateId> =
                     self.enforced_at(&other, directory).into_iter().map(|policy| policy.id).collect();
-                held.iter().find(|policy| policy.template.protects(action) && !there.contains(&policy.id))
+                let policy = held.iter().find(|policy| policy.template.protects(action) && !there.contains(&policy.id));
+                let schedule = directory.schedules().iter().find(|bound| {
+                    let is_enforced_at = |target: Target| bound.mode_at(&[target], directory) == Some(Mode::Enforce);
+                    bound.schedule.covers(action, before.blocked_by_freeze)
+                        && is_enforced_at(target)
+                        && !is_enforced_at(other)
+                });
+                policy.map(|policy| &policy.template.name).or(schedule.map(|bound| &bound.schedule.name))
             });
-            let policy = escaped?.template.name.clone();
+            let policy = escaped?.clone();
             Some(CoverageLoss { target: directory.name(&target), policy })
         })
     }
@@ -143,6 +176,17 @@ impl PolicySet {
             held.iter().any(guards).then_some((target, held))
         })
     }
+}
+
+/// Whether the target's environment gets a name that the policy requires success in. An environment doesn't wait for
+/// itself, so that would turn the rule off.
+fn skips_promotion(policy: &Policy, target: &Target, before: &Directory, after: &Directory) -> bool {
+    let is_named = |directory: &Directory| {
+        let own = target.environment.and_then(|id| directory.environment(id));
+        let mut required = policy.template.require_success_in.iter().flat_map(|rule| &rule.environments);
+        own.is_some_and(|own| required.any(|name| names::same(name, &own.name)))
+    };
+    is_named(after) && !is_named(before)
 }
 
 /// Returns the targets whose enclosing resources, environment name or labels change. Most targets are unaffected.

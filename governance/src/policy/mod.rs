@@ -17,9 +17,11 @@ pub mod production;
 pub mod protects;
 pub mod quorum;
 pub mod reminders;
+pub mod requirements;
 pub mod resolve;
 mod sentence;
 pub mod template;
+pub mod ticket;
 pub mod week;
 
 pub use crate::resources::{Place, Scope};
@@ -33,9 +35,11 @@ pub use labels::RequiredLabels;
 pub use protects::RECOVERY_ACTIONS;
 pub use quorum::Quorum;
 pub use reminders::{Escalation, Reminders};
-pub(crate) use resolve::resolve_actions;
+pub use requirements::PromotionRule;
 pub use resolve::{PolicyMatch, Resolution, resolve, resolve_assessed, resolve_over};
+pub(crate) use resolve::{resolve_actions, resolve_with_period};
 pub use template::{Policy, Template};
+pub use ticket::TicketRule;
 pub use week::Week;
 
 pub use crate::deprecated::policy::*;

@@ -33,6 +33,9 @@ pub fn presets() -> Vec<Preset> {
                 require_step_up: false,
                 allow_delegates: false,
                 reminders: None,
+                stage: None,
+                wait_minutes: None,
+                require_success_in: None,
             },
         },
         Preset {
@@ -59,6 +62,9 @@ pub fn presets() -> Vec<Preset> {
                 require_step_up: false,
                 allow_delegates: false,
                 reminders: None,
+                stage: None,
+                wait_minutes: None,
+                require_success_in: None,
             },
         },
         Preset {
@@ -81,6 +87,9 @@ pub fn presets() -> Vec<Preset> {
                 require_step_up: false,
                 allow_delegates: false,
                 reminders: None,
+                stage: None,
+                wait_minutes: None,
+                require_success_in: None,
             },
         },
         Preset {
@@ -99,6 +108,9 @@ pub fn presets() -> Vec<Preset> {
                 require_step_up: false,
                 allow_delegates: false,
                 reminders: None,
+                stage: None,
+                wait_minutes: None,
+                require_success_in: None,
             },
         },
         Preset {
@@ -125,6 +137,9 @@ pub fn presets() -> Vec<Preset> {
                 require_step_up: false,
                 allow_delegates: false,
                 reminders: None,
+                stage: None,
+                wait_minutes: None,
+                require_success_in: None,
             },
         },
     ]

@@ -13,9 +13,12 @@ use crate::ids::TemplateId;
 use crate::labels::EffectiveLabels;
 use crate::names;
 use crate::resources::{Directory, Target};
+use crate::schedule::{Period, next_opening};
 use crate::zone::Tz;
+use chrono::{DurationRound, TimeDelta};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter::successors;
 
 /// A snapshot of the policy version that matched a request, with the bindings that caused the match.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,6 +49,15 @@ impl Resolution {
     /// Returns the matched policies that require approval.
     pub fn enforced(&self) -> impl Iterator<Item = &PolicyMatch> {
         self.matched.iter().filter(|matched| matched.enforced())
+    }
+
+    fn add_matches(&mut self, more: Vec<PolicyMatch>) {
+        for matched in more {
+            if self.matched.iter().all(|known| known.policy.id != matched.policy.id) {
+                self.matched.push(matched);
+            }
+        }
+        self.matched.sort_by_cached_key(|matched| names::sort_key(&matched.policy.template.name));
     }
 }
 
@@ -100,7 +112,9 @@ pub fn resolve_assessed(
     let Some(first) = contexts.first() else { return resolution };
     for policy in set.by_name() {
         let Policy { id, template, .. } = policy;
-        let can_match = template.protects(action)
+        let in_schedule = template.conditions.matches_schedule(at, directory);
+        let can_match = in_schedule
+            && template.protects(action)
             && template.conditions.matches_time(at, zone)
             && assessment.meets(template.conditions.changes);
         let (mut causes, mut first_match) = (BTreeMap::new(), None);
@@ -116,6 +130,7 @@ pub fn resolve_assessed(
         ];
         why.extend(template.conditions.labels.check(&context.labels, context.noun));
         why.extend(template.conditions.check(at, context.environment, zone));
+        why.extend(template.conditions.check_schedule(in_schedule));
         why.extend(assessment.check(template.conditions.changes));
         let message = if first_match.is_some() {
             t!(evaluation.applies, policy = template.name)
@@ -144,16 +159,62 @@ pub(crate) fn resolve_actions(
 ) -> Resolution {
     let each = actions.iter().map(|action| resolve_assessed(set, *action, targets, assessment, directory, zone, at));
     let merge = |mut all: Resolution, next: Resolution| {
-        for matched in next.matched {
-            if all.matched.iter().all(|known| known.policy.id != matched.policy.id) {
-                all.matched.push(matched);
-            }
-        }
-        all.matched.sort_by_cached_key(|matched| names::sort_key(&matched.policy.template.name));
+        all.add_matches(next.matched);
         all.findings.extend(next.findings);
         all
     };
     each.reduce(merge).unwrap_or_default()
+}
+
+/// Like [`resolve_actions`], and adds the policies that apply at any time of the `period` in which the request can
+/// start. They would otherwise stop it then.
+pub(crate) fn resolve_with_period(
+    set: &PolicySet,
+    actions: &[Action],
+    targets: &[Target],
+    assessment: Assessment,
+    directory: &Directory,
+    zone: Tz,
+    at: Timestamp,
+    period: Option<Period>,
+) -> Resolution {
+    let resolve = |at| resolve_actions(set, actions, targets, assessment, directory, zone, at);
+    let mut all = resolve(at);
+    let Some(period) = period else { return all };
+    let first = |policy: &Policy| first_match_in(&policy.template.conditions, &period, directory, zone);
+    for later in set.policies.iter().filter_map(first).collect::<BTreeSet<_>>().into_iter().map(resolve) {
+        all.add_matches(later.matched);
+        for (finding, later) in all.findings.iter_mut().zip(later.findings) {
+            if later.holds && !finding.holds {
+                *finding = later;
+            }
+        }
+    }
+    all
+}
+
+/// Returns the first instant of a period at which the conditions on days, hours and the schedule hold.
+fn first_match_in(conditions: &Conditions, period: &Period, directory: &Directory, zone: Tz) -> Option<Timestamp> {
+    let named = conditions.during.as_deref().and_then(|name| directory.schedule_named(name));
+    let parts = named.map_or_else(|| vec![period.clone()], |bound| bound.schedule.closed_periods(period.clone()));
+    parts.into_iter().find_map(|part| quarter_hours(part).find(|at| conditions.matches_time(*at, zone)))
+}
+
+impl Conditions {
+    /// Returns the first instant after `from` at which the days, hours or schedule don't hold. Looks a week ahead for
+    /// days and hours. `None` if they always hold.
+    pub(crate) fn next_pause(&self, from: Timestamp, directory: &Directory, zone: Tz) -> Option<Timestamp> {
+        let named = self.during.as_deref().and_then(|name| directory.schedule_named(name));
+        let opens = named.and_then(|bound| next_opening(&[&bound.schedule], from));
+        let week = from..from + TimeDelta::days(if self.limits_time() { 8 } else { 0 });
+        quarter_hours(week).find(|at| !self.matches_time(*at, zone)).into_iter().chain(opens).min()
+    }
+}
+
+/// Returns the start of a period and each quarter of an hour in it. Local hours begin at one in every time zone.
+fn quarter_hours(period: Period) -> impl Iterator<Item = Timestamp> {
+    const STEP: TimeDelta = TimeDelta::minutes(15);
+    successors(Some(period.start), |at| (*at + STEP).duration_trunc(STEP).ok()).take_while(move |at| *at < period.end)
 }
 
 /// The attributes of a target that resolution needs, looked up once for all policies.

@@ -25,12 +25,10 @@ impl Template {
             return t!(policy.never_applies, what);
         }
         let approvals = self.describe_approvals(roster);
-        let schedule = describe_schedule(&self.conditions, organization_zone);
-        let when = match self.conditions.describe_changes() {
-            Some(changes) if self.conditions.limits_time() => format!("{schedule}, {changes}"),
-            Some(changes) => changes,
-            None => schedule,
-        };
+        let others = [self.conditions.describe_schedule(), self.conditions.describe_changes()];
+        let names_hours = self.conditions.limits_time() || others.iter().all(Option::is_none);
+        let hours = names_hours.then(|| describe_hours(&self.conditions, organization_zone));
+        let when = hours.into_iter().chain(others.into_iter().flatten()).collect::<Vec<_>>().join(", ");
         let requester = if self.requester_can_approve {
             t!(policy.requester_can_approve)
         } else {
@@ -44,21 +42,10 @@ impl Template {
             ""
         };
         let reason = if self.conditions.require_reason { t!(policy.reason_required) } else { "" };
-        let reminder_text = self.reminders.as_ref().map(|reminders| format!("; {}", reminders.sentence(roster)));
-        let reminder_text = reminder_text.unwrap_or_default();
-        t!(
-            policy.sentence,
-            what,
-            needs,
-            approvals,
-            when,
-            reason,
-            requester,
-            confirmed,
-            delegates,
-            proved,
-            reminders = reminder_text
-        )
+        let reminders = self.reminders.as_ref().map(|reminders| reminders.sentence(roster));
+        let clauses = self.requirement_clauses().into_iter().chain(reminders);
+        let clauses: String = clauses.map(|clause| format!("; {clause}")).collect();
+        t!(policy.sentence, what, needs, approvals, when, reason, requester, confirmed, delegates, proved, clauses)
     }
 
     fn describe_approvals(&self, roster: &Roster) -> String {
@@ -118,7 +105,7 @@ fn describe_subject(
     capital(&format!("{subject}{place}{labels}{}", exceptions_suffix(except_actions, known_actions)))
 }
 
-fn describe_schedule(conditions: &Conditions, organization_zone: Tz) -> String {
+fn describe_hours(conditions: &Conditions, organization_zone: Tz) -> String {
     let Conditions {
         environments: _,
         labels: _,
@@ -129,6 +116,8 @@ fn describe_schedule(conditions: &Conditions, organization_zone: Tz) -> String {
         changes: _,
         require_reason: _,
         unknown_trigger: _,
+        during: _,
+        require_ticket: _,
     } = conditions;
     let days = describe_days(weekdays);
     let hours = hours.map(|hours| format!("{:02}:00–{:02}:00", hours.start(), hours.end()));

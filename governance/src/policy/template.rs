@@ -1,6 +1,6 @@
 //! Policy templates: reusable definitions that get a new immutable version on every save.
 
-use super::{Approvers, Conditions, Quorum, Reminders, Scope};
+use super::{Approvers, Conditions, PromotionRule, Quorum, Reminders, Scope};
 use crate::action::Action;
 use crate::ids::TemplateId;
 use serde::{Deserialize, Serialize};
@@ -34,6 +34,14 @@ pub struct Template {
     /// The notifications for requests that wait a long time. They don't affect who can approve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<Reminders>,
+    /// The policy's approvers are asked once the request's policies with a lower stage are satisfied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stage: Option<u32>,
+    /// The cool-off between the approval and the earliest run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wait_minutes: Option<u32>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub require_success_in: Option<PromotionRule>,
 }
 
 /// One immutable version of a template.

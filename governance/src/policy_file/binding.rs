@@ -1,4 +1,4 @@
-//! Bindings in policy files, each with a policy name and exactly one resource.
+//! Bindings in policy files, each with the name of a policy or a schedule, and exactly one resource.
 
 use crate::names;
 use crate::policy::{Mode, Place};
@@ -11,8 +11,12 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "openapi", schema(as = PolicyFileBinding))]
 #[serde(deny_unknown_fields)]
 pub struct BindingEntry {
-    /// The policy's name.
+    /// The policy's name. Left out for a binding of a schedule.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub policy: String,
+    /// The schedule's name, in place of `policy`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<String>,
     /// Set to `true` to bind the policy to the whole organization.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub organization: Option<bool>,

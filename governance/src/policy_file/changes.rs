@@ -1,7 +1,8 @@
 //! Computes the changes that make an organization match a policy file.
 
-use super::{MAX_LISTED_NAMES, PolicyFile, export, lookup_error};
+use super::{DeclaredSchedules, MAX_LISTED_NAMES, PolicyFile, export, lookup_error};
 use crate::action::{Action, Actions, CustomAction, Definition};
+use crate::changes::schedules::is_same;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::ids::{BindingId, TemplateId};
@@ -53,6 +54,8 @@ impl PolicyFile {
         let action_diff = self.action_changes(facts.directory.actions(), &mut errors);
         let (declared_policies, changes) = self.policy_changes(facts, &action_diff, &mut new_id, &mut errors);
         let declared = self.resolve_bindings(&declared_policies, facts, &mut errors);
+        let (saved_schedules, archived_schedules) =
+            self.schedule_changes(facts, &action_diff.known, &mut new_id, &mut errors);
         let declared_ids: BTreeSet<TemplateId> = declared_policies.iter().map(|policy| policy.id).collect();
         let bindings = || facts.policies.bindings.iter().filter(|binding| declared_ids.contains(&binding.policy));
         let meets = |binding: &Binding, declared: &DeclaredBinding| {
@@ -67,7 +70,9 @@ impl PolicyFile {
         removed_policies.sort_by(|a, b| a.template.name.cmp(&b.template.name));
         set.changes.extend(removed_policies.into_iter().map(|policy| Change::Archive { policy: policy.id }));
         set.changes.extend(action_diff.upserts);
+        set.changes.extend(saved_schedules);
         set.changes.extend(changes);
+        set.changes.extend(archived_schedules);
         set.changes.extend(action_diff.removed.into_iter().map(|action| Change::ArchiveAction { action }));
         for declared in &declared {
             match bindings().find(|binding| meets(binding, declared)) {
@@ -83,13 +88,39 @@ impl PolicyFile {
             }
         }
         // Try the changes, so that a plan also reports redefined actions that would escape a policy or a freeze.
-        if self.actions.is_some()
+        if (self.actions.is_some() || self.schedules.is_some())
             && errors.is_empty()
             && let Err(obstacle) = set.apply(facts)
         {
-            errors.add("actions", obstacle.message());
+            errors.add(if self.actions.is_some() { "actions" } else { "schedules" }, obstacle.message());
         }
         errors.or(set)
+    }
+
+    /// Returns the changes that save schedules, and those that archive the ones that the file omits. There are none if
+    /// it has no `schedules` key.
+    fn schedule_changes(
+        &self,
+        facts: &Facts,
+        known_actions: &Actions,
+        new_id: &mut impl FnMut() -> Uuid,
+        errors: &mut FieldErrors,
+    ) -> (Vec<Change>, Vec<Change>) {
+        let (directory, schedules) = (&facts.directory, self.schedules.as_deref());
+        let declared = DeclaredSchedules {
+            schedules,
+            bindings: &self.bindings,
+            policies: &self.policies,
+            holder: ORGANIZATION_LABEL,
+        };
+        let mut next = declared.check(directory, known_actions, facts.settings.timezone, new_id, errors);
+        let omitted = directory
+            .schedules()
+            .iter()
+            .filter(|current| schedules.is_some() && next.iter().all(|next| next.id != current.id));
+        let archived = omitted.map(|current| Change::ArchiveSchedule { schedule: current.id }).collect();
+        next.retain(|next| directory.schedule(next.id).is_none_or(|current| !is_same(current, next, directory)));
+        (next.into_iter().map(|next| Change::SaveSchedule { next }).collect(), archived)
     }
 
     /// Computes the changes that make the custom actions match the file, or none if it has no `actions` key.
@@ -200,12 +231,16 @@ impl PolicyFile {
     ) -> Vec<DeclaredBinding> {
         let mut all: Vec<DeclaredBinding> = Vec::new();
         let by_name = names::Index::new(policies, |policy| policy.name);
-        for (number, entry) in self.bindings.iter().enumerate() {
+        for (number, entry) in self.bindings.iter().enumerate().filter(|(_, entry)| entry.schedule.is_none()) {
             let at = |key: &str| format!("bindings[{number}]{}{key}", if key.is_empty() { "" } else { "." });
             let place = entry
                 .place(&facts.directory, ORGANIZATION_LABEL)
                 .map_err(|(key, message)| errors.add(at(key), message))
                 .ok();
+            if entry.policy.is_empty() {
+                errors.add(at(""), t!(schedules.binding_names_nothing));
+                continue;
+            }
             let found = by_name.find(&entry.policy);
             let Some(policy) = names::exact_or_only(&found, &entry.policy, |policy| policy.name) else {
                 // Limit the policy names in the error, because they're collected again for each invalid binding.

@@ -7,12 +7,14 @@
 //!
 //! `policies` and `bindings` are required, even if empty, because a forgotten key would otherwise remove everything
 //! under it. `actions` is optional: without it custom actions stay unchanged, and with it the file replaces them too.
+//! The same holds for `schedules` and their bindings.
 //!
 //! | key | holds |
 //! |---|---|
 //! | `actions` | optional: custom actions with the fields of [`ActionBody`], matched by key |
+//! | `schedules` | optional: schedules with the fields of [`ScheduleBody`], matched by name |
 //! | `policies` | policies with the fields of [`PolicyBody`]: members by email address, teams and org roles by name |
-//! | `bindings` | `policy` by name, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
+//! | `bindings` | `policy` or `schedule` by name, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
 //!
 //! Exported files have a stable order and omit default values, so two files differ only if the organizations do. A
 //! deleted team or org role has no name, so it's written as its ID.
@@ -22,12 +24,14 @@ mod changes;
 mod compact;
 mod export;
 mod plan;
+mod schedules;
 #[cfg(feature = "cases")]
 mod yaml;
 
 pub use binding::BindingEntry;
 pub(crate) use binding::{MAX_LISTED_NAMES, lookup_error};
 pub use plan::{CurrentVersion, Plan, Planned, Verb};
+pub(crate) use schedules::DeclaredSchedules;
 #[cfg(feature = "cases")]
 pub(crate) use yaml::empty_approvers_warnings;
 
@@ -35,6 +39,7 @@ use crate::action::ActionBody;
 use crate::facts::Facts;
 use crate::payload::{Digest, Payload};
 use crate::policy::PolicyBody;
+use crate::schedule::ScheduleBody;
 use serde::{Deserialize, Serialize};
 
 /// All policies, bindings and custom actions of an organization.
@@ -45,6 +50,9 @@ pub struct PolicyFile {
     /// The organization's custom actions. Omit to keep them unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<Vec<ActionBody>>,
+    /// The organization's schedules. Omit to keep them and their bindings unchanged.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedules: Option<Vec<ScheduleBody>>,
     #[serde(serialize_with = "compact::policies")]
     pub policies: Vec<PolicyBody>,
     pub bindings: Vec<BindingEntry>,
@@ -72,10 +80,17 @@ impl PolicyFile {
         bindings.sort_by(|(level, name, a), (other, other_name, b)| {
             (&a.policy, level, name).cmp(&(&b.policy, other, other_name))
         });
+        let schedules = facts.directory.schedules();
+        let schedule_bindings = schedules.iter().flat_map(|bound| {
+            let entries = BindingEntry::for_schedule(bound, &facts.directory).into_iter();
+            entries.map(|entry| BindingEntry { schedule: Some(bound.schedule.name.clone()), ..entry })
+        });
         Self {
+            schedules: (!schedules.is_empty())
+                .then(|| schedules.iter().map(|bound| (&bound.schedule).into()).collect()),
             actions: (!actions.is_empty()).then_some(actions),
             policies,
-            bindings: bindings.into_iter().map(|(.., entry)| entry).collect(),
+            bindings: bindings.into_iter().map(|(.., entry)| entry).chain(schedule_bindings).collect(),
         }
     }
 

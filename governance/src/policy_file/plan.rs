@@ -5,7 +5,7 @@ use crate::Timestamp;
 use crate::action::{Action, CustomAction};
 use crate::analysis::{self, compare_within};
 use crate::changes::actions::{differences, summarize};
-use crate::changes::{PolicyWarning, cluster_gate};
+use crate::changes::{PolicyWarning, cluster_gate, schedules};
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
@@ -36,7 +36,7 @@ pub struct Plan {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Planned {
     pub change: Verb,
-    /// The policy's name. For a change to an action, the action's name.
+    /// The policy's name. For a change to an action or a schedule, its name.
     pub policy: String,
     /// The action that is created, changed, archived or restored. Absent for changes of policies and bindings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -100,6 +100,9 @@ pub enum Verb {
     RestoreAction,
     /// Only in requests, because policy files have no gates.
     SetGate,
+    CreateSchedule,
+    SaveSchedule,
+    ArchiveSchedule,
 }
 
 impl PolicyFile {
@@ -155,6 +158,11 @@ impl Planned {
             (Verb::ArchiveAction, _) => t!(policy_files.archive_action, action = policy, key = self.key_suffix()),
             (Verb::RestoreAction, _) => t!(policy_files.restore_action, action = policy, key = self.key_suffix()),
             (Verb::SetGate, _) => t!(cluster_gate.headline, cluster = policy),
+            (Verb::CreateSchedule, _) => t!(schedules.headline_create, schedule = policy),
+            (Verb::SaveSchedule, version) => {
+                t!(schedules.headline_save, version = version.unwrap_or_default(), schedule = policy)
+            }
+            (Verb::ArchiveSchedule, _) => t!(schedules.headline_archive, schedule = policy),
         }
     }
 
@@ -180,7 +188,8 @@ impl Planned {
 impl Plan {
     /// Returns the names of the policies and actions that would be archived.
     pub fn archives(&self) -> impl Iterator<Item = &str> {
-        let archives = |planned: &&Planned| matches!(planned.change, Verb::Archive | Verb::ArchiveAction);
+        let archives =
+            |planned: &&Planned| matches!(planned.change, Verb::Archive | Verb::ArchiveAction | Verb::ArchiveSchedule);
         self.changes.iter().filter(archives).map(|planned| planned.policy.as_str())
     }
 }
@@ -248,6 +257,21 @@ impl Planner<'_> {
             }
             Change::ArchiveAction { action } => action_entry(Verb::ArchiveAction, self.custom_action(*action)?),
             Change::RestoreAction { action } => action_entry(Verb::RestoreAction, self.custom_action(*action)?),
+            Change::SaveSchedule { next } => {
+                let current = self.facts.directory.schedule(next.id);
+                let verb = if next.version == 1 { Verb::CreateSchedule } else { Verb::SaveSchedule };
+                Planned {
+                    version: Some(next.version),
+                    fields: schedules::differences(current, next, &self.facts.directory),
+                    effect: schedules::effect(current, Some(next), self.facts, self.now),
+                    ..new_entry(verb, &next.schedule.name, Scope::Organization)
+                }
+            }
+            Change::ArchiveSchedule { schedule } => {
+                let current = self.facts.directory.schedule(*schedule)?;
+                let effect = schedules::effect(Some(current), None, self.facts, self.now);
+                Planned { effect, ..new_entry(Verb::ArchiveSchedule, &current.schedule.name, Scope::Organization) }
+            }
             Change::SetGate { cluster, settings, .. } => {
                 let current = self.facts.directory.gate(*cluster).cloned().unwrap_or_default();
                 let effect = if cluster_gate::is_weaker(&current, settings) {

@@ -38,5 +38,6 @@ impl Coverage<'_> {
             && places.iter().any(|place| place.contains_target(target, &facts.directory))
             && template.conditions.matches_target(target, &facts.directory)
             && template.conditions.matches_time(past.opened_at, facts.settings.timezone)
+            && template.conditions.matches_schedule(past.opened_at, &facts.directory)
     }
 }

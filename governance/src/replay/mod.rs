@@ -16,7 +16,7 @@ use crate::action::Action;
 use crate::danger::Assessment;
 use crate::facts::Facts;
 use crate::ids::{MemberId, RequestId, TemplateId};
-use crate::policy::{Place, Policy, PolicyMatch};
+use crate::policy::{Place, Policy, PolicyMatch, Template};
 use crate::resources::Target;
 use approvers::ApproverComparison;
 use serde::{Deserialize, Serialize};
@@ -72,12 +72,20 @@ pub enum Difference {
     GatedAlso,
     /// The request would have needed approval only for the other policies.
     GatedLess,
+    /// The request would have had another stage, ticket, promotion or cool-off.
+    OtherRequirements,
 }
 
 impl Difference {
     /// All variants, most noticeable first.
-    pub const ALL: [Self; 5] =
-        [Self::NewlyGated, Self::NoLongerGated, Self::AsksOthers, Self::GatedAlso, Self::GatedLess];
+    pub const ALL: [Self; 6] = [
+        Self::NewlyGated,
+        Self::NoLongerGated,
+        Self::AsksOthers,
+        Self::GatedAlso,
+        Self::GatedLess,
+        Self::OtherRequirements,
+    ];
 
     pub const fn title(self) -> &'static str {
         match self {
@@ -86,6 +94,7 @@ impl Difference {
             Self::AsksOthers => t!(replay.other_approvers_title),
             Self::GatedAlso => t!(replay.also_required_title),
             Self::GatedLess => t!(replay.others_only_title),
+            Self::OtherRequirements => t!(timing.replay_title),
         }
     }
 
@@ -96,6 +105,7 @@ impl Difference {
             Self::NoLongerGated => t!(replay.no_longer_required_text),
             Self::AsksOthers => t!(replay.other_approvers_text),
             Self::GatedAlso => t!(replay.also_required_text),
+            Self::OtherRequirements => t!(timing.replay_text),
             Self::GatedLess => {
                 t!(replay.others_only_text)
             }
@@ -217,14 +227,24 @@ impl<'a> Replay<'a> {
         let condition = self.coverage.template.conditions.changes;
         let applies_now = applies_now && assessment.meets(condition);
         self.tally.in_doubt += u64::from(applies_now && assessment.meets_only_by_doubt(condition));
-        self.tally.gated_then += u64::from(past.then.is_some());
-        self.tally.gated_now += u64::from(applies_now);
+        // A policy that only requires a ticket, an earlier success or a cool-off asks no one for approval.
+        let asks_now = !only_holds_back(self.coverage.template);
+        let asked_then = past.then.as_ref().is_some_and(|then| !only_holds_back(&then.policy.template));
+        self.tally.gated_then += u64::from(asked_then);
+        self.tally.gated_now += u64::from(applies_now && asks_now);
         let difference = match (&past.then, applies_now) {
+            (None, true) if !asks_now => Difference::OtherRequirements,
+            (Some(_), false) if !asked_then => Difference::OtherRequirements,
             (None, true) if past.gated => Difference::GatedAlso,
             (None, true) => Difference::NewlyGated,
             (Some(then), false) if then.alone => Difference::NoLongerGated,
             (Some(_), false) => Difference::GatedLess,
             (Some(then), true) if self.approvers.differs_from(&then.policy, past.requester) => Difference::AsksOthers,
+            (Some(then), true)
+                if then.policy.template.requirement_clauses() != self.coverage.template.requirement_clauses() =>
+            {
+                Difference::OtherRequirements
+            }
             (Some(_), true) | (None, false) => return None,
         };
         let then = past.then.as_ref().filter(|_| difference == Difference::AsksOthers);
@@ -241,6 +261,10 @@ impl<'a> Replay<'a> {
         }
         Some(difference)
     }
+}
+
+fn only_holds_back(template: &Template) -> bool {
+    template.quorum.asks_for_nothing() && !template.requirement_clauses().is_empty()
 }
 
 pub use crate::deprecated::replay::*;

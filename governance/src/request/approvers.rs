@@ -1,20 +1,59 @@
 //! The approvers that a request waits for, and on whose behalf they can review it (docs/rules.md, sections 5 and 7).
 
-use super::{Request, Review, StateName};
-use crate::evaluation::{ApprovalNeedCheck, can_contribute, possible_contributors};
+use super::{Request, Review, StateName, Verdict};
+use crate::Timestamp;
+use crate::evaluation::{ApprovalNeedCheck, can_contribute, open_stage, possible_contributors};
 use crate::ids::MemberId;
 use crate::people::{Requesters, Roster};
 use crate::policy::approvers::{Eligibility, IneligibilityReason};
 use crate::policy::{Approval, Policy};
+use crate::refusal::Refusal;
 use std::collections::BTreeSet;
 
 impl Request {
-    /// Returns the members whose approval can still help to satisfy the policies, and their delegates. Costs one call
-    /// of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
+    /// Returns the lowest stage with an unsatisfied policy, if a later stage waits for it.
+    pub fn open_stage(&self, roster: &Roster) -> Option<u32> {
+        self.open_stage_after(self.reviews.len(), roster)
+    }
+
+    /// Like [`Self::open_stage`], after only the first `count` reviews.
+    fn open_stage_after(&self, count: usize, roster: &Roster) -> Option<u32> {
+        let approvals = self.reviews[..count].iter().filter(|review| review.verdict == Verdict::Approve);
+        open_stage(&self.enforced_policies(), approvals.map(Review::attribution), self.requesters(), roster)
+    }
+
+    /// Returns the enforced policies whose stage is open.
+    fn asked_policies(&self, roster: &Roster) -> Vec<&Policy> {
+        let stage = self.open_stage(roster);
+        self.enforced_policies().into_iter().filter(|policy| policy.is_asked_in(stage)).collect()
+    }
+
+    /// Returns since when a policy's approvers have been asked, or `None` if its stage isn't open.
+    pub(super) fn asked_since(&self, policy: &Policy, roster: &Roster) -> Option<Timestamp> {
+        let is_asked = |count: &usize| {
+            policy.template.stage.is_none() || policy.is_asked_in(self.open_stage_after(*count, roster))
+        };
+        let opening_review = self.reviews[..(0..=self.reviews.len()).find(is_asked)?].last();
+        Some(opening_review.map_or(self.pending_since(), |review| review.at.max(self.pending_since())))
+    }
+
+    /// Refuses an approval that counts only for stages that aren't open yet.
+    pub fn check_turn(&self, approval: Approval, roster: &Roster) -> Result<(), Refusal> {
+        let Some(stage) = self.open_stage(roster) else { return Ok(()) };
+        let counts = |policy: &&Policy| {
+            !policy.template.quorum.asks_for_nothing()
+                && policy.is_asked_in(Some(stage))
+                && approval.eligibility(policy, self.requesters(), roster).is_eligible()
+        };
+        if self.enforced_policies().iter().any(counts) { Ok(()) } else { Err(Refusal::NotYourTurn(stage)) }
+    }
+
+    /// Returns the members whose approval can still help to satisfy the policies of open stages, and their delegates.
+    /// Costs one call of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
     pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
-        let (policies, requester) = (self.enforced_policies(), self.requesters());
+        let (policies, requester) = (self.asked_policies(roster), self.requesters());
         let approved: BTreeSet<Approval> = self.approvals().collect();
-        let mut all = self.compute_cached(roster, possible_contributors);
+        let mut all = self.compute_cached(&policies, roster, possible_contributors);
         let delegated =
             roster.delegations().iter().map(|delegation| Approval { of: delegation.from, by: delegation.to });
         let helps = |approval: &Approval| {
@@ -30,15 +69,15 @@ impl Request {
     /// open pages poll the same request. The result's type identifies the computation in the cache.
     pub(super) fn compute_cached<A: Clone + Send + 'static>(
         &self,
+        policies: &[&Policy],
         roster: &Roster,
         work: fn(&[&Policy], &BTreeSet<Approval>, Requesters, &Roster) -> A,
     ) -> A {
-        let policies = self.enforced_policies();
         let key = (self.requesters(), self.approvals().collect(), Vec::from_iter(policies.iter().copied().cloned()));
         roster
             .caches()
             .recent
-            .get_or_compute(key, |(requesters, approved, _)| work(&policies, approved, *requesters, roster))
+            .get_or_compute(key, |(requesters, approved, _)| work(policies, approved, *requesters, roster))
     }
 
     /// Returns [`Request::remaining_approvers`] while the request is pending, and no one otherwise.
@@ -83,7 +122,9 @@ impl Request {
         let free = Approval::available_to(member, roster).filter(|name| self.is_undecided(*name));
         let mut names: Vec<Approval> = free.filter(|name| self.eligibility(*name, roster).is_ok()).collect();
         if names.len() > 1 {
-            names.sort_by_cached_key(|name| !self.needs_approval(*name, roster));
+            names.sort_by_cached_key(|name| {
+                (!self.needs_approval(*name, roster), self.check_turn(*name, roster).is_err())
+            });
         }
         names
     }

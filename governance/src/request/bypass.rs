@@ -7,13 +7,15 @@
 
 use super::{Basis, ClaimDecision, Outcome, Request, State, StateName};
 use crate::Timestamp;
+use crate::action::Executor;
 use crate::break_glass::Session;
 use crate::event::{Actor, Happening, PolicyRef};
 use crate::facts::Facts;
-use crate::gate::{Bypass, freezes_since, reasons_required};
+use crate::gate::{Bypass, statements_required};
 use crate::ids::ClaimId;
+use crate::options::RequestOptions;
 use crate::payload::Digest;
-use crate::policy::PolicyMatch;
+use crate::policy::{Mode, PolicyMatch};
 use crate::refusal::{Refusal, Violation};
 
 /// The policies and freezes that a break-glass session bypassed when a request was opened or claimed.
@@ -22,8 +24,8 @@ pub struct BypassRecord {
     pub at: Timestamp,
     /// The enforced policies, in the versions that applied. At a claim, only those not bypassed before.
     pub policies: Vec<PolicyRef>,
-    /// Descriptions of the freezes, such as "production is frozen: Quarter end". At a claim, only those that began
-    /// after the request was opened.
+    /// Descriptions of the freezes, such as "production is frozen: Quarter end", and of closed schedules,
+    /// promotions and cool-offs. At a claim, only those not bypassed before.
     pub freezes: Vec<String>,
 }
 
@@ -40,8 +42,8 @@ impl BypassRecord {
 }
 
 /// Returns the approved state of a bypassed request. The approval expires no later than the session.
-pub(super) fn approved_state(bypass: &Bypass, facts: &Facts, now: Timestamp) -> State {
-    let lapses_at = (now + facts.settings.approval_ttl).min(bypass.session.ends_at);
+pub(super) fn approved_state(bypass: &Bypass, options: &RequestOptions, facts: &Facts, now: Timestamp) -> State {
+    let lapses_at = options.limit(now + facts.settings.approval_ttl).min(bypass.session.ends_at);
     State::Approved { at: now, basis: Basis::BreakGlass, lapses_at, despite: None }
 }
 
@@ -55,13 +57,21 @@ impl Request {
         now: Timestamp,
     ) -> Happening {
         let Bypass { session, freezes } = bypass;
+        let policies: Vec<&PolicyMatch> = policies.collect();
+        let mut skipped: Vec<String> = freezes.iter().map(Violation::skipped_text).collect();
+        for template in policies.iter().map(|matched| &matched.policy.template) {
+            let policy = &template.name;
+            let promotion = template.require_success_in.as_ref().filter(|_| self.action.executor() == Executor::Caller);
+            skipped.extend(promotion.map(|_| t!(timing.skipped_promotion, policy)));
+            skipped.extend(template.cool_off().map(|_| t!(timing.skipped_cool_off, policy)));
+        }
         Happening::BreakGlassBypassed {
             session: session.id,
             justification: session.reason.clone(),
             action: self.action,
             target: self.target_name.clone(),
-            policies: policies.map(|matched| PolicyRef::from(&matched.policy)).collect(),
-            freezes: freezes.iter().map(|freeze| freeze.message.clone()).collect(),
+            policies: policies.iter().map(|matched| PolicyRef::from(&matched.policy)).collect(),
+            freezes: skipped,
             seconds_left: (session.ends_at - facts.sessions.effective_now(now)).num_seconds(),
         }
     }
@@ -103,8 +113,11 @@ impl Request {
         if !violations.is_empty() {
             return self.refuse_claim(by, violations, now);
         }
-        let blocked = self.definition.blocked_by_freeze;
-        let freezes = if blocked { freezes_since(self.opened_at, facts, &targets) } else { Vec::new() };
+        let coverage = self.coverage(facts, &targets);
+        let is_new =
+            |closed: &Violation| !self.bypassed.iter().any(|earlier| earlier.freezes.contains(&closed.skipped_text()));
+        let mut freezes = coverage.freezes_since(self.opened_at);
+        freezes.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
         let has_new_bypasses = !added.is_empty() || !freezes.is_empty();
         let bypassed = has_new_bypasses.then(|| {
             let bypass = Bypass { session: session.clone(), freezes };
@@ -128,8 +141,8 @@ impl Request {
         added: &[PolicyMatch],
     ) -> Vec<Violation> {
         let mut violations = self.payload_and_target_violations(facts, digest);
-        // A policy that requires a reason also requires one for a bypass.
-        violations.extend(reasons_required(&added.iter().collect::<Vec<_>>(), &self.reason));
+        // A policy that requires a reason or a ticket also requires one for a bypass.
+        violations.extend(statements_required(&added.iter().collect::<Vec<_>>(), &self.reason, &self.options));
         violations
     }
 

@@ -1,11 +1,11 @@
 //! Claiming an approved request exactly once, and reporting its result (docs/rules.md, section 8).
 
+use super::open::pending_state;
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::execution::GiveUpReason;
 use crate::facts::Facts;
-use crate::gate::freezes_since;
 use crate::ids::ClaimId;
 use crate::payload::Digest;
 use crate::policy::PolicyMatch;
@@ -38,7 +38,7 @@ impl Request {
 
     /// Claims the request for execution by its requester or a member with `requests.manage`.
     ///
-    /// Checks everything again: the state, the caller's payload digest, freezes, the stored policy versions against the
+    /// Checks everything again: the state, the caller's payload digest, waits, the stored policy versions against the
     /// current roster, and newly matching policies. If a quorum no longer holds, the request returns to pending with a
     /// new deadline. For a bypassed request, its break-glass session is checked instead.
     ///
@@ -98,7 +98,7 @@ impl Request {
         if lost.is_empty() {
             return None;
         }
-        self.state = State::Pending { expires_at: now + facts.settings.request_ttl };
+        (self.state, self.wait) = (pending_state(&self.options, facts, now), None);
         self.reopened_at = Some(now);
         Some(Outcome::new(self, Actor::System, now, Happening::RequestReopened { violations: lost }))
     }
@@ -230,10 +230,14 @@ impl Request {
 
     fn non_quorum_violations(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Vec<Violation> {
         let mut violations = self.payload_and_target_violations(facts, digest);
-        if self.definition.blocked_by_freeze {
-            violations.extend(freezes_since(Timestamp::MIN_UTC, facts, &self.targets()));
-        }
-        let added = self.added_policies(facts, now);
+        let start = self.earliest_start(facts, now);
+        // A policy whose hours end before the request can start doesn't stop it.
+        let mut added = self.added_policies(facts, start.at.unwrap_or(now));
+        added.retain(|matched| {
+            let conditions = &matched.policy.template.conditions;
+            start.at.is_some() || !(conditions.limits_time() || conditions.during.is_some())
+        });
+        violations.extend(start.reasons);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
         violations.extend(self.out_of_date_by().map(Violation::newer_released));
         violations

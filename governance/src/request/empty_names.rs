@@ -4,6 +4,7 @@
 use crate::action::Action;
 use crate::facts::Facts;
 use crate::fields::FieldErrors;
+use crate::policy::Mode;
 use crate::resources::{Directory, Target};
 use std::iter::once;
 
@@ -26,9 +27,13 @@ impl EmptyNames {
         let narrower = self.completions(*target, directory).filter(|other| other != target);
         for other in narrower.filter(|other| directory.check(action, other).is_ok()) {
             let name = || directory.name(&other);
-            let is_frozen = other.environment != target.environment
-                && directory.freeze(&other).is_some()
-                && directory.actions().definition(action).is_some_and(|definition| definition.blocked_by_freeze);
+            let blocked = directory.actions().definition(action).is_some_and(|definition| definition.blocked_by_freeze);
+            let schedules = |target: Target| {
+                let bound = directory.schedules().iter().filter(move |bound| bound.schedule.covers(action, blocked));
+                bound.filter(move |bound| bound.mode_at(&[target], directory) == Some(Mode::Enforce))
+            };
+            let is_frozen = (other.environment != target.environment && directory.freeze(&other).is_some() && blocked)
+                || schedules(other).any(|bound| schedules(*target).all(|own| own.id != bound.id));
             let message = match protecting(&other).find(|policy| protecting(target).all(|own| own.id != policy.id)) {
                 Some(policy) => t!(resources.empty_name_skips_policy, policy = policy.template.name, target = name()),
                 None if is_frozen => t!(resources.empty_name_skips_freeze, target = name()),

@@ -20,11 +20,13 @@ mod expire;
 mod nudge;
 mod open;
 mod outcome;
+mod promotion;
 mod reevaluate;
 mod reminders;
 mod resubmission;
 mod review;
 mod supersede;
+mod wait;
 
 pub use crate::state::{Basis, State, StateName, Verdict};
 pub use bulk_review::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
@@ -34,8 +36,10 @@ pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
 pub use open::RequestInput;
 pub use outcome::Outcome;
+pub use promotion::{ArtifactHistory, ArtifactRun, PromotionStep};
 pub use reminders::{DueReminder, ReminderStage, UpcomingReminder};
 pub use resubmission::{MatchedPolicyDiff, ResubmissionChanges};
+pub use wait::Wait;
 
 use crate::Timestamp;
 use crate::action::{Action, Definition};
@@ -46,6 +50,7 @@ use crate::factor::Factor;
 use crate::facts::Facts;
 use crate::gate::Gate;
 use crate::ids::{BreakGlassSessionId, ClusterId, MemberId, RequestId, TokenId};
+use crate::options::RequestOptions;
 use crate::payload::{Digest, Payload};
 use crate::people::{Permission, Requesters, Roster};
 use crate::policy::{Approval, ChangeSet, Place, Policy, PolicyMatch, resolve_actions};
@@ -134,6 +139,12 @@ pub struct Request {
     pub reminded: BTreeMap<ReminderStage, Timestamp>,
     /// Set if a cluster's gate opened the request.
     pub admission: Option<Admission>,
+    pub options: RequestOptions,
+    /// Set while an approved request is known to wait.
+    pub wait: Option<Wait>,
+    /// For an open request with [`Self::promotion_rules`], the runs of its artifact. Derived when loading and never
+    /// stored. Lists leave it out, and no rule is met without it.
+    pub history: Option<ArtifactHistory>,
 }
 
 /// The details of a request that a cluster's gate opened. Only that gate claims it, when the command runs again. It
@@ -264,7 +275,7 @@ impl Request {
     /// Returns the smallest set of members whose additional approvals would satisfy all enforced policies, or `None` if
     /// there is no such set. See [`crate::evaluation::smallest`] for the complexity.
     pub fn smallest_approver_set(&self, roster: &Roster) -> Option<ApproverSuggestion> {
-        self.compute_cached(roster, suggest_approvers)
+        self.compute_cached(&self.enforced_policies(), roster, suggest_approvers)
     }
 
     /// Returns whether the request is pending and was opened more than a day ago.

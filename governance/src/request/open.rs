@@ -6,8 +6,9 @@ use crate::action::Action;
 use crate::danger::Assessment;
 use crate::event::{Actor, Happening, PolicyRef, TriggerRef};
 use crate::facts::Facts;
-use crate::gate::{self, Gate, GateDecision, JobStarter};
+use crate::gate::{self, Gate, GateDecision, JobStarter, Proposed};
 use crate::ids::{MemberId, RequestId, TokenId};
+use crate::options::RequestOptions;
 use crate::payload::{self, Digest};
 use crate::people::Permission;
 use crate::refusal::{Refusal, Violation};
@@ -43,7 +44,7 @@ impl RequestInput {
     }
 
     /// Returns the assessment of a request whose payload, if it has one, isn't read.
-    pub(crate) fn default_assessment(&self) -> Assessment {
+    pub fn default_assessment(&self) -> Assessment {
         if self.digest == payload::digest(None) { Assessment::NO_PAYLOAD } else { Assessment::NOT_READ }
     }
 
@@ -77,12 +78,13 @@ impl Request {
         facts: &Facts,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
-        Self::open_admitted(input, None, assessment, facts, now)
+        Self::open_with_options(input, RequestOptions::default(), None, assessment, facts, now)
     }
 
-    /// Like [`Self::open_assessed`]. `admission` is set if a cluster's gate opens the request.
-    pub fn open_admitted(
+    /// Like [`Self::open_assessed`], with options. `admission` is set if a cluster's gate opens the request.
+    pub fn open_with_options(
         input: RequestInput,
+        mut options: RequestOptions,
         admission: Option<Admission>,
         assessment: Assessment,
         facts: &Facts,
@@ -96,7 +98,15 @@ impl Request {
         }
         let targets = targets(input.target, &input.touches);
         let actions = all_actions(input.action, admission.as_ref());
-        let decision = gate::decide_for_actions(facts, &actor, &actions, &targets, assessment, &input.reason, now);
+        let decision = Proposed {
+            by: &actor,
+            actions: &actions,
+            targets: &targets,
+            assessment,
+            reason: Some(&input.reason),
+            options: &options,
+        }
+        .decide(facts, now);
         let unknown = match admission {
             Some(_) => decision.unattended_violations(input.requester, facts),
             None => input.trigger_violations(&decision, facts),
@@ -106,10 +116,15 @@ impl Request {
         }
         let state = match (decision.gate, &decision.bypass) {
             (Gate::Blocked, _) => return Err(Refusal::Violations(decision.violations)),
-            (_, Some(bypass)) => bypass::approved_state(bypass, facts, now),
-            (Gate::Allowed, None) => approved_state(Basis::NoPolicy, facts, now),
-            (Gate::Pending | Gate::Bypassed, None) => State::Pending { expires_at: now + facts.settings.request_ttl },
+            (_, Some(bypass)) => bypass::approved_state(bypass, &options, facts, now),
+            (Gate::Allowed, None) => approved_state(Basis::NoPolicy, &options, facts, now),
+            (Gate::Pending | Gate::Bypassed, None) => pending_state(&options, facts, now),
         };
+        let rules =
+            decision.matched.iter().filter_map(|matched| matched.policy.template.conditions.require_ticket.as_ref());
+        let found = rules.filter_map(|rule| options.ticket_for(rule, &input.reason));
+        let found: BTreeSet<String> = found.filter(|ticket| !options.tickets.contains(ticket)).collect();
+        options.tickets.extend(found);
         let mut request = Request {
             id: input.id,
             number: input.number,
@@ -140,6 +155,9 @@ impl Request {
             reopened_at: None,
             reminded: BTreeMap::new(),
             admission,
+            options,
+            wait: None,
+            history: None,
         };
         let refs = |enforced: bool| {
             let of_mode = request.matched.iter().filter(|matched| matched.enforced() == enforced);
@@ -152,6 +170,8 @@ impl Request {
             reason: request.reason.clone(),
             resubmission_of: request.resubmission_of.map(|(_, number)| number),
             triggered_by: input.triggered_by,
+            options: request.options.clone(),
+            observed_schedules: decision.observed_closures.into_iter().filter_map(|closed| closed.schedule).collect(),
         };
         let gate = request.gate;
         let bypassed = decision.bypass.map(|bypass| request.bypass_event(&bypass, request.enforced(), facts, now));
@@ -163,7 +183,7 @@ impl Request {
         }
         Ok(match gate {
             Gate::Allowed => outcome.and(Actor::System, now, Happening::RequestApproved { basis: Basis::NoPolicy }),
-            // An empty quorum can't be saved, but would be satisfied at once like any other complete quorum.
+            // A policy that requires no approvals is satisfied at once.
             Gate::Pending | Gate::Blocked | Gate::Bypassed => match outcome.request.clone().reconsider(facts, now) {
                 Some(next) => outcome.then(next),
                 None => outcome,
@@ -172,7 +192,12 @@ impl Request {
     }
 }
 
-/// Returns the approved state, with the deadline for claiming the request.
-pub(super) fn approved_state(basis: Basis, facts: &Facts, now: Timestamp) -> State {
-    State::Approved { at: now, basis, lapses_at: now + facts.settings.approval_ttl, despite: None }
+/// Returns the pending state, with the deadline for approving the request.
+pub(super) fn pending_state(options: &RequestOptions, facts: &Facts, now: Timestamp) -> State {
+    State::Pending { expires_at: options.limit(now + facts.settings.request_ttl) }
+}
+
+/// Returns the approved state, with the deadline for claiming the request. [`Request::update_wait`] moves it.
+pub(super) fn approved_state(basis: Basis, options: &RequestOptions, facts: &Facts, now: Timestamp) -> State {
+    State::Approved { at: now, basis, lapses_at: options.limit(now + facts.settings.approval_ttl), despite: None }
 }

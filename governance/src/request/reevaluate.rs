@@ -5,10 +5,11 @@ use super::{Outcome, Request, Review, StateName, Verdict};
 use crate::Timestamp;
 use crate::event::{Actor, Happening, MemberRef, PolicyRef};
 use crate::facts::Facts;
-use crate::gate::{JobStarter, known_triggers_required};
+use crate::gate::{JobStarter, known_triggers_required, statements_required};
 use crate::ids::TemplateId;
 use crate::people::Permission;
-use crate::refusal::{Refusal, Violation};
+use crate::policy::resolve_with_period;
+use crate::refusal::Refusal;
 
 impl Request {
     /// Returns the policy's current version number if the request has an older one. `None` for an archived policy.
@@ -23,7 +24,7 @@ impl Request {
     /// is approved if the reviews satisfy the new quorums.
     ///
     /// Fails if there is no newer version or the request is no longer pending. Fails with a violation if a newer
-    /// version requires a reason and none was given.
+    /// version requires a reason or a ticket that the request lacks.
     pub fn reevaluate(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
         // The system actor never re-evaluates a request.
         let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
@@ -40,7 +41,19 @@ impl Request {
         if newer.is_empty() {
             return Err(Refusal::NothingNewer);
         }
-        let current = self.resolve(facts, self.opened_at);
+        let (actions, targets, zone) = (self.actions(), self.targets(), facts.settings.timezone);
+        let (at, period) = (self.opened_at, self.options.start_period(self.opened_at));
+        let current = resolve_with_period(
+            &facts.policies,
+            &actions,
+            &targets,
+            self.assessment,
+            &facts.directory,
+            zone,
+            at,
+            period,
+        )
+        .matched;
         let (mut policies, mut dropped) = (Vec::new(), Vec::new());
         for id in newer {
             let Some(index) = self.matched.iter().position(|matched| matched.policy.id == id) else { continue };
@@ -52,11 +65,7 @@ impl Request {
                 None => dropped.push(PolicyRef::from(&self.matched.remove(index).policy)),
             }
         }
-        let has_no_reason = self.reason.is_empty();
-        let requiring_reason =
-            self.enforced().filter(|matched| has_no_reason && matched.policy.template.conditions.require_reason);
-        let mut violations: Vec<_> =
-            requiring_reason.map(|matched| Violation::reason_required(&matched.policy)).collect();
+        let mut violations = statements_required(&self.enforced().collect::<Vec<_>>(), &self.reason, &self.options);
         if self.token.is_some() {
             let by_account = facts.roster.service_account(self.requester).is_some();
             // A request doesn't store whether an ID token proved who started its job, so treat the starter as unproved.

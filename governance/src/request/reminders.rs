@@ -1,6 +1,7 @@
 //! Reminders and escalations for requests that stay pending for a long time.
 //!
-//! The timer starts when the request becomes pending. Each stage (the reminder or the escalation) fires once per
+//! The timer starts when the request becomes pending, or when the policy's approvers are first asked.
+//! Each stage (the reminder or the escalation) fires once per
 //! request and policy version, however late it's checked, and only while the policy is unsatisfied.
 
 use super::{Outcome, Request, StateName};
@@ -61,6 +62,17 @@ impl Request {
         stages.filter(|(_, reminded, _)| !self.reminded.contains_key(reminded))
     }
 
+    /// Like [`Self::unsent_stages`], but counts from when each policy's approvers were asked, and leaves out policies
+    /// that wait for their turn.
+    fn unsent_stages_when_asked(
+        &self,
+        roster: &Roster,
+    ) -> impl Iterator<Item = (&PolicyMatch, ReminderStage, Timestamp)> {
+        self.unsent_stages().filter_map(|(matched, reminded, at)| {
+            Some((matched, reminded, at + (self.asked_since(&matched.policy, roster)? - self.pending_since())))
+        })
+    }
+
     fn is_policy_satisfied(&self, matched: &PolicyMatch, roster: &Roster) -> bool {
         evaluate(&matched.policy, self.approvals(), self.requesters(), roster).satisfied
     }
@@ -83,7 +95,7 @@ impl Request {
     pub fn upcoming_reminder(&self, roster: &Roster, now: Timestamp) -> Option<UpcomingReminder> {
         let deadline = self.state.deadline().filter(|_| self.state_at(now) == StateName::Pending)?;
         let open = self
-            .unsent_stages()
+            .unsent_stages_when_asked(roster)
             .filter(|(matched, _, at)| *at < deadline && !self.is_policy_satisfied(matched, roster));
         let (matched, reminded, at) = open.min_by_key(|(_, reminded, at)| (*at, reminded.stage))?;
         let reminders = matched.policy.template.reminders.as_ref();
@@ -101,7 +113,7 @@ impl Request {
             return Vec::new();
         }
         let (mut remind, mut escalate) = (Vec::new(), BTreeMap::<TeamId, Vec<PolicyRef>>::new());
-        for (matched, reminded, _) in self.unsent_stages().filter(|(_, _, at)| *at <= now) {
+        for (matched, reminded, _) in self.unsent_stages_when_asked(roster).filter(|(_, _, at)| *at <= now) {
             if self.is_policy_satisfied(matched, roster) {
                 continue;
             }

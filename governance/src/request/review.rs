@@ -40,8 +40,9 @@ impl Request {
     /// 2. The reviewer isn't eligible, or the delegation isn't active.
     /// 3. The reviewer has already reviewed, or is a delegate for a member who already has a review.
     /// 4. The request is no longer pending.
-    /// 5. The request is superseded, and an approval doesn't give the superseding request's number in `newer`.
-    /// 6. A policy requires approvals to be confirmed, and the reviewer didn't confirm this one.
+    /// 5. An approval counts only for stages that aren't open yet.
+    /// 6. The request is superseded, and an approval doesn't give the superseding request's number in `newer`.
+    /// 7. A policy requires approvals to be confirmed, and the reviewer didn't confirm this one.
     pub fn review_with_options(
         mut self,
         facts: &Facts,
@@ -72,6 +73,9 @@ impl Request {
         }
         if state != StateName::Pending {
             return Err(Refusal::Closed(state));
+        }
+        if verdict == Verdict::Approve {
+            self.check_turn(reviewer, roster)?;
         }
         if let Some((id, by)) = self.superseded_by.filter(|(_, by)| verdict == Verdict::Approve && newer != Some(*by)) {
             return Err(Refusal::Superseded { by, id });
@@ -123,7 +127,7 @@ impl Request {
             return None;
         }
         let basis = if self.enforced().next().is_some() { Basis::Quorum } else { Basis::NoPolicy };
-        self.state = approved_state(basis, facts, now);
+        self.state = approved_state(basis, &self.options, facts, now);
         let happening = Happening::RequestApproved { basis };
         Some(Outcome::new(self, Actor::System, now, happening))
     }

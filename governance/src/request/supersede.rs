@@ -9,8 +9,8 @@
 //! Once the newer request runs (is claimed and hasn't failed), the older approval is outdated, because its approvers
 //! didn't know about the newer one. A claim is then refused (`newer-released`) until someone who can claim the request
 //! allows it. An approval given after the newer request was claimed isn't outdated, because its reviewer acknowledged
-//! the newer one. Requests that need no approval and break-glass requests are never outdated. A rollback is a separate
-//! action, so a release never blocks it.
+//! the newer one. Break-glass requests are never outdated, and those that need no approval only if their start is
+//! planned. A rollback is a separate action, so a release never blocks it.
 //!
 //! Being superseded is computed, not stored. If the newer request is cancelled, rejected or expired, the next newest
 //! one supersedes the older request, if there is one.
@@ -70,7 +70,9 @@ impl Request {
     /// Returns `None` if the approval can't become outdated.
     pub fn outdatable_since(&self) -> Option<Timestamp> {
         match self.state {
-            State::Approved { at, basis: Basis::Quorum, .. } if self.definition.replaces_older => Some(at),
+            _ if !self.definition.replaces_older => None,
+            State::Approved { at, basis: Basis::Quorum, .. } => Some(at),
+            State::Approved { at, basis: Basis::NoPolicy, .. } if self.options.not_before.is_some() => Some(at),
             _ => None,
         }
     }

@@ -29,6 +29,15 @@ impl Place {
         }
     }
 
+    pub fn exists(&self, directory: &Directory) -> bool {
+        match *self {
+            Self::Organization => true,
+            Self::Project(id) => directory.project(id).is_some(),
+            Self::Cluster(id) => directory.cluster(id).is_some(),
+            Self::Environment(id) => directory.environment(id).is_some(),
+        }
+    }
+
     pub const fn scope(&self) -> Scope {
         match self {
             Self::Organization => Scope::Organization,

@@ -18,6 +18,7 @@ pub mod policies;
 pub mod privacy;
 pub mod replays;
 pub mod requests;
+pub mod schedules;
 pub mod service_accounts;
 pub mod simulations;
 pub mod single_sign_on;

@@ -34,6 +34,9 @@ pub struct PolicyView {
     /// A description of the reminders. Absent if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders_say: Option<String>,
+    /// Descriptions of the stage, the ticket, the promotion and the cool-off.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requirements_say: Vec<String>,
     pub bindings: Vec<BindingView>,
     /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,

@@ -16,6 +16,7 @@ use crate::policy::{Mode, Policy};
 use crate::refusal::{Refusal, Violation};
 use crate::request::{RequestInput, StateName, Verdict};
 use crate::simulation::{PolicySimulation, SimulatedPolicyStatus, Simulation, simulate_assessed};
+use crate::start::EarliestStart;
 use crate::{Request, Timestamp};
 use chrono::Datelike;
 use serde::{Deserialize, Serialize};
@@ -165,6 +166,12 @@ pub struct SimulationView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish: Option<FinishView>,
     pub payload_digest: Digest,
+    /// Present if the request would have to wait after an approval at the simulated time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub start: Option<EarliestStart>,
+    /// The closed schedules that would block the request if they weren't only observed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub observed_closures: Vec<Violation>,
 }
 
 /// A policy, and whether it applies.
@@ -246,6 +253,7 @@ impl SimulationView {
             Some(Mode::Observe) => 1,
             None => 2,
         });
+        let open = simulation.played.opened.as_ref().ok().filter(|request| !request.state.name().is_final());
         let received = reviews.iter().zip(&simulation.played.reviews);
         Self {
             says: simulation.summary(facts),
@@ -261,6 +269,8 @@ impl SimulationView {
             reviews: received.map(|((by, verdict), result)| received_review(*by, *verdict, result, roster)).collect(),
             finish: simulation.finish.as_ref().map(|finish| FinishView::new(finish, roster)),
             payload_digest: input.digest,
+            start: open.map(|request| request.earliest_start(facts, *at)).filter(EarliestStart::must_wait),
+            observed_closures: simulation.played.decision.observed_closures.clone(),
             violations: violations(simulation),
         }
     }

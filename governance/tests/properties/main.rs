@@ -27,6 +27,7 @@ mod policies;
 mod quorum;
 mod reach;
 mod reminders;
+mod schedules;
 mod simulation;
 mod world;
 

@@ -30,6 +30,8 @@ fn opened_event(by: MemberId, gate: Gate) -> TimedEvent {
         reason: String::new(),
         resubmission_of: None,
         triggered_by: None,
+        options: Default::default(),
+        observed_schedules: Vec::new(),
     };
     (0, by, opened)
 }

@@ -44,6 +44,7 @@ mod resolution;
 mod resubmission;
 mod result;
 mod review;
+mod schedules;
 mod sentences;
 mod simulation;
 mod single_sign_on;

@@ -9,6 +9,7 @@ use governance::policy::labels::LabelValues;
 use governance::policy::presets::presets;
 use governance::policy::reminders::RemindersBody;
 use governance::policy::{Approvers, PolicyBody, RECOVERY_ACTIONS, Scope, TimeMatch};
+use governance::policy::{PromotionRule, TicketRule};
 use governance::samples::{
     ANA, BO, PRODUCTION, SRE, TECH_LEAD, facts, noon, production_gate, production_gate_body, roster,
 };
@@ -211,7 +212,12 @@ fn template_round_trips_through_the_editor_body() {
             time_match: Some("any".into()),
             require_reason: true,
             unknown_trigger: Some("allow".into()),
+            during: Some("Weekend freeze".into()),
+            require_ticket: Some(TicketRule { prefixes: vec!["CHG-".into()], link: None }),
         },
+        stage: Some(2),
+        wait_minutes: Some(30),
+        require_success_in: Some(PromotionRule { environments: vec!["staging".into()], soak_minutes: Some(60) }),
         requester_can_approve: true,
         require_step_up: true,
         allow_delegates: true,

@@ -17,6 +17,8 @@ pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIs
     let mut warnings = Vec::new();
     let roster = people::build_roster(document);
     let directory = resources::build_directory(document, errors);
+    let schedules = policies::build_schedules(document, &directory, errors);
+    let directory = directory.with_schedules(schedules);
     let policies = policies::build_policies(document, &roster, &directory, errors, &mut warnings);
     let bindings = policies::build_bindings(document, &policies, &directory, errors);
     let sessions = sessions::build_sessions(document, &roster, &directory, errors, &mut warnings);

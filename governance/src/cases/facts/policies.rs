@@ -1,17 +1,35 @@
-//! Builds the policies and bindings of a policy test document.
+//! Builds the policies, schedules and bindings of a policy test document.
 
 use super::{SOURCE_NAME, not_found_message, sequential_id};
 use crate::cases::DocumentIssue;
 use crate::cases::file::TestDocument;
+use crate::fields::FieldErrors;
 use crate::ids::{BindingId, TemplateId};
 use crate::names;
 use crate::people::Roster;
 use crate::policy::{Binding, Policy};
-use crate::resources::Directory;
+use crate::policy_file::DeclaredSchedules;
+use crate::resources::{BoundSchedule, Directory};
 use crate::yaml::Path;
 
 /// Policies by name. An invalid policy is listed as `None`, so that its bindings don't cause more errors.
 pub(super) type NamedPolicies<'a> = Vec<(&'a str, Option<Policy>)>;
+
+pub(super) fn build_schedules(
+    document: &TestDocument,
+    directory: &Directory,
+    errors: &mut Vec<DocumentIssue>,
+) -> Vec<BoundSchedule> {
+    let TestDocument { schedules, bindings, policies, organization, .. } = document;
+    let declared = DeclaredSchedules { schedules: Some(schedules), bindings, policies, holder: SOURCE_NAME };
+    let (mut found, mut ids) = (FieldErrors::default(), (0..).map(sequential_id));
+    let mut new_id = || ids.next().unwrap_or_default();
+    let schedules = declared.check(directory, directory.actions(), organization.timezone, &mut new_id, &mut found);
+    errors.extend(
+        found.0.into_iter().map(|error| DocumentIssue::new(Path::default().field(&error.field), error.message)),
+    );
+    schedules
+}
 
 /// Builds the document's policies, each as version 1.
 pub(super) fn build_policies<'a>(
@@ -38,7 +56,10 @@ pub(super) fn build_policies<'a>(
             errors
                 .extend(fields.0.into_iter().map(|error| DocumentIssue::new(path.field(&error.field), error.message)));
         });
-        if template.as_ref().is_ok_and(|template| template.quorum.asks_for_nothing()) {
+        if template
+            .as_ref()
+            .is_ok_and(|template| template.quorum.asks_for_nothing() && template.holds_back_more_than(None).is_none())
+        {
             let message = t!(policy_tests.quorum_empty, policy = name);
             warnings.push(DocumentIssue::new(path.key("quorum"), message));
         }
@@ -57,11 +78,15 @@ pub(super) fn build_bindings(
     errors: &mut Vec<DocumentIssue>,
 ) -> Vec<Binding> {
     let mut bindings = Vec::new();
-    for (number, entry) in document.bindings.iter().enumerate() {
+    for (number, entry) in document.bindings.iter().enumerate().filter(|(_, entry)| entry.schedule.is_none()) {
         let path = Path::from_key("bindings").index(number);
         let place = entry.place(directory, SOURCE_NAME).map_err(|(key, message)| {
             errors.push(DocumentIssue::new(if key.is_empty() { path.clone() } else { path.key(key) }, message));
         });
+        if entry.policy.is_empty() {
+            errors.push(DocumentIssue::new(path, t!(schedules.binding_names_nothing)));
+            continue;
+        }
         let found = names::find(policies.iter(), &entry.policy, |(name, _)| [*name]);
         let Some((name, policy)) = names::exact_or_only(&found, &entry.policy, |policy| policy.0) else {
             let known = policies.iter().map(|(name, _)| (*name).to_owned());

@@ -5,6 +5,7 @@ use crate::facts::Facts;
 use crate::fields::{FieldErrors, optional_text};
 use crate::ids::{ClaimId, RequestId};
 use crate::machine_text::{self, MAX_TEXT_CHARS};
+use crate::options::OptionsBody;
 use crate::payload::{BoundInputs, Digest, ExactJson, Payload};
 use crate::request::{EmptyNames, Verdict};
 use crate::resources::{Directory, Target};
@@ -37,17 +38,41 @@ pub struct NewRequestBody {
     #[serde(default, skip_serializing_if = "BoundInputs::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub bound: BoundInputs,
+    /// The planned start, up to 30 days ahead: a time such as `2027-01-04T08:00:00+01:00`, or `next-window` for the next
+    /// time at which all schedules are open. A time without an offset is local to the organization.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_before: Option<String>,
+    /// The time at which the request expires if it hasn't started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_after: Option<String>,
+    /// What is released, such as an image's digest or a commit, for policies with `requireSuccessIn`. Defaults to the
+    /// request's digest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub artifact: Option<String>,
+    /// A ticket such as `CHG-1234`, or several separated by commas. Without it, policies look in the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<String>,
 }
 
 impl NewRequestBody {
+    pub fn options(&self) -> OptionsBody {
+        let Self { not_before, not_after, artifact, ticket, .. } = self;
+        OptionsBody {
+            not_before: not_before.clone(),
+            not_after: not_after.clone(),
+            artifact: artifact.clone(),
+            ticket: ticket.clone(),
+        }
+    }
+
     pub fn into_parts(self) -> (OpenBody, BoundInputs) {
-        let Self { action, target, reason, payload, resubmission_of, triggered_by, bound } = self;
+        let Self { action, target, reason, payload, resubmission_of, triggered_by, bound, .. } = self;
         (OpenBody { action, target, reason, payload, resubmission_of, triggered_by }, bound)
     }
 }
 
-/// A [`NewRequestBody`] without its `bound` files and command line. Rust clients build this type with struct literals,
-/// so adding that field here would break them.
+/// A [`NewRequestBody`] without its `bound` inputs and its options. Rust clients build this type with struct literals,
+/// so adding those fields here would break them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

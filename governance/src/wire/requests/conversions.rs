@@ -2,17 +2,20 @@
 
 use super::{
     BindingRef, CanApprove, CancellationView, ClaimState, FinishView, NudgeView, PayloadView, PolicyProgress,
-    RequestRef, RequestView, ResourceRef, ReviewView, TargetBody, TargetView, UncountedApproval, UpcomingView, Viewer,
+    RequestRef, RequestView, ResourceRef, ReviewView, TargetBody, TargetView, TicketView, UncountedApproval,
+    UpcomingView, Viewer,
 };
 use crate::Timestamp;
 use crate::evaluation::{ApproverSuggestion, evaluate, feasibility};
 use crate::facts::Facts;
 use crate::ids::MemberId;
+use crate::letters::capital;
 use crate::people::{Roster, summarize_names};
 use crate::policy::approvers::{Eligibility, IneligibilityReason, count_eligible, eligibility, eligible};
 use crate::policy::{Approval, Policy, PolicyMatch, Scope};
 use crate::request::{BulkReviewKey, Request, Review, State, StateName, Verdict};
 use crate::resources::{Directory, Target};
+use crate::start::EarliestStart;
 use crate::wire::Ref;
 use crate::wire::break_glass::BypassView;
 use crate::wire::delegations::Absence;
@@ -137,6 +140,12 @@ impl RequestView {
                 _ => None,
             },
             blocked_by: Vec::new(),
+            start: None,
+            not_before: request.options.not_before,
+            not_after: request.options.not_after,
+            artifact: request.options.artifact.clone(),
+            promotion: Vec::new(),
+            tickets: request.options.tickets.iter().map(|ticket| TicketView::new(ticket, request)).collect(),
             payload: PayloadView {
                 media_type,
                 digest: request.digest,
@@ -156,7 +165,8 @@ impl RequestView {
             reviews: reviews.collect(),
             can_approve: can_approve(request, facts, viewer, state),
             require_step_up: request.requires_step_up(),
-            can_cancel: can_manage && matches!(state, StateName::Pending | StateName::Approved),
+            can_cancel: (can_manage && matches!(state, StateName::Pending | StateName::Approved))
+                || (!viewer.token && request.can_stop_in_cool_off(viewer.member, facts, now)),
             claim: claim_state(request),
             cancellation: CancellationView::from_state(&request.state, roster),
             executor: None,
@@ -177,10 +187,18 @@ impl RequestView {
 }
 
 impl RequestView {
-    /// Adds the violations that would block a claim now. Use only for a single request, not in lists.
+    /// Adds the violations that would block a claim now, and the earliest start. Use only for a single request, not in lists.
     #[must_use]
     pub fn with_violations(self, request: &Request, facts: &Facts, now: Timestamp) -> Self {
-        Self { blocked_by: request.claim_violations(facts, now), ..self }
+        if !matches!(self.state, StateName::Pending | StateName::Approved) || request.session.is_some() {
+            return Self { blocked_by: request.claim_violations(facts, now), ..self };
+        }
+        Self {
+            blocked_by: request.claim_violations(facts, now),
+            start: Some(request.earliest_start(facts, now)).filter(EarliestStart::must_wait),
+            promotion: request.promotion_steps(facts, now),
+            ..self
+        }
     }
 
     /// Adds the smallest set of approvers who could complete the request, and the members that `viewer` would nudge.
@@ -193,6 +211,14 @@ impl RequestView {
         let last = self.can_approve.eligible && is_last_approval(request, viewer, roster);
         let can_approve = CanApprove { last, ..self.can_approve };
         Self { finish: finish.map(|finish| FinishView::new(&finish, roster)), nudge, can_approve, ..self }
+    }
+}
+
+impl TicketView {
+    fn new(ticket: &str, request: &Request) -> Self {
+        let mut rules =
+            request.matched.iter().filter_map(|matched| matched.policy.template.conditions.require_ticket.as_ref());
+        Self { reference: ticket.to_owned(), url: rules.find_map(|rule| rule.url(ticket)) }
     }
 }
 
@@ -256,6 +282,11 @@ impl PolicyProgress {
                 .map(|binding| BindingRef { level: binding.place.scope(), name: binding.place.name(&facts.directory) })
                 .collect(),
             satisfied: verdict.satisfied,
+            stage: policy.template.stage,
+            waits_for_stage: policy
+                .template
+                .stage
+                .and_then(|own| request.open_stage(roster).filter(|open| *open < own)),
             approvals: verdict.counted.len(),
             required: required.into_iter().max().unwrap_or_default(),
             missing: needed.phrase().into_iter().collect(),
@@ -392,8 +423,13 @@ fn claim_state(request: &Request) -> Option<ClaimState> {
 }
 
 fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateName) -> CanApprove {
-    let refuse =
-        |reason: &str| CanApprove { eligible: false, reason: Some(reason.to_owned()), names: Vec::new(), last: false };
+    let refuse = |reason: &str| CanApprove {
+        eligible: false,
+        reason: Some(reason.to_owned()),
+        names: Vec::new(),
+        last: false,
+        early: false,
+    };
     if state != StateName::Pending {
         return refuse(&t!(requests.needs_no_review, state = state.phrase()));
     }
@@ -413,9 +449,12 @@ fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateNam
     {
         return refuse(bar.message());
     }
+    if let Some(Err(refusal)) = names.first().map(|name| request.check_turn(*name, roster)) {
+        return CanApprove { early: true, ..refuse(&format!("{}.", capital(&refusal.to_string()))) };
+    }
     let only_own = !names.iter().any(|name| name.is_delegated());
     let names = names.iter().filter(|_| !only_own).map(|name| Ref::new(name.of.0, roster.member_name(name.of)));
-    CanApprove { eligible: true, reason: None, names: names.collect(), last: false }
+    CanApprove { eligible: true, reason: None, names: names.collect(), last: false, early: false }
 }
 
 /// Whether the viewer's approval, in their default name, would satisfy every enforced policy.

@@ -12,7 +12,8 @@ use crate::payload::{Digest, ExactJson, Payload};
 use crate::policy::approvals::NeededApprovals;
 use crate::policy::{Mode, Scope};
 use crate::refusal::Violation;
-use crate::request::{Admission, Basis, StateName, Verdict};
+use crate::request::{Admission, Basis, PromotionStep, StateName, Verdict};
+use crate::start::EarliestStart;
 use crate::wire::Ref;
 use crate::wire::break_glass::BypassView;
 use crate::wire::delegations::Absence;
@@ -64,6 +65,24 @@ pub struct RequestView {
     /// The reasons why the approved request can't run now. Left out in lists, and if the request can run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub blocked_by: Vec<Violation>,
+    /// Present if the open request has to wait, or would if it were approved now. Left out in lists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub start: Option<EarliestStart>,
+    /// The planned start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub not_before: Option<Timestamp>,
+    /// The time at which the request expires if it hasn't started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub not_after: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub artifact: Option<String>,
+    /// The artifact's way through the environments that the open request's policies require. Left out in lists.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub promotion: Vec<PromotionStep>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tickets: Vec<TicketView>,
     pub payload: PayloadView,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
@@ -112,6 +131,16 @@ pub struct RequestView {
     /// The next reminder or escalation, unless the request is decided first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upcoming: Option<UpcomingView>,
+}
+
+/// A ticket that a request names. Countersign doesn't check that it exists.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct TicketView {
+    pub reference: String,
+    /// Present if one of the request's policies has a link for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
 }
 
 /// The cancellation of a request. If a newer request replaced it, `by` is the newer request's requester.
@@ -253,6 +282,11 @@ pub struct PolicyProgress {
     pub mode: Mode,
     pub bindings: Vec<BindingRef>,
     pub satisfied: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stage: Option<u32>,
+    /// The earlier stage that must be satisfied before this policy's approvers are asked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waits_for_stage: Option<u32>,
     /// The number of approvals that count for the policy.
     pub approvals: usize,
     /// The minimum number of approvals that the policy needs.
@@ -359,6 +393,9 @@ pub struct CanApprove {
     /// Whether your approval would be the last one that the request needs. Left out in lists.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub last: bool,
+    /// Whether your stage isn't open yet. You can't approve then, but you can reject.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub early: bool,
 }
 
 /// The claim of a request. The requester and members with `requests.manage` can report on it. If an executor runs the

@@ -27,6 +27,8 @@ pub fn any_conditions() -> BoxedStrategy<Conditions> {
             require_reason,
             changes: Default::default(),
             unknown_trigger: None,
+            during: None,
+            require_ticket: None,
         })
         .boxed()
 }
@@ -73,6 +75,9 @@ pub fn any_policy(number: u128) -> BoxedStrategy<Policy> {
                 }),
                 quorum,
                 conditions,
+                stage: None,
+                wait_minutes: None,
+                require_success_in: None,
                 requester_can_approve: flags.0,
                 require_step_up: flags.1,
                 allow_delegates: false,

@@ -1,0 +1,218 @@
+//! Changes to schedules. A schedule blocks requests or makes policies apply, so they're changes of policy.
+
+use super::ChangeError;
+use super::apply::{ChangeEvent, PolicyWorkingCopy};
+use crate::Timestamp;
+use crate::action::Definition;
+use crate::analysis::Change as Effect;
+use crate::event::Happening;
+use crate::facts::Facts;
+use crate::ids::ScheduleId;
+use crate::names;
+use crate::policy::describe::FieldChange;
+use crate::policy::{Change, ChangeSet};
+use crate::policy::{Mode, Place, Policy, PolicySet, Template};
+use crate::resources::{BoundSchedule, Directory, ScheduleBinding};
+use crate::schedule::Window;
+use std::collections::BTreeSet;
+
+/// The most schedules in an organization, which limits the time of a decision.
+const MAX_SCHEDULES: usize = 100;
+
+/// An event's sentence lists at most this many changes, because an import can add hundreds of windows.
+const MAX_CHANGES_IN_EVENT: usize = 10;
+
+impl PolicyWorkingCopy<'_> {
+    pub(super) fn save_schedule(&mut self, next: &BoundSchedule) -> Result<Option<ChangeEvent>, ChangeError> {
+        let current = self.schedules.iter().find(|known| known.id == next.id);
+        let name = &next.schedule.name;
+        match current {
+            None if next.version != 1 => return Err(ChangeError::Gone(t!(schedules.noun))),
+            None if self.schedules.len() >= MAX_SCHEDULES => {
+                return Err(ChangeError::Conflict(t!(schedules.too_many, most = MAX_SCHEDULES)));
+            }
+            Some(current) if next.version != current.version + 1 => {
+                return Err(ChangeError::Conflict(t!(policy_changes.saved_meanwhile, version = current.version)));
+            }
+            Some(current) if is_same(current, next, &self.facts.directory) => return Ok(None),
+            Some(current) if !names::same(&current.schedule.name, name) => self.check_not_named(current)?,
+            _ => {}
+        }
+        if self.schedules.iter().any(|other| other.id != next.id && names::same(&other.schedule.name, name)) {
+            return Err(ChangeError::Field("name", t!(schedules.name_taken).to_owned()));
+        }
+        if let Some(gone) = next.bindings.iter().find(|binding| !binding.place.exists(&self.facts.directory)) {
+            return Err(ChangeError::Gone(gone.place.scope().word()));
+        }
+        let change = summarize(&differences(current, next, &self.facts.directory));
+        let happening = match current {
+            None => Happening::ScheduleCreated { change },
+            Some(_) => Happening::ScheduleChanged { version: next.version, change },
+        };
+        self.schedules.retain(|known| known.id != next.id);
+        self.schedules.push(next.clone());
+        Ok(Some(event(name, happening)))
+    }
+
+    pub(super) fn archive_schedule(&mut self, id: ScheduleId) -> Result<ChangeEvent, ChangeError> {
+        let index =
+            self.schedules.iter().position(|known| known.id == id).ok_or(ChangeError::Gone(t!(schedules.noun)))?;
+        self.check_not_named(&self.schedules[index])?;
+        Ok(event(&self.schedules.remove(index).schedule.name, Happening::ScheduleArchived))
+    }
+
+    /// Policies refer to a schedule by name, so it keeps that name while one does.
+    fn check_not_named(&self, bound: &BoundSchedule) -> Result<(), ChangeError> {
+        match self.set.applying_during(&bound.schedule.name).next() {
+            Some(policy) => Err(ChangeError::Conflict(t!(schedules.named_by_policy, policy = policy.template.name))),
+            None => Ok(()),
+        }
+    }
+
+    /// Checks that the schedule of a template's `during` exists.
+    pub(super) fn check_schedule_exists(&self, template: &Template) -> Result<(), ChangeError> {
+        let is_unknown = |name: &&String| !self.schedules.iter().any(|known| names::same(&known.schedule.name, name));
+        match template.conditions.during.as_ref().filter(is_unknown) {
+            Some(name) => Err(ChangeError::Field("conditions.during", t!(schedules.unknown, name))),
+            None => Ok(()),
+        }
+    }
+}
+
+impl PolicySet {
+    /// Returns the policies whose `during` names a schedule.
+    pub fn applying_during(&self, schedule: &str) -> impl Iterator<Item = &Policy> {
+        let names_it = move |name: &str| names::same(name, schedule);
+        self.policies.iter().filter(move |policy| policy.template.conditions.during.as_deref().is_some_and(names_it))
+    }
+}
+
+impl ChangeSet {
+    /// Returns the existing schedules during which the policies apply that these changes save or bind.
+    pub fn schedules_relied_on<'a>(&'a self, facts: &'a Facts) -> impl Iterator<Item = &'a BoundSchedule> {
+        self.changes.iter().filter_map(|change| {
+            let template = match change {
+                Change::Create { template, .. } | Change::Save { template, .. } => template,
+                Change::Bind { policy, .. } => &facts.policies.policy(*policy)?.template,
+                _ => return None,
+            };
+            facts.directory.schedule_named(template.conditions.during.as_deref()?)
+        })
+    }
+}
+
+fn event(name: &str, happening: Happening) -> ChangeEvent {
+    ChangeEvent { subject: format!("schedule {name}"), place: None, happening }
+}
+
+pub(crate) fn is_same(current: &BoundSchedule, next: &BoundSchedule, directory: &Directory) -> bool {
+    current.schedule == next.schedule && current.live_bindings(directory) == next.bindings
+}
+
+/// Returns the places whose rules change: where bindings differ, and for new content wherever the schedule has an
+/// effect, also through `during`. `next` is `None` if the schedule is archived.
+pub(super) fn affected_places(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Vec<Place> {
+    let current = facts.directory.schedule(id);
+    let bindings = |bound: Option<&BoundSchedule>| -> BTreeSet<ScheduleBinding> {
+        bound.into_iter().flat_map(|bound| bound.live_bindings(&facts.directory)).collect()
+    };
+    let (before, after) = (bindings(current), bindings(next));
+    if current.map(|bound| &bound.schedule) == next.map(|bound| &bound.schedule) {
+        return before.symmetric_difference(&after).map(|binding| binding.place).collect();
+    }
+    let policies = current.into_iter().flat_map(|bound| facts.policies.applying_during(&bound.schedule.name));
+    let through_policies =
+        policies.flat_map(|policy| facts.policies.bindings_of(policy.id)).map(|binding| binding.place);
+    before.union(&after).map(|binding| binding.place).chain(through_policies).collect()
+}
+
+/// Lists what differs between two versions, with one entry for each window and binding. `before` is `None` for a new
+/// schedule.
+pub(crate) fn differences(
+    before: Option<&BoundSchedule>,
+    after: &BoundSchedule,
+    directory: &Directory,
+) -> Vec<FieldChange> {
+    let mut changes = Vec::new();
+    let mut add = |field: &str, was: Option<String>, is: Option<String>| {
+        let text =
+            |text: Option<String>| text.filter(|text| !text.is_empty()).unwrap_or_else(|| t!(policy.none).to_owned());
+        let (was, is) = (text(was), text(is));
+        changes.extend((was != is).then(|| FieldChange { field: field.to_owned(), was, is }));
+    };
+    let (old, new) = (before.map(|bound| &bound.schedule), &after.schedule);
+    if let Some(old) = old {
+        add(t!(policy.field_name), Some(old.name.clone()), Some(new.name.clone()));
+    }
+    add(t!(policy.field_description), old.map(|old| old.description.clone()), Some(new.description.clone()));
+    add(t!(policy.field_zone), old.map(|old| old.timezone.to_string()), Some(new.timezone.to_string()));
+    let known = directory.actions();
+    add(t!(policy.field_actions), old.map(|old| old.describe_actions(known)), Some(new.describe_actions(known)));
+    let old_windows = old.map_or(&[][..], |old| &old.windows);
+    let only_in = |one: &[Window], other: &[Window]| -> Vec<String> {
+        one.iter().filter(|window| !other.contains(window)).map(Window::describe).collect()
+    };
+    let (removed, added) = (only_in(old_windows, &new.windows), only_in(&new.windows, old_windows));
+    for index in 0..removed.len().max(added.len()) {
+        add(t!(schedules.field_window), removed.get(index).cloned(), added.get(index).cloned());
+    }
+    let [old_bindings, new_bindings] =
+        [before, Some(after)].map(|bound| bound.map(|bound| bound.live_bindings(directory)).unwrap_or_default());
+    let places: BTreeSet<Place> = old_bindings.iter().chain(&new_bindings).map(|binding| binding.place).collect();
+    for place in places {
+        let mode = |bindings: &[ScheduleBinding]| {
+            bindings.iter().find(|binding| binding.place == place).map(|binding| binding.mode.word().to_owned())
+        };
+        add(&t!(schedules.field_binding, place = place.describe(directory)), mode(&old_bindings), mode(&new_bindings));
+    }
+    changes
+}
+
+fn summarize(changes: &[FieldChange]) -> String {
+    let describe = |FieldChange { field, was, is }: &FieldChange| match was.as_str() {
+        t!(policy.none) => format!("{field}: {is}"),
+        _ => t!(policy_files.field_change, field, new = is, old = was),
+    };
+    let listed = changes.iter().take(MAX_CHANGES_IN_EVENT).map(describe);
+    let more =
+        changes.len().checked_sub(MAX_CHANGES_IN_EVENT + 1).map(|count| t!(schedules.more_changes, count = count + 1));
+    let text = listed.chain(more).collect::<Vec<_>>().join("; ");
+    if text.is_empty() { t!(schedules.reordered).to_owned() } else { text }
+}
+
+/// Says whether a change makes a schedule weaker or stronger. Returns `None` if neither version has an effect.
+pub(crate) fn effect(
+    before: Option<&BoundSchedule>,
+    after: Option<&BoundSchedule>,
+    facts: &Facts,
+    now: Timestamp,
+) -> Option<Effect> {
+    let directory = &facts.directory;
+    let enforced = |bound: Option<&BoundSchedule>| -> Vec<Place> {
+        let bindings = bound.into_iter().flat_map(|bound| bound.live_bindings(directory));
+        bindings.filter(|binding| binding.mode == Mode::Enforce).map(|binding| binding.place).collect()
+    };
+    let is_named = before.is_some_and(|bound| facts.policies.applying_during(&bound.schedule.name).next().is_some());
+    let blocks_more = |one: Option<&BoundSchedule>, other: Option<&BoundSchedule>| {
+        let (places, other_places) = (enforced(one), enforced(other));
+        let is_covered =
+            |place: &Place| other_places.iter().any(|other| other.contains_target(&place.target(directory), directory));
+        let (Some(one), Some(other)) = (one, other) else { return !places.is_empty() };
+        let covers =
+            |bound: &BoundSchedule, action: &Definition| bound.schedule.covers(action.action, action.blocked_by_freeze);
+        let has_more_actions = || directory.actions().all().any(|action| covers(one, action) && !covers(other, action));
+        !places.iter().all(is_covered)
+            || (!places.is_empty() && has_more_actions())
+            || ((is_named || !places.is_empty()) && one.schedule.closes_more_than(&other.schedule, now))
+    };
+    let has_effect = is_named || !enforced(before).is_empty();
+    let timing =
+        |bound: Option<&BoundSchedule>| bound.map(|bound| (bound.schedule.timezone, bound.schedule.windows.clone()));
+    match (blocks_more(before, after), blocks_more(after, before)) {
+        (true, true) => Some(Effect::Both),
+        (true, false) => Some(Effect::Weaker),
+        (false, true) => Some(Effect::Stronger),
+        // Other windows can still differ beyond the horizon.
+        (false, false) => (has_effect && timing(before) == timing(after)).then_some(Effect::Same),
+    }
+}

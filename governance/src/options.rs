@@ -1,0 +1,145 @@
+//! What a request can say besides its action, target, reason and payload: when it starts, its artifact and its tickets.
+
+use crate::Timestamp;
+use crate::action::Action;
+use crate::facts::Facts;
+use crate::fields::{FieldErrors, required_line};
+use crate::policy::TicketRule;
+use crate::policy::ticket::{MAX_TICKET_CHARS, is_ticket_char};
+use crate::resources::Target;
+use crate::schedule::{Period, parse_local};
+use crate::start::{Coverage, MAX_WAIT};
+use crate::time::instant_in_words;
+use crate::zone::Tz;
+use chrono::{SubsecRound, TimeDelta, TimeZone};
+use serde::{Deserialize, Serialize};
+
+/// The value of `notBefore` that stands for the next time at which all schedules are open.
+pub const NEXT_WINDOW: &str = "next-window";
+
+const MAX_ARTIFACT_CHARS: usize = 300;
+const MAX_TICKETS: usize = 10;
+
+/// The furthest that `notAfter` can be, which limits the search for the policies of the start period.
+const MAX_END: TimeDelta = TimeDelta::days(60);
+
+/// A request's options. They are approved with it, and never change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct RequestOptions {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_before: Option<Timestamp>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_after: Option<Timestamp>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub artifact: Option<String>,
+    /// The tickets that the request names, and those that its policies found in its reason. In capitals.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub tickets: Vec<String>,
+}
+
+impl RequestOptions {
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Returns the planned start, if it's after `now`.
+    pub fn future_start(&self, now: Timestamp) -> Option<Timestamp> {
+        self.not_before.filter(|start| *start > now)
+    }
+
+    /// Returns the period in which a request that is opened at `now` plans to start. Without `not_after`, that's only
+    /// its planned start.
+    pub(crate) fn start_period(&self, now: Timestamp) -> Option<Period> {
+        let start = self.future_start(now);
+        let end = self.not_after.or_else(|| Some(start? + TimeDelta::seconds(1)))?;
+        Some(start.unwrap_or(now)..end)
+    }
+
+    /// Moves a deadline forward to `not_after`, because a request never runs late.
+    pub(crate) fn limit(&self, deadline: Timestamp) -> Timestamp {
+        self.not_after.map_or(deadline, |not_after| not_after.min(deadline))
+    }
+
+    /// Returns the first ticket that a rule accepts. The reason counts unless the request names a ticket that isn't
+    /// in it.
+    pub(crate) fn ticket_for(&self, rule: &TicketRule, reason: &str) -> Option<String> {
+        let named = self.tickets.iter().find(|ticket| rule.find_in(ticket).as_ref() == Some(*ticket));
+        let reason_counts = || self.tickets.iter().all(|ticket| reason.to_ascii_uppercase().contains(ticket));
+        named.cloned().or_else(|| rule.find_in(reason).filter(|_| reason_counts()))
+    }
+}
+
+/// The input format of [`RequestOptions`]. An empty text counts as left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct OptionsBody {
+    pub not_before: Option<String>,
+    pub not_after: Option<String>,
+    pub artifact: Option<String>,
+    pub ticket: Option<String>,
+}
+
+impl OptionsBody {
+    /// Validates the options of a request that is opened at `now`, and resolves [`NEXT_WINDOW`].
+    pub fn check(
+        &self,
+        action: Action,
+        target: &Target,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<RequestOptions, FieldErrors> {
+        let (mut errors, zone) = (FieldErrors::default(), facts.settings.timezone);
+        let not_before = match given(&self.not_before) {
+            None => Ok(None),
+            Some(text) if text.eq_ignore_ascii_case(NEXT_WINDOW) => {
+                let opening = Coverage::new(facts, &[action], &[*target]).next_opening(now);
+                opening.map(|at| (at > now).then_some(at)).ok_or(t!(timing.no_next_window))
+            }
+            Some(text) => parse_instant(text, zone, t!(timing.not_before_invalid)).map(Some),
+        };
+        let not_before = not_before.map_err(|why| errors.add("notBefore", why)).unwrap_or_default();
+        if let Some(start) = not_before.filter(|start| *start > now + MAX_WAIT) {
+            errors.add(
+                "notBefore",
+                t!(timing.start_too_far, start = instant_in_words(start, zone), days = MAX_WAIT.num_days()),
+            );
+        }
+        let not_after = given(&self.not_after).map(|text| parse_instant(text, zone, t!(timing.not_after_invalid)));
+        let not_after = not_after.transpose().map_err(|why| errors.add("notAfter", why)).unwrap_or_default();
+        let start = not_before.map_or(now, |start| start.max(now));
+        if not_after.is_some_and(|end| end <= now) {
+            errors.add("notAfter", t!(timing.end_in_past));
+        } else if not_after.is_some_and(|end| end <= start) {
+            errors.add("notAfter", t!(timing.end_before_start, start = instant_in_words(start, zone)));
+        } else if not_after.is_some_and(|end| end > now + MAX_END) {
+            errors.add("notAfter", t!(timing.end_too_far, days = MAX_END.num_days()));
+        }
+        let artifact =
+            given(&self.artifact).map(|text| required_line(&mut errors, "artifact", text, MAX_ARTIFACT_CHARS));
+        let tickets = check_tickets(given(&self.ticket).unwrap_or_default(), &mut errors);
+        errors.or(RequestOptions { not_before, not_after, artifact, tickets })
+    }
+}
+
+fn given(text: &Option<String>) -> Option<&str> {
+    text.as_deref().map(str::trim).filter(|text| !text.is_empty())
+}
+
+/// Parses an instant with its offset, or a local time of `zone`. Of a time that occurs twice, it takes the first.
+fn parse_instant(text: &str, zone: Tz, invalid: &'static str) -> Result<Timestamp, &'static str> {
+    if let Some(local) = parse_local(text) {
+        return zone.from_local_datetime(&local).earliest().map(|at| at.to_utc()).ok_or(t!(timing.time_skipped));
+    }
+    let without_seconds = || chrono::DateTime::parse_from_str(text, "%Y-%m-%dT%H:%M%#z").map(|at| at.to_utc());
+    text.parse::<Timestamp>().or_else(|_| without_seconds()).map(|at| at.trunc_subsecs(0)).map_err(|_| invalid)
+}
+
+fn check_tickets(text: &str, errors: &mut FieldErrors) -> Vec<String> {
+    let words = text.split([',', ' ']).filter(|word| !word.is_empty());
+    let tickets: Vec<String> = words.take(MAX_TICKETS + 1).map(str::to_ascii_uppercase).collect();
+    let is_valid = |ticket: &String| ticket.len() <= MAX_TICKET_CHARS && ticket.chars().all(is_ticket_char);
+    if tickets.len() > MAX_TICKETS || !tickets.iter().all(is_valid) {
+        errors.add("ticket", t!(timing.tickets_invalid, most = MAX_TICKETS));
+    }
+    tickets
+}

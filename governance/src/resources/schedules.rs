@@ -1,0 +1,79 @@
+//! An organization's schedules, and the places that they're bound to.
+
+use super::{Directory, Place, Target};
+use crate::action::Action;
+use crate::ids::ScheduleId;
+use crate::mode::Mode;
+use crate::names;
+use crate::schedule::Schedule;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ScheduleBinding {
+    pub place: Place,
+    pub mode: Mode,
+}
+
+/// One immutable version of a schedule. Its bindings are part of it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BoundSchedule {
+    pub id: ScheduleId,
+    /// Starts at 1 and increases by one with every save.
+    pub version: u32,
+    pub schedule: Schedule,
+    /// Sorted, with one binding for each place.
+    pub bindings: Vec<ScheduleBinding>,
+}
+
+impl BoundSchedule {
+    /// Whether the schedule is bound to a target in either mode, and covers an action as it's defined now.
+    pub fn covers(&self, action: Action, target: Target, directory: &Directory) -> bool {
+        let is_blocked = directory.actions().definition(action).is_none_or(|definition| definition.blocked_by_freeze);
+        self.schedule.covers(action, is_blocked) && self.mode_at(&[target], directory).is_some()
+    }
+
+    /// Returns the strictest mode in which the schedule is bound at one of the targets.
+    pub fn mode_at(&self, targets: &[Target], directory: &Directory) -> Option<Mode> {
+        let covers =
+            |binding: &&ScheduleBinding| targets.iter().any(|one| binding.place.contains_target(one, directory));
+        self.bindings.iter().filter(covers).map(|binding| binding.mode).max()
+    }
+
+    /// Returns the bindings whose places still exist. A deleted project takes its bindings with it.
+    pub fn live_bindings(&self, directory: &Directory) -> Vec<ScheduleBinding> {
+        self.bindings.iter().copied().filter(|binding| binding.place.exists(directory)).collect()
+    }
+}
+
+impl Directory {
+    /// Replaces the schedules with these current versions.
+    #[must_use]
+    pub fn with_schedules(mut self, mut schedules: Vec<BoundSchedule>) -> Self {
+        schedules.sort_by_cached_key(|bound| (names::sort_key(&bound.schedule.name), bound.id));
+        self.0.schedules = schedules.into();
+        self
+    }
+
+    /// Returns the current version of each schedule that isn't archived, sorted by name.
+    pub fn schedules(&self) -> &[BoundSchedule] {
+        &self.0.schedules
+    }
+
+    pub fn schedule(&self, id: ScheduleId) -> Option<&BoundSchedule> {
+        self.schedules().iter().find(|bound| bound.id == id)
+    }
+
+    pub fn schedule_named(&self, name: &str) -> Option<&BoundSchedule> {
+        let key = names::key(name);
+        self.schedules().iter().find(|bound| names::has_key(&bound.schedule.name, &key))
+    }
+
+    /// Returns a schedule that is enforced at `target`, but not at `other` in the directory `after`.
+    pub fn lost_schedule(&self, target: &Target, other: &Target, after: &Self) -> Option<&Schedule> {
+        let is_lost = |bound: &&BoundSchedule| {
+            bound.mode_at(&[*target], self) == Some(Mode::Enforce)
+                && bound.mode_at(&[*other], after) != Some(Mode::Enforce)
+        };
+        self.schedules().iter().find(is_lost).map(|bound| &bound.schedule)
+    }
+}

@@ -1,6 +1,7 @@
 //! Helpers that migrations use to create and drop tables and indexes.
 
 use sea_orm_migration::prelude::*;
+use sea_orm_migration::sea_orm::DatabaseBackend;
 
 /// Creates a table. Each entry of `references` is `(column, other table, on delete)`, a foreign key to the other
 /// table's `id`.
@@ -74,6 +75,40 @@ fn index_statement(table: &'static str, columns: &[&'static str]) -> IndexCreate
         index.col(*column);
     }
     index
+}
+
+/// Creates the triggers that replace an organization's `facts_version` with each change of its rows in `table`. On
+/// PostgreSQL they call the function `{table}_renew_facts`.
+pub async fn renew_facts_on_change(manager: &SchemaManager<'_>, table: &'static str) -> Result<(), DbErr> {
+    let renew = |version: &str, rows: &[&str]| {
+        let ids: Vec<String> = rows.iter().map(|row| format!("{row}.organization_id")).collect();
+        format!("UPDATE organizations SET facts_version = {version} WHERE id IN ({});", ids.join(", "))
+    };
+    let name = format!("{table}_renew_facts");
+    let statements = if manager.get_database_backend() == DatabaseBackend::Postgres {
+        let renew = renew("gen_random_uuid()", &["NEW", "OLD"]);
+        vec![
+            format!(
+                "CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {renew} RETURN NULL; END $$"
+            ),
+            format!(
+                "CREATE TRIGGER {name} AFTER INSERT OR DELETE OR UPDATE ON {table} FOR EACH ROW EXECUTE FUNCTION {name}()"
+            ),
+        ]
+    } else {
+        let events: [(&str, &[&str]); 3] = [("insert", &["NEW"]), ("delete", &["OLD"]), ("update", &["NEW", "OLD"])];
+        let trigger = |(event, rows): (&str, &[&str])| {
+            format!(
+                "CREATE TRIGGER {name}_on_{event} AFTER {event} ON {table} BEGIN {} END",
+                renew("randomblob(16)", rows)
+            )
+        };
+        events.map(trigger).to_vec()
+    };
+    for statement in statements {
+        manager.get_connection().execute_unprepared(&statement).await?;
+    }
+    Ok(())
 }
 
 /// Drops tables in reverse order.

@@ -66,6 +66,7 @@ mod m0048_user_verification;
 mod m0049_code_host_ids;
 mod m0050_change_summaries;
 mod m0051_cluster_gates;
+mod m0052_schedules;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
 /// append-only triggers.
@@ -127,6 +128,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0049_code_host_ids::Migration),
             Box::new(m0050_change_summaries::Migration),
             Box::new(m0051_cluster_gates::Migration),
+            Box::new(m0052_schedules::Migration),
         ]
     }
 }

@@ -66,6 +66,7 @@ mod rate;
 pub mod replay;
 pub mod requests;
 pub mod retention;
+pub mod schedules;
 pub mod search;
 mod secret;
 pub mod service_accounts;

@@ -366,6 +366,7 @@ fn policy_file_with_actions(actions: Vec<ActionBody>) -> PolicyFile {
         actions: Some(actions),
         policies: vec![one_approval_policy(&["terraform.apply"])],
         bindings: vec![binding],
+        schedules: None,
     }
 }
 

@@ -368,22 +368,42 @@ async fn unread_notification_sentences(world: &World, caller: &Caller) -> Vec<St
 }
 
 #[tokio::test]
-async fn execution_stopped_by_a_freeze_must_be_resumed_manually() {
+async fn execution_waits_for_a_freeze_and_goes_on_by_itself() {
     let (world, cast, _) = world_with_executor().await;
     let request = open_deployment(&world, &cast.el).await;
     gated::freeze(&world.system, &cast.di, cast.production, "Incident").await.unwrap();
     assert!(lease_due_executions(&world).await.is_empty());
+    world.clock.advance(TimeDelta::days(10));
+    let seen = show_request(&world, &cast, request.id).await;
+    assert_eq!((seen.state, seen.execution.unwrap().state), (StateName::Approved, S::Waiting));
+    assert!(lease_due_executions(&world).await.is_empty());
+    assert!(matches!(claim(&world, &cast.el, request.id).await, Err(Error::Refused(Refusal::ExecutorInCharge(_)))));
+    gated::unfreeze(&world.system, &cast.di, cast.production, "").await.unwrap();
+    requests::upkeep::run(&world.system).await.unwrap();
+    assert_eq!(lease_single_execution(&world).await.number, 1);
+}
+
+#[tokio::test]
+async fn execution_stopped_by_a_new_policy_must_be_resumed_manually() {
+    let (world, cast, _) = world_with_executor().await;
+    let request = open_deployment(&world, &cast.el).await;
+    let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap();
+    let bind =
+        BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
+    bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
+    assert!(lease_due_executions(&world).await.is_empty());
     let seen = show_request(&world, &cast, request.id).await;
     let stopped = seen.execution.unwrap();
     assert_eq!((seen.state, stopped.state, stopped.can_resume), (StateName::Approved, S::Failed, true));
-    assert_eq!(stopped.last_error.as_deref(), Some("it could not be claimed: production is frozen: Incident"));
-    let says = "Your request is approved, but couldn't be sent to the executor of project api (deploy.example.com): \
-                production is frozen: Incident";
+    let why = &seen.blocked_by[0].message;
+    assert_eq!(stopped.last_error, Some(format!("it could not be claimed: {why}")));
+    let says = format!(
+        "Your request is approved, but couldn't be sent to the executor of project api (deploy.example.com): {why}"
+    );
     assert_eq!(unread_notification_sentences(&world, &cast.el).await, [says]);
     assert!(lease_due_executions(&world).await.is_empty());
     assert_eq!(unread_notification_sentences(&world, &cast.el).await.len(), 1, "it is not tried again");
-    assert!(matches!(claim(&world, &cast.el, request.id).await, Err(Error::Refused(Refusal::ExecutorInCharge(_)))));
-    gated::unfreeze(&world.system, &cast.di, cast.production, "").await.unwrap();
+    policies::archive(&world.system, &cast.di, policy.id, "").await.unwrap();
     assert!(lease_due_executions(&world).await.is_empty(), "nothing goes on by itself");
     assert!(matches!(
         requests::resume(&world.system, &cast.bo, request.id).await,

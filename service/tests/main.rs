@@ -64,6 +64,7 @@ mod superseding;
 mod support;
 #[path = "support/timeline.rs"]
 mod timeline;
+mod timing;
 mod tokens;
 mod transactions;
 mod versions;

@@ -52,6 +52,11 @@ impl ApprovalStep {
             K::RequestCancelled => Some(Self::Closed("cancelled")),
             K::RequestExpired => Some(Self::Closed("expired")),
             K::RequestResumed
+            | K::RequestWaiting
+            | K::RequestReady
+            | K::ScheduleCreated
+            | K::ScheduleChanged
+            | K::ScheduleArchived
             | K::OlderAllowed
             | K::RequestClaimed
             | K::ClaimRefused

@@ -46,7 +46,7 @@ pub fn execution_event(
     let ExecutionHandover { id, request, payload, claim, claimed_at: at, .. } = *handover;
     let target =
         TargetView { name: request.target_name.clone(), ..TargetView::from_target(&request.target, directory) };
-    let data = json!({
+    let mut data = json!({
         "organization": organization,
         "request": {
             "id": request.id, "number": request.number, "url": format!("{public_url}/approvals/{}", request.id),
@@ -60,6 +60,12 @@ pub fn execution_event(
         "timeLimitMinutes": handover.limit_minutes,
         "callback": { "url": handover.callback_url, "expiresAt": handover.callback_until },
     });
+    if let Some(artifact) = &request.options.artifact {
+        data["artifact"] = json!(artifact);
+    }
+    if !request.options.tickets.is_empty() {
+        data["tickets"] = json!(request.options.tickets);
+    }
     let (source, subject) = (source_url(organization, public_url), request.id.to_string());
     let mut body = raw_fields(envelope(json!(id), &source, EXECUTION_TYPE, &subject, at, Value::Null))?;
     let mut data = raw_fields(data)?;

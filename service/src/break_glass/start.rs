@@ -9,6 +9,7 @@ use crate::{Caller, Error, Idempotency, OrInternal, System, input};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Limits, NewSession};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId, TokenId};
+use governance::options::RequestOptions;
 use governance::payload::BoundInputs;
 use governance::request::Request;
 use governance::wire::Ref;
@@ -52,6 +53,7 @@ pub async fn start(
             reason,
             payload: Some(Payload::Json { json: json.into(), before: None }),
             bound: BoundInputs::default(),
+            options: RequestOptions::default(),
             resubmission_of: None,
             triggered_by: None,
             admission: None,

@@ -29,7 +29,10 @@ pub(super) fn needs(decision: &GateDecision, facts: &Facts) -> String {
 }
 
 pub(super) fn needs_reason(decision: &GateDecision) -> bool {
-    decision.enforced().any(|matched| matched.policy.template.conditions.require_reason)
+    decision.enforced().any(|matched| {
+        let conditions = &matched.policy.template.conditions;
+        conditions.require_reason || conditions.require_ticket.is_some()
+    })
 }
 
 /// Says what a change in a draft needs.
@@ -69,6 +72,9 @@ pub(super) fn unknown_user(system: &System, cluster: ClusterId, user: &str) -> A
 /// Says what would have happened to a change that passes, because it's a dry run or is only observed.
 pub(super) fn warning(decision: &GateDecision, facts: &Facts, is_known: bool, user: &str, is_dry_run: bool) -> String {
     let effect = match &decision.violations[..] {
+        [] if decision.matched.is_empty() && !decision.observed_closures.is_empty() => {
+            t!(cluster_gate.would_deny, freezes = join_violations(&decision.observed_closures))
+        }
         [] if decision.bypass.is_some() => t!(cluster_gate.would_bypass).to_owned(),
         [] if !is_known => t!(cluster_gate.would_refuse_user, user = one_line(user, 100)),
         [] => t!(cluster_gate.would_need, needs = needs(decision, facts)),

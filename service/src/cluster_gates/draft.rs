@@ -12,6 +12,7 @@ use admission::{Change, Proposal, Tool};
 use chrono::TimeDelta;
 use governance::change_summary::ChangeSummary;
 use governance::ids::{MemberId, OrganizationId, RequestId};
+use governance::options::RequestOptions;
 use governance::payload::BoundInputs;
 use governance::request::Admission;
 use governance::{Facts, Permission, Refusal};
@@ -128,6 +129,7 @@ pub(super) async fn open(
         payload: Some(proposal.payload()),
         summary: Some(summary.clone()),
         bound: BoundInputs::default(),
+        options: RequestOptions::default(),
         resubmission_of: None,
         triggered_by: None,
         admission: Some((draft.id, Admission { other_actions: others.to_vec() })),

@@ -16,7 +16,7 @@ use governance::event::Actor;
 use governance::gate::{Gate, GateDecision};
 use governance::ids::MemberId;
 use governance::time::length_in_words;
-use governance::{Facts, Permission, StateName, Timestamp};
+use governance::{Facts, Permission, StateName, Timestamp, Violation};
 
 /// The time after a rejection in which the same change opens no request. Argo CD retries a denied sync by itself.
 pub(super) const REJECTION_PAUSE: TimeDelta = TimeDelta::minutes(5);
@@ -120,10 +120,11 @@ impl Enforcement<'_> {
         self.deny_with_request(requested, hint).await
     }
 
-    /// Whether a freeze holds that the permit's request didn't bypass.
+    /// Whether a freeze by hand holds that the permit's request didn't bypass. A schedule that closes lets a running
+    /// command finish.
     pub(super) fn is_frozen_for(&self, is_break_glass: bool) -> bool {
-        let bypasses_freeze = self.decision.bypass.as_ref().is_some_and(|bypass| !bypass.freezes.is_empty());
-        !is_break_glass && (bypasses_freeze || !self.decision.violations.is_empty())
+        let bypassed = self.decision.bypass.iter().flat_map(|bypass| &bypass.freezes);
+        !is_break_glass && bypassed.chain(&self.decision.violations).any(|violation| violation.schedule.is_none())
     }
 
     pub(super) fn is_live(&self, permit: &Permit) -> bool {
@@ -209,6 +210,17 @@ impl Enforcement<'_> {
             let wait = request.state_since(self.now) + REJECTION_PAUSE - self.now;
             if wait > TimeDelta::zero() {
                 let message = t!(cluster_gate.rejected, number = request.number, wait = length_in_words(wait));
+                return Ok(denials::with_link(self.system, request.id, &message));
+            }
+        }
+        if let Some(LoadedRequest { request, .. }) = in_state(StateName::Approved) {
+            let violations = request.claim_violations(self.facts, self.now);
+            if !violations.is_empty() && violations.iter().all(Violation::is_wait) {
+                let message = t!(
+                    cluster_gate.must_wait,
+                    number = request.number,
+                    reasons = denials::join_violations(&violations)
+                );
                 return Ok(denials::with_link(self.system, request.id, &message));
             }
         }

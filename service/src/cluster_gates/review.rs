@@ -11,7 +11,8 @@ use admission::{
 };
 use governance::danger::Assessment;
 use governance::event::Actor;
-use governance::gate::{Gate, GateDecision, decide_for_actions};
+use governance::gate::{Gate, GateDecision, Proposed};
+use governance::options::RequestOptions;
 use governance::resources::GateMode;
 use governance::visible::{cut, sanitize};
 use governance::wire::cluster_gates::MAX_USER_CHARS;
@@ -68,7 +69,7 @@ fn holder(user: &str, started_by: Option<&str>) -> String {
     Digest::compute(json!([user, started_by]).to_string()).to_string()
 }
 
-/// Asks the policies about a change. kubectl can't send a reason, so a missing one is left to the draft.
+/// Asks the policies about a change. kubectl can't send a reason or a ticket, so they're left to the draft.
 pub(super) fn ask_policies(
     facts: &Facts,
     actor: Actor,
@@ -77,7 +78,8 @@ pub(super) fn ask_policies(
     assessment: Assessment,
     now: Timestamp,
 ) -> GateDecision {
-    decide_for_actions(facts, &actor, actions, &Vec::from_iter(targets.iter().copied()), assessment, "later", now)
+    let (targets, options) = (&Vec::from_iter(targets.iter().copied()), &RequestOptions::default());
+    Proposed { by: &actor, actions, targets, assessment, reason: None, options }.decide(facts, now)
 }
 
 async fn decide(system: &System, gate: &GateCaller, review: &Review, change: Change) -> Result<Answer, Error> {
@@ -90,7 +92,7 @@ async fn decide(system: &System, gate: &GateCaller, review: &Review, change: Cha
     let (now, (targets, obstacle)) = (system.now(), change.targets(gate.cluster(), &facts.directory));
     // Most changes end here, before anything reads their content.
     let at_worst = ask_policies(facts, Actor::System, &change.possible_actions(), &targets, Assessment::NOT_READ, now);
-    if at_worst.gate == Gate::Allowed && at_worst.matched.is_empty() {
+    if at_worst.gate == Gate::Allowed && at_worst.matched.is_empty() && at_worst.observed_closures.is_empty() {
         return Ok(allow());
     }
 
@@ -118,7 +120,7 @@ async fn decide(system: &System, gate: &GateCaller, review: &Review, change: Cha
     let needs_permit = change.release().is_some() && at_worst.gate != Gate::Allowed && requester.is_some();
     let is_enforced = settings.mode == GateMode::Enforce && (is_protected || needs_permit);
     if change.is_dry_run || !is_enforced {
-        if !is_protected && decision.matched.is_empty() {
+        if !is_protected && decision.matched.is_empty() && decision.observed_closures.is_empty() {
             return Ok(allow());
         }
         if !change.is_dry_run {

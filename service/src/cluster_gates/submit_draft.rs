@@ -37,7 +37,10 @@ pub async fn submit_draft(
         Err(Error::Refused(Refusal::Violations(violations)))
             if violations.iter().all(Violation::is_reason_required) =>
         {
-            Err(Error::field("reason", t!(cluster_gate.reason_missing)))
+            // A missing ticket is reported in its policy's words, which have an example.
+            let tickets = violations.into_iter().filter(|violation| violation.code != "reason-required");
+            let message = tickets.map(|ticket| ticket.message).next();
+            Err(Error::field("reason", message.unwrap_or_else(|| t!(cluster_gate.reason_missing).to_owned())))
         }
         Err(error) => Err(error),
     }

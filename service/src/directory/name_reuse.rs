@@ -218,6 +218,10 @@ impl NameChange<'_> {
         // Ignore bindings created after the former holder gave up the name, because they never applied under it.
         let bindings = policies::bindings_created_until(self.tx, self.caller.organization, former_holder.until).await?;
         let former_policies = PolicySet { policies: self.policy_set.policies.clone(), bindings };
+        let former = (former_holder.place, &former_holder.directory);
+        if let Some(schedule) = former_policies.schedule_lost_by_moved_name(former, (new_holder, self.after)) {
+            return Err(Error::Conflict(t!(schedules.earlier_name, schedule, kind, name)));
+        }
         match former_policies.loss_from_moved_name(
             (former_holder.place, &former_holder.directory),
             self.policy_set,

@@ -7,7 +7,7 @@
 use crate::store::{Tx, facts, policies};
 use crate::{Caller, Error};
 use governance::ids::{ClusterId, EnvironmentId};
-use governance::resources::{Directory, Environment, GateMode, GateSettings, Target};
+use governance::resources::{BoundSchedule, Directory, Environment, GateMode, GateSettings, Target};
 use governance::{Permission, Place};
 
 /// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound
@@ -49,9 +49,17 @@ pub async fn authorize_cluster_label_change(
     require_permission_if_bound(tx, caller, is_affected).await
 }
 
-/// Fails with [`Error::Conflict`] if a policy is bound to an environment or cluster that is about to be deleted.
+/// Fails with [`Error::Conflict`] if a policy or a schedule is bound to an environment or cluster about to be deleted.
 /// Unbinding goes through the gate, so deleting and recreating the resource would otherwise bypass it.
 pub async fn check_unbound(tx: &Tx, caller: &Caller, place: Place, directory: &Directory) -> Result<(), Error> {
+    let binds_it = |bound: &&BoundSchedule| bound.bindings.iter().any(|binding| binding.place == place);
+    if let Some(bound) = directory.schedules().iter().find(binds_it) {
+        return Err(Error::Conflict(t!(
+            schedules.is_bound,
+            schedule = bound.schedule.name,
+            target = place.name(directory)
+        )));
+    }
     let bindings = policies::bindings(tx, caller.organization).await?;
     if bindings.iter().any(|binding| binding.place == place) {
         return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(directory))));
@@ -101,7 +109,9 @@ async fn require_permission_if_bound(
     is_affected: impl Fn(&Place) -> bool,
 ) -> Result<(), Error> {
     let bindings = policies::bindings(tx, caller.organization).await?;
-    if bindings.iter().any(|binding| is_affected(&binding.place)) {
+    let directory = facts::directory(tx, caller.organization).await?;
+    let of_schedules = directory.schedules().iter().flat_map(|bound| &bound.bindings).map(|binding| binding.place);
+    if bindings.iter().map(|binding| binding.place).chain(of_schedules).any(|place| is_affected(&place)) {
         tx.authorize(caller, Permission::PoliciesManage).await?;
     }
     Ok(())

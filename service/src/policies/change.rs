@@ -1,4 +1,4 @@
-//! The single path for all changes to policies, bindings, custom actions and the gates of clusters.
+//! The single path for all changes to policies, bindings, schedules, custom actions and the gates of clusters.
 //!
 //! A change that affects a bound policy opens an `environment.policy_update` request with the changes as its payload.
 //! The policies of all affected environments apply to that request, and the changes are made once it's approved
@@ -8,12 +8,13 @@ use super::ChangeReason;
 use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in_transaction};
 use crate::store::idempotency::{find_created, record_created};
-use crate::store::{Tx, actions, cluster_gates, events, facts, policies};
+use crate::store::{Tx, actions, cluster_gates, events, facts, policies, schedules};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::changes::{AppliedChanges, ChangeError, ChangeStep};
 use governance::event::{Actor, Event};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::impact::{LockoutAudience, lockout};
+use governance::options::RequestOptions;
 use governance::payload::BoundInputs;
 use governance::payload::{Digest, Payload};
 use governance::policy::{Binding, Change, ChangeSet};
@@ -118,6 +119,7 @@ fn build_policy_update_request(
         reason,
         payload: Some(Payload::Json { json: json.into(), before: before.map(Into::into) }),
         bound: BoundInputs::default(),
+        options: RequestOptions::default(),
         resubmission_of: None,
         triggered_by: None,
         admission: None,
@@ -176,6 +178,8 @@ async fn write_change(tx: &Tx, author: &ChangeAuthor, change: &Change) -> Result
             actions::set_archived(tx, author.organization, *action, Some(author.at)).await
         }
         Change::RestoreAction { action } => actions::set_archived(tx, author.organization, *action, None).await,
+        Change::SaveSchedule { next } => schedules::save(tx, author.organization, next, saved_by()?, author.at).await,
+        Change::ArchiveSchedule { schedule } => schedules::retire(tx, *schedule).await,
         Change::SetGate { cluster, settings, .. } => {
             cluster_gates::save(tx, author.organization, *cluster, settings).await
         }

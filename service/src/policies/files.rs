@@ -18,7 +18,8 @@ use uuid::Uuid;
 
 #[derive(Clone, Debug, Default)]
 pub struct ApplyOptions {
-    /// Whether to archive the policies that the file omits, and the omitted actions if it lists any. If false, applying
+    /// Whether to archive the policies that the file omits, and the omitted actions and schedules if it lists any.
+    /// If false, applying
     /// a file that omits some fails without changes.
     pub prune: bool,
     /// The digest of the state on which the plan was made. Applying fails if the state has changed since.
@@ -126,6 +127,7 @@ fn check_base_is_current(base: Option<Digest>, facts: &Facts) -> Result<(), Erro
 fn check_nothing_archived(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     let archived = set.changes.iter().filter_map(|change| match change {
         Change::Archive { policy } => Some(facts.policies.policy(*policy)?.template.name.clone()),
+        Change::ArchiveSchedule { schedule } => Some(facts.directory.schedule(*schedule)?.schedule.name.clone()),
         Change::ArchiveAction { action } => Some(action.to_string()),
         _ => None,
     });

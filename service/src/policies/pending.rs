@@ -55,8 +55,8 @@ pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<Pen
     Ok(pending)
 }
 
-/// Returns the policy that a change affects, and a description of the change. Returns `None` for changes to actions
-/// and gates, and if the binding no longer exists.
+/// Returns the policy that a change affects, and a description of the change. Returns `None` for changes to actions,
+/// schedules and gates, and if the binding no longer exists.
 fn describe_change(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
     let directory = &facts.directory;
     let find_binding = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
@@ -77,6 +77,8 @@ fn describe_change(change: &Change, facts: &Facts) -> Option<(TemplateId, String
         | Change::ChangeAction { .. }
         | Change::ArchiveAction { .. }
         | Change::RestoreAction { .. }
-        | Change::SetGate { .. } => return None,
+        | Change::SetGate { .. }
+        | Change::SaveSchedule { .. }
+        | Change::ArchiveSchedule { .. } => return None,
     })
 }

@@ -27,6 +27,7 @@ pub(super) fn policy_view(stored: &PolicyRecord, facts: &Facts) -> Result<Policy
         conditions_say: template.conditions.sentence(facts.settings.timezone),
         approvers_say: describe_approvers(&policy, facts),
         reminders_say: template.reminders.as_ref().map(|reminders| reminders.sentence(&facts.roster)),
+        requirements_say: template.requirement_clauses(),
         bindings: facts.policies.bindings_of(stored.id).map(|binding| binding_view(binding, name, facts)).collect(),
         infeasible,
         in_vain,

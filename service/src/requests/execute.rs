@@ -6,10 +6,11 @@
 //! claim it later.
 
 use super::gated::frozen_environment;
+use super::waits;
 use crate::break_glass;
 use crate::policies::change::{ChangeAuthor, write_changes};
 use crate::store::requests::{self, LoadedRequest};
-use crate::store::{RelatedRowHints, Tx, effects, events, facts, policies};
+use crate::store::{RelatedRowHints, Tx, effects, events, facts, policies, schedules};
 use crate::{Error, System};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
@@ -31,15 +32,17 @@ impl RequestAndFacts {
     }
 }
 
-/// Runs the request if it's approved and Countersign is its executor.
+/// Records whether an approved request has to wait. If it doesn't and Countersign is its executor, runs it.
 pub(super) async fn run_if_approved(
     tx: &Tx,
     system: &System,
     loaded: LoadedRequest,
     facts: Facts,
 ) -> Result<RequestAndFacts, Error> {
+    let loaded = waits::update(tx, loaded, &facts, system.now()).await?;
     let request = &loaded.request;
-    if request.action.executor() != Executor::Countersign || request.state_at(system.now()) != StateName::Approved {
+    let is_ready = request.state_at(system.now()) == StateName::Approved && request.wait.is_none();
+    if request.action.executor() != Executor::Countersign || !is_ready {
         return Ok(RequestAndFacts::new(loaded, facts));
     }
     claim_and_run(tx, system, loaded, facts, Actor::System, system.new_id()).await.map(|(done, _)| done)
@@ -152,6 +155,13 @@ impl ActionRunner<'_> {
         if let Some(other) = set.affected_targets(facts).into_iter().find(|target| !is_approved(target)) {
             let place = facts.directory.name(&other);
             return Ok(Err(t!(requests.result_beyond_approval, target = place)));
+        }
+        // Until a bound policy names a schedule, editing that needs no approval. The approvers saw an earlier version.
+        for bound in set.schedules_relied_on(facts).collect::<Vec<_>>() {
+            let newest = schedules::versions(self.tx, self.organization, bound.id, i32::MAX, 1).await?;
+            if newest.iter().any(|version| version.saved_at > self.request.opened_at) {
+                return Ok(Err(t!(schedules.changed_meanwhile, schedule = bound.schedule.name)));
+            }
         }
         let applied = match set.apply(facts) {
             Ok(applied) => applied,

@@ -11,7 +11,7 @@ use governance::request::{Review, Verdict};
 use governance::wire::directory::TokenScope;
 use governance::{Request, Roster, Timestamp};
 
-const COLUMNS: [&str; 21] = [
+const COLUMNS: [&str; 25] = [
     "number",
     "openedAt",
     "action",
@@ -33,6 +33,10 @@ const COLUMNS: [&str; 21] = [
     "digest",
     "id",
     "url",
+    "tickets",
+    "artifact",
+    "notBefore",
+    "notAfter",
 ];
 
 #[derive(Debug)]
@@ -140,6 +144,10 @@ fn to_csv_row(request: &Request, roster: &Roster, base_url: &str, now: Timestamp
         request.digest.to_string(),
         request.id.to_string(),
         format!("{base_url}/approvals/{}", request.id),
+        request.options.tickets.join("; "),
+        request.options.artifact.clone().unwrap_or_default(),
+        request.options.not_before.map(instant).unwrap_or_default(),
+        request.options.not_after.map(instant).unwrap_or_default(),
     ]
 }
 

@@ -6,11 +6,12 @@ use super::open::{NewRequest, open_in_transaction};
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
+use governance::options::RequestOptions;
 use governance::payload::BoundInputs;
 use governance::resources::Target;
 use governance::wire::policies::Gated;
 use governance::wire::requests::check_text;
-use governance::{Action, Binding, Facts, Permission, Place};
+use governance::{Action, Facts, Permission, Place};
 use std::collections::BTreeSet;
 
 /// Freezes an environment. Fails with [`Error::Conflict`] if it's already frozen.
@@ -69,8 +70,10 @@ pub(super) async fn authorize_end_of_bindings(
     target: &Target,
     facts: &Facts,
 ) -> Result<(), Error> {
-    let is_in_project = |binding: &Binding| target.project.is_some_and(|id| belongs_to(&binding.place, id, facts));
-    if action == Action::ProjectDelete && facts.policies.bindings.iter().any(is_in_project) {
+    let is_in_project = |place: &Place| target.project.is_some_and(|id| belongs_to(place, id, facts));
+    let of_schedules = facts.directory.schedules().iter().flat_map(|bound| &bound.bindings).map(|bound| &bound.place);
+    let mut places = facts.policies.bindings.iter().map(|binding| &binding.place).chain(of_schedules);
+    if action == Action::ProjectDelete && places.any(is_in_project) {
         tx.authorize(caller, Permission::PoliciesManage).await?;
     }
     Ok(())
@@ -116,6 +119,7 @@ async fn open_resource_request(
         reason,
         payload: None,
         bound: BoundInputs::default(),
+        options: RequestOptions::default(),
         resubmission_of: None,
         triggered_by: None,
         admission: None,

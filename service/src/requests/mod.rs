@@ -36,6 +36,7 @@ mod trigger;
 pub mod upkeep;
 mod view;
 mod wait;
+pub(crate) mod waits;
 mod watcher;
 
 pub use crate::store::search::Order;
@@ -56,14 +57,16 @@ pub(crate) use list::find;
 pub use list::{list, list_opened_in, list_opened_in_with_counts, list_with_counts};
 pub use nudge::nudge;
 pub use older_versions::count_on_older_versions;
-pub use open::{OpenedRequest, open, open_bound};
+pub use open::{OpenedRequest, open, open_bound, open_with_options};
 pub use reevaluate::reevaluate;
 pub use request_changes::request_changes;
 pub use result::report;
 pub use resume::resume;
 pub use review::{retract, review};
 pub use review_many::{review_many, show_all, show_for_bulk_review};
-pub use show::{RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, show};
+pub use show::{
+    RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options, show,
+};
 pub use wait::{KnownState, MAX_WAIT, wait};
 pub(crate) use watcher::LongPollWatcher;
 

@@ -12,6 +12,7 @@ use crate::store::{Tx, bound_inputs, events, executors, facts, requests};
 use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::change_summary::ChangeSummary;
 use governance::ids::RequestId;
+use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::{self, BoundInputs, Payload};
 use governance::request::{Admission, Request, RequestInput};
 use governance::resources::Target;
@@ -50,9 +51,23 @@ pub async fn open_bound(
     bound: &BoundInputs,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
+    open_with_options(system, caller, body, bound, &OptionsBody::default(), key).await
+}
+
+/// Like [`open_bound`], for a request with a planned start, an artifact or a ticket.
+#[tracing::instrument(skip_all)]
+pub async fn open_with_options(
+    system: &System,
+    caller: &Caller,
+    body: OpenBody,
+    bound: &BoundInputs,
+    options: &OptionsBody,
+    key: Option<&Idempotency>,
+) -> Result<OpenedRequest, Error> {
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
     let summary = summarize(body.payload.as_ref(), authorize).await?;
-    retry_on_conflict(key, || validate_and_open(system, caller, &body, bound, summary.as_ref(), key)).await
+    retry_on_conflict(key, || Box::pin(validate_and_open(system, caller, &body, bound, options, summary.as_ref(), key)))
+        .await
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
@@ -61,12 +76,13 @@ async fn validate_and_open(
     caller: &Caller,
     body: &OpenBody,
     bound: &BoundInputs,
+    options: &OptionsBody,
     summary: Option<&ChangeSummary>,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
     let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
     loop {
-        match try_open(system, caller, body, bound, &payload, summary, key).await? {
+        match try_open(system, caller, body, bound, options, &payload, summary, key).await? {
             Ok(opened) => return Ok(opened),
             Err(SchemaChanged(schema)) => payload = CheckedPayload::with_schema(system, body, schema).await?,
         }
@@ -81,6 +97,7 @@ async fn try_open(
     caller: &Caller,
     body: &OpenBody,
     bound: &BoundInputs,
+    options: &OptionsBody,
     payload: &CheckedPayload,
     summary: Option<&ChangeSummary>,
     key: Option<&Idempotency>,
@@ -101,7 +118,7 @@ async fn try_open(
     let new = NewRequest {
         bound: bound.clone(),
         summary: summary.cloned(),
-        ..validate(&tx, system, caller, body, payload.result.clone(), &facts).await?
+        ..validate(&tx, system, caller, body, options, payload.result.clone(), &facts).await?
     };
     check_bound_inputs(&tx, caller, &new, &facts).await?;
     // Requesting an action that Countersign runs needs the same permissions as making the change directly.
@@ -133,6 +150,7 @@ pub(crate) struct NewRequest {
     /// The summary of the payload, if it was read.
     pub summary: Option<ChangeSummary>,
     pub bound: BoundInputs,
+    pub options: RequestOptions,
     /// The ID and number of the earlier request that this one resubmits.
     pub resubmission_of: Option<(RequestId, u64)>,
     /// The person who started the CI job, as reported by the caller.
@@ -146,6 +164,7 @@ async fn validate(
     system: &System,
     caller: &Caller,
     body: &OpenBody,
+    options: &OptionsBody,
     payload: Result<Option<Payload>, FieldErrors>,
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
@@ -153,10 +172,12 @@ async fn validate(
     let mut collect_errors = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
     let action = facts.directory.actions().find(&body.action);
     let target = body.target.resolve(&facts.directory);
+    let mut checked_options = RequestOptions::default();
     match (&action, &target) {
         (Ok(action), Ok(target)) => {
             let target_check = facts.directory.check(*action, target);
             collect_errors(target_check.and_then(|()| body.target.check_empty_names(*action, target, facts)));
+            collect_errors(options.check(*action, target, facts, system.now()).map(|valid| checked_options = valid));
         }
         (action, target) => {
             if let Err(unknown) = action {
@@ -199,6 +220,7 @@ async fn validate(
                 payload,
                 summary: None,
                 bound,
+                options: checked_options,
                 resubmission_of,
                 triggered_by,
                 admission: None,
@@ -251,10 +273,8 @@ pub(crate) async fn open_in_transaction(
     };
     // A payload says nothing about an action that Countersign runs itself.
     let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
-    let outcome = match &summary {
-        Some(summary) => Request::open_admitted(input, admission, summary.assessment(), &facts, system.now())?,
-        None => Request::open(input, &facts, system.now())?,
-    };
+    let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
+    let outcome = Request::open_with_options(input, new.options, admission, assessment, &facts, system.now())?;
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;

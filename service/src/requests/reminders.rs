@@ -44,7 +44,11 @@ async fn remind(system: &System, organization: OrganizationId, id: RequestId) ->
             requests::record(&tx, &loaded, outcome, &facts).await?;
         }
         None => {
-            store::postpone(&tx, id, loaded.request.reminder_recheck_at(now)).await?;
+            // A later stage's reminders count from its opening, which only the roster tells.
+            let upcoming =
+                loaded.request.upcoming_reminder(&facts.roster, now).map(|next| next.at).filter(|at| *at > now);
+            let recheck_at = loaded.request.reminder_recheck_at(now);
+            store::postpone(&tx, id, upcoming.map_or(recheck_at, |at| at.min(recheck_at))).await?;
         }
     }
     tx.commit().await?;

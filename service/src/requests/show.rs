@@ -5,10 +5,12 @@ use crate::blocking::blocking;
 use crate::store::{Tx, bound_inputs, executors, facts, log, requests, tokens};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
+use governance::danger::Assessment;
 use governance::evaluation::{Finding, feasibility, suggest_approvers};
 use governance::event::Actor;
 use governance::gate::{self, Gate};
 use governance::ids::{MemberId, RequestId};
+use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::BoundInputs;
 use governance::payload::Payload;
 use governance::policy::Mode;
@@ -195,6 +197,19 @@ pub async fn preview(
     target: &TargetBody,
     reason: &str,
 ) -> Result<RequestPreview, Error> {
+    preview_with_options(system, caller, action, target, reason, &OptionsBody::default()).await
+}
+
+/// Like [`preview`], for a request with a planned start or a ticket.
+#[tracing::instrument(skip_all)]
+pub async fn preview_with_options(
+    system: &System,
+    caller: &Caller,
+    action: &str,
+    target: &TargetBody,
+    reason: &str,
+    options: &OptionsBody,
+) -> Result<RequestPreview, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -207,8 +222,9 @@ pub async fn preview(
     let executor = executors::find_for_action(&executors, action, &target, &facts.directory);
     let executor = executor.map(|executor| executor.to_ref(&facts.directory));
     let (requester, reason, now) = (caller.member, reason.to_owned(), system.now());
-    let actor = caller.actor();
-    let predicted = blocking(move || build_preview(&facts, requester, &actor, action, &target, &reason, now)).await?;
+    let (actor, options) = (caller.actor(), options.check(action, &target, &facts, now)?);
+    let predicted =
+        blocking(move || build_preview(&facts, requester, &actor, action, &target, &reason, &options, now)).await?;
     Ok(RequestPreview { executor, ..predicted })
 }
 
@@ -219,9 +235,12 @@ fn build_preview(
     action: Action,
     target: &Target,
     reason: &str,
+    options: &RequestOptions,
     now: Timestamp,
 ) -> RequestPreview {
-    let decision = gate::decide(facts, actor, action, target, reason, now);
+    let (actions, targets, assessment) = (&[action], &[*target], Assessment::NO_PAYLOAD);
+    let decision =
+        gate::Proposed { by: actor, actions, targets, assessment, reason: Some(reason), options }.decide(facts, now);
     let requester = Some(requester);
     let policies = decision.matched.iter().map(|matched| PreviewPolicy {
         policy: Ref::new(matched.policy.id.0, &matched.policy.template.name),
@@ -229,6 +248,7 @@ fn build_preview(
         // A preview has no payload, so say that the policy depends on it.
         quorum: std::iter::once(matched.policy.template.quorum.sentence(&facts.roster))
             .chain(matched.policy.template.conditions.describe_changes())
+            .chain(matched.policy.template.requirement_clauses())
             .collect::<Vec<_>>()
             .join(", "),
         eligible: eligible(&matched.policy, requester, &facts.roster)

@@ -1,8 +1,8 @@
-//! Updates requests as deadlines pass and memberships change. A worker runs it every few seconds. Decisions don't
-//! depend on it, because they check the clock and the roster themselves.
+//! Updates requests as deadlines pass and memberships change. A worker runs it every few seconds. Decisions
+//! check the clock and the roster themselves. They depend on it only to pause an approval's time when a wait begins.
 
-use super::reminders;
 use super::transition::apply_system_transition;
+use super::{reminders, waits};
 use crate::store::cache::quorums;
 use crate::store::{Tx, facts, requests};
 use crate::{Error, System, break_glass, delegations, notifications};
@@ -18,6 +18,7 @@ const QUORUM_BATCH_SIZE: usize = 200;
 /// Runs one round, and returns the number of requests that changed. A failure with one request is logged and doesn't
 /// affect the others. A round:
 ///
+/// - records which approved requests begin or stop to wait
 /// - records passed deadlines
 /// - approves requests whose quorum is met after a membership change
 /// - returns approved requests to pending if their quorum is no longer met
@@ -28,7 +29,8 @@ pub async fn run(system: &System) -> Result<usize, Error> {
         let (tx, now) = (system.store.read().await?, system.now());
         (requests::due(&tx, now, DEADLINE_BATCH_SIZE).await?, find_quorum_mismatches(&tx, system, now).await?)
     };
-    let mut changed = 0;
+    // First, because a wait that begins moves a deadline.
+    let mut changed = waits::run(system).await?;
     for (organization, id) in due {
         let expire = |request: Request, facts: &Facts| request.expire(facts, system.now());
         changed +=

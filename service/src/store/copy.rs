@@ -123,6 +123,7 @@ tables! {
     gate_changes,
     gate_releases,
     gate_users,
+    schedule_versions,
 }
 
 fn table_and_column_names<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {

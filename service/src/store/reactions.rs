@@ -6,12 +6,13 @@
 //! | any event | security alerts, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
 //! | any event | deliveries to webhooks | [`outbox::Webhooks`](crate::outbox::Webhooks) |
 //! | any event | updates of open pages and waiting pipelines | the commit |
+//! | a freeze, a schedule or a run | approved requests check whether they wait | [`upkeep`](crate::requests::upkeep) |
 //! | an event of a request | notifications, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
 //! | an event of a request | its execution starts, ends or is withdrawn | [`outbox::Executions`](crate::outbox::Executions) |
 
 use super::notifications::{self, OutcomeActors};
 use super::requests::LoadedRequest;
-use super::{Tx, alerts, deliveries, executions};
+use super::{Tx, alerts, deliveries, executions, waits};
 use crate::Error;
 use governance::Facts;
 use governance::event::Event;
@@ -32,6 +33,7 @@ pub(super) async fn on_events(
     let kinds = appended().map(|(event, id)| (event.happening.kind(), id));
     let newest = events.iter().map(|event| event.at).max().unwrap_or_default();
     deliveries::enqueue(tx, organization, kinds, newest).await?;
+    waits::wake_affected(tx, organization, events, newest).await?;
     tx.mark_changed(organization);
     Ok(())
 }

@@ -6,7 +6,7 @@ use super::notifications::OutcomeActors;
 use super::prepared::{PreparedQuery, parameter};
 use super::related::{self, RelatedRowHints, RequestRelations};
 use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
-use super::{Tx, actions, events, facts, json, reactions, reminders, superseding};
+use super::{Tx, actions, artifacts, events, facts, json, reactions, reminders, superseding};
 use crate::{Error, OrInternal};
 use governance::action::Definition;
 use governance::change_summary::ChangeSummary;
@@ -96,10 +96,11 @@ pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> R
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
     let (related, hints) = related::load_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
-    let request = build_requests(tx, vec![row], related)
+    let mut request = build_requests(tx, vec![row], related)
         .await?
         .pop()
         .ok_or_else(|| Error::internal("failed to build a request from its row"))?;
+    request.history = artifacts::load_history(tx, organization, &request).await?;
     Ok(LoadedRequest { request, organization, hints, version, actors: OutcomeActors::default() })
 }
 
@@ -226,6 +227,9 @@ fn parse_row(row: requests::Model, related: RequestRelations) -> Result<Request,
         reopened_at: row.reopened_at,
         reminded: BTreeMap::new(),
         admission: row.admission.as_deref().map(json::deserialize).transpose()?,
+        options: row.options.as_deref().map(json::deserialize).transpose()?.unwrap_or_default(),
+        wait: row.wait_state.as_deref().map(json::deserialize).transpose()?,
+        history: None,
     })
 }
 
@@ -279,6 +283,11 @@ pub async fn insert(
         opened_by_id: Set(request.opened_by.map(|id| id.0)),
         assessment: Set(Some(json::serialize(&request.assessment)?)),
         admission: Set(request.admission.as_ref().map(json::serialize).transpose()?),
+        options: Set((!request.options.is_empty()).then(|| json::serialize(&request.options)).transpose()?),
+        artifact: Set(request.options.artifact.clone()),
+        tickets: Set(Some(request.options.tickets.join(" ")).filter(|tickets| !tickets.is_empty())),
+        wait_state: Set(None),
+        wake_at: Set(request.next_wait_check(facts, request.opened_at)),
     };
     requests::Entity::insert(row).exec_without_returning(&**tx).await?;
     if let Some(payload) = payload {
@@ -303,7 +312,8 @@ pub async fn insert(
         summary,
         has_execution: execution,
     };
-    Ok(LoadedRequest { request: request.clone(), organization, hints, version: 1, actors })
+    let history = artifacts::load_history(tx, organization, request).await?;
+    Ok(LoadedRequest { request: Request { history, ..request.clone() }, organization, hints, version: 1, actors })
 }
 
 /// Records an outcome: the request's new state, reviews, claim, events and notifications.
@@ -312,7 +322,17 @@ pub async fn insert(
 /// member, or claimed it.
 pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &Facts) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
+    let wait = request.wait.filter(|_| request.state.name() == StateName::Approved);
+    let now = outcome.events().last().map_or(request.opened_at, |event| event.at);
+    // Other outcomes leave `wake_at` alone, because an event may have made the request due.
+    let timing = (request.state != loaded.request.state || wait != loaded.request.wait).then(|| {
+        Ok::<_, Error>((wait.as_ref().map(json::serialize).transpose()?, request.next_wait_check(facts, now)))
+    });
     let changed = requests::Entity::update_many()
+        .apply_if(timing.transpose()?, |update, (wait, wake_at)| {
+            let update = update.col_expr(requests::Column::WaitState, Expr::value(wait));
+            update.col_expr(requests::Column::WakeAt, Expr::value(wake_at))
+        })
         // Setting a column rewrites its indexes, even if the value is the same.
         .apply_if((request.state != loaded.request.state).then_some(&request.state), |update, state| {
             let update = update.col_expr(requests::Column::State, Expr::value(state.name().word()));

@@ -126,7 +126,7 @@ async fn one_request_spans_environments_and_each_freeze_holds() {
 
     gate.freeze_default_namespace().await;
     assert_eq!(gate.request(request.id).await.blocked_by[0].code, "environment-frozen");
-    gate.send(&in_staging).await.expect_denied("can't run: production is frozen");
+    gate.send(&in_staging).await.expect_denied("has to wait: production is frozen");
 }
 
 #[tokio::test]

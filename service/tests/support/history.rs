@@ -108,6 +108,11 @@ impl History<'_> {
         requests::ActiveModel {
             assessment: Set(None),
             admission: Set(None),
+            options: Set(None),
+            artifact: Set(None),
+            tickets: Set(None),
+            wait_state: Set(None),
+            wake_at: Set(None),
             id: Set(Uuid::now_v7()),
             organization_id: Set(self.organization.0),
             number: Set(i64::from(number) + 1_000),

@@ -40,6 +40,8 @@ fn approval_events_have_exactly_the_keys_of_the_schemas() {
         reason: "Fix checkout".to_owned(),
         resubmission_of: None,
         triggered_by: None,
+        options: Default::default(),
+        observed_schedules: Vec::new(),
     };
     let reviewed =
         |verdict| Happening::RequestReviewed { verdict, comment: String::new(), on_behalf_of: None, confirmed: None };

@@ -74,6 +74,8 @@ fn pending_request_is_sent_as_approval_created() {
         reason: "Fix checkout".to_owned(),
         resubmission_of: None,
         triggered_by: None,
+        options: Default::default(),
+        observed_schedules: Vec::new(),
     };
     let opened = EventView {
         actor: Some(Ref::new(EL.0, "El")),

@@ -87,6 +87,8 @@ fn opened_event(reason: &str) -> EventView {
         reason: reason.into(),
         resubmission_of: None,
         triggered_by: None,
+        options: Default::default(),
+        observed_schedules: Vec::new(),
     };
     EventView { sentence: "requested approval".into(), ..event(&happening, Some((EL.0, "El"))) }
 }

@@ -1,5 +1,6 @@
 //! Claims an approved request for its executor.
 
+use crate::requests::waits;
 use crate::store::executions::{self, DueExecution, Execution};
 use crate::store::{executors, organizations, requests};
 use crate::{Error, OrInternal, System};
@@ -11,6 +12,7 @@ use governance::{Facts, Payload, Refusal, Request, StateName, payload};
 use messages::outgoing::{ExecutionHandover, execution_event};
 
 /// Claims an approved request for its executor, with the same checks as any claim. Returns whether the claim succeeded.
+/// A request that has to wait stays queued, without a refused claim.
 pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
@@ -23,6 +25,12 @@ pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Er
         tx.commit().await?;
         return Ok(false);
     };
+    let loaded = waits::update(&tx, loaded, &facts, now).await?;
+    if let Some(wait) = loaded.request.wait.filter(|_| loaded.request.state_at(now) == StateName::Approved) {
+        executions::set_claim_time(&tx, due.request, wait.until.or(loaded.request.state.deadline())).await?;
+        tx.commit().await?;
+        return Ok(false);
+    }
     let payload = requests::payload(&tx, due.request).await?;
     let executor_label = format!("{} ({})", execution.executor_label, executor.host());
     let digest = payload::digest(payload.as_ref());

@@ -1,4 +1,4 @@
-//! An in-memory index of requests' targets and reasons. It narrows a search to candidates, so that a rare word doesn't
+//! An in-memory index of requests' targets, tickets and reasons. It narrows a search to candidates, so that a rare word doesn't
 //! make the database scan every request.
 //!
 //! These texts don't change, and requests are numbered in order. So a reader only loads the requests after the last
@@ -13,6 +13,7 @@ use crate::store::facts::snapshot;
 use crate::store::requests::find_by_number;
 use governance::ids::{OrganizationId, RequestId};
 use governance::names;
+use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use std::collections::VecDeque;
 use uuid::Uuid;
@@ -199,7 +200,9 @@ impl IndexBlock {
 pub fn select(organization: OrganizationId, after: i64) -> Select<requests::Entity> {
     requests::Entity::find()
         .select_only()
-        .columns([C::Id, C::Number, C::TargetName, C::Reason])
+        .columns([C::Id, C::Number])
+        .expr(Expr::cust("target_name || COALESCE(' ' || tickets, '')"))
+        .column(C::Reason)
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::Number.gt(after))
         .order_by_asc(C::Number)

@@ -62,6 +62,7 @@ pub mod request_policies;
 pub mod request_reminders;
 pub mod requests;
 pub mod reviews;
+pub mod schedule_versions;
 pub mod scim_connections;
 pub mod scim_group_users;
 pub mod scim_groups;

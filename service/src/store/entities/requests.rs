@@ -60,6 +60,16 @@ pub struct Model {
     pub assessment: Option<String>,
     /// Set if a cluster's gate opened the request, as JSON.
     pub admission: Option<String>,
+    /// The planned start and end, the artifact and the tickets, as JSON. `None` if there are none.
+    pub options: Option<String>,
+    /// A copy of the artifact in `options`, to find its runs.
+    pub artifact: Option<String>,
+    /// A copy of the tickets in `options`, separated by spaces, for the search.
+    pub tickets: Option<String>,
+    /// The wait of an approved request, as JSON.
+    pub wait_state: Option<String>,
+    /// The time at which to check whether an approved request begins or stops to wait.
+    pub wake_at: Option<DateTimeUtc>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -10,11 +10,12 @@ use governance::execution::{ExecutionState, ExecutorRoute, GiveUpReason};
 use governance::ids::{ExecutionId, ExecutorId, OrganizationId, RequestId};
 use governance::request::{Outcome, Request, State};
 use governance::{Action, Executor, Facts, StateName, Timestamp};
+use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
 /// Updates a request's execution to match an outcome. An approval queues an execution if an executor is responsible, a
-/// result ends it, and a lost approval withdraws it. Returns `true` if the request has an execution, or had one that
+/// wait delays it, a result ends it, and a lost approval withdraws it. Returns `true` if the request has an execution, or had one that
 /// was withdrawn.
 pub(in crate::store) async fn sync_with_request(
     tx: &Tx,
@@ -28,6 +29,7 @@ pub(in crate::store) async fn sync_with_request(
     if request.action.executor() != Executor::Caller {
         return Ok(had_execution);
     }
+    let wait_before = before.and_then(|before| before.request.wait);
     let before = before.map(|before| before.request.state.name());
     let approved = outcome.events().iter().any(|event| matches!(event.happening, Happening::RequestApproved { .. }));
     if approved && let State::Approved { at, .. } = &request.state {
@@ -43,11 +45,24 @@ pub(in crate::store) async fn sync_with_request(
         State::Failed { at, detail, .. } => {
             end(tx, request.id, ExecutionState::Failed, *at, detail, outcome.given_up()).await?;
         }
+        State::Approved { lapses_at, .. } if request.wait != wait_before => {
+            let now = outcome.events().last().map(|event| event.at);
+            set_claim_time(tx, request.id, request.wait.map_or(now, |wait| wait.until.or(Some(*lapses_at)))).await?;
+        }
         State::Approved { .. } | State::Executing { .. } => {}
         _ if before == Some(StateName::Approved) => withdraw(tx, request.id).await?,
         _ => {}
     }
     Ok(true)
+}
+
+/// Sets when Countersign next tries to claim a request whose execution is queued.
+pub async fn set_claim_time(tx: &Tx, request: RequestId, at: Option<Timestamp>) -> Result<(), Error> {
+    let queued = rows::Entity::update_many()
+        .filter(C::RequestId.eq(request.0))
+        .filter(C::State.eq(ExecutionState::Waiting.word()));
+    queued.col_expr(C::NextAt, Expr::value(at)).exec(&**tx).await?;
+    Ok(())
 }
 
 /// Queues an execution for the responsible executor. Returns `false` if there is none.

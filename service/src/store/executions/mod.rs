@@ -11,7 +11,7 @@ mod queries;
 
 pub use due::{DueExecution, due, lease, postpone};
 pub(super) use lifecycle::sync_with_request;
-pub use lifecycle::{withdraw, withdraw_all, withdraw_unhandled};
+pub use lifecycle::{set_claim_time, withdraw, withdraw_all, withdraw_unhandled};
 pub use queries::{find_by_callback_hash, find_by_request, find_if_hinted, list_for_executor, lock, update};
 
 use super::entities::executions as rows;

@@ -2,7 +2,7 @@
 
 use crate::Error;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
-use crate::store::{Tx, actions, delegations, json, policies, service_accounts};
+use crate::store::{Tx, actions, delegations, json, policies, schedules, service_accounts};
 use governance::Place;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrgRoleId, OrganizationId, ProjectId, TeamId};
 use governance::labels::Labels;
@@ -69,7 +69,7 @@ fn role_from_row(row: org_roles::Model) -> Result<OrgRole, Error> {
     Ok(OrgRole { id: OrgRoleId(row.id), name: row.name, permissions, built_in: row.built_in })
 }
 
-/// Loads the custom actions and all resources that aren't deleted.
+/// Loads the custom actions, the schedules and all resources that aren't deleted.
 pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
     let projects = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
@@ -118,6 +118,7 @@ pub(super) async fn load_directory(tx: &Tx, organization: OrganizationId) -> Res
         }),
     );
     let directory = directory.with_actions(actions::read(tx, organization).await?);
+    let directory = directory.with_schedules(schedules::current(tx, organization).await?);
     let directory = gates.into_iter().fold(directory, |directory, (cluster, gate)| directory.with_gate(cluster, gate));
     let directory =
         aliases.into_iter().fold(directory, |directory, (place, aliases)| directory.with_aliases(place, aliases));

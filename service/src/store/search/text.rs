@@ -1,5 +1,5 @@
 //! Finds requests by text. Lists and the global search use the same rule: each word must occur in the reason, the
-//! target, the action or the requester's name, in any order and spelling.
+//! tickets, the target, the action or the requester's name, in any order and spelling.
 //!
 //! Databases compare letters differently, so the SQL condition only narrows down the rows, and [`TextQuery::matches`]
 //! decides.
@@ -47,7 +47,12 @@ impl TextQuery {
     }
 
     pub(super) fn matches(&self, row: &requests::Model) -> bool {
-        let texts = names::search_key(&format!("{} {}", row.target_name, row.reason));
+        let texts = names::search_key(&format!(
+            "{} {} {}",
+            row.target_name,
+            row.reason,
+            row.tickets.as_deref().unwrap_or_default()
+        ));
         let has = |word: &String| {
             texts.contains(word)
                 || self.actions_with(word).any(|action| action.key() == row.action)
@@ -73,7 +78,7 @@ impl TextQuery {
         let mut any = Condition::any()
             .add_option((!actions.is_empty()).then(|| C::Action.is_in(actions)))
             .add_option((!requesters.is_empty()).then(|| C::RequesterId.is_in(requesters)));
-        for column in [C::Reason, C::TargetName] {
+        for column in [C::Reason, C::TargetName, C::Tickets] {
             let column = || Expr::col((requests::Entity, column));
             // Let all non-ASCII values through, because only the search key can tell that `İstanbul` contains
             // `istanbul`, and `Maß` contains `mass`.

@@ -1,0 +1,69 @@
+//! Records when approved requests begin and stop to wait, which moves their deadlines and wakes their executors.
+
+use super::execute;
+use crate::outbox::POSTPONE_DELAY;
+use crate::store::requests::{self, LoadedRequest};
+use crate::store::{Tx, waits};
+use crate::{Error, System};
+use chrono::TimeDelta;
+use governance::ids::{OrganizationId, RequestId};
+use governance::{Facts, Timestamp};
+
+const BATCH_SIZE: u64 = 200;
+
+/// If a check is later than this, no server ran when it was due. A wait that began then is recorded from then on.
+const MAX_LATENESS: TimeDelta = TimeDelta::minutes(1);
+
+/// Records a change of the request's wait, if there is one.
+pub(crate) async fn update(
+    tx: &Tx,
+    loaded: LoadedRequest,
+    facts: &Facts,
+    now: Timestamp,
+) -> Result<LoadedRequest, Error> {
+    let is_approved = loaded.request.state.name() == governance::StateName::Approved;
+    match is_approved.then(|| loaded.request.clone().update_wait(facts, now)).flatten() {
+        Some(outcome) => Box::pin(requests::record(tx, &loaded, &outcome, facts)).await,
+        None => Ok(loaded),
+    }
+}
+
+/// Checks the requests that are due, and returns how many changed. A failure with one is logged and doesn't affect the
+/// others.
+pub(super) async fn run(system: &System) -> Result<usize, Error> {
+    let due = waits::due(&system.store.read().await?, system.now(), BATCH_SIZE).await?;
+    let mut changed = 0;
+    for (organization, id, due_at) in due {
+        match check(system, organization, id, due_at).await {
+            Ok(has_changed) => changed += usize::from(has_changed),
+            Err(error) => {
+                error.log(&format!("failed to check whether request {id} waits"));
+                let tx = system.store.write().await?;
+                waits::set_wake_time(&tx, id, Some(system.now() + POSTPONE_DELAY)).await?;
+                tx.commit().await?;
+            }
+        }
+    }
+    Ok(changed)
+}
+
+async fn check(system: &System, organization: OrganizationId, id: RequestId, due_at: Timestamp) -> Result<bool, Error> {
+    let (tx, now) = (system.store.write().await?, system.now());
+    if now - due_at > MAX_LATENESS {
+        let (loaded, facts) = requests::load_with_facts(&tx, organization, id, due_at).await?;
+        let unrecorded = Some(&loaded.request).filter(|request| request.wait.is_none());
+        if let Some(outcome) = unrecorded.and_then(|request| request.clone().update_wait_as_of(&facts, due_at, now)) {
+            requests::record(&tx, &loaded, &outcome, &facts).await?;
+        }
+    }
+    let (loaded, facts) = requests::load_with_facts(&tx, organization, id, now).await?;
+    let before = loaded.request.wait;
+    let loaded = update(&tx, loaded, &facts, now).await?;
+    let after = loaded.request.wait;
+    waits::set_wake_time(&tx, id, loaded.request.next_wait_check(&facts, now)).await?;
+    if before.is_some() && after.is_none() {
+        execute::run_if_approved(&tx, system, loaded, facts).await?;
+    }
+    tx.commit().await?;
+    Ok(before != after)
+}

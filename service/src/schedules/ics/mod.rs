@@ -1,0 +1,200 @@
+//! Turns the events of an iCalendar file (RFC 5545) into windows. Repeats stay rules, so that no freeze ends silently.
+//! What can't be kept exactly is refused, unless it's over.
+
+mod rule;
+mod times;
+
+use calcard::icalendar::{
+    ICalendar, ICalendarComponent, ICalendarParameterName, ICalendarProperty as P, ICalendarStatus,
+};
+use calcard::{Entry, Parser};
+use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
+use governance::Timestamp;
+use governance::schedule::{MAX_WINDOWS, Repeat, WindowBody, WindowKind, format_local};
+use governance::visible::one_line;
+use governance::wire::schedules::ImportedWindows;
+use governance::zone::Tz;
+use std::collections::BTreeMap;
+use times::{EventTime, Zones};
+
+const MAX_FILE_BYTES: usize = 1 << 20;
+
+/// Repeating events cost more to check than single ones, also if they're over.
+const MAX_REPEATING_EVENTS: usize = 1000;
+
+/// Reads the events that aren't over at `now`, as local times of `zone`. An error is its cause.
+pub(super) fn read(text: &str, zone: Tz, now: Timestamp) -> Result<ImportedWindows, String> {
+    let calendars = parse(text)?;
+    let (mut windows, mut skipped, mut repeating) = (Vec::new(), 0, 0);
+    for calendar in &calendars {
+        let events = || calendar.components.iter().filter(|component| component.component_type.is_event());
+        let mut reader = EventReader { zones: Zones::new(calendar, zone), now, replacements: BTreeMap::new() };
+        for event in events().filter(|event| event.is_recurrence_override()) {
+            reader.replacements.entry(event.uid().unwrap_or_default()).or_default().push(event);
+        }
+        for event in events() {
+            repeating += usize::from(event.has_property(&P::Rrule));
+            let found =
+                reader.windows(event).map_err(|cause| t!(schedules.event_refused, event = title(event), cause))?;
+            skipped += usize::from(found.is_empty());
+            windows.extend(found);
+            if windows.len() > MAX_WINDOWS || repeating > MAX_REPEATING_EVENTS {
+                return Err(t!(schedules.too_many_events, most = MAX_WINDOWS));
+            }
+        }
+    }
+    if windows.is_empty() {
+        return Err(t!(schedules.no_coming_events, count = skipped));
+    }
+    windows.sort_by(|one, other| one.start.cmp(&other.start));
+    Ok(ImportedWindows { timezone: zone.name().to_owned(), windows, skipped })
+}
+
+fn parse(text: &str) -> Result<Vec<ICalendar>, String> {
+    if text.len() > MAX_FILE_BYTES {
+        return Err(t!(schedules.file_too_large).to_owned());
+    }
+    let text = text.trim_start_matches('\u{feff}').trim();
+    if !text.get(..15).is_some_and(|start| start.eq_ignore_ascii_case("BEGIN:VCALENDAR")) {
+        return Err(t!(schedules.not_a_calendar).to_owned());
+    }
+    check_structure(text)?;
+    let (mut parser, mut calendars) = (Parser::new(text), Vec::new());
+    loop {
+        match parser.entry() {
+            Entry::ICalendar(calendar) => calendars.push(calendar),
+            Entry::Eof => return Ok(calendars),
+            Entry::InvalidLine(line) => return Err(t!(schedules.line_invalid, line = one_line(&line, 80))),
+            _ => return Err(t!(schedules.file_incomplete).to_owned()),
+        }
+    }
+}
+
+/// Refuses a file that is cut off or has broken lines. The parser would skip those, and its strict mode refuses every
+/// event.
+fn check_structure(text: &str) -> Result<(), String> {
+    let unfolded = text.replace('\r', "").replace("\n ", "").replace("\n\t", "");
+    let mut open = Vec::new();
+    for line in unfolded.lines().filter(|line| !line.trim().is_empty()) {
+        let (name, value) =
+            line.split_once(':').ok_or_else(|| t!(schedules.line_invalid, line = one_line(line, 80)))?;
+        if name.eq_ignore_ascii_case("BEGIN") {
+            open.push(value);
+        } else if name.eq_ignore_ascii_case("END") && !open.pop().is_some_and(|begun| begun.eq_ignore_ascii_case(value))
+        {
+            return Err(t!(schedules.file_incomplete).to_owned());
+        }
+    }
+    if open.is_empty() { Ok(()) } else { Err(t!(schedules.file_incomplete).to_owned()) }
+}
+
+fn title(event: &ICalendarComponent) -> String {
+    let summary = event.property(&P::Summary).and_then(|entry| entry.values.first()?.as_text());
+    one_line(summary.unwrap_or_default(), 100)
+}
+
+struct EventReader<'a> {
+    zones: Zones<'a>,
+    now: Timestamp,
+    /// The events that move or cancel one occurrence of a repeating event, by its UID.
+    replacements: BTreeMap<&'a str, Vec<&'a ICalendarComponent>>,
+}
+
+impl EventReader<'_> {
+    fn local_now(&self) -> NaiveDateTime {
+        self.now.with_timezone(&self.zones.schedule).naive_local()
+    }
+
+    /// Returns an event's windows that aren't over.
+    fn windows(&self, event: &ICalendarComponent) -> Result<Vec<WindowBody>, String> {
+        let recurrence_id = event.property(&P::RecurrenceId);
+        if recurrence_id.is_some_and(|entry| entry.has_parameter(&ICalendarParameterName::Range)) {
+            return Err(t!(schedules.part_unsupported, part = "RANGE=THISANDFUTURE"));
+        }
+        if event.status() == Some(&ICalendarStatus::Cancelled) || self.is_long_over(event) {
+            return Ok(Vec::new());
+        }
+        let start = self.zones.times(event, &P::Dtstart)?.pop().ok_or(t!(schedules.event_without_start))?;
+        let length = self.zones.length(event, &start)?;
+        if length.is_zero() {
+            return Ok(Vec::new());
+        }
+        let window = |start: NaiveDateTime| WindowBody {
+            name: title(event),
+            kind: WindowKind::Deny,
+            start: format_local(start),
+            end: format_local(start + length),
+            repeat: None,
+            except: Vec::new(),
+        };
+        let left_out = self.left_out_days(event, &start)?;
+        let mut single_starts: Vec<NaiveDateTime> =
+            self.zones.times(event, &P::Rdate)?.iter().map(|time| time.on_day_of(&start)).collect();
+        let mut windows = Vec::new();
+        let rule = if recurrence_id.is_none() { rule::read(event, &start, self.zones.schedule)? } else { None };
+        if rule.as_ref().is_none_or(|(_, first)| *first != start.local) {
+            single_starts.push(start.local);
+        }
+        if let Some((repeat, first)) = rule {
+            let matters = |day: &&NaiveDate| {
+                repeat.selects(first.date(), **day) && day.and_time(first.time()) + length > self.local_now()
+            };
+            let except = left_out.iter().filter(matters).map(NaiveDate::to_string).collect();
+            windows.push(WindowBody { repeat: Some(Repeat::to_string(&repeat)), except, ..window(first) });
+        }
+        single_starts.sort_unstable();
+        single_starts.dedup();
+        windows.extend(
+            single_starts.into_iter().filter(|start| left_out.binary_search(&start.date()).is_err()).map(window),
+        );
+        self.keep_coming(windows, &start)
+    }
+
+    /// Whether an event certainly ended more than a year ago. Nothing else about it has to be readable then.
+    fn is_long_over(&self, event: &ICalendarComponent) -> bool {
+        let end = match (event.has_property(&P::Rrule), event.has_property(&P::Rdate)) {
+            (_, true) => None,
+            (true, false) => rule::until(event),
+            (false, false) => times::written(event, &P::Dtend),
+        };
+        end.is_some_and(|end| end + TimeDelta::days(367) < self.local_now())
+    }
+
+    /// Returns the days on which a repeating event doesn't take place, or takes place at another time, in order.
+    fn left_out_days(&self, event: &ICalendarComponent, start: &EventTime) -> Result<Vec<NaiveDate>, String> {
+        let mut times = self.zones.times(event, &P::Exdate)?;
+        let replacements = self
+            .replacements
+            .get(event.uid().unwrap_or_default())
+            .filter(|_| event.is_recurrent() && !event.is_recurrence_override());
+        for replacement in replacements.into_iter().flatten() {
+            times.extend(self.zones.times(replacement, &P::RecurrenceId)?);
+        }
+        let mut days: Vec<NaiveDate> = times.iter().map(|time| time.day_in_series(start)).collect();
+        days.sort_unstable();
+        days.dedup();
+        Ok(days)
+    }
+
+    fn keep_coming(&self, windows: Vec<WindowBody>, start: &EventTime) -> Result<Vec<WindowBody>, String> {
+        let mut coming = Vec::new();
+        for body in windows {
+            let window = body.check(self.zones.schedule).map_err(|errors| {
+                errors
+                    .0
+                    .iter()
+                    .map(|error| format!("{}: {}", error.field, error.message))
+                    .collect::<Vec<_>>()
+                    .join("; ")
+            })?;
+            if window.is_over(self.local_now()) {
+                continue;
+            }
+            if body.repeat.is_some() {
+                self.zones.check_repeats_alike(start, self.now)?;
+            }
+            coming.push(body);
+        }
+        Ok(coming)
+    }
+}

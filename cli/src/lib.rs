@@ -27,6 +27,7 @@ mod request;
 mod request_args;
 mod review;
 mod run;
+mod schedule;
 
 use clap::builder::Resettable;
 use clap::error::ErrorKind;
@@ -57,6 +58,8 @@ enum Command {
     BreakGlass(break_glass::Args),
     #[command(about = t!(help.policy_about))]
     Policy(policy::Args),
+    #[command(about = t!(help.schedule_about))]
+    Schedule(schedule::Args),
     #[command(about = t!(help.cluster_about))]
     Cluster(cluster::Args),
     #[command(about = t!(help.audit_about))]
@@ -139,6 +142,7 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
         Command::Inbox(args) => inbox::run(&args, streams),
         Command::BreakGlass(args) => break_glass::run(&args, streams),
         Command::Policy(args) => policy::run(args, streams),
+        Command::Schedule(args) => schedule::run(&args, streams),
         Command::Cluster(args) => cluster::run(&args, streams),
         Command::Audit(args) => audit::run(&args, streams),
         Command::Login(args) => login::login(&args, streams),

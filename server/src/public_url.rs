@@ -11,13 +11,14 @@ const EXAMPLE_URL: &str = "https://countersign.example.com";
 
 /// The first segments of the server's own routes. The public URL's path can't start with one of them, because the
 /// server couldn't tell whether a proxy had already stripped the prefix.
-pub const RESERVED_PATH_SEGMENTS: [&str; 27] = [
+pub const RESERVED_PATH_SEGMENTS: [&str; 29] = [
     "account",
     "api",
     "approval-policies",
     "approvals",
     "audit",
     "break-glass",
+    "calendar",
     "docs",
     "fonts",
     "forms",
@@ -33,6 +34,7 @@ pub const RESERVED_PATH_SEGMENTS: [&str; 27] = [
     "readyz",
     "requests",
     "resources",
+    "schedules",
     "search",
     "settings",
     "setup",

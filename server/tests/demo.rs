@@ -47,7 +47,9 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
     assert_eq!(directory::members::list(system, &owner, None, &all).await.unwrap().items.len(), 12);
     assert_eq!(directory::teams::list(system, &owner).await.unwrap().len(), 4);
     assert_eq!(directory::projects::list(system, &owner).await.unwrap().len(), 3);
-    assert_eq!(policies::list(system, &owner, false, &all).await.unwrap().items.len(), 6);
+    assert_eq!(policies::list(system, &owner, false, &all).await.unwrap().items.len(), 7);
+    assert_eq!(service::schedules::list(system, &owner).await.unwrap().len(), 1);
+    assert!(requests.iter().any(|request| request.artifact.is_some() && request.state == StateName::Pending));
     let frozen = directory::environments::list(system, &owner).await.unwrap();
     assert_eq!(frozen.iter().filter(|environment| environment.freeze.is_some()).count(), 1);
 

@@ -131,7 +131,7 @@ impl ProblemDetails {
     pub fn print(&self, err: &mut dyn Write) -> io::Result<()> {
         let summary = if self.detail.is_empty() { &self.title } else { &self.detail };
         writeln!(err, "{RED}{}{RED:#}: {summary}", t!(connection.refused))?;
-        for Violation { code, message, policy } in &self.violations {
+        for Violation { code, message, policy, .. } in &self.violations {
             // Many messages already start with the policy name.
             let policy = policy.as_deref().filter(|policy| !message.starts_with(policy));
             let policy = policy.map_or_else(String::new, |policy| format!("{policy}: "));

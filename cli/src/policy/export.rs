@@ -18,7 +18,11 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let result = Client::new(&args.server).and_then(|client| client.get::<PolicyFile>("/policy-set", &[]));
+    let result = Client::new(&args.server).and_then(|client| match client.get::<PolicyFile>("/policy-set/file", &[]) {
+        // A server of an earlier release has no schedules, and only this route.
+        Err(failure) if failure.code() == "not-found" => client.get("/policy-set", &[]),
+        result => result,
+    });
     match value_or_status(result, streams)? {
         Err(status) => return Ok(status),
         Ok(file) if args.output == OutputFormat::Json => write_json(streams.out, &file)?,

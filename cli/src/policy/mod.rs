@@ -47,7 +47,7 @@ pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 /// Reads a text file, or stdin for `-`.
-fn read_text(file: &str) -> io::Result<String> {
+pub(crate) fn read_text(file: &str) -> io::Result<String> {
     if file != "-" {
         return decode_text(std::fs::read(file)?);
     }

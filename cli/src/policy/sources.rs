@@ -20,6 +20,7 @@ struct SourceFile {
     text: String,
     /// The index of this file's first action in the merged file.
     action_offset: usize,
+    schedule_offset: usize,
     policy_offset: usize,
     binding_offset: usize,
 }
@@ -56,17 +57,21 @@ impl PolicySources {
     }
 
     fn add(&mut self, name: String, text: String, parsed: PolicyFile) {
-        let PolicyFile { actions, policies, bindings } = &mut self.merged;
+        let PolicyFile { actions, schedules, policies, bindings } = &mut self.merged;
         let before = actions.as_ref().map_or(0, Vec::len);
         self.files.push(SourceFile {
             name,
             text,
             action_offset: before,
+            schedule_offset: schedules.as_ref().map_or(0, Vec::len),
             policy_offset: policies.len(),
             binding_offset: bindings.len(),
         });
         if let Some(own) = parsed.actions {
             actions.get_or_insert_default().extend(own);
+        }
+        if let Some(own) = parsed.schedules {
+            schedules.get_or_insert_default().extend(own);
         }
         policies.extend(parsed.policies);
         bindings.extend(parsed.bindings);
@@ -110,6 +115,7 @@ impl PolicySources {
         let index: usize = index.parse().ok()?;
         let offset = |source: &&SourceFile| match list {
             "actions" => source.action_offset,
+            "schedules" => source.schedule_offset,
             "policies" => source.policy_offset,
             _ => source.binding_offset,
         };

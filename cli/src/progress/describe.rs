@@ -35,7 +35,7 @@ pub fn status_summary(request: &RequestView, now: Option<Timestamp>) -> String {
 
 /// Describes the approvals that each unsatisfied policy still needs.
 fn missing_approvals(request: &RequestView) -> Vec<String> {
-    let unsatisfied = request.policies.iter().filter(|policy| !policy.satisfied);
+    let unsatisfied = request.policies.iter().filter(|policy| !policy.satisfied && policy.waits_for_stage.is_none());
     unsatisfied
         .map(|policy| {
             let name = sanitize(&policy.name);
@@ -53,7 +53,9 @@ fn missing_approvals(request: &RequestView) -> Vec<String> {
 
 fn time_left(request: &RequestView, now: Option<Timestamp>) -> Option<String> {
     let left = (request.expires_at? - now?).to_std().unwrap_or_default();
-    Some(t!(requests.time_left, duration = format_duration(left)))
+    // Next to a wait, the time would read as the length of that wait.
+    let is_waiting = request.start.is_some() && request.state == StateName::Approved;
+    (!is_waiting).then(|| t!(requests.time_left, duration = format_duration(left)))
 }
 
 /// Returns the changes between two polls that are worth printing.
@@ -74,6 +76,12 @@ pub fn change_lines(request: &RequestView) -> Vec<String> {
     let lines = request.payload.summary.iter().flat_map(|summary| summary.to_text(MAX_CHANGE_LINES));
     let highlight = |line: String| if line.starts_with('[') { format!("{RED}{line}{RED:#}") } else { line };
     lines.map(|line| highlight(sanitize(&line))).collect()
+}
+
+/// Says why a request won't run at once when it's approved.
+pub fn start_notice(request: &RequestView) -> Option<String> {
+    let reasons: Vec<String> = request.start.as_ref()?.reasons.iter().map(|reason| sanitize(&reason.message)).collect();
+    Some(t!(requests.will_wait, reasons = reasons.join("; ")))
 }
 
 /// Returns a notice if a newer request supersedes this one.

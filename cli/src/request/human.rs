@@ -2,7 +2,8 @@
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, format_duration, join_names, quote_line, sanitize, sanitize_lines};
 use crate::progress::{
-    blocked_reason, change_lines, describe_execution, describe_state, superseded_notice, token_not_covered_notice,
+    blocked_reason, change_lines, describe_execution, describe_state, start_notice, superseded_notice,
+    token_not_covered_notice,
 };
 use anstyle::Style;
 use governance::request::Verdict;
@@ -44,6 +45,7 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
             t!(requests.payload, media_type = sanitize(media_type), digest = payload.digest)
         )?;
     }
+    print_options(request, out)?;
     change_lines(request).iter().try_for_each(|line| writeln!(out, "  {line}"))?;
     request.policies.iter().try_for_each(|policy| print_policy(policy, out))?;
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
@@ -70,6 +72,23 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
         writeln!(out, "  {DIM}{reason}{DIM:#}")?;
     }
     writeln!(out, "  {url}")
+}
+
+/// Prints the planned start and end, the tickets, and the artifact with its way.
+fn print_options(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
+    let time = |at: Timestamp| at.format("%Y-%m-%d %H:%M UTC");
+    let mut lines = Vec::from_iter(request.not_before.map(|at| t!(requests.not_before, when = time(at))));
+    lines.extend(request.not_after.map(|at| t!(requests.not_after, when = time(at))));
+    lines.extend(
+        request
+            .tickets
+            .iter()
+            .map(|ticket| t!(requests.ticket, ticket = ticket.url.as_ref().unwrap_or(&ticket.reference))),
+    );
+    lines.extend(request.artifact.as_ref().map(|artifact| t!(requests.artifact, artifact)));
+    lines.extend(request.promotion.iter().filter(|step| step.met).map(|step| format!("✓ {}", step.says)));
+    lines.extend(start_notice(request).filter(|_| request.state == StateName::Pending));
+    lines.iter().try_for_each(|line| writeln!(out, "  {DIM}{}{DIM:#}", sanitize(line)))
 }
 
 /// Prints the request's executor, its latest message and the time until the next attempt.
@@ -134,6 +153,9 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
         "  {}",
         t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = join_names(missing))
     )?;
+    if let Some(stage) = policy.waits_for_stage {
+        writeln!(out, "    {DIM}{}{DIM:#}", t!(requests.after_stage, stage))?;
+    }
     if let Some(reason) = &policy.applies_because {
         writeln!(out, "    {DIM}{}{DIM:#}", t!(requests.applies_because, reason = sanitize(reason)))?;
     }

@@ -45,6 +45,18 @@ pub struct RequestArgs {
     #[arg(help = t!(help.new_request_bind))]
     #[arg(long, value_name = "PATH")]
     bind: Vec<String>,
+    #[arg(help = t!(help.new_request_not_before))]
+    #[arg(long, value_name = "TIME")]
+    not_before: Option<String>,
+    #[arg(help = t!(help.new_request_not_after))]
+    #[arg(long, value_name = "TIME")]
+    not_after: Option<String>,
+    #[arg(help = t!(help.new_request_artifact))]
+    #[arg(long, value_name = "NAME")]
+    artifact: Option<String>,
+    #[arg(help = t!(help.new_request_ticket))]
+    #[arg(long, value_name = "TICKET")]
+    ticket: Option<String>,
     #[arg(help = t!(help.new_request_idempotency_key))]
     #[arg(long, value_name = "KEY")]
     idempotency_key: Option<String>,
@@ -86,6 +98,10 @@ impl RequestArgs {
             payload: inputs.payload.body.clone(),
             bound: inputs.bound.clone(),
             resubmission_of: None,
+            not_before: self.not_before.clone(),
+            not_after: self.not_after.clone(),
+            artifact: self.artifact.clone(),
+            ticket: self.ticket.clone(),
             triggered_by: explicit_trigger.or_else(|| ci::started_by().filter(|_| client.has_token())),
         }
     }

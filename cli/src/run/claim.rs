@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 const SIGNAL_GRACE_PERIOD: Duration = Duration::from_secs(5);
 
 impl RunContext<'_> {
-    /// Claims the request. Returns `None` if it needs approval again.
+    /// Claims the request. Returns `None` if it needs approval again, or has to wait.
     ///
     /// Retrying is safe: if a response was lost, the idempotency key returns the same claim. The key is unique to this
     /// process, so no other run can get this claim.
@@ -63,7 +63,7 @@ impl RunContext<'_> {
         }
     }
 
-    /// Prints why the claim failed. Returns `Ok` if the request needs new approvals, so the run should wait again.
+    /// Prints why the claim failed. Returns `Ok` if the run should wait again.
     fn handle_claim_failure(&mut self, failure: &CliFailure, changed: &[String]) -> Result<(), u8> {
         if matches!(failure, CliFailure::Unavailable { .. }) {
             let status = self.print_failure(failure);
@@ -75,6 +75,14 @@ impl RunContext<'_> {
             self.refresh_request();
             if self.warn_if_run_by_executor() {
                 return Err(exit::RUN_BY_EXECUTOR);
+            }
+        }
+        // A freeze can begin between the last poll and the claim.
+        if matches!(failure, CliFailure::Refused(problem) if !problem.violations.is_empty() && problem.violations.iter().all(Violation::is_wait))
+        {
+            self.refresh_request();
+            if self.request.as_ref().is_some_and(|request| self.must_wait(request)) {
+                return Ok(());
             }
         }
         let status = self.print_failure(failure);

@@ -5,7 +5,7 @@ use super::interrupts::WaitResult;
 use crate::client::CliFailure;
 use crate::exit;
 use crate::output::{BOLD, YELLOW, sanitize};
-use crate::progress::{change_lines, superseded_notice, token_not_covered_notice};
+use crate::progress::{change_lines, start_notice, superseded_notice, token_not_covered_notice};
 use governance::StateName;
 use governance::wire::requests::RequestView;
 
@@ -34,6 +34,10 @@ impl RunContext<'_> {
                 if matches!(&failure, CliFailure::Refused(problem) if problem.detail.contains("Idempotency-Key")) {
                     self.progress.log(t!(run.differs_from_first_run));
                 }
+                if matches!(&failure, CliFailure::Refused(problem) if problem.violations.iter().any(|one| one.schedule.is_some()))
+                {
+                    self.progress.log(t!(run.next_window_hint));
+                }
                 Err(status)
             }
             WaitResult::Signal(signal) => {
@@ -52,6 +56,9 @@ impl RunContext<'_> {
             if let Some(reason) = &policy.applies_because {
                 self.progress.log(&t!(run.policy_applies, policy = sanitize(&policy.name), reason = sanitize(reason)));
             }
+        }
+        if request.state == StateName::Pending {
+            start_notice(&request).iter().for_each(|notice| self.progress.log(notice));
         }
         let finish = finish.as_ref().filter(|finish| !finish.members.is_empty());
         if let (StateName::Pending, Some(finish)) = (state, finish) {

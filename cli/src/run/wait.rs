@@ -9,21 +9,21 @@ use crate::progress::{
     ProgressChange, blocked_reason, changes_between, describe_state, describe_timeout, status_summary,
 };
 use crate::request::{exit_status_for, is_temporarily_blocked, poll};
-use governance::StateName;
 use governance::wire::requests::RequestView;
+use governance::{StateName, Violation};
 use std::time::{Duration, Instant};
 
 /// The time limit for fetching the request again. It's short, because that only adds detail and blocks signal handling.
 const REFRESH_RETRY_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl RunContext<'_> {
-    /// Waits until the request is approved, and with `--wait-only` until it can run. Any other outcome is printed.
+    /// Waits until the request is approved and nothing delays it. Any other outcome is printed.
     pub(super) fn wait(&mut self) -> Result<(), u8> {
         let started_at = Instant::now();
         let deadline = self.args.timeout.map(|timeout| started_at + timeout);
         let mut last_blocked_reason = None;
         while let Some(request) = self.request.clone() {
-            let is_blocked = self.args.wait_only && is_temporarily_blocked(&request);
+            let is_blocked = self.must_wait(&request) || (self.args.wait_only && is_temporarily_blocked(&request));
             if request.state != StateName::Pending && !is_blocked {
                 return self.handle_decision(&request);
             }
@@ -58,6 +58,17 @@ impl RunContext<'_> {
             }
         }
         Err(exit::UNREACHABLE)
+    }
+
+    /// Whether an approved request only has to wait, such as for the end of a freeze. With `--no-wait`, the claim is
+    /// tried at once and refused.
+    pub(super) fn must_wait(&self, request: &RequestView) -> bool {
+        let can_pass = |violation: &Violation| {
+            violation.is_temporary() || (self.args.allow_older && violation.is_newer_released())
+        };
+        !self.args.no_wait
+            && request.blocked_by.iter().any(Violation::is_wait)
+            && request.blocked_by.iter().all(can_pass)
     }
 
     /// Stores the latest state of the request and prints the changes.

@@ -1,12 +1,13 @@
 //! The policies of the demo organization: the first three presets, a policy for cluster commands, a policy for dangerous
-//! changes, and a policy in observe mode.
+//! changes, a policy for staging first, a policy in observe mode, and a schedule.
 
 use chrono::TimeDelta;
 use governance::action::{ActionBody, ready_made};
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::presets::presets;
-use governance::policy::{Mode, PolicyBody};
+use governance::policy::{Mode, PolicyBody, PromotionRule};
 use governance::policy_file::{BindingEntry, PolicyFile};
+use governance::schedule::{ScheduleBody, WindowBody, WindowKind};
 use service::Error;
 use service::policies::files::{self, ApplyOptions};
 
@@ -19,10 +20,10 @@ const CHANGE_REASON: &str = "Roll-out of the new change policy";
 pub async fn create_and_bind(world: &mut SeedContext) -> Result<(), Error> {
     let olivia = world.person("olivia")?.clone();
     let mut policies: Vec<PolicyBody> = presets().into_iter().take(3).map(|preset| preset.body).collect();
-    policies.extend([cluster_command_policy(), dangerous_change_policy(), trial_policy()]);
+    policies.extend([cluster_command_policy(), dangerous_change_policy(), staging_first_policy(), trial_policy()]);
     let terraform = ready_made().into_iter().filter(|definition| definition.action.key() == "terraform.apply");
     let actions = Some(terraform.map(|definition| ActionBody::from(&definition)).collect());
-    let file = PolicyFile { actions, policies, bindings: binding_entries() };
+    let file = PolicyFile { actions, policies, bindings: binding_entries(), schedules: Some(vec![weekend_freeze()]) };
     let options = ApplyOptions { reason: CHANGE_REASON.to_owned(), ..ApplyOptions::default() };
     world.clock.advance(TimeDelta::minutes(3));
     files::apply(&world.system, &olivia, &file, &options, None).await.map(drop)
@@ -51,6 +52,9 @@ fn cluster_command_policy() -> PolicyBody {
         require_step_up: false,
         allow_delegates: false,
         reminders: None,
+        stage: None,
+        wait_minutes: None,
+        require_success_in: None,
     }
 }
 
@@ -69,6 +73,35 @@ fn dangerous_change_policy() -> PolicyBody {
     }
 }
 
+fn staging_first_policy() -> PolicyBody {
+    PolicyBody {
+        name: "Staging First".to_owned(),
+        description: "A version reaches production only after it has run in staging for an hour.".to_owned(),
+        scope: "environment".to_owned(),
+        actions: vec!["promotion.execute".to_owned()],
+        quorum: QuorumBody { min_approvals: 0, ..QuorumBody::default() },
+        require_success_in: Some(PromotionRule { environments: vec!["staging".to_owned()], soak_minutes: Some(60) }),
+        ..trial_policy()
+    }
+}
+
+fn weekend_freeze() -> ScheduleBody {
+    let window = WindowBody {
+        name: String::new(),
+        kind: WindowKind::Deny,
+        start: "2026-01-02T18:00".to_owned(),
+        end: "2026-01-05T09:00".to_owned(),
+        repeat: Some("FREQ=WEEKLY;BYDAY=FR".to_owned()),
+        except: Vec::new(),
+    };
+    ScheduleBody {
+        name: "Weekend Freeze".to_owned(),
+        description: "Nothing changes while the nightly reports run unattended.".to_owned(),
+        windows: vec![window],
+        ..ScheduleBody::default()
+    }
+}
+
 fn trial_policy() -> PolicyBody {
     PolicyBody {
         name: "Two-Team Review (trial)".to_owned(),
@@ -83,6 +116,9 @@ fn trial_policy() -> PolicyBody {
         require_step_up: false,
         allow_delegates: false,
         reminders: None,
+        stage: None,
+        wait_minutes: None,
+        require_success_in: None,
     }
 }
 
@@ -94,7 +130,16 @@ fn binding_entries() -> Vec<BindingEntry> {
     };
     let on_cluster =
         |cluster: &str| BindingEntry { cluster: Some(cluster.to_owned()), ..policy("Cluster Command Policy") };
+    let on_weekends = |environment: &str, mode| BindingEntry {
+        schedule: Some("Weekend Freeze".to_owned()),
+        environment: Some(environment.to_owned()),
+        mode,
+        ..BindingEntry::default()
+    };
     vec![
+        on_weekends("data-pipeline/production", Mode::Enforce),
+        on_weekends("api/production", Mode::Observe),
+        BindingEntry { environment: Some("api/production".to_owned()), ..policy("Staging First") },
         gate("api/production"),
         gate("checkout/production"),
         BindingEntry { project: Some("checkout".to_owned()), ..policy("Production Release Approval") },

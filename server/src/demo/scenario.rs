@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use chrono::{Days, TimeDelta};
 use governance::Timestamp;
 use governance::ids::{BreakGlassSessionId, ClaimId, EnvironmentId, RequestId};
+use governance::options::OptionsBody;
 use governance::payload::Digest;
 use governance::request::Verdict;
 use governance::wire::break_glass::{
@@ -51,6 +52,7 @@ pub struct DemoScenario {
     opened_at: Timestamp,
     requester: &'static str,
     kind: ScenarioKind,
+    options: OptionsBody,
     /// Each step with its delay since the request was opened.
     steps: Vec<(TimeDelta, ScenarioStep)>,
 }
@@ -118,27 +120,51 @@ impl DemoScenario {
             opened_at: at,
             requester: by,
             kind: ScenarioKind::Request { body: body.into(), resubmits: None, label: None },
+            options: OptionsBody::default(),
             steps: Vec::new(),
         }
     }
 
     /// Starts a scenario that freezes an environment, given as `project/name`.
     pub fn freeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
-        Self { opened_at: at, requester: by, kind: ScenarioKind::Freeze { environment, reason }, steps: Vec::new() }
+        Self {
+            opened_at: at,
+            requester: by,
+            kind: ScenarioKind::Freeze { environment, reason },
+            options: OptionsBody::default(),
+            steps: Vec::new(),
+        }
     }
 
     pub fn unfreeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
-        Self { opened_at: at, requester: by, kind: ScenarioKind::Unfreeze { environment, reason }, steps: Vec::new() }
+        Self {
+            opened_at: at,
+            requester: by,
+            kind: ScenarioKind::Unfreeze { environment, reason },
+            options: OptionsBody::default(),
+            steps: Vec::new(),
+        }
     }
 
     pub fn break_glass(at: Timestamp, by: &'static str, emergency: Emergency) -> Self {
-        Self { opened_at: at, requester: by, kind: ScenarioKind::BreakGlass(emergency), steps: Vec::new() }
+        Self {
+            opened_at: at,
+            requester: by,
+            kind: ScenarioKind::BreakGlass(emergency),
+            options: OptionsBody::default(),
+            steps: Vec::new(),
+        }
     }
 
     pub fn with_payload(mut self, payload: PayloadBody) -> Self {
         if let ScenarioKind::Request { body, .. } = &mut self.kind {
             body.payload = Some(payload);
         }
+        self
+    }
+
+    pub fn with_artifact(mut self, artifact: &str) -> Self {
+        self.options.artifact = Some(artifact.to_owned());
         self
     }
 
@@ -214,7 +240,9 @@ async fn start_scenario(
         ScenarioKind::Request { body, resubmits: follows, label: name } => {
             let earlier = follows.map(|name| named.get(name).copied().ok_or(Error::NotFound("story"))).transpose()?;
             let body = OpenBody { resubmission_of: earlier, ..(**body).clone() };
-            let view = requests::open(system, caller, body, None).await?.request;
+            let view = requests::open_with_options(system, caller, body, &Default::default(), &scenario.options, None)
+                .await?
+                .request;
             return Ok((
                 ScenarioRequest { id: view.id, digest: view.payload.digest, claim: None, session: None },
                 *name,

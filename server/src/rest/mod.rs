@@ -34,6 +34,7 @@ mod reason;
 mod replays;
 mod requests;
 mod retention;
+mod schedules;
 mod service_accounts;
 mod session;
 mod simulations;
@@ -60,6 +61,7 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(policies::routes())
         .merge(versions::routes())
         .merge(bindings::routes())
+        .merge(schedules::routes())
         .merge(policy_set::routes())
         .merge(simulations::routes())
         .merge(replays::routes())

@@ -3,12 +3,14 @@
 use axum::extract::State;
 use axum::response::Response;
 use governance::Digest;
+use governance::action::ActionBody;
+use governance::policy::{Mode, PolicyBody};
 use governance::policy_file::{Plan, PolicyFile};
 use governance::wire::policies::Gated;
 use serde::{Deserialize, Serialize};
 use service::System;
 use service::policies::files::{self, ApplyOptions};
-use utoipa::IntoParams;
+use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -18,7 +20,7 @@ use super::problem::Problem;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(export, apply)).routes(routes!(plan))
+    OpenApiRouter::default().routes(routes!(export, apply)).routes(routes!(export_file)).routes(routes!(plan))
 }
 
 /// Query parameters for applying a policy file.
@@ -42,17 +44,58 @@ struct ApplyQuery {
     confirm: Option<Digest>,
 }
 
-/// Export policies and bindings
+/// Export the policy file
 ///
 /// Returns a policy file with a stable order and without default values. The file refers to members by email address,
 /// and to everything else by name.
-#[utoipa::path(get, path = "/policy-set", tag = "Policy set",
-    responses((status = 200, description = "All live policies and their bindings", body = PolicyFile)))]
-async fn export(
+#[utoipa::path(get, path = "/policy-set/file", tag = "Policy set",
+    responses((status = 200, description = "All live policies and schedules, and their bindings", body = PolicyFile)))]
+async fn export_file(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
 ) -> Result<Json<PolicyFile>, Problem> {
     Ok(Json(files::export(&system, &caller).await?))
+}
+
+/// Export policies and bindings
+///
+/// Returns the policy file without schedules, so that every binding names a policy. Applying it leaves schedules alone.
+#[utoipa::path(get, path = "/policy-set", tag = "Policy set",
+    responses((status = 200, description = "All live policies and their bindings", body = PoliciesOnly)))]
+async fn export(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+) -> Result<Json<PolicyFile>, Problem> {
+    let mut file = PolicyFile { schedules: None, ..files::export(&system, &caller).await? };
+    file.bindings.retain(|binding| binding.schedule.is_none());
+    Ok(Json(file))
+}
+
+/// A policy file without schedules.
+#[derive(ToSchema)]
+#[expect(dead_code, reason = "only describes a response")]
+struct PoliciesOnly {
+    actions: Option<Vec<ActionBody>>,
+    policies: Vec<PolicyBody>,
+    bindings: Vec<PolicyOnlyBinding>,
+}
+
+/// A policy's binding to exactly one resource.
+#[derive(ToSchema)]
+#[expect(dead_code, reason = "only describes a response")]
+struct PolicyOnlyBinding {
+    /// The policy's name.
+    policy: String,
+    organization: Option<bool>,
+    /// The project's slug.
+    project: Option<String>,
+    /// The cluster's slug.
+    cluster: Option<String>,
+    /// The environment, as `project/name`.
+    environment: Option<String>,
+    /// Left out for `enforce`.
+    #[schema(required = false)]
+    mode: Mode,
 }
 
 /// Plan a policy file

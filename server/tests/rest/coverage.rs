@@ -53,9 +53,11 @@ impl SampleResources {
         let delegate = api.world.join(caller, &email, &["member"]).await.member;
         let delegation = json!({ "delegate": delegate, "firstDay": "2026-01-07", "lastDay": "2026-01-09" });
         let delegation = id(&api.post(owner, "/delegations", delegation).await.expect(201));
+        let schedule = id(&api.post(owner, "/schedules", schedule_body("Shop")).await.expect(201));
         let code_host_id = code_host_id(api, caller, owner, &account).await;
         Self(vec![
             ("code-host-ids", code_host_id),
+            ("schedules", schedule),
             ("delegations", delegation),
             ("executors", executor),
             ("actions", action),
@@ -106,6 +108,8 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         ("POST", "/replays") => {
             json!({ "policy": simple_policy("New"), "places": [{ "environment": "shop/production" }] })
         }
+        ("POST" | "PUT", "/schedules" | "/schedules/{id}" | "/schedules/replay") => schedule_body("New"),
+        ("POST", "/schedules/import") => json!({ "calendar": "BEGIN:VCALENDAR" }),
         ("POST", "/notifications/read") => json!({ "all": true }),
         ("PUT", "/notification-preferences") => json!({ "kinds": ["waiting"] }),
         ("POST", "/simulations") => simulation_body(),
@@ -180,6 +184,11 @@ async fn code_host_id(api: &Api, caller: &Caller, owner: &TestAuth, account: &st
     .await
     .unwrap();
     id(&api.get(owner, "/code-host-ids").await.expect(200)["items"][0])
+}
+
+fn schedule_body(name: &str) -> Value {
+    let window = json!({ "kind": "deny", "start": "2026-12-24T00:00", "end": "2026-12-27T00:00" });
+    json!({ "schedule": { "name": name, "windows": [window] }, "bindings": [] })
 }
 
 fn webhook_body() -> Value {
@@ -304,7 +313,8 @@ async fn resources_of_another_organization_are_not_found() {
     assert_eq!(api.post(&di, "/requests", body).await.expect(422)["errors"][0]["field"], "target.project");
     // No list includes the other organization's resources.
     for (_, path, _) in operations().into_iter().filter(|(method, path, _)| method == "GET" && !path.contains('{')) {
-        let answer = api.get(&di, &path).await.expect(200).to_string();
+        let query = if path == "/calendar" { "?project=shop&environment=production" } else { "" };
+        let answer = api.get(&di, &format!("{path}{query}")).await.expect(200).to_string();
         for (kind, id) in &theirs.0 {
             assert!(!answer.contains(id), "{path} shows a foreign one of {kind}");
         }

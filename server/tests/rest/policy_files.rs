@@ -228,3 +228,16 @@ async fn repeated_apply_with_the_same_key_opens_no_second_request() {
     api.approve(&ana, first["request"].as_str().unwrap()).await;
     assert_eq!(put("/policy-set?prune=true&reason=over").await.expect(200)["outcome"], "done");
 }
+
+#[tokio::test]
+async fn only_the_whole_file_has_schedules_and_their_bindings() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let window = json!({ "kind": "deny", "start": "2026-12-24T00:00", "end": "2026-12-27T00:00" });
+    let schedule = json!({ "name": "Holidays", "timezone": "UTC", "windows": [window] });
+    api.post(&di, "/schedules", json!({ "schedule": schedule, "bindings": [{ "project": "api" }] })).await.expect(201);
+    assert_eq!(api.get(&di, "/policy-set").await.expect(200), json!({ "policies": [], "bindings": [] }));
+    let bindings = json!([{ "schedule": "Holidays", "project": "api" }]);
+    let file = json!({ "schedules": [schedule], "policies": [], "bindings": bindings });
+    assert_eq!(api.get(&di, "/policy-set/file").await.expect(200), file);
+}

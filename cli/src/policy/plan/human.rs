@@ -32,9 +32,9 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
     let Planned { change, policy, action, level, version, current, places, mode, says, fields, effect, examples } =
         planned;
     let (mark, style) = match change {
-        Verb::Create | Verb::Bind | Verb::CreateAction | Verb::RestoreAction => ("+", GREEN),
-        Verb::Save | Verb::SetMode | Verb::ChangeAction | Verb::SetGate => ("~", YELLOW),
-        Verb::Archive | Verb::Unbind | Verb::ArchiveAction => ("-", RED),
+        Verb::Create | Verb::Bind | Verb::CreateAction | Verb::RestoreAction | Verb::CreateSchedule => ("+", GREEN),
+        Verb::Save | Verb::SetMode | Verb::ChangeAction | Verb::SetGate | Verb::SaveSchedule => ("~", YELLOW),
+        Verb::Archive | Verb::Unbind | Verb::ArchiveAction | Verb::ArchiveSchedule => ("-", RED),
     };
     let target_names = places.join(", ");
     let mode = mode.map_or("", Mode::word);
@@ -58,7 +58,9 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
             write!(out, "{}", t!(policies.set_mode, BOLD, policy, target = target_names, mode, DIM, level))?
         }
         Verb::Unbind => write!(out, "{}", t!(policies.unbind, BOLD, policy, target = target_names, DIM, level, mode))?,
-        Verb::SetGate => write!(out, "{}", planned.headline())?,
+        Verb::SetGate | Verb::CreateSchedule | Verb::SaveSchedule | Verb::ArchiveSchedule => {
+            write!(out, "{}", planned.headline())?
+        }
         Verb::CreateAction => write!(out, "{}", t!(policies.create_action, BOLD, action = policy))?,
         Verb::ChangeAction => write!(out, "{}", t!(policies.change_action, BOLD, action = policy))?,
         Verb::ArchiveAction => write!(out, "{}", t!(policies.archive_action, BOLD, action = policy))?,
@@ -83,6 +85,10 @@ fn print_change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "    {says}")?;
     }
     for FieldChange { field, was, is } in fields {
+        if *change == Verb::CreateSchedule {
+            writeln!(out, "    {field}: {is}")?;
+            continue;
+        }
         writeln!(out, "    {field}: {RED}{was}{RED:#} → {GREEN}{is}{GREEN:#}")?;
     }
     for example in examples {
@@ -113,6 +119,9 @@ fn format_totals(plan: &Plan) -> String {
         part(Verb::ChangeAction, |count| t!(policies.actions_to_change, count)),
         part(Verb::ArchiveAction, |count| t!(policies.actions_to_archive, count)),
         part(Verb::RestoreAction, |count| t!(policies.actions_to_restore, count)),
+        part(Verb::CreateSchedule, |count| t!(schedules.to_create, count)),
+        part(Verb::SaveSchedule, |count| t!(schedules.to_save, count)),
+        part(Verb::ArchiveSchedule, |count| t!(schedules.to_archive, count)),
         part(Verb::Create, |count| t!(policies.policies_to_create, count)),
         part(Verb::Save, |count| t!(policies.policies_to_save, count)),
         part(Verb::Archive, |count| t!(policies.policies_to_archive, count)),

@@ -82,7 +82,7 @@ fn success_reply(call: &RecordedCall) -> Reply {
         "GET /api/v1/audit-events/export" => {
             return Reply::json("200 OK", snippets::first_code_block("docs/audit-format.md", "jsonl"));
         }
-        "GET /api/v1/policy-set" => json!({ "policies": [], "bindings": [] }),
+        "GET /api/v1/policy-set/file" => json!({ "policies": [], "bindings": [] }),
         "POST /api/v1/policy-set/plan" => json!({ "base": format!("sha256:{}", "0".repeat(64)), "changes": [] }),
         "PUT /api/v1/policy-set" => json!({ "outcome": "done" }),
         "POST /api/v1/break-glass-sessions" => json!({ "session": { "id": REQUEST_ID } }),

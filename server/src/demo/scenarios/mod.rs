@@ -4,6 +4,7 @@ mod break_glass;
 mod executed;
 mod freezes;
 mod open;
+mod promotions;
 mod stopped;
 
 use governance::wire::requests::TargetBody;
@@ -17,6 +18,7 @@ pub fn all(calendar: &DemoCalendar) -> Vec<DemoScenario> {
     scenarios.extend(stopped::scenarios(calendar));
     scenarios.extend(freezes::scenarios(calendar));
     scenarios.extend(open::scenarios(calendar));
+    scenarios.extend(promotions::scenarios(calendar));
     scenarios.extend(break_glass::scenarios(calendar));
     scenarios
 }

@@ -35,6 +35,7 @@ const TAGS: &[(&str, &str)] = &[
     ("Members", "People in your organization."),
     ("Delegations", "Let someone approve for you while you're away."),
     ("Actions", "What you can protect: built-in actions, and your own."),
+    ("Schedules", "When actions can run: freezes and windows, once or repeated."),
     ("Teams", "Groups that can be required to approve."),
     ("Org roles", "Roles give members permissions. Policies can require them."),
     ("Organization", "Its name and settings."),

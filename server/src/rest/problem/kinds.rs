@@ -29,6 +29,8 @@ kinds! {
         t!(problems.not_eligible_help);
     ALREADY_REVIEWED = "already-reviewed", CONFLICT, t!(problems.already_reviewed_title),
         t!(problems.already_reviewed_help);
+    NOT_YOUR_TURN = "not-your-turn", CONFLICT, t!(problems.not_your_turn_title),
+        t!(problems.not_your_turn_help);
     REQUEST_NOT_FOUND = "request-not-found", NOT_FOUND, t!(problems.request_not_found_title),
         t!(problems.request_not_found_help);
     CLOSED = "closed", CONFLICT, t!(problems.closed_title),

@@ -219,6 +219,7 @@ mod tests {
             Refusal::RequestNotFound,
             Refusal::NotEligible,
             Refusal::AlreadyReviewed,
+            Refusal::NotYourTurn(1),
             Refusal::Closed(StateName::Expired),
             Refusal::Superseded { by: 45, id: governance::ids::RequestId(uuid::Uuid::nil()) },
             Refusal::NotStale(TimeDelta::hours(3)),

@@ -43,8 +43,9 @@ async fn open(
     let triggered_by = body.triggered_by.take();
     let key = key.for_body("requests", &body)?;
     body.triggered_by = triggered_by;
+    let options = body.options();
     let (body, bound) = body.into_parts();
-    let opened = requests::open_bound(&system, &caller, body, &bound, key.as_ref()).await?;
+    let opened = requests::open_with_options(&system, &caller, body, &bound, &options, key.as_ref()).await?;
     Ok(if opened.created {
         created(&format!("/requests/{}", opened.request.id), opened.request)
     } else {

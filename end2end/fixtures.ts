@@ -129,6 +129,7 @@ export async function signIn(page: Page, login: { email: string; password: strin
  */
 const FORMS_SENT_BY_SCRIPTS = [
   "requests/foresee",
+  "schedules/preview",
   "policies/studio",
   "policies/draw",
   "policies/compare",

@@ -19,6 +19,7 @@ use crate::pages::policies::{EditPolicyPage, NewPolicyPage, PoliciesPage, Policy
 use crate::pages::problem::NotFound;
 use crate::pages::requests::NewRequestPage;
 use crate::pages::resources::ResourcePage;
+use crate::pages::schedules::{CalendarPage, EditSchedulePage, NewSchedulePage, SchedulePage, SchedulesPage};
 use crate::pages::search::SearchPage;
 use crate::pages::settings::{
     ActionPage, ActionsPage, ClusterGatePage, ClusterPage, ClustersPage, CodeHostIdsPage, DeactivateMemberPage,
@@ -56,6 +57,11 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/approval-policies/:id/edit") view=EditPolicyPage/>
                 <Route path=path!("/approval-policies/:id/versions") view=VersionsPage/>
                 <Route path=path!("/approval-policies/:id/replay") view=ReplayPage/>
+                <Route path=path!("/schedules") view=SchedulesPage/>
+                <Route path=path!("/schedules/new") view=NewSchedulePage/>
+                <Route path=path!("/schedules/:id") view=SchedulePage/>
+                <Route path=path!("/schedules/:id/edit") view=EditSchedulePage/>
+                <Route path=path!("/calendar") view=CalendarPage/>
                 <Route path=path!("/simulator") view=SimulatorPage/>
                 <Route path=path!("/resources/:kind/:id") view=ResourcePage/>
                 <Route path=path!("/docs") view=ManualPage/>

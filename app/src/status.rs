@@ -15,6 +15,7 @@ pub fn status(error: &Error) -> u16 {
             Refusal::RequestNotFound | Refusal::ClaimNotFound => 404,
             Refusal::NotEligible | Refusal::StepUpRequired | Refusal::MayNot(_) | Refusal::OwnSession => 403,
             Refusal::AlreadyReviewed
+            | Refusal::NotYourTurn(_)
             | Refusal::Closed(_)
             | Refusal::NotApproved(_)
             | Refusal::AlreadyClaimed
@@ -142,8 +143,13 @@ mod tests {
 
     #[test]
     fn missing_reason_is_a_field_error_and_other_violations_are_details() {
-        let violation =
-            |code: &str, message: &str| Violation { code: code.to_owned(), message: message.to_owned(), policy: None };
+        let violation = |code: &str, message: &str| Violation {
+            code: code.to_owned(),
+            message: message.to_owned(),
+            policy: None,
+            schedule: None,
+            until: None,
+        };
         let gate = violation("reason-required", "Gate requires a reason");
         let nights = violation("reason-required", "Nights requires a reason");
         let frozen = violation("environment-frozen", "production is frozen");

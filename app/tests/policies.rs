@@ -44,6 +44,7 @@ fn binding(mode: Mode) -> BindingView {
 
 fn policy() -> PolicyView {
     PolicyView {
+        requirements_say: Vec::new(),
         id: TemplateId(Uuid::from_u128(101)),
         version: 3,
         archived: false,
@@ -313,8 +314,13 @@ fn error_that_mentions_another_field_uses_its_label() {
 
 #[test]
 fn missing_reason_is_one_error_that_links_to_the_reason_field() {
-    let violation =
-        Violation { code: "reason-required".into(), message: "Guard requires a reason".into(), policy: None };
+    let violation = Violation {
+        code: "reason-required".into(),
+        message: "Guard requires a reason".into(),
+        policy: None,
+        schedule: None,
+        until: None,
+    };
     let refused = AppError::from(service::Error::Refused(governance::Refusal::Violations(vec![violation])));
     let html = render_existing_policy_editor(FormState { values: Vec::new(), refused: Some(refused) });
     assert!(html.contains("Fix 1 field to continue"), "{html}");

@@ -73,6 +73,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
     const environment = (await listItems(page, "/environments")).find((one) => one.cluster);
     const organization = await (await page.request.get("/api/v1/organization")).json();
     const [request] = await listItems(page, "/requests?limit=1");
+    const [schedule] = await listItems(page, "/schedules");
     const changed = policies.reduce((most, one) => (one.version > most.version ? one : most));
     return [
       "/approval-policies",
@@ -85,6 +86,11 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       `/approval-policies/${changed.id}/versions?from=1&to=${changed.version}`,
       `/approval-policies/${policies[0]?.id}/replay`,
       `/approval-policies/${policies[0]?.id}/replay?days=365&observed=true`,
+      "/schedules",
+      "/schedules/new",
+      `/schedules/${schedule?.id}`,
+      `/schedules/${schedule?.id}/edit`,
+      "/calendar",
       "/simulator",
       "/simulator?action=release.deploy&actor=nobody&by=nobody&verdict=approve",
       `/simulator?action=release.deploy&environment=${environment?.id}&by=priya@northwind.example&verdict=approve`,

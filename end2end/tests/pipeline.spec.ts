@@ -163,3 +163,15 @@ test("no CI recipe deploys a rejected request", async ({ pipeline, ana }) => {
   }
   expect(await pipeline.readRunLog()).toBe("");
 });
+
+test("an approved command waits for a freeze and then runs by itself", async ({ pipeline, ana, rest, production }) => {
+  const running = pipeline.run();
+  const path = await waitForRequestPath(running);
+  await rest.post(`/environments/${production}/freeze`, { reason: "Incident" });
+  await decide(ana, path, "Approve", "");
+  await expect.poll(running.output).toContain("Incident");
+  expect(await pipeline.readRunLog()).toBe("");
+  await rest.remove(`/environments/${production}/freeze`);
+  await expectExit(running, 0, "succeeded");
+  expect(await pipeline.readRunLog()).toMatch(/^ran \d+\n$/);
+});

@@ -26,6 +26,8 @@ test("another organization's ids return 404", async ({ server, rest, newPage, vi
   const cluster = await rest.post("/clusters", { slug: "eu-1", name: "Frankfurt" });
   const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const request = await rest.post("/requests", deployRequest());
+  const windows = [{ kind: "deny", start: "2020-12-24T00:00", end: "2020-12-27T00:00" }];
+  const schedule = await rest.post("/schedules", { schedule: { name: "Holidays", windows }, bindings: [] });
   const firstId = async (path: string) => (await rest.get(path)).items[0].id;
   const organization = (await rest.get("/organization")).id;
   const paths = [
@@ -34,6 +36,9 @@ test("another organization's ids return 404", async ({ server, rest, newPage, vi
     `/approval-policies/${policy}`,
     `/approval-policies/${policy}/edit`,
     `/approval-policies/${policy}/versions`,
+    `/schedules/${schedule.id}`,
+    `/schedules/${schedule.id}/edit`,
+    `/calendar?environment=${production}`,
     `/resources/organization/${organization}`,
     `/resources/project/${project}`,
     `/resources/environment/${production}`,

@@ -35,6 +35,8 @@ pub mod requests;
 #[cfg(feature = "ssr")]
 pub mod resources;
 #[cfg(feature = "ssr")]
+pub mod schedules;
+#[cfg(feature = "ssr")]
 pub mod settings;
 #[cfg(feature = "ssr")]
 pub mod shell;

@@ -51,6 +51,7 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/delegation.md" => t!(manual.delegation),
         "docs/policies.md" => t!(manual.policies),
         "docs/actions.md" => t!(manual.actions),
+        "docs/schedules.md" => t!(manual.schedules),
         "docs/policy-files.md" => t!(manual.policy_files),
         "docs/rules.md" => t!(manual.rules),
         "docs/break-glass.md" => t!(manual.break_glass),

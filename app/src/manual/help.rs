@@ -6,6 +6,8 @@ const HELP_PAGES: &[(&str, &str)] = &[
     ("/approvals", "/docs/approving"),
     ("/requests/new", "/docs/concepts"),
     ("/approval-policies", "/docs/policies"),
+    ("/schedules", "/docs/schedules"),
+    ("/calendar", "/docs/schedules"),
     ("/simulator", "/docs/policies"),
     ("/resources", "/docs/policies"),
     ("/break-glass", "/docs/break-glass"),

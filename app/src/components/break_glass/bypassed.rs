@@ -1,6 +1,7 @@
 //! Lists the policies and freezes that a break-glass session bypassed.
 
-use governance::event::parse_freeze_message;
+use governance::event::frozen_environment;
+use governance::letters::capital;
 use governance::wire::break_glass::{BypassStep, BypassedView};
 use leptos::prelude::*;
 
@@ -21,7 +22,7 @@ pub fn BypassedList(bypassed: Vec<BypassedView>) -> impl IntoView {
             .into_iter()
             .map(|policy| t!(break_glass.skipped_policy, policy = policy.name, version = policy.version));
         let freezes = bypassed.freezes.into_iter().map(|freeze| {
-            let (environment, because) = parse_freeze_message(&freeze);
+            let Some((environment, because)) = frozen_environment(&freeze) else { return capital(&freeze) };
             let because = because.map(|because| format!(": {}", one_line(because))).unwrap_or_default();
             t!(break_glass.skipped_freeze, environment, reason = because)
         });

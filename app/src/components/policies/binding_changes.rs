@@ -97,7 +97,7 @@ fn BindingConfirmDialog(
 
 /// The reason field. Changing the policies that protect an environment can itself require approval.
 #[component]
-pub(super) fn ChangeReasonField(
+pub fn ChangeReasonField(
     #[prop(into)] id: String,
     /// The previously submitted value.
     submitted_value: String,

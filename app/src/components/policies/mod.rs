@@ -23,7 +23,7 @@ mod waiting_change;
 
 pub use archive::ArchivePolicyCard;
 pub use bind_form::{BindForm, BindFormChoice};
-pub use binding_changes::BindingActions;
+pub use binding_changes::{BindingActions, ChangeReasonField};
 pub use binding_chip::binding_name;
 pub use binding_chip::{BindingChip, BindingChips};
 pub use binding_table::{BindingChangeErrors, BindingTable, ModeBadge};

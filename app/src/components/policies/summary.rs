@@ -33,6 +33,10 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
     } else {
         t!(policies.requester_cannot_approve)
     };
+    let requirements = (!policy.requirements_say.is_empty()).then(|| {
+        let lines = policy.requirements_say.iter().map(|text| view! { <li>{capital(text)}</li> }).collect_view();
+        view! { <Fact term=t!(timing.also_requires)><ul>{lines}</ul></Fact> }
+    });
     let warning = body.requester_can_approve.then(|| {
         view! {
             <Notice tone=Tone::Warn title=t!(policies.self_approval_title)>
@@ -47,6 +51,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
                 <Fact term=t!(policies.needs)>{capital(&policy.quorum_says)}</Fact>
                 <Fact term=t!(policies.can_approve)>{policy.approvers_say}</Fact>
                 <Fact term=t!(policies.applies)>{capital(&policy.conditions_say)}</Fact>
+                {requirements}
                 <Fact term=t!(policies.reason)>{reason}</Fact>
                 <Fact term=t!(policies.requester)>{self_approval}</Fact>
                 {body.require_step_up.then(|| view! { <Fact term=t!(policies.approvers)>{t!(policies.approvers_confirm)}</Fact> })}

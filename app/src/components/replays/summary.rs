@@ -48,6 +48,7 @@ pub(super) fn difference_icon(difference: Difference) -> Glyph {
         Difference::AsksOthers => Glyph::Users,
         Difference::GatedAlso => Glyph::Plus,
         Difference::GatedLess => Glyph::X,
+        Difference::OtherRequirements => Glyph::Hourglass,
     }
 }
 

@@ -5,12 +5,10 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
-use super::hidden_chars::reveal_hidden;
-use crate::app_error::to_sentence;
+use super::timing::violation_list;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Notice, Tone};
 use crate::server_functions::requests::AllowOlderRequest;
-use crate::status::violation_text;
 
 /// Lists the reasons why a claim would be refused. If a newer request already ran, offers to allow this older one
 /// anyway. Renders nothing if a claim would succeed.
@@ -26,16 +24,10 @@ pub fn BlockedNotice(request: RequestView) -> impl IntoView {
             </Form>
         }
     });
-    let reasons: Vec<_> = blocked_by
-        .iter()
-        .map(|violation| view! { <li>{reveal_hidden(&to_sentence(&violation_text(violation))).0}</li> })
-        .collect();
-    (!reasons.is_empty()).then(move || {
-        view! {
-            <Notice tone=Tone::Warn title=t!(request_run.blocked_title)>
-                <ul>{reasons}</ul>
-                {allow}
-            </Notice>
-        }
-    })
+    let (tone, icon, title) = match blocked_by.iter().all(Violation::is_wait) {
+        true => (Tone::Info, Glyph::Hourglass, t!(timing.waiting_title)),
+        false => (Tone::Warn, Glyph::TriangleAlert, t!(request_run.blocked_title)),
+    };
+    (!blocked_by.is_empty())
+        .then(move || view! { <Notice tone icon title>{violation_list(&blocked_by)} {allow}</Notice> })
 }

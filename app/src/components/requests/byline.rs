@@ -1,6 +1,6 @@
 //! The line under a request's title, with the requester, the time and related requests.
 
-use governance::wire::requests::{RequestRef, RequestView};
+use governance::wire::requests::{RequestRef, RequestView, TicketView};
 use leptos::prelude::*;
 use words::view;
 
@@ -32,10 +32,16 @@ pub fn Byline(
         .map(|earlier| view! { <span>{rich!(request.resubmits, request = link(earlier))}</span> });
     let later: Vec<_> = resubmissions.into_iter().map(link).collect();
     let later = (!later.is_empty()).then(|| view! { <span>{rich!(request.resubmitted_as, requests = later)}</span> });
+    let ticket = |TicketView { reference, url }| match url {
+        Some(url) => view! { <span><a class="link" href=url rel="noreferrer">{reference}</a></span> }.into_any(),
+        None => view! { <span>{reference}</span> }.into_any(),
+    };
+    let tickets = request.tickets.into_iter().map(ticket).collect_view();
     view! {
         <p class="row-meta request-by">
             <span><bdi>{reveal_hidden(&request.requester.name).0}</bdi> {via}</span>
             <span>{moment.ago(request.created_at)}</span>
+            {tickets}
             {earlier}
             {later}
         </p>

@@ -8,11 +8,11 @@ use leptos::prelude::*;
 use words::view;
 
 use super::approve::ApprovalContext;
-use super::reject::is_rejecting;
+use super::reject::{REJECT_DIALOG_ID, RejectDialog, RejectionSubject, is_rejecting};
 use super::review::{AfterReviewRedirect, ReviewForm};
-use crate::form::{self, FormState};
+use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{Button, Form, Glyph, Icon, Variant};
-use crate::server_functions::requests::RetractApproval;
+use crate::server_functions::requests::{RetractApproval, ReviewRequest};
 use crate::session::AvailableFactors;
 
 /// A sticky bar with the review form, or with the reason why the user can't review.
@@ -56,11 +56,24 @@ pub fn DecisionCard(
             </Form>
         }
     });
+    // Approvers of a later stage can reject at any time.
+    let (id, subject) = (request.id, RejectionSubject::One(request.number));
+    let reject = request.can_approve.early.then(|| {
+        view! {
+            <Form action={form::action::<ReviewRequest>()} bare=true>
+                <input type="hidden" name="request" value=id.to_string() />
+                <IdempotencyKeyInput />
+                <Button variant=Variant::DangerQuiet icon=Glyph::X opens=REJECT_DIALOG_ID>{t!(decision.reject)}</Button>
+                <RejectDialog subject />
+            </Form>
+        }
+    });
     view! {
         <section class="decision decision-closed" id="review">
             <h2 class="sr-only">{t!(decision.title)}</h2>
             <p class="flex gap-2"><Icon glyph class="icon mt-0.5 text-muted" /> <span>{why}</span></p>
             {retract}
+            {reject}
         </section>
     }
     .into_any()

@@ -99,7 +99,9 @@ fn runner_sentence(request: &RequestView, who: &str, to: &str) -> String {
 /// Returns the page's polling interval in milliseconds while an execution is in progress. Attempts and progress reports
 /// aren't events, so they don't trigger live updates.
 pub fn poll_interval_ms(request: &RequestView) -> Option<&'static str> {
-    request.execution.as_ref().is_some_and(|execution| !execution.state.is_final()).then_some("1500")
+    let is_active = request.execution.as_ref().is_some_and(|execution| !execution.state.is_final());
+    // A wait can last for days, and its end is an event that updates the page.
+    (is_active && request.start.is_none()).then_some("1500")
 }
 
 /// Lists the execution's state, attempts, last response and deadlines, with a button to retry.

@@ -31,6 +31,7 @@ pub mod shortcuts;
 pub mod stale;
 pub mod suggested_approvers;
 pub mod superseded;
+pub mod timing;
 pub mod too_few_approvers;
 pub mod upcoming;
 

@@ -147,10 +147,14 @@ fn describe_approval_basis(request: &RequestView) -> &'static str {
 /// Explains how to run an approved, unclaimed request, with a button or a `curl` command if the user can claim it.
 #[component]
 fn ClaimInstructions(request: RequestView, moment: Moment) -> impl IntoView {
-    let expiry =
-        request.expires_at.map(|at| view! { <p>{rich!(request_run.ready, when = moment.relative_time(at))}</p> });
+    // During a cool-off, `can_cancel` is also true for approvers, who can't run the request.
+    let can_run = request.can_cancel && !request.blocked_by.iter().any(|violation| violation.code == "too-early");
+    let expiry = request
+        .expires_at
+        .filter(|_| request.start.is_none())
+        .map(|at| view! { <p>{rich!(request_run.ready, when = moment.relative_time(at))}</p> });
     let instructions = if request.action.executor() == Executor::Countersign {
-        let button = request.can_cancel.then(|| {
+        let button = can_run.then(|| {
             view! {
                 <Form action={form::action::<RunRequestNow>()} bare=true>
                     <input type="hidden" name="request" value=request.id.to_string() />
@@ -159,7 +163,7 @@ fn ClaimInstructions(request: RequestView, moment: Moment) -> impl IntoView {
             }
         });
         view! {
-            <p>{t!(request_run.not_run_at_once)}</p>
+            {request.start.is_none().then(|| view! { <p>{t!(request_run.not_run_at_once)}</p> })}
             {button}
         }
         .into_any()
@@ -175,7 +179,7 @@ fn ClaimInstructions(request: RequestView, moment: Moment) -> impl IntoView {
             (false, _) => t!(request_run.pipeline_runs_it).to_owned(),
         };
         let summary = if is_manual { t!(request_run.use_pipeline_summary) } else { t!(request_run.claim_summary) };
-        let claim = request.can_cancel.then(|| {
+        let claim = can_run.then(|| {
             let text = claim_curl_command(&request);
             view! { <Disclosure summary><CodeBlock label=t!(request_run.claim_label) wrap=true text /></Disclosure> }
         });

@@ -66,6 +66,8 @@ pub fn EnforcedPolicy(
         view! { <Badge tone=Tone::Hazard icon=Glyph::Siren>{t!(request.policy_skipped)}</Badge> }.into_any()
     } else if policy.satisfied {
         view! { <Badge tone=Tone::Ok icon=Glyph::Check>{t!(request.policy_satisfied)}</Badge> }.into_any()
+    } else if let Some(stage) = policy.waits_for_stage.filter(|_| pending) {
+        view! { <Badge icon=Glyph::Hourglass>{t!(timing.waits_for_stage, stage)}</Badge> }.into_any()
     } else {
         let tone = if pending { Tone::Accent } else { Tone::Neutral };
         let (done, total) = approval_counts(&policy);
@@ -121,6 +123,7 @@ fn policy_header(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use
             <div>
                 <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name.clone()}</a>
                 <span class="policy-why">{t!(request.policy_version, version = policy.version)}</span>
+                {policy.stage.map(|stage| view! { <span class="policy-why">" · " {t!(timing.stage, stage)}</span> })}
             </div>
             {badge}
         </div>

@@ -11,7 +11,8 @@ use crate::server_functions::requests::{GatePreview, PreviewRequest};
 use crate::{AppError, actions};
 
 /// The form fields that the preview needs. The payload is left out, because it's too large to send on every change.
-const PREVIEW_FIELDS: &str = "action target.environment target.project target.cluster reason";
+const PREVIEW_FIELDS: &str = "action target.environment target.project target.cluster reason options[nextWindow] \
+    options[notBefore] options[notAfter] options[ticket]";
 
 const TYPING_PAUSE_MS: u32 = 400;
 

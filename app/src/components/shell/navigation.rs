@@ -31,10 +31,16 @@ impl NavItem {
         match path.strip_prefix(self.href.as_str()) {
             Some("") => Some("page"),
             Some(rest) if rest.starts_with('/') => Some("true"),
+            _ if self.href == "/approval-policies" && SCHEDULE_PATHS.iter().any(|own| path.starts_with(own)) => {
+                Some("true")
+            }
             _ => None,
         }
     }
 }
+
+/// These pages belong to the policies, although their paths aren't below that item's.
+const SCHEDULE_PATHS: [&str; 2] = ["/schedules", "/calendar"];
 
 /// The number of slots in a phone's bottom bar. If there are more items, the last slot is "More".
 const PHONE_BAR_SLOTS: usize = 5;

@@ -9,6 +9,7 @@ use words::view;
 use super::policy::{MatchedPolicy, UnmatchedPolicy};
 use crate::components::policies::scope::capital;
 use crate::components::requests::suggested_approvers::SuggestedApproversLine;
+use crate::components::requests::timing::violation_list;
 use crate::kit::{Card, Glyph, Icon, Notice, Tone, VisuallyHidden, format_absolute};
 use crate::moment::Moment;
 
@@ -38,6 +39,15 @@ pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl Into
     );
     let (applying, others): (Vec<_>, Vec<_>) = simulation.policies.into_iter().partition(|policy| policy.matched);
     let finish = simulation.finish.map(|finish| view! { <SuggestedApproversLine finish /> });
+    let wait = simulation.start.map(|start| {
+        let until = start.at.map(|at| t!(timing.would_wait_until, time = format_absolute(&moment.local(at))));
+        let title = until.unwrap_or_else(|| t!(timing.would_wait_title).to_owned());
+        view! { <Notice icon=Glyph::Hourglass title>{violation_list(&start.reasons)}</Notice> }
+    });
+    let closures = simulation.observed_closures;
+    let observed = (!closures.is_empty()).then(|| {
+        view! { <Notice icon=Glyph::Eye title=t!(timing.observed_closures_title)>{violation_list(&closures)}</Notice> }
+    });
     view! {
         <section class="stack" aria-label=t!(simulator.result_label)>
             <Notice tone title={format!("{}.", capital(&simulation.says))}>
@@ -45,6 +55,8 @@ pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl Into
                 {finish}
             </Notice>
             {lacks}
+            {wait}
+            {observed}
             {(!simulation.reviews.is_empty()).then(|| reviews_card(simulation.reviews))}
             {(!applying.is_empty()).then(|| matched_policies_card(applying))}
             {(!others.is_empty()).then(|| unmatched_policies_card(others))}

@@ -3,7 +3,7 @@
 use crate::app_error::{backticks_to_quotes, to_sentence};
 
 /// The name and label of each field that can have an error, in form order. Labels must match those in the form.
-pub const EDITOR_FIELD_LABELS: [(&str, &str); 27] = [
+pub const EDITOR_FIELD_LABELS: [(&str, &str); 34] = [
     ("name", t!(editor.name_label)),
     ("description", t!(editor.description_label)),
     ("scope", t!(editor.scope_label)),
@@ -26,7 +26,14 @@ pub const EDITOR_FIELD_LABELS: [(&str, &str); 27] = [
     ("conditions.endHour", t!(editor.end_hour_label)),
     ("conditions.timezone", t!(editor.zone_label)),
     ("conditions.timeMatch", t!(editor.time_match_label)),
+    ("conditions.during", t!(timing.during_label)),
+    ("conditions.requireTicket.prefixes", t!(timing.ticket_prefixes_label)),
+    ("conditions.requireTicket.link", t!(timing.ticket_link_label)),
     ("conditions.unknownTrigger", t!(editor.unknown_starter_label)),
+    ("stage", t!(timing.stage_label)),
+    ("waitMinutes", t!(timing.cool_off_label)),
+    ("requireSuccessIn.environments", t!(timing.promotion_label)),
+    ("requireSuccessIn.soakMinutes", t!(timing.soak_label)),
     ("reminders.remindAfterHours", t!(editor.remind_after_label)),
     ("reminders.escalateTo", t!(editor.escalate_to_label)),
     ("reminders.escalateAfterHours", t!(editor.escalate_after_label)),

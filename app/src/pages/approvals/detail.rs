@@ -41,6 +41,7 @@ use crate::components::requests::progress::{ApprovalProgress, ApprovalsLine};
 use crate::components::requests::review::{AfterReviewRedirect, submitted_text};
 use crate::components::requests::stale::StaleCard;
 use crate::components::requests::superseded::{SupersededBadge, SupersededNotice};
+use crate::components::requests::timing::TimingCard;
 use crate::components::requests::too_few_approvers::TooFewApproversNotice;
 use crate::components::requests::upcoming::NextReminderLine;
 use crate::form::{self, FormState};
@@ -287,6 +288,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <div id="asked" data-live="">{why}</div>
                 <div id="bypassed" data-live="">{bypassed}</div>
                 <div id="result" data-live="" data-live-again=again>{outcome}</div>
+                <div id="timing" data-live=""><TimingCard request=request.clone() moment /></div>
                 {summary}
                 <div id="changes-requested" data-live="">{changes_requested}</div>
                 <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>

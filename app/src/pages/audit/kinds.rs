@@ -22,7 +22,11 @@ impl EventArea {
     pub const ALL: &'static [Self] = &[
         Self { key: "break-glass", title: t!(audit.area_break_glass), prefixes: &["break_glass"] },
         Self { key: "requests", title: t!(audit.area_requests), prefixes: &["request"] },
-        Self { key: "policies", title: t!(audit.area_policies), prefixes: &["policy", "binding", "action"] },
+        Self {
+            key: "policies",
+            title: t!(audit.area_policies),
+            prefixes: &["policy", "binding", "schedule", "action"],
+        },
         Self { key: "people", title: t!(audit.area_people), prefixes: &["member", "delegation", "team", "org_role"] },
         Self { key: "resources", title: t!(audit.area_resources), prefixes: &["project", "environment", "cluster"] },
         Self {

@@ -82,10 +82,10 @@ fn bypass_summary(skipped: &SkippedView, requests: u64) -> AnyView {
             names.push(&policy.name);
         }
     }
-    let freezes = skipped
-        .freezes
-        .iter()
-        .map(|freeze| t!(break_glass.freeze, environment = governance::event::parse_freeze_message(freeze).0));
+    let freezes = skipped.freezes.iter().map(|freeze| match governance::event::frozen_environment(freeze) {
+        Some((environment, _)) => t!(break_glass.freeze, environment),
+        None => governance::letters::capital(freeze),
+    });
     let names = names.into_iter().map(str::to_owned).chain(freezes);
     let names: Vec<_> = names.map(|name| view! { <li>{reveal_hidden(&name).0}</li> }).collect();
     let count = match requests {

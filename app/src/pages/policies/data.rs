@@ -33,13 +33,19 @@ pub(super) async fn require_policy_manager() -> Result<Viewer, AppError> {
 pub(super) struct EditorContext {
     facts: StudioFacts,
     roster: Roster,
+    schedules: Vec<Choice>,
 }
 
 impl EditorContext {
     /// Loads the context. The caller needs permission to manage policies.
     pub(super) async fn load(system: &System, caller: &Caller) -> Result<Self, AppError> {
         let facts = service::policies::editor_facts(system, caller).await?;
-        Ok(Self { roster: facts.roster(), facts })
+        let names = service::schedules::list(system, caller).await?.into_iter().map(|view| view.schedule.name);
+        Ok(Self {
+            roster: facts.roster(),
+            facts,
+            schedules: names.map(|name| Choice::new(name.clone(), name)).collect(),
+        })
     }
 
     /// Returns the options for the editor's pickers.
@@ -47,7 +53,7 @@ impl EditorContext {
         let facts = &self.facts;
         let (environments, zone) = (facts.environments.clone(), facts.zone.name().to_owned());
         let options = PolicyEditorOptions::new(&self.roster, environments, zone, facts.actions());
-        PolicyEditorOptions { labels: facts.labels.clone(), ..options }
+        PolicyEditorOptions { labels: facts.labels.clone(), schedules: self.schedules.clone(), ..options }
     }
 
     /// Builds the draft from the submitted form if there is one, or else from `stored` and the initial values.

@@ -90,10 +90,7 @@ fn render(
         .into_any(),
         (true, false) => empty_state(can_manage).into_any(),
     };
-    let tabs = vec![
-        Tab::new(t!(policies.active_tab), "/approval-policies", !archived),
-        Tab::new(t!(policies.archived_tab), "/approval-policies?archived=true", archived),
-    ];
+    let tabs = policy_tabs(if archived { ARCHIVED_URL } else { "/approval-policies" });
     view! {
         <Title text=t!(policies.title) />
         <div class="page">
@@ -110,6 +107,18 @@ fn render(
             {can_manage.then(|| view! { <PrefetchEditor /> })}
         </div>
     }
+}
+
+const ARCHIVED_URL: &str = "/approval-policies?archived=true";
+
+/// Returns the tabs for policies and schedules, with the one at the URL `current` selected.
+pub fn policy_tabs(current: &str) -> Vec<Tab> {
+    let tabs = [
+        (t!(policies.active_tab), "/approval-policies"),
+        (t!(policies.archived_tab), ARCHIVED_URL),
+        (t!(schedules.title), "/schedules"),
+    ];
+    tabs.map(|(label, url)| Tab::new(label, url, url == current)).into()
 }
 
 fn empty_state(can_manage: bool) -> impl IntoView {

@@ -115,5 +115,8 @@ fn blank_policy() -> PolicyBody {
         require_step_up: false,
         allow_delegates: false,
         reminders: None,
+        stage: None,
+        wait_minutes: None,
+        require_success_in: None,
     }
 }

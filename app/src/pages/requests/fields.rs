@@ -10,6 +10,7 @@ use crate::components::break_glass::SessionAction;
 use crate::components::requests::is_in_request_form;
 use crate::form::FormState;
 use crate::kit::Choice;
+use crate::server_functions::requests::OptionFields;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RequestFormValues {
@@ -24,6 +25,7 @@ pub struct RequestFormValues {
     /// The current content that the payload replaces, for the diff.
     pub before: String,
     pub resubmission_of: String,
+    pub options: OptionFields,
 }
 
 impl RequestFormValues {
@@ -49,6 +51,12 @@ impl RequestFormValues {
             text,
             before,
             resubmission_of: request.id.to_string(),
+            // A new attempt needs a new start time.
+            options: OptionFields {
+                artifact: request.artifact.clone().unwrap_or_default(),
+                ticket: request.tickets.iter().map(|ticket| ticket.reference.as_str()).collect::<Vec<_>>().join(", "),
+                ..OptionFields::default()
+            },
         }
     }
 
@@ -88,6 +96,13 @@ impl RequestFormValues {
             text: value("payload.text", &self.text),
             before: value("payload.before", &self.before),
             resubmission_of: value("resubmissionOf", &self.resubmission_of),
+            options: OptionFields {
+                next_window: value("options[nextWindow]", ""),
+                not_before: value("options[notBefore]", ""),
+                not_after: value("options[notAfter]", ""),
+                artifact: value("options[artifact]", &self.options.artifact),
+                ticket: value("options[ticket]", &self.options.ticket),
+            },
         }
     }
 

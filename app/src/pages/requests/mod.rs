@@ -2,5 +2,6 @@
 
 pub(super) mod fields;
 mod new;
+mod options;
 
 pub use new::NewRequestPage;

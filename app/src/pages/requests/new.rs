@@ -3,12 +3,14 @@
 use governance::Permission;
 use governance::ids::RequestId;
 use governance::wire::directory::{ClusterView, ProjectView};
+use governance::zone::Tz;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::{System, break_glass, directory, requests};
 use words::view;
 
 use super::fields::{self, RequestFormValues};
+use super::options::options_section;
 use crate::components::break_glass::SessionAction;
 use crate::components::requests::preview::LiveRequestPreview;
 use crate::form::{self, FormState, IdempotencyKeyInput};
@@ -16,6 +18,7 @@ use crate::kit::{
     Button, Card, Crumb, Disclosure, ErrorSummary, Field, Form, FormFooter, FormRow, Glyph, LinkButton, Notice,
     PageHeader, Select, TextArea, TextInput, Tone, Variant,
 };
+use crate::moment::Moment;
 use crate::server_functions::requests::{GatePreview, OpenRequest, load_gate_preview};
 use crate::session::{Viewer, system, viewer};
 use crate::{AppError, page};
@@ -24,13 +27,17 @@ use crate::{AppError, page};
 const FORM_ID: &str = "new-request";
 
 /// The field names and their labels, in form order.
-const LABELS: [(&str, &str); 9] = [
+const LABELS: [(&str, &str); 13] = [
     ("action", t!(new_request.action_label)),
     ("target.environment", t!(new_request.environment_label)),
     ("target.project", t!(new_request.project_label)),
     ("target", t!(new_request.target_label)),
     ("target.cluster", t!(new_request.cluster_label)),
     ("reason", t!(new_request.reason_label)),
+    ("notBefore", t!(timing.not_before_label)),
+    ("notAfter", t!(timing.not_after_label)),
+    ("artifact", t!(timing.artifact_label)),
+    ("ticket", t!(timing.ticket_label)),
     ("payload.text", t!(new_request.payload_label)),
     ("payload.mediaType", t!(new_request.media_type_label)),
     ("payload.before", t!(new_request.before_label)),
@@ -46,6 +53,7 @@ struct NewRequestPageData {
     /// The number of the request that is being resubmitted.
     resubmitted_number: Option<u64>,
     can_define_actions: bool,
+    zone: Tz,
 }
 
 #[component]
@@ -74,7 +82,9 @@ pub fn NewRequestPage() -> impl IntoView {
             let fields = fields.with_submitted(&form);
             let first = match fields.action.as_str() {
                 "" => None,
-                action => Some(load_gate_preview(action, &fields.target(), &fields.reason).await),
+                action => {
+                    Some(load_gate_preview(action, &fields.target(), &fields.reason, fields.options.clone()).await)
+                }
             };
             let earlier = earlier.map(|earlier| earlier.request.number);
             let can_define_actions = viewer.can(Permission::PoliciesManage);
@@ -86,6 +96,7 @@ pub fn NewRequestPage() -> impl IntoView {
                 initial_preview: first,
                 resubmitted_number: earlier,
                 can_define_actions,
+                zone: Moment::for_caller(&system, caller).await?.zone,
             })
         },
         render,
@@ -115,6 +126,7 @@ fn render(data: NewRequestPageData) -> impl IntoView {
         initial_preview: first,
         resubmitted_number: earlier,
         can_define_actions: defines,
+        zone,
     } = data;
     let title =
         earlier.map_or_else(|| t!(new_request.title).to_owned(), |number| t!(new_request.resubmit_title, number));
@@ -125,7 +137,7 @@ fn render(data: NewRequestPageData) -> impl IntoView {
     let problems = error_summary(&form);
     let resubmission_of = fields.resubmission_of.clone();
     let action = fields.action.clone();
-    let what = action_and_target_card(fields.clone(), form.clone(), &projects, &clusters, defines);
+    let what = action_and_target_card(fields.clone(), form.clone(), &projects, &clusters, defines, zone);
     let change = payload_card(fields, form);
     view! {
         <Title text=title.clone() />
@@ -176,6 +188,7 @@ fn action_and_target_card(
     projects: &[ProjectView],
     clusters: &[ClusterView],
     can_define_actions: bool,
+    zone: Tz,
 ) -> impl IntoView + use<> {
     let actions_link =
         if can_define_actions { t!(new_request.define_action_link) } else { t!(new_request.actions_link) };
@@ -183,6 +196,7 @@ fn action_and_target_card(
     let clusters = fields::cluster_choices(clusters);
     let [action_error, environment_error, project_error, cluster_error] =
         ["action", "target.environment", "target.project", "target.cluster"].map(|field| form.error(field));
+    let options = options_section(fields.options, &form, zone);
     let has_other_target = [&fields.project, &fields.cluster].iter().any(|slug| !slug.is_empty())
         || project_error.is_some()
         || cluster_error.is_some();
@@ -213,6 +227,7 @@ fn action_and_target_card(
                     hint=t!(new_request.reason_hint)>
                     <TextArea rows=3 value=fields.reason />
                 </Field>
+                {options}
             </div>
         </Card>
     }

@@ -14,7 +14,7 @@ use crate::components::policies::{BindForm, BindFormChoice, BindingChangeErrors,
 use crate::components::requests::row::RequestRow;
 use crate::components::resources::{ResourceFacts, ScopeBindingsCard};
 use crate::form::{self, FormHandle};
-use crate::kit::{Badge, Card, Choice, Crumb, Disclosure, EmptyState, Glyph, Notice, PageHeader, Tone};
+use crate::kit::{Badge, Card, Choice, Crumb, Disclosure, EmptyState, Glyph, LinkButton, Notice, PageHeader, Tone};
 use crate::moment::Moment;
 use crate::page;
 use crate::server_functions::bindings::bind::Bind;
@@ -54,6 +54,10 @@ fn render(data: ResourcePageData) -> impl IntoView {
         })
         .collect();
     let bind = manages.then(|| bind_form_card(kind, found.id, unbound, next.clone()));
+    let calendar = (kind == Scope::Environment).then(|| {
+        let href = format!("/calendar?environment={}", found.id);
+        view! { <LinkButton href icon=Glyph::CalendarClock>{t!(schedules.calendar_title)}</LinkButton> }
+    });
     let badges = view! { <Badge icon=scope_icon(kind)>{scope_title(kind)}</Badge> };
     view! {
         <Title text=t!(resources.title, name = found.name) />
@@ -63,6 +67,7 @@ fn render(data: ResourcePageData) -> impl IntoView {
                 description=t!(resources.description)
                 breadcrumb=vec![Crumb::new(t!(policies.title), "/approval-policies")]
                 badges=badges.into_any()
+                actions=calendar.into_any()
             />
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             {frozen}

@@ -18,7 +18,7 @@ pub struct SitePage {
 /// by [`visible_pages`].
 type PageEntry = (&'static str, &'static str, &'static str, Glyph, Option<Permission>);
 
-const PAGES: [PageEntry; 16] = [
+const PAGES: [PageEntry; 18] = [
     (t!(search.page_approvals), t!(search.page_approvals_description), "/approvals", Glyph::Inbox, None),
     (t!(search.page_home), t!(search.page_home_description), "/", Glyph::CheckCheck, None),
     (t!(search.page_my_requests), t!(search.page_my_requests_description), "/approvals?view=mine", Glyph::User, None),
@@ -37,6 +37,8 @@ const PAGES: [PageEntry; 16] = [
         Glyph::Plus,
         Some(Permission::PoliciesManage),
     ),
+    (t!(schedules.title), t!(search.page_schedules_description), "/schedules", Glyph::Snowflake, None),
+    (t!(schedules.calendar_title), t!(search.page_calendar_description), "/calendar", Glyph::CalendarClock, None),
     (t!(search.page_simulator), t!(search.page_simulator_description), "/simulator", Glyph::Play, None),
     (t!(search.page_break_glass), t!(search.page_break_glass_description), "/break-glass", Glyph::Siren, None),
     (

@@ -42,7 +42,7 @@ use crate::AppError;
 use crate::session::{Viewer, viewer};
 
 /// Returns the viewer if they have the permission `needed`, and fails with 403 otherwise.
-async fn require_permission(needed: Permission) -> Result<Viewer, AppError> {
+pub(super) async fn require_permission(needed: Permission) -> Result<Viewer, AppError> {
     let viewer = viewer().await?;
     if viewer.can(needed) { Ok(viewer) } else { Err(service::Error::Forbidden(needed).into()) }
 }

@@ -2,10 +2,10 @@
 
 use governance::labels::parse_multi_valued;
 use governance::people;
-use governance::policy::PolicyBody;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use governance::policy::labels::LabelValues;
 use governance::policy::reminders::RemindersBody;
+use governance::policy::{PolicyBody, PromotionRule, TicketRule};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -104,6 +104,19 @@ pub struct PolicyForm {
     pub escalate_after: String,
     #[serde(rename = "reminders.escalateTo")]
     pub escalate_to: String,
+    #[serde(rename = "conditions.during")]
+    pub during: String,
+    #[serde(rename = "conditions.requireTicket.prefixes")]
+    pub ticket_prefixes: String,
+    #[serde(rename = "conditions.requireTicket.link")]
+    pub ticket_link: String,
+    pub stage: String,
+    #[serde(rename = "waitMinutes")]
+    pub wait_minutes: String,
+    #[serde(rename = "requireSuccessIn.environments")]
+    pub promotion_environments: String,
+    #[serde(rename = "requireSuccessIn.soakMinutes")]
+    pub soak_minutes: String,
 }
 
 impl PolicyForm {
@@ -150,6 +163,13 @@ impl PolicyForm {
             remind_after: one("reminders.remindAfterHours"),
             escalate_after: one("reminders.escalateAfterHours"),
             escalate_to: one("reminders.escalateTo"),
+            during: one("conditions.during"),
+            ticket_prefixes: one("conditions.requireTicket.prefixes"),
+            ticket_link: one("conditions.requireTicket.link"),
+            stage: one("stage"),
+            wait_minutes: one("waitMinutes"),
+            promotion_environments: one("requireSuccessIn.environments"),
+            soak_minutes: one("requireSuccessIn.soakMinutes"),
         }
     }
 
@@ -194,11 +214,16 @@ impl PolicyForm {
                 time_match: Some(self.time_match).filter(|word| !word.is_empty()),
                 require_reason: self.require_reason == "true",
                 unknown_trigger: Some(self.unknown_trigger).filter(|word| !word.is_empty()),
+                during: Some(self.during).filter(|name| !name.is_empty()),
+                require_ticket: parse_ticket_rule(&self.ticket_prefixes, &self.ticket_link),
             },
             requester_can_approve: self.requester_can_approve == "true",
             require_step_up: self.require_step_up == "true",
             allow_delegates: self.allow_delegates == "true",
             reminders: parse_reminders(&self.remind_after, &self.escalate_after, &self.escalate_to),
+            stage: parse_number(&self.stage),
+            wait_minutes: parse_number(&self.wait_minutes),
+            require_success_in: parse_promotion_rule(&self.promotion_environments, &self.soak_minutes),
         }
     }
 
@@ -237,6 +262,18 @@ fn parse_reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) 
         escalate_to: Some(escalate_to.trim().to_owned()).filter(|team| !team.is_empty()),
     };
     (body != RemindersBody::default()).then_some(body)
+}
+
+/// Returns `None` if both fields are empty.
+fn parse_ticket_rule(prefixes: &str, link: &str) -> Option<TicketRule> {
+    let (prefixes, link) = (append_names(Vec::new(), prefixes), Some(link.trim()).filter(|link| !link.is_empty()));
+    (!prefixes.is_empty() || link.is_some()).then(|| TicketRule { prefixes, link: link.map(str::to_owned) })
+}
+
+/// Returns `None` if both fields are empty.
+fn parse_promotion_rule(environments: &str, soak_minutes: &str) -> Option<PromotionRule> {
+    let (environments, soak_minutes) = (append_names(Vec::new(), environments), parse_number(soak_minutes));
+    (!environments.is_empty() || soak_minutes.is_some()).then_some(PromotionRule { environments, soak_minutes })
 }
 
 /// The value used for a number that can't be parsed. Every numeric field rejects it during validation.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 
+use super::OptionFields;
 use crate::AppError;
 
 /// Opens a request. `once` is the form's idempotency key.
@@ -35,6 +36,7 @@ pub async fn open_request(
     #[server(default)]
     #[server(rename = "resubmissionOf")]
     resubmission_of: String,
+    #[server(default)] options: OptionFields,
     #[server(default)] intent: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
@@ -58,8 +60,10 @@ pub async fn open_request(
         resubmission_of: resubmission_of.parse().ok(),
         triggered_by: None,
     };
-    let key = Idempotency::for_form(&once, "requests", &body)?;
-    let opened = service::requests::open(&system()?, &caller().await?, body, key.as_ref()).await;
+    let (options, bound) = (options.try_into_body()?, Default::default());
+    let key = Idempotency::for_form(&once, "requests", &(&body, &options))?;
+    let opened =
+        service::requests::open_with_options(&system()?, &caller().await?, body, &bound, &options, key.as_ref()).await;
     let opened = opened.map_err(|error| merge_payload_errors(error.into()))?.request;
     let number = opened.number;
     let no_approval_notice = match &opened.bypass {

@@ -6,6 +6,7 @@ use governance::wire::delegations::Absence;
 use governance::wire::requests::FinishView;
 use leptos::prelude::*;
 
+use super::OptionFields;
 use crate::AppError;
 
 /// The predicted result of opening a request.
@@ -59,6 +60,7 @@ pub async fn preview_request(
     #[server(rename = "target.cluster")]
     cluster: String,
     #[server(default)] reason: String,
+    #[server(default)] options: OptionFields,
 ) -> Result<String, AppError> {
     use crate::components::requests::preview::RequestPreviewFragment;
     use crate::kit::form_answer::render_fragment;
@@ -70,7 +72,7 @@ pub async fn preview_request(
     }
     let known_actions = service::actions::list(&system()?, &caller().await?).await?;
     let target = TargetBody::from_form(&project, &environment, &cluster);
-    let answer = Some(load_gate_preview(&action, &target, &reason).await);
+    let answer = Some(load_gate_preview(&action, &target, &reason, options).await);
     Ok(render_fragment(move || {
         provide_context(known_actions);
         view! { <RequestPreviewFragment action answer /> }
@@ -82,6 +84,7 @@ pub async fn load_gate_preview(
     action: &str,
     target: &governance::wire::requests::TargetBody,
     reason: &str,
+    options: OptionFields,
 ) -> Result<GatePreview, AppError> {
     use crate::session::{caller, system};
     use crate::status::violation_text;
@@ -91,11 +94,14 @@ pub async fn load_gate_preview(
     use governance::{Action, Executor};
 
     let (system, caller) = (system()?, caller().await?);
-    let mut preview = service::requests::preview(&system, &caller, action, target, reason).await?;
+    let options = options.try_into_body()?;
+    let preview_with =
+        |reason| service::requests::preview_with_options(&system, &caller, action, target, reason, &options);
+    let mut preview = preview_with(reason).await?;
     let mut lacks_only_reason = false;
     if preview.gate == Gate::Blocked && reason.trim().is_empty() {
         // A form that isn't filled in yet isn't blocked. Show what happens once it has a reason.
-        let with_reason = service::requests::preview(&system, &caller, action, target, "a reason").await?;
+        let with_reason = preview_with("a reason").await?;
         lacks_only_reason = with_reason.gate != Gate::Blocked;
         preview = if lacks_only_reason { with_reason } else { preview };
     }

@@ -6,16 +6,18 @@ use governance::policy::labels::LabelValues;
 use leptos::prelude::*;
 use words::view;
 
-use super::choices::{PolicyEditorOptions, danger_choices, weekday_choices};
+use super::choices::{PolicyEditorOptions, danger_choices, weekday_choices, with_missing_choices};
 use super::form_state::FormHandle;
 use super::picker::{PickedItem, Picker, PickerKind};
 use crate::components::zones::ZoneList;
-use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, TextArea, TextInput};
+use crate::kit::{
+    CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextArea, TextInput,
+};
 
 /// The number of existing labels that the hint lists as examples.
 const MAX_LABEL_EXAMPLES: usize = 5;
 
-/// Fields for environments, labels, kinds of change, weekdays and hours.
+/// Fields for environments, labels, kinds of change, weekdays, hours and a schedule.
 #[component]
 pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: PolicyEditorOptions) -> impl IntoView {
     let stored = stored.conditions;
@@ -42,6 +44,9 @@ pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: Pol
     let start = form.value("conditions.startHour", &number(stored.start_hour));
     let end = form.value("conditions.endHour", &number(stored.end_hour));
     let zone = form.value("conditions.timezone", stored.timezone.as_deref().unwrap_or_default());
+    let during = form.value("conditions.during", stored.during.as_deref().unwrap_or_default());
+    let chosen = Vec::from_iter(Some(during.clone()).filter(|name| !name.is_empty()));
+    let schedules = with_missing_choices(&options.schedules, &chosen, t!(timing.kind_schedule));
     let zone_hint = t!(editor.zone_hint, zone = options.zone);
     view! {
         <div class="form">
@@ -99,6 +104,9 @@ pub(super) fn ConditionFields(form: FormHandle, stored: PolicyBody, options: Pol
                     hint=t!(editor.time_match_hint)
                     error=form.error("conditions.timeMatch")
                 />
+                <Field name="conditions.during" label=t!(timing.during_label) hint=t!(timing.during_hint) error=form.error("conditions.during")>
+                    <Select choices=schedules selected=during blank=t!(timing.during_none) />
+                </Field>
         </div>
     }
 }

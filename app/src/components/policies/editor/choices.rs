@@ -38,6 +38,8 @@ pub struct PolicyEditorOptions {
     /// The targets that a new policy can be bound to, as values of
     /// [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
     pub targets: Vec<Choice>,
+    /// Schedules, with their names as values.
+    pub schedules: Vec<Choice>,
     /// The organization's time zone.
     pub zone: String,
     /// The actions that a policy can protect.
@@ -45,7 +47,7 @@ pub struct PolicyEditorOptions {
 }
 
 impl PolicyEditorOptions {
-    /// Builds the options from the roster. `targets` and `labels` start empty.
+    /// Builds the options from the roster. `targets`, `labels` and `schedules` start empty.
     pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let member = |member: &Member| {
             let choice = Choice::new(member.id.to_string(), member.name.clone());
@@ -79,6 +81,7 @@ impl PolicyEditorOptions {
             production: production_names(environments.iter().map(String::as_str)),
             targets: Vec::new(),
             labels: BTreeSet::new(),
+            schedules: Vec::new(),
             environments,
             zone,
             actions,

@@ -1,4 +1,5 @@
-//! The editor's optional sections: approvers, conditions, requirements and reminders. Only those in use start expanded.
+//! The editor's optional sections: approvers, conditions, requirements, timing and reminders. Only those in use start
+//! expanded.
 
 use governance::policy::PolicyBody;
 use governance::policy::draft::ConditionsBody;
@@ -11,6 +12,7 @@ use super::choices::PolicyEditorOptions;
 use super::form_state::FormHandle;
 use super::reminders::ReminderFields;
 use super::requirements::RequirementFields;
+use super::timing::TimingFields;
 use crate::form::FormState;
 use crate::kit::{Card, Disclosure};
 use crate::server_functions::policies::form::PolicyForm;
@@ -21,6 +23,7 @@ pub(super) struct ExpandedSections {
     approvers: bool,
     conditions: bool,
     requirements: bool,
+    timing: bool,
     reminders: bool,
 }
 
@@ -42,6 +45,8 @@ impl ExpandedSections {
             changes,
             require_reason,
             unknown_trigger,
+            during,
+            require_ticket,
         } = &body.conditions;
         let has_error = |fields: &[&str]| {
             let mut errors = form.refused.iter().flat_map(|refused| refused.errors.keys());
@@ -68,8 +73,9 @@ impl ExpandedSections {
                 || body.require_step_up
                 || body.allow_delegates
                 || has_error(&approver_fields),
-            conditions: has_hours || has_filters || has_error(&["conditions."]),
-            requirements: *require_reason || unknown_trigger.is_some(),
+            conditions: has_hours || has_filters || during.is_some() || has_error(&["conditions."]),
+            requirements: *require_reason || unknown_trigger.is_some() || require_ticket.is_some(),
+            timing: body.stage.or(body.wait_minutes).is_some() || body.require_success_in.is_some(),
             reminders: body.reminders.is_some() || has_error(&["reminders."]),
         }
     }
@@ -86,6 +92,7 @@ pub(super) fn ConditionsCard(
     let approvers = view! { <ApproverFields form stored=stored.clone() options=options.clone() /> };
     let times = view! { <ConditionFields form stored=stored.clone() options=options.clone() /> };
     let requirements = view! { <RequirementFields form stored=stored.conditions.clone() /> };
+    let timing = view! { <TimingFields form stored=stored.clone() /> };
     let reminders = view! { <ReminderFields form stored options /> };
     view! {
         <Card title=t!(editor.conditions_title)>
@@ -93,6 +100,7 @@ pub(super) fn ConditionsCard(
                 <Disclosure summary=t!(editor.approvers_section) open=expanded.approvers>{approvers}</Disclosure>
                 <Disclosure summary=t!(editor.applies_section) open=expanded.conditions>{times}</Disclosure>
                 <Disclosure summary=t!(editor.requirements_section) open=expanded.requirements>{requirements}</Disclosure>
+                <Disclosure summary=t!(timing.section) open=expanded.timing>{timing}</Disclosure>
                 <Disclosure summary=t!(editor.reminders_section) open=expanded.reminders>{reminders}</Disclosure>
             </div>
         </Card>

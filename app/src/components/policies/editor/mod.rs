@@ -14,6 +14,7 @@ mod requirements;
 mod roster_field;
 mod rule;
 mod teams;
+mod timing;
 
 use governance::ids::TemplateId;
 use governance::names::sort_key;

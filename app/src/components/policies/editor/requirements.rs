@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::form_state::FormHandle;
-use crate::kit::{Checkbox, Choice, Field, Select};
+use crate::kit::{Checkbox, Choice, Field, FormRow, Select, TextInput};
 
 #[component]
 pub(super) fn RequirementFields(form: FormHandle, stored: ConditionsBody) -> impl IntoView {
@@ -15,6 +15,9 @@ pub(super) fn RequirementFields(form: FormHandle, stored: ConditionsBody) -> imp
         Choice::new("allow", t!(editor.unknown_starter_allow)),
     ];
     let trigger = form.value("conditions.unknownTrigger", stored.unknown_trigger.as_deref().unwrap_or_default());
+    let (prefixes, link) = stored.require_ticket.map(|rule| (rule.prefixes.join(", "), rule.link)).unzip();
+    let prefixes = form.value("conditions.requireTicket.prefixes", &prefixes.unwrap_or_default());
+    let link = form.value("conditions.requireTicket.link", &link.flatten().unwrap_or_default());
     view! {
         <div class="form">
             <Checkbox
@@ -23,6 +26,24 @@ pub(super) fn RequirementFields(form: FormHandle, stored: ConditionsBody) -> imp
                 hint=t!(editor.require_reason_hint)
                 checked=form.is_selected("conditions.requireReason", "true", stored.require_reason)
             />
+            <FormRow>
+                <Field
+                    name="conditions.requireTicket.prefixes"
+                    label=t!(timing.ticket_prefixes_label)
+                    hint=t!(timing.ticket_prefixes_hint)
+                    error=form.error("conditions.requireTicket.prefixes")
+                >
+                    <TextInput value=prefixes placeholder="CHG-, OPS-" autocomplete="off" />
+                </Field>
+                <Field
+                    name="conditions.requireTicket.link"
+                    label=t!(timing.ticket_link_label)
+                    hint=t!(timing.ticket_link_hint, placeholder = "{ticket}")
+                    error=form.error("conditions.requireTicket.link")
+                >
+                    <TextInput value=link placeholder="https://tracker.example.com/{ticket}" autocomplete="off" />
+                </Field>
+            </FormRow>
             <Field
                 name="conditions.unknownTrigger"
                 label=t!(editor.unknown_starter_label)

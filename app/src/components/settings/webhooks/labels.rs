@@ -14,6 +14,7 @@ pub(super) fn event_group_title(group: &str) -> &str {
         "break_glass" => t!(webhooks.group_break_glass),
         "policy" => t!(webhooks.group_policies),
         "binding" => t!(webhooks.group_bindings),
+        "schedule" => t!(schedules.title),
         "project" => t!(webhooks.group_projects),
         "environment" => t!(webhooks.group_environments),
         "cluster" => t!(webhooks.group_clusters),

@@ -1,0 +1,16 @@
+//! Components to view and edit schedules, and the calendar.
+
+mod calendar;
+mod editor;
+mod periods;
+mod windows;
+
+use governance::ids::ScheduleId;
+
+pub use calendar::CalendarGrid;
+pub use editor::ScheduleEditor;
+pub use periods::{ComingPeriods, PlaceChips, PreviewFragment, ScheduleBadge, WindowList};
+
+pub fn schedule_path(id: ScheduleId) -> String {
+    format!("/schedules/{id}")
+}

@@ -1,0 +1,95 @@
+//! `/calendar?environment={id}&from=2027-01-04`: the freezes and planned requests of an environment.
+
+use chrono::{Days, NaiveDate, Weekday};
+use governance::policy::production::production_names;
+use governance::wire::directory::ProjectView;
+use governance::wire::requests::TargetBody;
+use governance::wire::schedules::CalendarView;
+use leptos::prelude::*;
+use leptos_meta::Title;
+use service::{directory, schedules};
+use words::view;
+
+use super::breadcrumbs;
+use crate::components::schedules::CalendarGrid;
+use crate::kit::{Button, Card, Choice, EmptyState, Glyph, LinkButton, PageHeader, Select};
+use crate::moment::Moment;
+use crate::pages::requests::fields::environment_choices;
+use crate::session::{caller, system};
+use crate::{AppError, page};
+
+const WEEKS: u32 = 6;
+
+#[component]
+pub fn CalendarPage() -> impl IntoView {
+    page::load_in_frame(load(), |(calendar, environments, moment)| render(calendar, environments, moment))
+}
+
+async fn load() -> Result<(Option<CalendarView>, Vec<Choice>, Moment), AppError> {
+    let (system, caller, moment) = (system()?, caller().await?, Moment::load().await?);
+    let projects = directory::projects::list(&system, &caller).await?;
+    let Some(environment) = page::query("environment").or_else(|| default_environment(&projects)) else {
+        return Ok((None, Vec::new(), moment));
+    };
+    let day = page::query("from").and_then(|day| day.parse::<NaiveDate>().ok());
+    let monday = day.unwrap_or_else(|| moment.local(moment.now).date_naive()).week(Weekday::Mon).checked_first_day();
+    let target = TargetBody { environment: Some(environment), ..TargetBody::default() };
+    let calendar = match schedules::calendar(&system, &caller, &target, monday, WEEKS).await {
+        Err(service::Error::Invalid(_)) => return Err(AppError::not_found()),
+        result => result?,
+    };
+    Ok((Some(calendar), environment_choices(&projects), moment))
+}
+
+/// Returns the ID of the first production environment, or else of the first one.
+fn default_environment(projects: &[ProjectView]) -> Option<String> {
+    let all = || projects.iter().flat_map(|project| &project.environments);
+    let production = production_names(all().map(|environment| environment.name.as_str()));
+    let found = all().find(|environment| production.contains(&environment.name)).or_else(|| all().next());
+    found.map(|environment| environment.id.to_string())
+}
+
+fn render(calendar: Option<CalendarView>, environments: Vec<Choice>, moment: Moment) -> impl IntoView {
+    let content = match calendar {
+        Some(calendar) => weeks(calendar, environments, moment),
+        None => view! { <Card><EmptyState icon=Glyph::CalendarClock title=t!(schedules.no_environments) /></Card> }
+            .into_any(),
+    };
+    view! {
+        <Title text=t!(schedules.calendar_title) />
+        <div class="page">
+            <PageHeader
+                title=t!(schedules.calendar_title)
+                description=t!(schedules.calendar_description, zone = moment.zone.name())
+                breadcrumb=breadcrumbs()
+            />
+            {content}
+        </div>
+    }
+}
+
+fn weeks(calendar: CalendarView, environments: Vec<Choice>, moment: Moment) -> AnyView {
+    let (id, first) = (calendar.environment.id.to_string(), moment.local(calendar.from).date_naive());
+    let step = Days::new(7 * u64::from(WEEKS));
+    let [earlier, later] = [first - step, first + step].map(|day| format!("/calendar?environment={id}&from={day}"));
+    let is_free = calendar.frozen_since.is_none()
+        && calendar.requests.is_empty()
+        && calendar.schedules.iter().all(|schedule| schedule.closed.is_empty());
+    let free = is_free.then(|| t!(schedules.nothing_planned, environment = calendar.environment.name));
+    view! {
+        <div class="flex flex-wrap items-center justify-between gap-3">
+            <form method="get" action="/calendar" class="flex items-center gap-2">
+                <Select name="environment" label=t!(new_request.environment_label) choices=environments selected=id />
+                <input type="hidden" name="from" value=first.to_string() />
+                <Button>{t!(schedules.show)}</Button>
+            </form>
+            <div class="actions">
+                <LinkButton href=earlier>{t!(schedules.earlier)}</LinkButton>
+                <LinkButton href=later>{t!(schedules.later)}</LinkButton>
+            </div>
+        </div>
+        {free.map(|text| view! { <p class="text-muted">{text}</p> })}
+        <CalendarGrid calendar moment />
+    }
+    .into_any()
+}

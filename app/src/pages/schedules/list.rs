@@ -1,0 +1,74 @@
+//! `/schedules`: every schedule with its windows and places.
+
+use governance::Permission;
+use governance::wire::requests::RequestView;
+use governance::wire::schedules::ScheduleView;
+use leptos::prelude::*;
+use leptos_meta::Title;
+use words::view;
+
+use crate::components::policies::ChangeRequestNotice;
+use crate::components::schedules::{PlaceChips, ScheduleBadge, WindowList, schedule_path};
+use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, PageHeader, Row, Table, Tabs, Variant};
+use crate::pages::pending_change::load_pending_change;
+use crate::pages::policies::policy_tabs;
+use crate::session::{system, viewer};
+use crate::{AppError, page};
+
+#[component]
+pub fn SchedulesPage() -> impl IntoView {
+    page::load_in_frame(
+        async {
+            let (system, viewer) = (system()?, viewer().await?);
+            let schedules = service::schedules::list(&system, &viewer.caller).await?;
+            let waiting = load_pending_change(&system, &viewer.caller).await?;
+            Ok::<_, AppError>((schedules, waiting, viewer.can(Permission::PoliciesManage)))
+        },
+        |(schedules, waiting, can_manage)| render(schedules, waiting, can_manage),
+    )
+}
+
+fn render(schedules: Vec<ScheduleView>, waiting: Option<RequestView>, can_manage: bool) -> impl IntoView {
+    let actions = view! {
+        <LinkButton href="/calendar" icon=Glyph::CalendarClock>{t!(schedules.calendar_title)}</LinkButton>
+        {can_manage.then(|| view! {
+            <LinkButton href="/schedules/new" variant=Variant::Primary icon=Glyph::Plus>{t!(schedules.new)}</LinkButton>
+        })}
+    };
+    let list = if schedules.is_empty() {
+        view! { <Card><EmptyState icon=Glyph::CalendarClock title=t!(schedules.empty_title) text=t!(schedules.empty_text) /></Card> }
+            .into_any()
+    } else {
+        let columns = [t!(schedules.name), t!(schedules.windows), t!(schedules.places)].map(Column::text).into();
+        let rows = schedules.into_iter().map(row).collect_view();
+        view! { <Card flush=true><Table caption=t!(schedules.title) columns>{rows}</Table></Card> }.into_any()
+    };
+    view! {
+        <Title text=t!(schedules.title) />
+        <div class="page">
+            <PageHeader title=t!(schedules.title) description=t!(schedules.description) actions=actions.into_any() />
+            <Tabs label=t!(policies.title) tabs=policy_tabs("/schedules") />
+            {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
+            {list}
+        </div>
+    }
+}
+
+fn row(ScheduleView { id, schedule, closed, windows_say, places, warning, .. }: ScheduleView) -> impl IntoView {
+    view! {
+        <Row>
+            <Cell>
+                <div>
+                    <div class="flex flex-wrap items-center gap-2">
+                        <a class="cell-title" href=schedule_path(id)>{schedule.name}</a>
+                        <ScheduleBadge closed />
+                    </div>
+                    <p class="text-sm text-muted">{schedule.timezone}</p>
+                    {warning.map(|text| view! { <p class="text-sm text-warn">{text}</p> })}
+                </div>
+            </Cell>
+            <Cell label=t!(schedules.windows)><WindowList windows=windows_say most=2 /></Cell>
+            <Cell label=t!(schedules.places)><PlaceChips places /></Cell>
+        </Row>
+    }
+}

@@ -4,6 +4,9 @@
 use crate::danger::{Assessment, Danger, Dangers, Doubt};
 use serde::{Deserialize, Serialize};
 
+/// A line names this many of an object's changes, and counts the rest.
+pub(crate) const MAX_FIELDS_PER_LINE: usize = 3;
+
 /// The format in which a payload was read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -113,6 +116,23 @@ impl ChangeSummary {
             more: self.more + rest.iter().map(|line| line.count).sum::<usize>(),
             ..*self
         }
+    }
+
+    /// Whether [`to_text`](Self::to_text) shows every dangerous change in full, if its lines are cut at `max_chars`.
+    pub fn shows_all_dangers(&self, max_lines: usize, max_chars: usize) -> bool {
+        let (shown, hidden) = self.split_lines(max_lines);
+        let is_harmless = |line: &&SummaryLine| line.dangers.is_empty();
+        let fits = |line: &&SummaryLine| {
+            is_harmless(line) || (line.count <= MAX_FIELDS_PER_LINE && line.to_text().chars().count() <= max_chars)
+        };
+        // Dangerous lines come first, so the changes after a harmless line are harmless.
+        let omits_only_harmless =
+            self.more == 0 || self.dangers.is_empty() || self.lines.iter().any(|line| is_harmless(&line));
+        matches!(self.doubt, None | Some(Doubt::NoBefore))
+            && omits_only_harmless
+            && hidden.iter().all(is_harmless)
+            && shown.iter().all(fits)
+            && shown.iter().fold(Dangers::NONE, |all, line| all | line.dangers) == self.dangers
     }
 
     /// Returns the summary as plain text: the headline, up to `max_lines` changes, "and 2 more", and the first note.

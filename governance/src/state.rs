@@ -187,3 +187,20 @@ impl FromStr for StateName {
         Self::ALL.into_iter().find(|state| state.word() == text).ok_or(())
     }
 }
+
+/// The chat app in which a review was submitted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "lowercase")]
+pub enum ReviewChannel {
+    Slack,
+}
+
+impl ReviewChannel {
+    /// Returns the serialized name.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Slack => "slack",
+        }
+    }
+}

@@ -88,6 +88,7 @@ pub fn policy(number: u64, quorum: Quorum, approvers: Option<Approvers>) -> Poli
         requester_can_approve: false,
         require_step_up: false,
         allow_delegates: false,
+        allow_chat_approval: false,
         reminders: None,
     };
     Policy { id: TemplateId(id(4, number)), version: 1, template }

@@ -173,6 +173,7 @@ pub(super) fn has_same_rules(template: &Template, other: &Template) -> bool {
         requester_can_approve,
         require_step_up,
         allow_delegates,
+        allow_chat_approval,
         reminders: _,
         stage: _,
         wait_minutes,
@@ -187,6 +188,7 @@ pub(super) fn has_same_rules(template: &Template, other: &Template) -> bool {
         && *requester_can_approve == other.requester_can_approve
         && *require_step_up == other.require_step_up
         && *allow_delegates == other.allow_delegates
+        && *allow_chat_approval == other.allow_chat_approval
         && *wait_minutes == other.wait_minutes
         && *require_success_in == other.require_success_in
 }
@@ -352,6 +354,12 @@ fn find_gap(
             let scenario =
                 ExampleScenario { approvals: approvals.clone(), by_delegates: true, ..ExampleScenario::default() };
             gap(cell, scenario, t!(analysis.allows), t!(analysis.still_needs, approvals = quorum.sentence(roster)))
+        }
+        // Also with an empty quorum, because one policy that doesn't allow Slack rules it out for the whole request.
+        Some(approvals) if lenient.template.accepts_chat_approvals() && !strict.template.accepts_chat_approvals() => {
+            let scenario =
+                ExampleScenario { approvals: approvals.clone(), in_chat: true, ..ExampleScenario::default() };
+            gap(cell, scenario, t!(analysis.allows), t!(analysis.needs_login).to_owned())
         }
         _ if undecided => GapSearchResult::Undecided,
         _ => GapSearchResult::None,

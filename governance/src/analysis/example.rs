@@ -131,6 +131,7 @@ impl<'a> ExampleBuilder<'a> {
         };
         let how = match names.len() {
             _ if scenario.unconfirmed => t!(analysis.unconfirmed),
+            _ if scenario.in_chat => t!(analysis.in_chat),
             _ if !scenario.by_delegates => "",
             1 => t!(analysis.through_delegate),
             _ => t!(analysis.through_delegates),
@@ -152,6 +153,8 @@ pub(super) struct ExampleScenario {
     pub(super) dangers: Option<Dangers>,
     /// Whether the approvers confirmed with neither a passkey nor a code.
     pub(super) unconfirmed: bool,
+    /// Whether the approvals came from Slack.
+    pub(super) in_chat: bool,
     /// Whether all approvals came from delegates.
     pub(super) by_delegates: bool,
     /// A description of the requesting CI job, if the example depends on not knowing or verifying who started it.

@@ -321,6 +321,7 @@ fn shadows(
         && shadowed_template.holds_back_more_than(Some(shadow_template)).is_none()
         && shadow_template.stage == shadowed_template.stage
         && (delegates(shadowed) || !delegates(shadow))
+        && (shadowed_template.accepts_chat_approvals() || !shadow_template.accepts_chat_approvals())
         && UnknownTrigger::covers(unknown_trigger, shadowed.policy.template.conditions.unknown_trigger)
         && shadowed.policy.template.conditions.changes.change_outside(changes).is_none()
         && conditions_subsume(&shadow.policy.template.conditions, &shadowed.policy.template.conditions)

@@ -128,6 +128,9 @@ happenings! {
         /// The factor that confirmed the approval, if a policy required confirmation.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         confirmed: Option<Factor>,
+        /// The chat app in which the review was submitted, if any.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        via: Option<crate::state::ReviewChannel>,
     };
     ReviewRetracted = "request.review_retracted", t!(event_titles.review_retracted);
     RequestCommented = "request.commented", t!(event_titles.request_commented), {
@@ -174,7 +177,7 @@ happenings! {
         /// The policies whose new version no longer applies.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         dropped: Vec<PolicyRef>,
-        /// The members whose approvals were dropped because they now require confirmation.
+        /// The members whose approvals were dropped because they now require confirmation, or came from Slack.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unconfirmed: Vec<MemberRef>,
     };
@@ -474,6 +477,7 @@ mod tests {
             comment: "fine".into(),
             on_behalf_of: None,
             confirmed: Some(Factor::Code),
+            via: None,
         };
         let stored = serde_json::to_value(&happening).unwrap();
         let detail = serde_json::json!({ "verdict": "approve", "comment": "fine", "confirmed": "code" });
@@ -489,6 +493,7 @@ mod tests {
             comment: String::new(),
             on_behalf_of: None,
             confirmed: None,
+            via: None,
         };
         assert_eq!(serde_json::to_value(&reviewed).unwrap(), earlier);
         assert_eq!(serde_json::from_value::<Happening>(earlier).unwrap(), reviewed);

@@ -1,4 +1,4 @@
-//! Quiet hours, during which a member gets no email.
+//! Quiet hours, during which a member gets no email or Slack message.
 
 use crate::Timestamp;
 use crate::fields::FieldErrors;

@@ -31,7 +31,7 @@ impl Happening {
                 };
                 return opened + &opening_notes(&options.tickets, observed_schedules);
             }
-            Self::RequestReviewed { verdict, on_behalf_of, confirmed, .. } => {
+            Self::RequestReviewed { verdict, on_behalf_of, confirmed, via, .. } => {
                 let did = match verdict {
                     Verdict::Approve => t!(events.approved),
                     Verdict::Reject => t!(events.rejected),
@@ -42,7 +42,8 @@ impl Happening {
                     Some(Factor::Code) => t!(events.confirmed_code),
                     None => "",
                 };
-                return format!("{did}{name}{with}");
+                let place = if via.is_some() { t!(events.reviewed_in_slack) } else { "" };
+                return format!("{did}{name}{place}{with}");
             }
             Self::ReviewRetracted => t!(events.review_withdrawn),
             Self::RequestCommented { changes_requested: true, .. } => t!(events.changes_requested),

@@ -45,6 +45,9 @@ pub struct PolicyBody {
     /// Whether members who are away can have a delegate approve for them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_delegates: bool,
+    /// Whether approvers can decide in Slack. Every enforced policy of a request must allow it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_chat_approval: bool,
     /// Reminders and escalation for requests that wait a long time. Omit to notify no one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<RemindersBody>,
@@ -178,6 +181,7 @@ impl PolicyBody {
             requester_can_approve: self.requester_can_approve,
             require_step_up: self.require_step_up,
             allow_delegates: self.allow_delegates,
+            allow_chat_approval: self.allow_chat_approval,
             reminders,
             stage,
             wait_minutes,
@@ -250,6 +254,7 @@ impl PolicyBody {
             requester_can_approve: template.requester_can_approve,
             require_step_up: template.require_step_up,
             allow_delegates: template.allow_delegates,
+            allow_chat_approval: template.allow_chat_approval,
             reminders: template.reminders.as_ref().map(RemindersBody::from),
             stage: template.stage.map(i64::from),
             wait_minutes: template.wait_minutes.map(i64::from),

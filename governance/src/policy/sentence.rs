@@ -36,6 +36,7 @@ impl Template {
         };
         let confirmed = if self.require_step_up { t!(policy.must_confirm) } else { "" };
         let delegates = if self.allow_delegates { t!(policy.delegates_can_approve) } else { "" };
+        let chat = if self.accepts_chat_approvals() { t!(policy.can_decide_in_chat) } else { "" };
         let proved = if self.conditions.unknown_trigger == Some(UnknownTrigger::BlockUnproved) {
             t!(policy.must_prove_starter)
         } else {
@@ -45,7 +46,20 @@ impl Template {
         let reminders = self.reminders.as_ref().map(|reminders| reminders.sentence(roster));
         let clauses = self.requirement_clauses().into_iter().chain(reminders);
         let clauses: String = clauses.map(|clause| format!("; {clause}")).collect();
-        t!(policy.sentence, what, needs, approvals, when, reason, requester, confirmed, delegates, proved, clauses)
+        t!(
+            policy.sentence,
+            what,
+            needs,
+            approvals,
+            when,
+            reason,
+            requester,
+            confirmed,
+            delegates,
+            chat,
+            proved,
+            clauses
+        )
     }
 
     fn describe_approvals(&self, roster: &Roster) -> String {

@@ -31,6 +31,9 @@ pub struct Template {
     /// Whether approvals by delegates count. Off by default, so only the policy's own approvers count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_delegates: bool,
+    /// Whether approvers can decide in Slack, where they aren't logged in to Countersign.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_chat_approval: bool,
     /// The notifications for requests that wait a long time. They don't affect who can approve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<Reminders>,
@@ -42,6 +45,13 @@ pub struct Template {
     pub wait_minutes: Option<u32>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_success_in: Option<PromotionRule>,
+}
+
+impl Template {
+    /// Whether the policy accepts approvals from Slack, where no one can confirm with a second factor.
+    pub const fn accepts_chat_approvals(&self) -> bool {
+        self.allow_chat_approval && !self.require_step_up
+    }
 }
 
 /// One immutable version of a template.

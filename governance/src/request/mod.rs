@@ -13,6 +13,7 @@ mod approvers;
 mod bulk_review;
 mod bypass;
 mod cancel;
+mod chat;
 mod claim;
 mod comment;
 mod empty_names;
@@ -28,9 +29,10 @@ mod review;
 mod supersede;
 mod wait;
 
-pub use crate::state::{Basis, State, StateName, Verdict};
+pub use crate::state::{Basis, ReviewChannel, State, StateName, Verdict};
 pub use bulk_review::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
 pub use bypass::BypassRecord;
+pub use chat::{ChatContext, ChatObstacle, ChatRefusal};
 pub use claim::ClaimDecision;
 pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
@@ -71,6 +73,8 @@ pub struct Review {
     pub at: Timestamp,
     /// The second factor that confirmed the review, if a policy of the request requires one.
     pub confirmed: Option<Factor>,
+    /// The chat app in which the review was submitted, if any.
+    pub via: Option<ReviewChannel>,
 }
 
 impl Review {

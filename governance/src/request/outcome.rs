@@ -1,6 +1,6 @@
 //! The result of an operation on a request.
 
-use super::Request;
+use super::{Request, ReviewChannel};
 use crate::Timestamp;
 use crate::event::{Actor, Event, Happening};
 use crate::execution::GiveUpReason;
@@ -18,6 +18,19 @@ pub struct Outcome {
 impl Outcome {
     pub fn new(request: Request, actor: Actor, at: Timestamp, happening: Happening) -> Self {
         Self { request, events: Vec::new() }.and(actor, at, happening)
+    }
+
+    /// Notes that the newest review was submitted in a chat app.
+    pub(super) fn reviewed_via(mut self, channel: ReviewChannel) -> Self {
+        if let Some(review) = self.request.reviews.last_mut() {
+            review.via = Some(channel);
+        }
+        for event in &mut self.events {
+            if let Happening::RequestReviewed { via, .. } = &mut event.happening {
+                *via = Some(channel);
+            }
+        }
+        self
     }
 
     /// Appends another event.

@@ -20,8 +20,8 @@ impl Request {
 
     /// Moves a pending request to the current versions of its policies. Requires `policies.manage`. Policies without a
     /// newer version stay unchanged. A policy is dropped if its newer version wouldn't have applied when the request
-    /// was opened. Reviews are kept, except unconfirmed approvals if a newer version requires confirmation. The request
-    /// is approved if the reviews satisfy the new quorums.
+    /// was opened. Reviews are kept, except approvals that a newer version wouldn't accept: unconfirmed ones, or those
+    /// from Slack. The request is approved if the reviews satisfy the new quorums.
     ///
     /// Fails if there is no newer version or the request is no longer pending. Fails with a violation if a newer
     /// version requires a reason or a ticket that the request lacks.
@@ -83,12 +83,15 @@ impl Request {
         })
     }
 
-    /// Removes unconfirmed approvals if confirmation is now required. Returns their authors, who can approve again.
+    /// Removes the approvals that the new policies wouldn't have accepted: unconfirmed ones, and those from Slack.
+    /// Returns their authors, who can approve again.
     fn drop_unconfirmed(&mut self, facts: &Facts) -> Vec<MemberRef> {
-        if !self.requires_step_up() {
-            return Vec::new();
-        }
-        let is_unconfirmed = |review: &Review| review.verdict == Verdict::Approve && review.confirmed.is_none();
+        let must_confirm = self.requires_step_up();
+        let refuses_chat = self.enforced().any(|matched| !matched.policy.template.allow_chat_approval);
+        let is_unconfirmed = |review: &Review| {
+            review.verdict == Verdict::Approve
+                && ((must_confirm && review.confirmed.is_none()) || (refuses_chat && review.via.is_some()))
+        };
         let author_of =
             |review: &Review| MemberRef { id: review.by, name: facts.roster.member_name(review.by).to_owned() };
         let dropped = self.reviews.iter().filter(|review| is_unconfirmed(review)).map(author_of).collect();

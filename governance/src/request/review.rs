@@ -83,10 +83,18 @@ impl Request {
         let must_confirm = verdict == Verdict::Approve && self.requires_step_up();
         let confirmed = must_confirm.then(|| Confirmation::require(confirmation, now)).transpose()?;
         let comment = comment.trim().to_owned();
-        self.reviews.push(Review { by, on_behalf_of, verdict, comment: comment.clone(), at: now, confirmed });
+        self.reviews.push(Review {
+            by,
+            on_behalf_of,
+            verdict,
+            comment: comment.clone(),
+            at: now,
+            confirmed,
+            via: None,
+        });
         let actor = Actor::member(by);
         let on_behalf_of = on_behalf_of.map(|id| MemberRef { id, name: roster.member_name(id).to_owned() });
-        let reviewed = Happening::RequestReviewed { verdict, comment, on_behalf_of, confirmed };
+        let reviewed = Happening::RequestReviewed { verdict, comment, on_behalf_of, confirmed, via: None };
         if verdict == Verdict::Reject {
             self.state = State::Rejected { at: now, by };
             return Ok(Outcome::new(self, actor, now, reviewed).and(actor, now, Happening::RequestRejected));

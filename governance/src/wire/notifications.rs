@@ -115,7 +115,7 @@ pub struct NotificationPreferences {
     /// `kinds` are ignored.
     #[serde(default = "every_kind")]
     pub email: Vec<NotificationKind>,
-    /// The hours in which you get no emails. Leave out for emails at any hour. Alerts are emailed at any hour.
+    /// The hours in which you get no emails or Slack messages, except alerts. Leave out for any hour.
     #[serde(default, rename = "quietHours", skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietHoursBody>,
 }
@@ -140,7 +140,7 @@ impl Default for NotificationPreferences {
     }
 }
 
-/// The hours of each day without emails.
+/// The hours of each day without emails and Slack messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]

@@ -85,7 +85,7 @@ proptest! {
         let (facts, mut request, at) = (&run.world.facts, run.request, run.now);
         request.reviews.extend(approvals.into_iter().take(reviewed).map(|approval| {
             let on_behalf_of = approval.is_delegated().then_some(approval.of);
-            Review { by: approval.by, on_behalf_of, verdict: Verdict::Approve, comment: String::new(), at, confirmed: None }
+            Review { by: approval.by, on_behalf_of, verdict: Verdict::Approve, comment: String::new(), at, confirmed: None, via: None }
         }));
         let viewer = Viewer { member: MEMBERS[0], token: false };
         let named = RequestView::new(&request, None, facts, viewer, "", at);

@@ -373,6 +373,18 @@ fn a_policy_that_accepts_delegates_is_weaker() {
 }
 
 #[test]
+fn allowing_slack_makes_a_policy_weaker_unless_it_requires_step_up() {
+    let (old, place) = (policy(1, "Gate", Scope::Environment, quorum_of(1)), Place::Environment(PRODUCTION));
+    let new = edit_policy(old.clone(), |t| t.allow_chat_approval = true);
+    let (change, weaker, _) = compare_versions(&old, &new, place);
+    let example = "Bo requests Release Deploy on api / production, and Ana approves in Slack: the old version accepts no approvals from Slack, the new one allows it.";
+    assert_eq!((change, weaker), (Change::Weaker, some_text(example)));
+    assert_eq!(compare_versions(&new, &old, place).0, Change::Stronger);
+    let [old, new] = [old, new].map(|policy| edit_policy(policy, |t| t.require_step_up = true));
+    assert_eq!(compare_versions(&old, &new, place).0, Change::Same);
+}
+
+#[test]
 fn reminders_and_escalation_do_not_change_policy_strength() {
     let old = policy(1, "Gate", Scope::Environment, quorum_of(1));
     let escalation = Some(governance::policy::Escalation { after: 24, to: governance::samples::SRE });

@@ -285,6 +285,7 @@ fn notifications_render_as_sentences() {
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
+        via: None,
     };
     let rejected = Happening::RequestRejected;
     let expired = Happening::RequestExpired { approved: true, session_over: false };
@@ -325,6 +326,7 @@ fn notifications_render_as_sentences() {
         comment: "Not on a Friday".into(),
         on_behalf_of: None,
         confirmed: None,
+        via: None,
     };
     let handled = Some(deed("Bo", &rejection));
     let notice = Notice { kind: Waiting, pending: false, deed: deed("El", &commented), handled, ..bare };
@@ -346,12 +348,14 @@ fn notification_describes_the_request_outcome_from_its_event() {
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
+        via: None,
     };
     let reject = Happening::RequestReviewed {
         verdict: Verdict::Reject,
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
+        via: None,
     };
     let approved = Happening::RequestApproved { basis: Basis::Quorum };
     let bypassed = Happening::RequestApproved { basis: Basis::BreakGlass };

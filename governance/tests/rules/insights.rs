@@ -37,7 +37,11 @@ fn opened_event(by: MemberId, gate: Gate) -> TimedEvent {
 }
 
 fn reviewed_event(seconds: i64, by: MemberId, verdict: Verdict) -> TimedEvent {
-    (seconds, by, Happening::RequestReviewed { verdict, comment: String::new(), on_behalf_of: None, confirmed: None })
+    (
+        seconds,
+        by,
+        Happening::RequestReviewed { verdict, comment: String::new(), on_behalf_of: None, confirmed: None, via: None },
+    )
 }
 
 fn approved_event(seconds: i64, by: MemberId) -> TimedEvent {

@@ -10,6 +10,7 @@ mod bodies;
 mod break_glass;
 mod bulk_review;
 mod changes;
+mod chat;
 mod claim;
 mod conditions;
 mod custom_actions;

@@ -120,7 +120,7 @@ fn unconfirmed_approvals_are_dropped_if_a_newer_version_requires_step_up() {
     assert_eq!(unconfirmed.iter().map(|member| member.id).collect::<Vec<_>>(), [ANA]);
     assert_eq!(
         outcome.events()[0].happening.sentence(),
-        "updated the policies of the request: version 2 of Gate applies, Ana must approve again and confirm it"
+        "updated the policies of the request: version 2 of Gate applies, Ana must approve again under the new rules"
     );
     let again = approve(outcome.request, &later, ANA).unwrap().request;
     assert_eq!(state(&approve(again, &later, BO).unwrap().request), StateName::Approved);

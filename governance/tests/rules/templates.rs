@@ -221,6 +221,7 @@ fn template_round_trips_through_the_editor_body() {
         requester_can_approve: true,
         require_step_up: true,
         allow_delegates: true,
+        allow_chat_approval: false,
         reminders: Some(RemindersBody {
             remind_after_hours: Some(4),
             escalate_after_hours: Some(24),

@@ -5,14 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::{is_always_safe, is_image_key, is_setting_name};
 use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadChanges, PayloadLine};
-use crate::change_summary::{ChangeCounts, ChangeSummary, PayloadFormat, SummaryLine};
+use crate::change_summary::{ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, PayloadFormat, SummaryLine};
 use crate::danger::{Dangers, Doubt};
 use crate::letters::capital;
 use crate::visible::one_line;
 
 /// Limits the size of the summary that is stored with each request.
 const MAX_LINES: usize = 50;
-const MAX_FIELDS_PER_LINE: usize = 3;
 const MAX_VALUE_CHARS: usize = 60;
 /// The number of characters shown before the first difference between two long values.
 const CONTEXT_CHARS: usize = 8;

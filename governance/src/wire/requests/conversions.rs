@@ -111,6 +111,7 @@ impl RequestView {
             comment: review.comment.clone(),
             at: review.at,
             confirmed: review.confirmed,
+            via: review.via,
         });
         let has_manage_permission = roster.has_permission(viewer.member, crate::Permission::RequestsManage);
         let can_manage = has_manage_permission || request.is_requested_by(viewer.member);

@@ -366,6 +366,9 @@ pub struct ReviewView {
     /// The second factor that confirmed the approval, if a policy required one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub confirmed: Option<Factor>,
+    /// The chat app in which the review was submitted, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub via: Option<crate::request::ReviewChannel>,
 }
 
 impl ReviewView {

@@ -81,6 +81,7 @@ pub fn any_policy(number: u128) -> BoxedStrategy<Policy> {
                 requester_can_approve: flags.0,
                 require_step_up: flags.1,
                 allow_delegates: false,
+                allow_chat_approval: false,
                 reminders: None,
             },
         })

@@ -8,6 +8,7 @@
 //! |---|---|
 //! | [`mail`] | scheduling and rendering of emails |
 //! | [`outgoing`] | event filters, and the bodies for webhooks, chats and executors |
+//! | [`slack_app`] | the Slack app: its manifest, direct messages, clicks, and the answers of Slack's API |
 //! | [`brief`] | summaries of requests and break-glass sessions for emails and chat messages |
 //! | [`webhooks`] | the REST API's JSON types for webhooks and deliveries |
 
@@ -20,4 +21,5 @@ mod back_off;
 pub mod brief;
 pub mod mail;
 pub mod outgoing;
+pub mod slack_app;
 pub mod webhooks;

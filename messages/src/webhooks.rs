@@ -50,7 +50,7 @@ impl WebhookBody {
         if self.cdevents.is_some() && format.is_chat() {
             errors.add("cdevents", t!(webhooks.standard_format_only));
         }
-        if self.chat.is_some() && !format.is_chat() {
+        if self.chat.is_some() && !format.has_chat_apps() {
             errors.add("chat", t!(webhooks.slack_format_only));
         }
         match (endpoint, events) {
@@ -77,10 +77,10 @@ pub struct WebhookView {
     pub id: WebhookId,
     pub name: String,
     pub format: Format,
-    /// The URL. Masked after the host for a Slack webhook, because the rest is a secret.
+    /// The URL. Masked after the host for a chat webhook, because the rest is a secret.
     pub url: String,
     pub events: Vec<String>,
-    /// The CDEvents version for approval events. Absent for a Slack webhook.
+    /// The CDEvents version for approval events. Absent for a chat webhook.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cdevents: Option<CdEventsVersion>,
     /// The chat app that receives the messages. Only present for a Slack webhook.

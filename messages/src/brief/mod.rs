@@ -121,6 +121,23 @@ impl RequestBrief {
         }
     }
 
+    /// Returns the request's fields for chat messages, as label and value pairs.
+    pub fn details(&self) -> Vec<(&'static str, String)> {
+        let mut pairs = vec![
+            (t!(brief.requested_by), self.requester_label()),
+            (t!(brief.action), format!("{} ({})", self.action_name, self.action.key())),
+            (t!(brief.target), self.target.clone()),
+            (t!(brief.risk), self.risk.word().to_owned()),
+        ];
+        if let Some(PayloadBrief::Session(session)) = &self.payload {
+            pairs.push((t!(brief.session), session.describe()));
+        }
+        if !self.approved_by.is_empty() {
+            pairs.push((t!(brief.approved_by), self.approved_by.join(", ")));
+        }
+        pairs
+    }
+
     /// Returns the state as a phrase that follows the request's number: "is approved", "has failed".
     pub const fn state_phrase(&self) -> &'static str {
         match self.state {

@@ -9,6 +9,7 @@
 //! | [`ExecutorSettings`], [`execution_event()`] | an executor's endpoint and body | CloudEvents 1.0 (JSON format) |
 //! | [`WebhookSecret`], [`WebhookMessage`] | the signature | Standard Webhooks |
 //! | [`slack`], [`Chat`] | chat messages and responses | Slack's Block Kit and incoming webhooks |
+//! | [`teams`] | chat messages | Adaptive Cards 1.4 |
 //! | [`Endpoint`], [`AllowedNetwork`] | URLs and allowed addresses | IANA's special-purpose address registries |
 //! | [`DeliveryOutcome`], [`NextDeliveryStep`] | retrying, pausing and giving up | Standard Webhooks |
 //!
@@ -29,14 +30,17 @@ mod cdevents;
 mod chat;
 pub(crate) mod cloud_event;
 mod endpoint;
+mod event_text;
 mod execution_event;
 mod executor;
 mod filter;
 mod pause;
 mod secret;
 pub mod slack;
+pub mod teams;
 
 pub use address::{AllowedNetwork, ForbiddenAddress, ParseNetworkError, check_address};
+pub(crate) use attempts::parse_retry_after;
 pub use attempts::{
     DeliveryOutcome, MAX_ATTEMPTS, MAX_DEAD_DELIVERIES, MAX_RESPONSE_BYTES, NextDeliveryStep, TransportError,
     auto_disable_reason, response_excerpt,
@@ -69,17 +73,20 @@ pub enum Format {
     /// Messages for an incoming webhook of Slack, Mattermost or Rocket.Chat. The URL is the secret, so it's never shown
     /// in full after it's saved.
     Slack,
+    /// Adaptive Cards for a workflow of Microsoft Teams. The URL is the secret, too.
+    Teams,
 }
 
 impl Format {
     /// All formats, in display order.
-    pub const ALL: [Self; 2] = [Self::Standard, Self::Slack];
+    pub const ALL: [Self; 3] = [Self::Standard, Self::Slack, Self::Teams];
 
     /// Returns the stable key for APIs and URLs.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Standard => "standard",
             Self::Slack => "slack",
+            Self::Teams => "teams",
         }
     }
 
@@ -87,7 +94,15 @@ impl Format {
     pub const fn is_chat(self) -> bool {
         match self {
             Self::Standard => false,
+            Self::Slack | Self::Teams => true,
+        }
+    }
+
+    /// Whether several chat apps read this format, so that a webhook has a [`Chat`].
+    pub const fn has_chat_apps(self) -> bool {
+        match self {
             Self::Slack => true,
+            Self::Standard | Self::Teams => false,
         }
     }
 
@@ -95,7 +110,7 @@ impl Format {
     pub const fn is_signed(self) -> bool {
         match self {
             Self::Standard => true,
-            Self::Slack => false,
+            Self::Slack | Self::Teams => false,
         }
     }
 }

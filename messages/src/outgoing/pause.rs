@@ -11,7 +11,7 @@ const MAX_ORDERING_DELAY: TimeDelta = TimeDelta::minutes(10);
 impl Format {
     /// Returns whether deliveries are sent one at a time and in order, because people read them as a timeline.
     pub const fn is_ordered(self) -> bool {
-        matches!(self, Self::Slack)
+        self.is_chat()
     }
 }
 
@@ -46,7 +46,7 @@ mod tests {
     /// Returns the pause in seconds after the given response.
     fn pause_seconds(format: Format, status: u16, retry_after: Option<&str>, attempts: u32) -> Option<i64> {
         let outcome = match format {
-            Format::Standard => DeliveryOutcome::from_response(status, retry_after, noon()),
+            Format::Standard | Format::Teams => DeliveryOutcome::from_response(status, retry_after, noon()),
             Format::Slack => slack::classify_response(status, retry_after, b"", noon()),
         };
         let until = outcome.paused_until(format, Some(status), outcome.next_step(attempts, noon(), 20), noon());

@@ -4,3 +4,4 @@
 mod briefs;
 mod mail;
 mod outgoing;
+mod slack_app;

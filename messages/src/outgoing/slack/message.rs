@@ -2,13 +2,13 @@
 
 use super::super::Chat;
 use super::super::cloud_event::page_url;
+use super::super::event_text::{event_comment, title};
 use super::rocket_chat::unescape;
 use super::text::{LOOKALIKES, MAX_QUOTE_LINES, escape, escape_line, escape_quote};
 use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
 use governance::Timestamp;
 use governance::evaluation::GroupedNeed;
-use governance::event::{EventKind, to_plain_text};
-use governance::request::StateName;
+use governance::event::EventKind;
 use governance::visible::{cut, one_line, sanitize};
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
@@ -56,7 +56,7 @@ pub fn event_message(
         let missing = bullet_list(GroupedNeed::format_lines(&request.missing).into_iter(), MAX_REQUIREMENT_CHARS);
         blocks.push(section(&t!(chat.still_needed, approvals = cut(&missing, MAX_SECTION_CHARS - 20))));
     }
-    blocks.extend(request.map(request_fields));
+    blocks.extend(request.map(|request| fields_section(request.details())));
     blocks.extend(session.map(|session| fields_section(session.details(zone))));
     if request.is_none() && session.is_none() && !event.subject.is_empty() {
         blocks.push(section(&field(t!(brief.about), &event.subject)));
@@ -76,53 +76,6 @@ pub fn test_message(webhook: &str, organization: &OrganizationRef, public_url: &
     let link = link(t!(brief.open_product), public_url);
     let blocks = vec![header(t!(chat.test_title)), section(&t!(chat.test_body, text)), section(&link)];
     build_body(chat, &text, Some(&link), blocks)
-}
-
-/// Returns a title that identifies the event and its subject: "#42 needs approval: Deploy api / production".
-fn title(event: &EventView, request: Option<&RequestBrief>, session: Option<&SessionBrief>, zone: Tz) -> String {
-    let Some(kind) = event.kind else { return t!(chat.unreadable_event, subject = event.subject) };
-    // Break-glass must stand out, even to someone who only reads the title.
-    let is_break_glass = request.is_some_and(RequestBrief::is_break_glass_request);
-    let prefix = if event.session.is_some() || is_break_glass { t!(chat.break_glass_prefix) } else { "" };
-    let Some(request) = request else {
-        return match session {
-            Some(session) => format!("{prefix}{}", session.headline(event, zone)),
-            None => format!("{prefix}{}: {}", kind.title(), event.subject),
-        };
-    };
-    let phrase = match kind {
-        // "Bo approved #42: Deploy api", "Bo approved for Ana, confirmed with a code: #42 Deploy api".
-        EventKind::RequestReviewed => {
-            let has_qualifier = ["onBehalfOf", "confirmed"].iter().any(|name| event.detail.get(name).is_some());
-            let separators = if has_qualifier { (":", "") } else { ("", ":") };
-            let (actor_phrase, number, headline) = (event.headline(), request.number, request.headline());
-            return format!("{prefix}{actor_phrase}{} #{number}{} {headline}", separators.0, separators.1);
-        }
-        EventKind::RequestOpened if request.missing.is_empty() => t!(chat.opened).to_owned(),
-        EventKind::RequestOpened => t!(chat.needs_approval).to_owned(),
-        EventKind::RequestReopened => t!(chat.needs_approval_again).to_owned(),
-        EventKind::RequestEscalated => t!(chat.escalated).to_owned(),
-        EventKind::RequestNudged | EventKind::RequestReminded => t!(chat.still_needs_approval).to_owned(),
-        other => match other.resulting_state() {
-            Some(state) => state.phrase().to_owned(),
-            None => format!("({})", other.title().to_lowercase()),
-        },
-    };
-    format!("{prefix}#{} {phrase}: {}", request.number, request.headline())
-}
-
-/// Returns the comment or result detail to quote. Omits a request's reason, which has its own block, and a rejecting
-/// review's comment, which the rejection's message quotes.
-fn event_comment(event: &EventView, request: Option<&RequestBrief>) -> Option<String> {
-    let text = event.text.as_deref().map(|text| to_plain_text(event.kind, text));
-    match (event.kind, request) {
-        (Some(EventKind::RequestOpened), _) => None,
-        (Some(EventKind::RequestRejected), Some(request)) => Some(request.rejection_comment.clone()),
-        (Some(EventKind::RequestReviewed), Some(request)) => {
-            text.filter(|text| request.state != StateName::Rejected || *text != request.rejection_comment)
-        }
-        _ => text,
-    }
 }
 
 /// Returns a sentence with the actor and their action.
@@ -176,21 +129,6 @@ fn build_body(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) ->
         Chat::RocketChat => json!({ "text": with_link(&unescape(line)) }),
         Chat::Auto | Chat::Slack => json!({ "text": with_link(line), "blocks": blocks }),
     }
-}
-
-fn request_fields(request: &RequestBrief) -> Value {
-    let approved = (!request.approved_by.is_empty()).then(|| (t!(brief.approved_by), request.approved_by.join(", ")));
-    let pairs = [
-        (t!(brief.requested_by), request.requester_label()),
-        (t!(brief.action), format!("{} ({})", request.action_name, request.action.key())),
-        (t!(brief.target), request.target.clone()),
-        (t!(brief.risk), request.risk.word().to_owned()),
-    ];
-    let session = match &request.payload {
-        Some(PayloadBrief::Session(session)) => Some((t!(brief.session), session.describe())),
-        _ => None,
-    };
-    fields_section(pairs.into_iter().chain(session).chain(approved))
 }
 
 /// Builds the section that lists the requested changes.
@@ -251,6 +189,6 @@ fn section(mrkdwn: &str) -> Value {
 
 /// Formats a link for Slack and Mattermost. Avoids buttons, because Slack can show a warning on any button if the app
 /// doesn't handle interactions.
-fn link(label: &str, url: &str) -> String {
+pub(crate) fn link(label: &str, url: &str) -> String {
     format!("<{}|{label}>", url.replace('&', "&amp;").replace('<', "%3C").replace('>', "%3E").replace('|', "%7C"))
 }

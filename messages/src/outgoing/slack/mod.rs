@@ -9,8 +9,10 @@ mod response;
 mod rocket_chat;
 mod text;
 
+pub(crate) use message::link;
 pub use message::{event_message, test_message};
 pub use response::classify_response;
+pub(crate) use text::escape_line;
 
 /// The default events for a channel: pending requests, decisions, failures and break-glass.
 pub const DEFAULT_EVENTS: [&str; 11] = [

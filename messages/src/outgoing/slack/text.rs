@@ -68,7 +68,7 @@ fn to_lookalike(c: char, before: char, after: char) -> char {
 }
 
 /// Like [`escape`], but collapses the text to one line.
-pub(super) fn escape_line(text: &str, max_chars: usize) -> String {
+pub(crate) fn escape_line(text: &str, max_chars: usize) -> String {
     escape(&text.split_whitespace().collect::<Vec<_>>().join(" "), max_chars)
 }
 

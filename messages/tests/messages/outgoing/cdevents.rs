@@ -43,8 +43,13 @@ fn approval_events_have_exactly_the_keys_of_the_schemas() {
         options: Default::default(),
         observed_schedules: Vec::new(),
     };
-    let reviewed =
-        |verdict| Happening::RequestReviewed { verdict, comment: String::new(), on_behalf_of: None, confirmed: None };
+    let reviewed = |verdict| Happening::RequestReviewed {
+        verdict,
+        comment: String::new(),
+        on_behalf_of: None,
+        confirmed: None,
+        via: None,
+    };
     for (happening, word, content, decision, status) in [
         (opened, "created", CREATED_KEYS, None, None),
         (reviewed(Verdict::Approve), "updated", UPDATED_KEYS, Some("approved"), None),

@@ -305,6 +305,7 @@ fn approval_event_includes_the_resolution_and_the_actor() {
         comment: String::new(),
         on_behalf_of: None,
         confirmed: None,
+        via: None,
     };
     let reviewed = content(&approved);
     assert_eq!((reviewed.get("resolution"), &reviewed["updatedBy"]), (None, &json!("Ana")));

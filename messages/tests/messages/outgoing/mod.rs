@@ -4,5 +4,6 @@ mod addresses;
 mod cdevents;
 mod cloud_events;
 mod executors;
-mod slack;
+pub mod slack;
+mod teams;
 mod webhooks;

@@ -22,7 +22,7 @@ use uuid::Uuid;
 
 const BASE_URL: &str = "https://cs.example.com";
 
-fn organization() -> OrganizationRef {
+pub fn organization() -> OrganizationRef {
     OrganizationRef { id: OrganizationId(Uuid::from_u128(0xa1)), slug: "northwind".into(), name: "Northwind".into() }
 }
 
@@ -30,7 +30,7 @@ fn missing_approvals(missing: &[&str], policy: &str) -> GroupedNeed {
     GroupedNeed { missing: missing.join(", "), policies: vec![policy.to_owned()] }
 }
 
-fn request_brief(reason: &str, state: StateName) -> RequestBrief {
+pub fn request_brief(reason: &str, state: StateName) -> RequestBrief {
     let id = RequestId(Uuid::from_u128(0xb1));
     let pending = state == StateName::Pending;
     RequestBrief {
@@ -59,7 +59,7 @@ fn request_brief(reason: &str, state: StateName) -> RequestBrief {
     }
 }
 
-fn event(happening: &Happening, actor: Option<(Uuid, &str)>) -> EventView {
+pub fn event(happening: &Happening, actor: Option<(Uuid, &str)>) -> EventView {
     EventView {
         id: Uuid::from_u128(0xe1),
         sequence: 7,
@@ -299,8 +299,13 @@ fn missing_approvals_are_listed_per_policy() {
 #[test]
 fn review_names_the_reviewer_and_a_rejection_comment_appears_once() {
     let review = |verdict: Verdict, comment: &str| {
-        let happening =
-            Happening::RequestReviewed { verdict, comment: comment.into(), on_behalf_of: None, confirmed: None };
+        let happening = Happening::RequestReviewed {
+            verdict,
+            comment: comment.into(),
+            on_behalf_of: None,
+            confirmed: None,
+            via: None,
+        };
         event(&happening, Some((EL.0, "Olivia Hart")))
     };
     let rejected =
@@ -323,8 +328,13 @@ fn review_title_mentions_delegation_and_step_up() {
         (None, Some(Factor::Code), "El approved, confirmed with a code: #42 Deploy api / production"),
         (ana(), Some(Factor::Code), "El approved for Ana, confirmed with a code: #42 Deploy api / production"),
     ] {
-        let happening =
-            Happening::RequestReviewed { verdict: Verdict::Approve, comment: String::new(), on_behalf_of, confirmed };
+        let happening = Happening::RequestReviewed {
+            verdict: Verdict::Approve,
+            comment: String::new(),
+            on_behalf_of,
+            confirmed,
+            via: None,
+        };
         let message = slack_message(
             &event(&happening, Some((EL.0, "El"))),
             Some(&request_brief("Fix checkout", StateName::Pending)),

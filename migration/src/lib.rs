@@ -67,6 +67,7 @@ mod m0049_code_host_ids;
 mod m0050_change_summaries;
 mod m0051_cluster_gates;
 mod m0052_schedules;
+mod m0053_slack;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
 /// append-only triggers.
@@ -129,6 +130,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0050_change_summaries::Migration),
             Box::new(m0051_cluster_gates::Migration),
             Box::new(m0052_schedules::Migration),
+            Box::new(m0053_slack::Migration),
         ]
     }
 }

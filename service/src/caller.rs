@@ -5,7 +5,7 @@ use governance::event::Actor;
 use governance::ids::{MemberId, OrganizationId, TokenId};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::Viewer;
-use governance::{Confirmation, Permission};
+use governance::{Confirmation, Permission, Roster};
 
 /// An authenticated member of one organization, signed in or using an API token, or a service account using a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +30,12 @@ pub struct TokenCaller {
 }
 
 impl Caller {
+    /// Creates the caller for a member who has no session, such as the recipient of a message.
+    pub(crate) fn for_member(organization: OrganizationId, member: MemberId, roster: &Roster) -> Self {
+        let name = roster.member_name(member).to_owned();
+        Self { organization, member, name, token: None, on_page: false, confirmed: None }
+    }
+
     pub fn actor(&self) -> Actor {
         Actor::Member { id: self.member, token: self.token.as_ref().map(|token| token.id) }
     }

@@ -23,7 +23,8 @@
 //! | [`executors`] | create, change, rotate, delete; callbacks |
 //! | [`cluster_gates`] | connect, change, rotate the key; answer admission reviews; submit and discard drafts |
 //! | [`mail`] | delivery status, test, retry |
-//! | [`outbox`] | lease, settle and purge outgoing mails, deliveries and executions |
+//! | [`slack`] | connect, disconnect, test; link accounts; decide from a message; lease the socket |
+//! | [`outbox`] | lease, settle and purge outgoing mails, Slack messages, deliveries and executions |
 //! | [`live`] | subscribe to live updates |
 //! | [`search`] | global text search |
 //! | [`home`] | setup steps, recent failures, the caller's follow-ups |
@@ -71,6 +72,7 @@ pub mod search;
 mod secret;
 pub mod service_accounts;
 pub mod simulations;
+pub mod slack;
 pub mod store;
 pub mod system;
 pub mod tokens;

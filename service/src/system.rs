@@ -8,6 +8,7 @@ use crate::clock::Clock;
 use crate::policies::AnalysisRunner;
 use crate::rate::KeyedRateLimiter;
 use crate::requests::LongPollWatcher;
+use crate::slack::SlackTokenCheck;
 use crate::store::Store;
 use governance::Timestamp;
 use governance::audit::SigningKey;
@@ -39,6 +40,7 @@ pub struct System {
     mail_from: Option<Arc<str>>,
     providers: Arc<[Provider]>,
     has_passwords: bool,
+    slack: Option<Arc<dyn SlackTokenCheck>>,
 }
 
 /// The source of the key that signs the audit log.
@@ -70,6 +72,7 @@ impl System {
             mail_from: None,
             providers: Arc::new([]),
             has_passwords: true,
+            slack: None,
             clock,
         }
     }
@@ -131,6 +134,16 @@ impl System {
     /// Returns the sender address, or `None` if email is disabled.
     pub fn mail_from(&self) -> Option<&str> {
         self.mail_from.as_deref()
+    }
+
+    /// Sets the client that checks the tokens of a Slack app. Without one, no app can be connected.
+    #[must_use]
+    pub fn with_slack(self, check: Arc<dyn SlackTokenCheck>) -> Self {
+        Self { slack: Some(check), ..self }
+    }
+
+    pub(crate) fn slack(&self) -> Option<&dyn SlackTokenCheck> {
+        self.slack.as_deref()
     }
 
     /// Sets the identity providers that people can log in with.

@@ -24,6 +24,7 @@ async fn world_with_approvers(approvers: &[&str]) -> (World, SampleOrganization)
         quorum: QuorumBody::default(),
         approvers: Some(ApproversBody { users, ..ApproversBody::default() }),
         allow_delegates: true,
+        allow_chat_approval: false,
         ..production_gate_body()
     };
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();

@@ -103,6 +103,7 @@ async fn world_with_all_facts() -> (World, SampleOrganization) {
     let wanted = NotificationPreferences { kinds, email: Vec::new(), quiet_hours: None };
     notifications::set_preferences(system, di, &wanted).await.unwrap();
     break_glass::start(system, di, &one_hour_session(), None).await.unwrap();
+    crate::slack::connect(system, di, "xoxb-1", Default::default()).await.unwrap();
     create_delegation(&world, &cast).await;
     (world, cast)
 }
@@ -155,6 +156,7 @@ async fn no_sql_statement_leaves_the_cache_stale() {
         "policy_versions",
         "projects",
         "service_accounts",
+        "slack_connections",
         "team_members",
         "teams",
         "tokens",

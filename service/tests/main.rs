@@ -60,6 +60,7 @@ mod search;
 mod service_accounts;
 mod simulations;
 mod single_sign_on;
+mod slack;
 mod superseding;
 mod support;
 #[path = "support/timeline.rs"]

@@ -684,3 +684,17 @@ async fn failure_to_build_one_delivery_does_not_block_others() {
     assert!(lease_deliveries(&world).await.is_empty());
     assert_eq!(waiting().await, [(0, Some(until + TimeDelta::minutes(1)))]);
 }
+
+#[tokio::test]
+async fn teams_webhook_gets_unsigned_cards_and_hides_its_url() {
+    let (world, cast) = world_with_cast().await;
+    let url = "https://example.api.powerplatform.com/workflows/1/triggers/manual/paths/invoke?sig=a-secret-signature";
+    let body = WebhookBody { format: Some(Format::Teams), url: url.into(), ..webhook_body("Releases", &["team.*"]) };
+    let created = webhooks::create(&world.system, &cast.di, body, None).await.unwrap();
+    assert!(created.secret.is_none() && created.webhook.chat.is_none() && !created.webhook.url.contains("a-secret"));
+    trigger_team_event(&world, &cast.di, "Data").await;
+    let delivery = lease_deliveries(&world).await.pop().unwrap();
+    let message: serde_json::Value = serde_json::from_str(&delivery.body).unwrap();
+    assert_eq!(message["attachments"][0]["content"]["type"], "AdaptiveCard");
+    assert!(delivery.url == url && delivery.secrets.is_empty() && delivery.body.contains("Di created the team"));
+}

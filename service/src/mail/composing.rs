@@ -1,9 +1,9 @@
 //! Composes the emails for one member from their queued mails.
 
-use crate::requests::load_brief;
+use crate::requests::{load_brief, load_session_brief};
 use crate::store::entities::notifications::Model as NotificationRow;
 use crate::store::mails::Mail;
-use crate::store::{Tx, break_glass, facts, log, notifications, organizations, requests};
+use crate::store::{Tx, facts, log, notifications, organizations, requests};
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::audience::why_notified;
@@ -11,7 +11,7 @@ use governance::event::{EventKind, NotificationKind, QuietHours};
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
-use messages::brief::{RequestBrief, SessionBrief};
+use messages::brief::RequestBrief;
 use messages::mail::{
     AlertEmail, DueMail, EmailContext, MailPurpose, MemberEmail, NotificationEmail, RenderedEmail, render_email,
 };
@@ -37,7 +37,7 @@ impl RecipientContext {
         due: &[Mail],
     ) -> Result<Self, Error> {
         let facts = facts::load(tx, organization).await?;
-        let caller = Self::recipient_as_caller(organization, member, &facts);
+        let caller = Caller::for_member(organization, member, &facts.roster);
         let mut disabled_kinds = notifications::email_opt_outs(tx, member).await?;
         disabled_kinds.extend(notifications::muted_kinds(tx, &caller).await?);
         let requests: BTreeSet<RequestId> = due.iter().filter_map(|mail| mail.request).collect();
@@ -49,17 +49,6 @@ impl RecipientContext {
             disabled_kinds,
             facts,
         })
-    }
-
-    fn recipient_as_caller(organization: OrganizationId, member: MemberId, facts: &Facts) -> Caller {
-        Caller {
-            organization,
-            member,
-            name: facts.roster.member_name(member).to_owned(),
-            token: None,
-            on_page: false,
-            confirmed: None,
-        }
     }
 
     /// Returns the member's name and email address, or `None` if they're no longer active.
@@ -108,7 +97,7 @@ impl RecipientContext {
                 MailPurpose::Alert => {
                     let events = log::by_ids(tx, self.organization.id, mail.event, &self.facts.roster).await?;
                     let Some(event) = events.into_values().next() else { return Ok(None) };
-                    let session = self.load_session(tx, &event).await?;
+                    let session = load_session_brief(tx, self.organization.id, &event, &self.facts).await?;
                     let bypassed = self.load_bypassed_request(tx, system, &event).await?.map(Box::new);
                     return Ok(Some(self.render(system, &MemberEmail::Alert(AlertEmail { event, session, bypassed }))));
                 }
@@ -135,13 +124,6 @@ impl RecipientContext {
         render_email(content, &context)
     }
 
-    /// Loads the break-glass session that an event belongs to.
-    async fn load_session(&self, tx: &Tx, event: &EventView) -> Result<Option<SessionBrief>, Error> {
-        let Some(session) = &event.session else { return Ok(None) };
-        let stored = break_glass::read(tx, self.organization.id, session.id).await?;
-        Ok(Some(SessionBrief::new(&stored.session, &self.facts.roster, &self.facts.directory)))
-    }
-
     /// Loads the request that skipped approval, if the event is a break-glass bypass.
     async fn load_bypassed_request(
         &self,
@@ -164,7 +146,7 @@ impl RecipientContext {
     ) -> Result<Vec<NotificationEmail>, Error> {
         let to_send: Vec<NotificationRow> = mails.iter().filter_map(|mail| self.notification_for_mail(mail)).collect();
         let ids: Vec<RequestId> = to_send.iter().map(|to_send| RequestId(to_send.request_id)).collect();
-        let caller = Self::recipient_as_caller(self.organization.id, self.member, &self.facts);
+        let caller = Caller::for_member(self.organization.id, self.member, &self.facts.roster);
         let views = notifications::build_views_with_outcomes(tx, system, &caller, to_send).await?;
         let mut updates = Vec::new();
         for (id, (view, fate, text)) in ids.into_iter().zip(views) {

@@ -1,4 +1,4 @@
-//! Outgoing work: mails, webhook deliveries and executions.
+//! Outgoing work: mails, Slack messages, webhook deliveries and executions.
 //!
 //! Each kind has a table, whose rows are written in the transaction that causes them (`store/reactions.rs`). Workers of
 //! any process lease due rows, send them, and settle the result (`store/lease.rs`). If a process dies, its leases
@@ -8,6 +8,7 @@ mod account_mail;
 mod execution;
 mod http;
 mod mail;
+mod slack;
 mod webhook;
 
 pub use crate::store::executions::DueExecution;
@@ -15,6 +16,7 @@ pub use account_mail::AccountMails;
 pub use execution::{Executions, OutgoingExecution};
 pub use http::{HttpAttempt, HttpMessage, HttpPost};
 pub use mail::{MAIL_SEND_TIMEOUT, Mails, OutgoingMail};
+pub use slack::{OutgoingSlackMessage, SLACK_SEND_TIMEOUT, SlackAttempt, SlackMessages, SlackRecipient};
 pub use webhook::{DueDelivery, OutgoingDelivery, Webhooks};
 
 use crate::store::Tx;

@@ -1,10 +1,10 @@
 //! The outbox of webhook deliveries. Every attempt sends the same body, with a new signature.
 
 use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
-use crate::requests::load_brief;
+use crate::requests::{load_brief, load_session_brief};
 use crate::store::deliveries::{self, Delivery};
 use crate::store::webhooks::{self, Webhook};
-use crate::store::{Attempted, Tx, break_glass, events, facts, log, organizations, requests};
+use crate::store::{Attempted, Tx, events, facts, log, organizations, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
@@ -12,10 +12,9 @@ use governance::ids::{DeliveryId, OrganizationId, WebhookId};
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
 use governance::{Roster, Timestamp};
-use messages::brief::SessionBrief;
 use messages::outgoing::{
     Format, MAX_DEAD_DELIVERIES, NextDeliveryStep, WebhookSecret, auto_disable_reason, cloud_event, response_excerpt,
-    slack,
+    slack, teams,
 };
 use messages::webhooks::AttemptView;
 use std::time::Duration;
@@ -193,7 +192,7 @@ async fn prepare(tx: &Tx, system: &System, delivery: Delivery, webhook: Webhook)
         number: delivery.attempts,
         secrets: match webhook.format {
             Format::Standard => webhook.secrets.valid(system.now()),
-            Format::Slack => Vec::new(),
+            Format::Slack | Format::Teams => Vec::new(),
         },
         format: webhook.format,
         url: webhook.url,
@@ -209,7 +208,7 @@ async fn compose_body(tx: &Tx, system: &System, delivery: &Delivery, webhook: &W
             let event = load_event(tx, delivery, &facts::roster(tx, delivery.organization).await?).await?;
             Ok(cloud_event(&event, &organization, system.base_url(), webhook.cdevents).to_string())
         }
-        Format::Slack => compose_chat_message(tx, system, delivery, webhook, &organization).await,
+        Format::Slack | Format::Teams => compose_chat_message(tx, system, delivery, webhook, &organization).await,
     }
 }
 
@@ -234,15 +233,16 @@ async fn compose_chat_message(
         }
         None => None,
     };
-    let session = match &event.session {
-        Some(session) => {
-            let stored = break_glass::read(tx, delivery.organization, session.id).await?;
-            Some(SessionBrief::new(&stored.session, &facts.roster, &facts.directory))
+    let session = load_session_brief(tx, delivery.organization, &event, &facts).await?;
+    let (request, session, zone, url) =
+        (request.as_ref(), session.as_ref(), facts.settings.timezone, system.base_url());
+    let message = match webhook.format {
+        Format::Teams => teams::event_message(&event, request, session, organization, zone, url),
+        Format::Slack | Format::Standard => {
+            slack::event_message(&event, request, session, organization, zone, url, webhook.chat_app()?)
         }
-        None => None,
     };
-    let (zone, url, chat) = (facts.settings.timezone, system.base_url(), webhook.chat_app()?);
-    Ok(slack::event_message(&event, request.as_ref(), session.as_ref(), organization, zone, url, chat).to_string())
+    Ok(message.to_string())
 }
 
 async fn load_event(tx: &Tx, delivery: &Delivery, roster: &Roster) -> Result<EventView, Error> {

@@ -1,12 +1,13 @@
-//! Builds the summary of a request for emails and chat messages.
+//! Builds the summaries of requests and break-glass sessions for emails and chat messages.
 
 use crate::blocking::blocking;
-use crate::store::{Tx, message_settings, payloads, requests, tokens};
+use crate::store::{Tx, break_glass, message_settings, payloads, requests, tokens};
 use crate::{Error, System};
 use governance::Facts;
 use governance::ids::OrganizationId;
 use governance::request::Request;
-use messages::brief::{PayloadBrief, RequestBrief};
+use governance::wire::events::EventView;
+use messages::brief::{PayloadBrief, RequestBrief, SessionBrief};
 
 /// Builds the current summary of a request that was loaded in this transaction.
 pub(crate) async fn load_brief(
@@ -30,4 +31,16 @@ pub(crate) async fn load_brief(
     let payload = requests::payload(tx, request.id).await?;
     let facts = facts.clone();
     blocking(move || RequestBrief::new(&request, payload.as_ref(), token, &facts, &base_url, now)).await
+}
+
+/// Builds the summary of the break-glass session that an event belongs to.
+pub(crate) async fn load_session_brief(
+    tx: &Tx,
+    organization: OrganizationId,
+    event: &EventView,
+    facts: &Facts,
+) -> Result<Option<SessionBrief>, Error> {
+    let Some(session) = &event.session else { return Ok(None) };
+    let stored = break_glass::read(tx, organization, session.id).await?;
+    Ok(Some(SessionBrief::new(&stored.session, &facts.roster, &facts.directory)))
 }

@@ -42,7 +42,7 @@ mod watcher;
 pub use crate::store::search::Order;
 pub use allow_older::allow_older;
 pub use bound_inputs::bound_inputs;
-pub(crate) use brief::load_brief;
+pub(crate) use brief::{load_brief, load_session_brief};
 pub use cancel::cancel;
 pub use claim::claim;
 pub use comment::comment;
@@ -67,6 +67,7 @@ pub use review_many::{review_many, show_all, show_for_bulk_review};
 pub use show::{
     RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options, show,
 };
+pub(crate) use transition::record_outcome;
 pub use wait::{KnownState, MAX_WAIT, wait};
 pub(crate) use watcher::LongPollWatcher;
 

@@ -3,8 +3,9 @@
 
 use super::execute;
 use super::view::ViewContext;
+use crate::store::Tx;
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::requests;
+use crate::store::requests::{self, LoadedRequest};
 use crate::{Caller, Error, Idempotency, System};
 use governance::Facts;
 use governance::ids::{OrganizationId, RequestId};
@@ -67,8 +68,19 @@ pub(super) async fn apply_system_transition(
     let tx = system.store.write().await?;
     let (loaded, facts) = requests::load_with_facts(&tx, organization, id, system.now()).await?;
     let Some(outcome) = decide(loaded.request.clone(), &facts) else { return Ok(false) };
-    let recorded = requests::record(&tx, &loaded, &outcome, &facts).await?;
-    execute::run_if_approved(&tx, system, recorded, facts).await?;
+    record_outcome(&tx, system, &loaded, &outcome, facts).await?;
     tx.commit().await?;
     Ok(true)
+}
+
+/// Records an outcome, and runs the request if it's approved and Countersign is its executor.
+pub(crate) async fn record_outcome(
+    tx: &Tx,
+    system: &System,
+    loaded: &LoadedRequest,
+    outcome: &Outcome,
+    facts: Facts,
+) -> Result<(), Error> {
+    let recorded = requests::record(tx, loaded, outcome, &facts).await?;
+    execute::run_if_approved(tx, system, recorded, facts).await.map(drop)
 }

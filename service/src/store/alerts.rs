@@ -2,7 +2,7 @@
 //! be turned off.
 
 use super::entities::{alerts, events, requests};
-use super::{Tx, facts, log, mails};
+use super::{Tx, facts, log, mails, slack};
 use crate::{Caller, Error};
 use alerts::Column as C;
 use governance::Timestamp;
@@ -14,7 +14,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Qu
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Inserts the alerts for newly appended events, and queues their mails. Each event comes with its id and sequence.
+/// Inserts the alerts for newly appended events, and queues their messages. Each event comes with its id and sequence.
 pub(super) async fn raise(
     tx: &Tx,
     organization: OrganizationId,
@@ -52,6 +52,7 @@ pub(super) async fn raise(
     for rows in rows.chunks(super::MAX_ROWS_PER_STATEMENT) {
         alerts::Entity::insert_many(rows.to_vec()).exec_without_returning(&**tx).await?;
     }
+    slack::queue::alerts(tx, organization, &mailed).await?;
     mails::enqueue_alerts(tx, organization, &mailed).await
 }
 

@@ -124,6 +124,10 @@ tables! {
     gate_releases,
     gate_users,
     schedule_versions,
+    slack_connections,
+    slack_states,
+    slack_users,
+    slack_messages,
 }
 
 fn table_and_column_names<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {

@@ -12,7 +12,7 @@ use super::entities::{
 };
 use super::facts::snapshot;
 use super::logins::Login;
-use super::{Tx, audit, cluster_gates, code_host_ids, deliveries, json, scim, sessions};
+use super::{Tx, audit, cluster_gates, code_host_ids, deliveries, json, scim, sessions, slack};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
@@ -35,13 +35,14 @@ use uuid::Uuid;
 const SCAN_BATCH_SIZE: i64 = 1_000;
 
 /// The tables and columns that refer to events by id.
-const EVENT_ID_REFERENCES: [(&str, &str); 6] = [
+const EVENT_ID_REFERENCES: [(&str, &str); 7] = [
     ("alerts", "event_id"),
     ("deliveries", "event_id"),
     ("late_notifications", "event_id"),
     ("mails", "event_id"),
     ("notifications", "event_id"),
     ("notifications", "handled_by"),
+    ("slack_messages", "event_id"),
 ];
 
 /// An unfinished erasure: the audit log can still contain the person's data.
@@ -180,6 +181,7 @@ pub async fn begin(
     erase_session_end_reasons(tx, &person).await?;
     erase_settings(tx, member.id).await?;
     scim::users::erase(tx, member.id).await?;
+    slack::erase(tx, member.id).await?;
     let row = rows::Model {
         organization_id: organization.0,
         number: i64::try_from(person.number).or_internal()?,

@@ -55,9 +55,13 @@ pub(super) async fn lock_due<E: EntityTrait>(tx: &Tx, rows: Select<E>, now: Time
 
 /// Leases these locked rows until `until`, and counts the attempt.
 pub(super) async fn lease<E: EntityTrait>(tx: &Tx, ids: &[Uuid], until: Timestamp) -> Result<(), Error> {
-    let update = E::update_many().col_expr("attempts", Expr::col("attempts").add(1));
-    update.col_expr("next_at", until.into()).filter(Expr::col("id").is_in(ids.iter().copied())).exec(&**tx).await?;
+    lease_statement::<E>(ids, until).exec(&**tx).await?;
     Ok(())
+}
+
+pub(super) fn lease_statement<E: EntityTrait>(ids: &[Uuid], until: Timestamp) -> UpdateMany<E> {
+    let update = E::update_many().col_expr("attempts", Expr::col("attempts").add(1));
+    update.col_expr("next_at", until.into()).filter(Expr::col("id").is_in(ids.iter().copied()))
 }
 
 /// Delays the due rows among `rows` until `until`, without counting an attempt.

@@ -68,6 +68,7 @@ pub mod service_accounts;
 pub mod sessions;
 pub mod setup_links;
 pub mod signing;
+pub mod slack;
 mod statements;
 pub mod superseding;
 pub mod teams;

@@ -8,11 +8,12 @@
 //! | any event | updates of open pages and waiting pipelines | the commit |
 //! | a freeze, a schedule or a run | approved requests check whether they wait | [`upkeep`](crate::requests::upkeep) |
 //! | an event of a request | notifications, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
+//! | an alert, a notification, an event of a request | direct messages in Slack, and their updates | [`outbox::SlackMessages`](crate::outbox::SlackMessages) |
 //! | an event of a request | its execution starts, ends or is withdrawn | [`outbox::Executions`](crate::outbox::Executions) |
 
 use super::notifications::{self, OutcomeActors};
 use super::requests::LoadedRequest;
-use super::{Tx, alerts, deliveries, executions, waits};
+use super::{Tx, alerts, deliveries, executions, slack, waits};
 use crate::Error;
 use governance::Facts;
 use governance::event::Event;
@@ -50,6 +51,9 @@ pub(super) async fn on_request_outcome(
     facts: &Facts,
 ) -> Result<bool, Error> {
     let previous = before.map(|loaded| &loaded.request);
+    if let (Some(_), Some(event)) = (previous, outcome.events().last()) {
+        slack::queue::updates_after_change(tx, organization, &outcome.request, event.at).await?;
+    }
     notifications::notify(tx, organization, previous, outcome, event_ids, acting, facts).await?;
     executions::sync_with_request(tx, organization, before, outcome, facts).await
 }

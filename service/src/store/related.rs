@@ -86,7 +86,7 @@ fn select(filter: Expr, now: Expr) -> SelectStatement {
     let mut query = Query::select();
     query.column((requests::Entity, requests::Column::Id)).from(requests::Entity).and_where(filter);
     superseding::join_superseding_request(&mut query, now);
-    let review = [C::MemberId, C::Verdict, C::Comment, C::At, C::Confirmed, C::OnBehalfOf];
+    let review = [C::MemberId, C::Verdict, C::Comment, C::At, C::Confirmed, C::OnBehalfOf, C::Via];
     query
         .columns(review.map(|column| (reviews::Entity, column)))
         .left_join(reviews::Entity, joins_request(C::RequestId));
@@ -113,6 +113,7 @@ fn review_from_row(row: &QueryResult) -> Result<Option<Review>, Error> {
     let verdict: String = row.try_get_by("verdict")?;
     let confirmed: Option<String> = row.try_get_by("confirmed")?;
     let on_behalf_of: Option<Uuid> = row.try_get_by("on_behalf_of")?;
+    let via: Option<String> = row.try_get_by("via")?;
     Ok(Some(Review {
         by: MemberId(by),
         on_behalf_of: on_behalf_of.map(MemberId),
@@ -120,5 +121,6 @@ fn review_from_row(row: &QueryResult) -> Result<Option<Review>, Error> {
         comment: row.try_get_by("comment")?,
         at: row.try_get_by("at")?,
         confirmed: confirmed.as_deref().map(json::parse_variant).transpose()?,
+        via: via.as_deref().map(json::parse_variant).transpose()?,
     }))
 }

@@ -387,6 +387,7 @@ async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<()
             at: Set(review.at),
             confirmed: Set(review.confirmed.map(|factor| factor.word().to_owned())),
             on_behalf_of: Set(review.on_behalf_of.map(|id| id.0)),
+            via: Set(review.via.map(|channel| channel.word().to_owned())),
         };
         reviews::Entity::insert(row).exec_without_returning(&**tx).await?;
     }

@@ -40,11 +40,11 @@ impl Webhook {
         self.url.parse().map(|url: Endpoint| self.chat.resolve(&url)).or_internal()
     }
 
-    /// Returns the URL to show to users. For a Slack webhook, that's only the host, because the rest is a secret.
+    /// Returns the URL to show to users. For a chat webhook, that's only the host, because the rest is a secret.
     pub fn display_url(&self) -> String {
         match self.format {
             Format::Standard => self.url.clone(),
-            Format::Slack => self.url.parse::<Endpoint>().map(|url| url.masked()).unwrap_or_default(),
+            Format::Slack | Format::Teams => self.url.parse::<Endpoint>().map(|url| url.masked()).unwrap_or_default(),
         }
     }
 }

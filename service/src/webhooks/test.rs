@@ -4,7 +4,7 @@ use super::{begin_authorized_write, views};
 use crate::store::{deliveries, organizations, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
-use messages::outgoing::{Format, slack, test_event};
+use messages::outgoing::{Format, slack, teams, test_event};
 use messages::webhooks::DeliveryView;
 
 /// Queues a test delivery, and returns it so that the caller can follow its result. Records no event in the audit log.
@@ -20,6 +20,7 @@ pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<Del
     let body = |id| match webhook.format {
         Format::Standard => test_event(id, now, &webhook.name, &organization, system.base_url()).to_string(),
         Format::Slack => slack::test_message(&webhook.name, &organization, system.base_url(), chat).to_string(),
+        Format::Teams => teams::test_message(&webhook.name, &organization, system.base_url()).to_string(),
     };
     let delivery = deliveries::enqueue_test(&tx, caller.organization, id, body, now).await?;
     let view = views::delivery_views(&tx, &webhook, vec![delivery]).await?.pop();

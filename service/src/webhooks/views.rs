@@ -27,7 +27,7 @@ pub(super) async fn webhook_views(
         name: webhook.name,
         events: webhook.events.patterns(),
         cdevents: (!webhook.format.is_chat()).then_some(webhook.cdevents),
-        chat: webhook.format.is_chat().then_some(webhook.chat),
+        chat: webhook.format.has_chat_apps().then_some(webhook.chat),
         enabled: webhook.enabled,
         disabled_because: webhook.disabled_because,
         created_at: webhook.created_at,

@@ -89,6 +89,7 @@ impl History<'_> {
                 at: Set(opened_at + TimeDelta::hours(1)),
                 confirmed: Set(None),
                 on_behalf_of: Set(None),
+                via: Set(None),
             });
         }
     }

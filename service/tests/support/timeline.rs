@@ -113,6 +113,7 @@ fn sample_event(newer_count: i64) -> Happening {
             comment: "Looks right".into(),
             on_behalf_of: None,
             confirmed: None,
+            via: None,
         },
         3 => Happening::RequestApproved { basis: Basis::Quorum },
         4 => Happening::RequestSucceeded { detail: "rolled out".into(), executor: None },

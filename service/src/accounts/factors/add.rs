@@ -1,7 +1,7 @@
 //! Adds passkeys and authenticator apps.
 
 use super::passkey::{self, NewPasskey, RelyingParty, invalid_passkey_error};
-use super::{FactorActor, Proof, codes, record_and_notify, require_recent_proof};
+use super::{FactorActor, Proof, codes, lock_for_change, record_and_notify, require_recent_proof};
 use crate::store::factors::{self, StoredFactor};
 use crate::store::logins;
 use crate::{Error, System, input};
@@ -110,7 +110,7 @@ pub async fn add_app(
 
 async fn insert_factor(system: &System, proof: Option<Proof>, new: StoredFactor) -> Result<AddedFactor, Error> {
     let tx = system.store.write().await?;
-    let existing = factors::list_for_update(&tx, new.login).await?;
+    let existing = lock_for_change(&tx, new.login).await?;
     require_recent_proof(proof, !existing.is_empty(), system.now())?;
     if existing.len() >= MAX_FACTORS_PER_LOGIN {
         return Err(Error::Conflict(t!(second_factor.too_many, most = MAX_FACTORS_PER_LOGIN)));

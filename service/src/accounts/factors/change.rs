@@ -1,7 +1,7 @@
 //! Renames and removes second factors, and renews recovery codes.
 
 use super::add::validate_factor_name;
-use super::{FactorActor, Proof, codes, record_and_notify, require_recent_proof};
+use super::{FactorActor, Proof, codes, lock_for_change, record_and_notify, require_recent_proof};
 use crate::store::{Tx, factors, logins};
 use crate::{Error, System, input};
 use governance::FieldErrors;
@@ -21,7 +21,7 @@ pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Re
 #[tracing::instrument(skip_all)]
 pub async fn remove(system: &System, login: LoginId, proof: Option<Proof>, id: Uuid) -> Result<(), Error> {
     let tx = system.store.write().await?;
-    let existing = factors::list_for_update(&tx, login).await?;
+    let existing = lock_for_change(&tx, login).await?;
     require_recent_proof(proof, !existing.is_empty(), system.now())?;
     let factor = existing.iter().find(|existing| existing.id == id).ok_or(Error::NotFound(t!(errors.second_factor)))?;
     delete_and_record(&tx, system, factor, FactorActor::Owner).await?;
@@ -62,7 +62,7 @@ pub(in crate::accounts) async fn remove_all_on_takeover(tx: &Tx, system: &System
 }
 
 async fn delete_all_and_record(tx: &Tx, system: &System, login: LoginId, actor: FactorActor) -> Result<usize, Error> {
-    let existing = factors::list_for_update(tx, login).await?;
+    let existing = lock_for_change(tx, login).await?;
     for factor in &existing {
         delete_and_record(tx, system, factor, actor).await?;
     }
@@ -76,7 +76,7 @@ async fn delete_all_and_record(tx: &Tx, system: &System, login: LoginId, actor: 
 #[tracing::instrument(skip_all)]
 pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option<Proof>) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
-    if factors::list_for_update(&tx, login).await?.is_empty() {
+    if lock_for_change(&tx, login).await?.is_empty() {
         return Err(Error::Conflict(t!(second_factor.add_one_first).to_owned()));
     }
     require_recent_proof(proof, true, system.now())?;

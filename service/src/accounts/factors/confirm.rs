@@ -1,7 +1,7 @@
 //! Authenticates users with a second factor.
 
 use super::passkey::{self, PasskeyUse, RelyingParty, UserVerification, invalid_passkey_error, user_handle};
-use super::{FactorActor, codes, record_and_notify, wrong_codes};
+use super::{FactorActor, codes, lock_for_change, record_and_notify, wrong_codes};
 use crate::accounts::login::memberships;
 use crate::accounts::recovery::required_provider;
 use crate::accounts::{SignedIn, password};
@@ -109,6 +109,7 @@ pub async fn verify_second_step(
     };
     system.login_attempts().count_second_factor(login)?;
     let tx = system.store.write().await?;
+    lock_for_change(&tx, login).await?;
     wrong_codes::check_limit(&tx, system, login).await?;
     if !factors::consume_recovery_code(&tx, login, &codes::fingerprint(code)).await? {
         wrong_codes::record_and_commit(tx, system, login).await?;

@@ -162,6 +162,17 @@ pub async fn memberships_not_requiring_factor(system: &System, login: LoginId) -
     Ok(accessible)
 }
 
+/// Locks a login and returns its factors. Its organizations are locked first, because [`record_and_notify`] needs them
+/// and other writers lock in that order.
+async fn lock_for_change(tx: &Tx, login: LoginId) -> Result<Vec<factors::StoredFactor>, Error> {
+    let mut memberships = members::memberships(tx, login).await?;
+    memberships.sort_by_key(|membership| membership.organization.id);
+    for membership in memberships {
+        organizations::lock(tx, membership.organization.id).await?;
+    }
+    factors::list_for_update(tx, login).await
+}
+
 /// Records an event in the audit log of each of the login's organizations. If the user is the actor, they get one
 /// email, because someone else could have acted as them. If the server administrator is the actor, the user gets an
 /// alert.

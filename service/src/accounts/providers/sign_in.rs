@@ -264,6 +264,7 @@ async fn take_over_unverified_login(tx: &Tx, system: &System, provider: &Provide
         let message = t!(single_sign_on.link_first, email, provider = name);
         return Err(Error::Conflict(message));
     }
+    crate::slack::unlink_login(tx, system, login.id).await?;
     logins::set_password(tx, login, "").await?;
     factors::remove_all_on_takeover(tx, system, login.id).await?;
     providers::unlink_all(tx, login.id).await?;

@@ -33,6 +33,7 @@ pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Re
     let now = system.now();
     let tx = system.store.write().await?;
     let (link, login) = find_valid_link(&tx, system, secret).await?;
+    crate::slack::unlink_login(&tx, system, login.id).await?;
     if !logins::set_password(&tx, &login, &hash).await? {
         return Err(Error::Conflict(t!(accounts.password_just_reset).to_owned()));
     }

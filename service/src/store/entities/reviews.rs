@@ -16,6 +16,8 @@ pub struct Model {
     pub confirmed: Option<String>,
     /// The member for whom the reviewer acted as a delegate.
     pub on_behalf_of: Option<Uuid>,
+    /// The chat app in which the review was submitted.
+    pub via: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

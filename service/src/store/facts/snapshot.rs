@@ -9,7 +9,7 @@
 
 use super::queries;
 use crate::store::entities::organizations as rows;
-use crate::store::{Tx, break_glass, executors, mails, members, notifications, organizations, tokens, webhooks};
+use crate::store::{Tx, break_glass, executors, mails, members, notifications, organizations, slack, tokens, webhooks};
 use crate::{Caller, Error};
 use governance::break_glass::Session;
 use governance::event::NotificationKind;
@@ -40,6 +40,7 @@ pub struct CachedFacts {
     pub(in crate::store) muted: OptOuts,
     /// The members who turned off emails for each kind of notification.
     pub(in crate::store) email_opt_outs: OptOuts,
+    pub(in crate::store) has_slack: bool,
     /// The API tokens that aren't revoked.
     pub(in crate::store) tokens: BTreeSet<TokenId>,
 }
@@ -81,6 +82,7 @@ pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<Cach
         webhooks: webhooks::load_subscriptions(tx, organization).await?,
         muted: notifications::load_muted(tx, organization).await?,
         email_opt_outs: mails::load_email_opt_outs(tx, organization).await?,
+        has_slack: slack::connections::find(tx, organization).await?.is_some(),
         tokens: tokens::load_unrevoked_ids(tx, organization).await?,
     })
 }

@@ -23,7 +23,7 @@ pub use settings::{
 };
 
 use super::entities::{events, notifications};
-use super::{MAX_ROWS_PER_STATEMENT, Tx, mails};
+use super::{MAX_ROWS_PER_STATEMENT, Tx, mails, slack};
 use crate::blocking::blocking_if_many_members;
 use crate::{Error, OrInternal};
 use governance::audience::{AwaitedApprovers, audience};
@@ -154,6 +154,10 @@ pub async fn sync_waiting(
     ended: bool,
 ) -> Result<(), Error> {
     tx.mark_changed(request_key.organization);
+    // An event has updated the messages already (`reactions.rs`).
+    if cause.event.is_none() {
+        slack::queue::updates_of_request(tx, request_key, cause.at).await?;
+    }
     let limit = u64::try_from(MAX_INLINE_RECIPIENTS + 1).or_internal()?;
     let open = match waiting.on.len() {
         ..=MAX_INLINE_RECIPIENTS => members_with_open_notification(tx, request_key.request, None, limit).await?,
@@ -210,7 +214,7 @@ async fn sync_waiting_now(
 }
 
 /// Inserts or resets a notification for each recipient. If a recipient's flag is `true`, they already know, so the
-/// notification is stored as read and isn't emailed.
+/// notification is stored as read and isn't sent.
 pub async fn upsert(
     tx: &Tx,
     request_key: RequestKey,
@@ -232,6 +236,7 @@ pub async fn upsert(
     };
     let recipients: Vec<(MemberId, bool)> = recipients.into_iter().collect();
     let fresh = recipients.iter().filter(|(_, known)| !known).map(|(member, _)| *member).collect();
+    slack::queue::notification(tx, request_key, kind, &fresh, cause.at).await?;
     mails::enqueue_notification(tx, request_key, kind, fresh, cause).await?;
     let rows: Vec<_> = recipients.into_iter().map(row).collect();
     tx.mark_changed(request_key.organization);

@@ -49,7 +49,7 @@ pub(super) async fn leave_groups(sync: MemberSync<'_>, member: &Member) -> Resul
         .await
 }
 
-/// Deactivates a member, and permanently ends their delegations, API tokens and sessions.
+/// Deactivates a member, and permanently ends their delegations, API tokens, Slack link and sessions.
 pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
     let MemberSync { tx, system, organization, roster, .. } = sync;
     let Member { id, name, .. } = member;
@@ -64,7 +64,7 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
         sync.log(name, Happening::MemberDeactivated).await?;
         delegations::end_all_for_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
-    revoke_tokens(sync, *id).await?;
+    revoke_credentials(sync, *id).await?;
     // A browser session serves all of a login's organizations, and can no longer open this one. So delete sessions only
     // if the login has no active membership left.
     let login = logins::for_member(tx, *id).await?.id;
@@ -75,22 +75,23 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
     Ok(())
 }
 
-/// Ends the sessions and API tokens of the last owner, who can't be deactivated, and records the attempt.
+/// Ends the sessions, API tokens and Slack link of the last owner, who can't be deactivated, and records the attempt.
 pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Result<(), Error> {
     let name = sync.roster.member_name(id);
     let change = t!(single_sign_on.logged_out_last_owner, name);
     sync.log_change(name, change).await?;
-    revoke_tokens(sync, id).await?;
+    revoke_credentials(sync, id).await?;
     let login = logins::for_member(sync.tx, id).await?.id;
     sessions::delete_all_for_login(sync.tx, login, None).await
 }
 
-async fn revoke_tokens(sync: MemberSync<'_>, member: MemberId) -> Result<(), Error> {
-    let MemberSync { tx, system, organization, .. } = sync;
+/// Revokes what acts as the member without a login: their API tokens and their Slack link.
+async fn revoke_credentials(sync: MemberSync<'_>, member: MemberId) -> Result<(), Error> {
+    let MemberSync { tx, system, organization, roster, .. } = sync;
     for token in tokens::usable_for_member(tx, organization, member, system.now()).await? {
         tokens::revoke(tx, token.id, system.now()).await?;
         let subject = t!(subjects.token, name = token.name);
         events::record_as(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
     }
-    Ok(())
+    crate::slack::remove_link(tx, system, organization, Actor::System, member, roster.member_name(member)).await
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::builder::FalseyValueParser;
 use clap::{Args, Parser, Subcommand, ValueEnum};
-use messages::outgoing::AllowedNetwork;
+use messages::outgoing::{AllowedNetwork, Endpoint};
 use secrecy::{ExposeSecret, SecretString};
 
 use crate::outgoing::Proxies;
@@ -172,6 +172,9 @@ pub struct Config {
     #[arg(long, env = "COUNTERSIGN_WEBHOOK_NO_PROXY", global = true)]
     #[arg(help = t!(help.webhook_no_proxy))]
     pub webhook_no_proxy: Option<String>,
+    #[arg(long, env = "COUNTERSIGN_SLACK_API_URL", default_value = "https://slack.com/api", global = true)]
+    #[arg(help = t!(help.slack_api_url))]
+    pub slack_api_url: Endpoint,
     #[arg(long, env = "LEPTOS_SITE_ROOT", global = true)]
     #[arg(help = t!(help.site_root))]
     pub site_root: Option<PathBuf>,
@@ -292,6 +295,13 @@ impl Config {
 
     fn configured_url(&self) -> Option<&PublicUrl> {
         self.public_url.as_ref().filter(|url| !url.is_empty())
+    }
+
+    /// Returns the proxy settings for Slack: those for webhooks if they name a proxy, or else the environment's.
+    pub fn slack_proxies(&self) -> Proxies {
+        let is_set = self.webhook_proxy.as_ref().is_some_and(|proxy| !proxy.expose_secret().trim().is_empty());
+        // An invalid webhook proxy stops the start.
+        if is_set { self.webhook_proxies().unwrap_or_default() } else { Proxies::from_env() }
     }
 
     /// Returns the proxy settings for webhooks and executors.

@@ -25,6 +25,7 @@ mod scim;
 pub mod sessions;
 pub mod single_sign_on;
 pub mod site;
+pub mod slack;
 pub mod state;
 pub mod tls;
 pub mod web;

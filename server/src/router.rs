@@ -22,7 +22,7 @@ use crate::web::{
     account, base_path, files, forms, headers, health, live, manual, outage, pages, payload, shortcuts, single_sign_on,
     theme,
 };
-use crate::{admission, auth, metrics, rest, scim, sessions};
+use crate::{admission, auth, metrics, rest, scim, sessions, slack};
 
 /// The size limit for HTTP bodies that carry a payload. Fits a maximum-size payload and its previous version
 /// (`before`), plus 1 MiB for other fields. Form and JSON encoding can each triple the size of a character.
@@ -52,6 +52,7 @@ pub fn router(state: AppState) -> Router {
         .route("/healthz", get(health::liveness))
         .route("/readyz", get(health::readiness))
         .route(&admission::route(), post(admission::review))
+        .route(&slack::http::route(), post(slack::http::receive))
         .nest(scim::PATH, scim::router())
         .merge(manual::file_routes())
         .nest_service("/pkg", files::serve_built_assets(&state.options))

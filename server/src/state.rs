@@ -16,6 +16,7 @@ use crate::outgoing::Proxies;
 use crate::outgoing::connections::{EgressClient, UnresolvedHostPolicy};
 use crate::single_sign_on::SignOnProviders;
 use crate::site;
+use crate::slack::{SlackApp, SlackClient};
 
 /// The server's shared state. Cheap to clone.
 #[derive(Clone, Debug, FromRef)]
@@ -31,6 +32,7 @@ pub struct AppState {
     pub sign_on: SignOnProviders,
     /// Verifies the ID tokens of pipeline jobs.
     pub id_tokens: JobTokenVerifier,
+    pub slack: SlackApp,
     /// The demo accounts that the login page offers. Empty outside demo mode.
     #[from_ref(skip)]
     pub demo: Arc<DemoLogins>,
@@ -43,7 +45,10 @@ impl AppState {
         let unresolved =
             if system.egress().is_empty() { UnresolvedHostPolicy::AllowHttps } else { UnresolvedHostPolicy::Allow };
         let code_hosts = EgressClient::new(system.egress(), Proxies::from_env(), unresolved);
+        let slack = SlackClient::new(&config, system.egress());
+        let system = system.with_slack(Arc::new(slack.clone()));
         Self {
+            slack: SlackApp::new(slack),
             options: site::leptos_options(&config),
             config: Arc::new(config),
             metrics: Metrics::new(system.clone()),

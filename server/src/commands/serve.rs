@@ -61,7 +61,8 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
     shut_down_on_signal(shutdown.clone())?;
     let address = state.config.public_url();
     start_metrics_server(&state).await?;
-    let workers = workers::start(&state.system, sender, mailer, state.config.payload_exports.clone(), &shutdown);
+    let exports = state.config.payload_exports.clone();
+    let workers = workers::start(&state.system, sender, mailer, &state.slack, exports, &shutdown);
 
     let service = router(state).into_make_service_with_connect_info::<SocketAddr>();
     let server = axum::serve(listener, service).with_graceful_shutdown(shutdown.clone().cancelled_owned());

@@ -77,17 +77,31 @@ impl SchemeClients {
 impl EgressClient {
     /// Creates a client that can reach the public internet and the networks in `allow`.
     pub fn new(allow: &[AllowedNetwork], proxies: Proxies, unresolved: UnresolvedHostPolicy) -> Self {
+        Self::with_options(allow, proxies, unresolved, |client| client)
+    }
+
+    /// Like [`new`](Self::new), but without HTTP/2, whose connections can't be upgraded to a WebSocket.
+    pub fn for_websockets(allow: &[AllowedNetwork], proxies: Proxies, unresolved: UnresolvedHostPolicy) -> Self {
+        Self::with_options(allow, proxies, unresolved, ClientBuilder::http1_only)
+    }
+
+    fn with_options(
+        allow: &[AllowedNetwork],
+        proxies: Proxies,
+        unresolved: UnresolvedHostPolicy,
+        configure: fn(ClientBuilder) -> ClientBuilder,
+    ) -> Self {
         let allow: Arc<[AllowedNetwork]> = allow.into();
         let (networks, by_scheme) = (allow.clone(), proxies.clone());
         let direct = SchemeClients::new(move |client, is_https| {
             let names = FilteringResolver { scheme: if is_https { "https" } else { "http" }, allow: networks.clone() };
-            Ok(client.dns_resolver(Arc::new(names)))
+            Ok(configure(client).dns_resolver(Arc::new(names)))
         });
         let proxied = SchemeClients::new(move |client, is_https| {
             by_scheme
                 .for_scheme(is_https)
                 .into_iter()
-                .try_fold(client, |client, url| Ok(client.proxy(Proxy::all(url.clone())?)))
+                .try_fold(configure(client), |client, url| Ok(client.proxy(Proxy::all(url.clone())?)))
         });
         Self { direct, proxied, allowed_networks: allow, proxies, unresolved_policy: unresolved }
     }

@@ -1,4 +1,4 @@
-//! Outgoing HTTP, for webhooks, executors and single sign-on providers.
+//! Outgoing HTTP, for webhooks, executors, Slack and single sign-on providers.
 //!
 //! `messages::outgoing` and `governance::execution` build and sign the messages, and interpret the responses.
 //! `service::outbox` stores the queue and the results.

@@ -20,11 +20,11 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(15);
 /// The time limit for reading the response body. The status decides the result even if the body never arrives.
 const BODY_READ_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Returns the request's content type: CloudEvents in structured mode, or plain JSON for Slack.
+/// Returns the request's content type: CloudEvents in structured mode, or plain JSON for chats.
 const fn media_type(format: Format) -> &'static str {
     match format {
         Format::Standard => "application/cloudevents+json; charset=utf-8",
-        Format::Slack => "application/json; charset=utf-8",
+        Format::Slack | Format::Teams => "application/json; charset=utf-8",
     }
 }
 
@@ -72,7 +72,9 @@ impl<M: HttpMessage + Sync> Transport<M> for HttpSender {
                 let retry_after = retry_after.map(str::to_owned);
                 let body = read_body_prefix(response).await;
                 let outcome = match outgoing.format {
-                    Format::Standard => DeliveryOutcome::from_response(status, retry_after.as_deref(), system.now()),
+                    Format::Standard | Format::Teams => {
+                        DeliveryOutcome::from_response(status, retry_after.as_deref(), system.now())
+                    }
                     Format::Slack => slack::classify_response(status, retry_after.as_deref(), &body, system.now()),
                 };
                 (outcome, Some(status), body)

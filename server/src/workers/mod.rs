@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use service::accounts::sessions;
 use service::directory::erasure;
-use service::outbox::{AccountMails, Executions, Mails, Outbox, Webhooks};
+use service::outbox::{AccountMails, Executions, Mails, Outbox, SlackMessages, Webhooks};
 use service::{Error, System, audit, cluster_gates, insights, live, notifications, requests};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
@@ -17,6 +17,7 @@ use tracing::Instrument;
 
 use crate::mail::Mailer;
 use crate::outgoing::HttpSender;
+use crate::slack::SlackApp;
 use outbox::Transport;
 
 const SECOND: u64 = 1;
@@ -31,6 +32,7 @@ pub fn start(
     system: &System,
     sender: HttpSender,
     mailer: Option<Mailer>,
+    slack: &SlackApp,
     exports: Option<PathBuf>,
     shutdown: &CancellationToken,
 ) -> JoinSet<()> {
@@ -55,8 +57,10 @@ pub fn start(
     workers.spawn_outbox(AccountMails, mailer.as_ref());
     workers.spawn_outbox(Mails::Urgent, mailer.as_ref());
     workers.spawn_outbox(Mails::Ordinary, mailer.as_ref());
+    workers.spawn_outbox(SlackMessages, Some(slack.client()));
 
     let WorkerSet { mut tasks, system, shutdown } = workers;
+    tasks.spawn(slack.clone().run(system.clone(), shutdown.clone()));
     tasks.spawn(async move { shutdown.run_until_cancelled(run_relay(&system)).await.unwrap_or_default() });
     tasks
 }

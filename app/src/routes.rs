@@ -6,7 +6,7 @@ use leptos_router::path;
 
 use crate::pages::accounts::{
     AccountPage, AuthenticatorPage, ForgotPasswordPage, InvitationPage, LoginLinkPage, LoginPage, RecoveryCodesPage,
-    ResetPasswordPage, SetupPage, VerifyEmailPage,
+    ResetPasswordPage, SetupPage, SlackLinkPage, VerifyEmailPage,
 };
 use crate::pages::approvals::{BulkPage, InboxPage, RequestPage};
 use crate::pages::audit::{AuditPage, VerifyExportPage};
@@ -26,7 +26,7 @@ use crate::pages::settings::{
     DeliveryPage, EmailPage, EnvironmentPage, InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage,
     NewOrgRolePage, NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage,
     OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage,
-    SingleSignOnPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
+    SingleSignOnPage, SlackPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -75,6 +75,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/invitations/:secret") view=InvitationPage/>
                 <Route path=path!("/account") view=AccountPage/>
                 <Route path=path!("/account/email/:secret") view=VerifyEmailPage/>
+                <Route path=path!("/account/slack/:secret") view=SlackLinkPage/>
                 <Route path=path!("/account/authenticator") view=AuthenticatorPage/>
                 <Route path=path!("/account/recovery-codes") view=RecoveryCodesPage/>
                 <Route path=path!("/settings") view=SettingsPage/>
@@ -106,6 +107,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/service-accounts/new") view=NewServiceAccountPage/>
                 <Route path=path!("/settings/service-accounts/ids") view=CodeHostIdsPage/>
                 <Route path=path!("/settings/service-accounts/:id") view=ServiceAccountPage/>
+                <Route path=path!("/settings/slack") view=SlackPage/>
                 <Route path=path!("/settings/webhooks") view=WebhooksPage/>
                 <Route path=path!("/settings/webhooks/new") view=NewWebhookPage/>
                 <Route path=path!("/settings/webhooks/:id") view=WebhookPage/>

@@ -60,6 +60,7 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/insights.md" => t!(manual.insights),
         "docs/notifications.md" => t!(manual.notifications),
         "docs/email.md" => t!(manual.email),
+        "docs/slack-app.md" => t!(manual.slack_app),
         "docs/slack.md" => t!(manual.slack),
     }
     t!(manual.group_connect) => {

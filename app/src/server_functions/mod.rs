@@ -48,6 +48,8 @@ pub mod service_accounts;
 #[cfg(feature = "ssr")]
 pub mod single_sign_on;
 #[cfg(feature = "ssr")]
+pub mod slack;
+#[cfg(feature = "ssr")]
 pub mod teams;
 #[cfg(feature = "ssr")]
 pub mod tokens;

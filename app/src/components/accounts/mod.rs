@@ -12,6 +12,7 @@ mod qr_code;
 mod second_factor_fields;
 mod sessions;
 mod shortcuts_card;
+mod slack_card;
 mod step_up;
 mod theme_card;
 
@@ -27,5 +28,6 @@ pub use qr_code::QrCode;
 pub use second_factor_fields::{SecondFactorFields, code_label};
 pub use sessions::{LoginSessionRow, SessionsCard};
 pub use shortcuts_card::ShortcutsCard;
+pub use slack_card::SlackCard;
 pub use step_up::StepUp;
 pub use theme_card::ThemeCard;

@@ -14,13 +14,16 @@ use crate::server_functions::notifications::SetNotificationPreferences;
 
 const ZONE_LIST_ID: &str = "quiet-zones";
 
-/// A form to choose the kinds of notification. If the server sends email, it also offers email per kind and quiet
-/// hours.
+/// A form to choose the kinds of notification. It also offers email per kind if the server sends email, and quiet
+/// hours if email or Slack could disturb.
 #[component]
 pub fn NotificationPreferencesCard(
     preferences: NotificationPreferences,
     /// Whether the server is configured to send email.
     can_send_mail: bool,
+    /// Whether the organization has a Slack app.
+    #[prop(optional)]
+    has_slack: bool,
     /// The organization's time zone.
     zone: String,
 ) -> impl IntoView {
@@ -43,7 +46,7 @@ pub fn NotificationPreferencesCard(
                 second_selected=by_mail
                 hint=t!(notifications.also_by_email_hint)
             />
-            <QuietHoursFields form quiet=preferences.quiet_hours zone />
+            <input type="hidden" name="mail" value="true" />
         }
         .into_any()
     } else {
@@ -59,6 +62,7 @@ pub fn NotificationPreferencesCard(
             <Form action={form::action::<SetNotificationPreferences>()}>
                 <ErrorSummary errors=form.problems(&FIELD_LABELS) />
                 {fields}
+                {(can_send_mail || has_slack).then(|| view! { <QuietHoursFields form quiet=preferences.quiet_hours zone /> })}
                 <div class="actions"><Button>{t!(notifications.save)}</Button></div>
             </Form>
         </Card>
@@ -71,7 +75,7 @@ const FIELD_LABELS: [(&str, &str); 3] = [
     ("quietZone", t!(notifications.quiet_zone)),
 ];
 
-/// Fields for the hours in which no email is sent. A hidden field tells the form handler that email options were shown.
+/// Fields for the hours without emails and Slack messages. A hidden field tells the form handler that they were shown.
 #[component]
 fn QuietHoursFields(
     form: FormHandle,
@@ -86,7 +90,7 @@ fn QuietHoursFields(
     let zone = form.value("quietZone", &quiet.map_or(zone, |quiet| quiet.timezone));
     let hours = || (0..24).map(|hour| Choice::new(hour.to_string(), format!("{hour:02}:00"))).collect::<Vec<_>>();
     view! {
-        <input type="hidden" name="mail" value="true" />
+        <input type="hidden" name="quiet" value="true" />
         <FormRow>
             <Field name="quietFrom" label=t!(notifications.quiet_from) error=form.error("quietFrom")>
                 <Select choices=hours() selected=from blank=t!(notifications.quiet_not_set) />

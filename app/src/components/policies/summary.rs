@@ -55,6 +55,7 @@ pub fn PolicySummary(policy: PolicyView) -> impl IntoView {
                 <Fact term=t!(policies.reason)>{reason}</Fact>
                 <Fact term=t!(policies.requester)>{self_approval}</Fact>
                 {body.require_step_up.then(|| view! { <Fact term=t!(policies.approvers)>{t!(policies.approvers_confirm)}</Fact> })}
+                {body.allow_chat_approval.then(|| view! { <Fact term=t!(policies.slack)>{if body.require_step_up { t!(policies.can_reject_in_slack) } else { t!(policies.can_decide_in_slack) }}</Fact> })}
                 {body.allow_delegates.then(|| view! { <Fact term=t!(policies.delegates)>{t!(policies.delegates_can_approve)}</Fact> })}
                 <Fact term=t!(policies.unknown_starter)>{unknown}</Fact>
                 {policy.reminders_say.map(|text| view! { <Fact term=t!(policies.reminders)>{capital(&text)}</Fact> })}

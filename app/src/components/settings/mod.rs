@@ -25,6 +25,7 @@ mod retention;
 mod same_names;
 mod section;
 mod service_account;
+pub mod slack;
 mod token;
 pub mod webhooks;
 

@@ -18,6 +18,7 @@ pub enum SettingsSection {
     Actions,
     Tokens,
     ServiceAccounts,
+    Slack,
     Webhooks,
     Email,
     Organization,
@@ -36,6 +37,7 @@ impl SettingsSection {
         Self::Actions,
         Self::Tokens,
         Self::ServiceAccounts,
+        Self::Slack,
         Self::Webhooks,
         Self::Email,
         Self::Organization,
@@ -60,7 +62,9 @@ impl SettingsSection {
                 t!(settings.people_group)
             }
             Self::Projects | Self::Clusters | Self::Actions => t!(settings.resources_group),
-            Self::Tokens | Self::ServiceAccounts | Self::Webhooks | Self::Email => t!(settings.integrations_group),
+            Self::Tokens | Self::ServiceAccounts | Self::Slack | Self::Webhooks | Self::Email => {
+                t!(settings.integrations_group)
+            }
             Self::Organization => t!(settings.organization_group),
         }
     }
@@ -71,7 +75,7 @@ impl SettingsSection {
             Self::Invitations => &[Permission::MembersManage],
             Self::Tokens => &[Permission::TokensManage],
             Self::ServiceAccounts => &[Permission::MembersManage, Permission::TokensManage],
-            Self::SingleSignOn | Self::Webhooks | Self::Email => &[Permission::OrganizationManage],
+            Self::SingleSignOn | Self::Slack | Self::Webhooks | Self::Email => &[Permission::OrganizationManage],
             _ => &[],
         }
     }
@@ -88,6 +92,7 @@ impl SettingsSection {
             Self::Actions => t!(settings.actions),
             Self::Tokens => t!(settings.tokens),
             Self::ServiceAccounts => t!(settings.service_accounts),
+            Self::Slack => t!(settings.slack),
             Self::Webhooks => t!(settings.webhooks),
             Self::Email => t!(settings.email),
             Self::Organization => t!(settings.organization),
@@ -106,6 +111,7 @@ impl SettingsSection {
             Self::Actions => "/settings/actions",
             Self::Tokens => "/settings/tokens",
             Self::ServiceAccounts => "/settings/service-accounts",
+            Self::Slack => "/settings/slack",
             Self::Webhooks => "/settings/webhooks",
             Self::Email => "/settings/email",
             Self::Organization => "/settings/organization",
@@ -124,6 +130,7 @@ impl SettingsSection {
             Self::Actions => Glyph::Zap,
             Self::Tokens => Glyph::KeyRound,
             Self::ServiceAccounts => Glyph::Terminal,
+            Self::Slack => Glyph::MessageSquare,
             Self::Webhooks => Glyph::Webhook,
             Self::Email => Glyph::Mail,
             Self::Organization => Glyph::Building2,
@@ -142,6 +149,7 @@ impl SettingsSection {
             Self::Actions => t!(settings.actions_description),
             Self::Tokens => t!(settings.tokens_description),
             Self::ServiceAccounts => t!(settings.service_accounts_description),
+            Self::Slack => t!(settings.slack_description),
             Self::Webhooks => t!(settings.webhooks_description),
             Self::Email => t!(settings.email_description),
             Self::Organization => t!(settings.organization_description),

@@ -16,12 +16,13 @@ use service::accounts::providers::{ProviderLinkStatus, linked};
 use service::accounts::sessions::{Record, key, list_of_login};
 use service::delegations::{self, OwnDelegations};
 use service::notifications::preferences;
+use service::slack::{self, OwnSlack};
 use words::view;
 
 use super::second_factors::SecondFactors;
 use crate::components::accounts::{
     DelegationCard, EmailCard, FactorsCard, LinkedAccountsCard, LoginSessionRow, NewLoginsCard, SessionsCard,
-    ShortcutsCard, ThemeCard, VerifiedBadge,
+    ShortcutsCard, SlackCard, ThemeCard, VerifiedBadge,
 };
 use crate::components::notifications::NotificationPreferencesCard;
 use crate::components::shell::{Shortcuts, Theme};
@@ -43,6 +44,7 @@ struct AccountPageData {
     delegations: OwnDelegations,
     effective_delegators: BTreeSet<MemberId>,
     notification_preferences: NotificationPreferences,
+    slack: Option<OwnSlack>,
     can_send_mail: bool,
     moment: Moment,
 }
@@ -61,11 +63,12 @@ pub fn AccountPage() -> impl IntoView {
             delegations,
             effective_delegators,
             notification_preferences: wanted,
+            slack,
             can_send_mail: mail,
             moment,
         } = data;
         let can_edit_policies = viewer.can(Permission::PoliciesManage);
-        let me = viewer.caller.member;
+        let (me, address, has_slack) = (viewer.caller.member, viewer.email.clone(), slack.is_some());
         let zone = moment.zone.name().to_owned();
         let theme = use_context::<Theme>().unwrap_or_default();
         let shortcuts = use_context::<Shortcuts>().unwrap_or_default();
@@ -81,6 +84,7 @@ pub fn AccountPage() -> impl IntoView {
             (true, t!(account.code_hosts), "code-hosts"),
             (true, t!(account.delegation), "delegation"),
             (true, t!(account.notifications), "notifications"),
+            (slack.is_some(), t!(slack.account_title), "slack"),
             (true, t!(account.theme_and_shortcuts), "theme"),
         ];
         let sections = sections.into_iter().filter(|(is_shown, ..)| *is_shown);
@@ -102,7 +106,8 @@ pub fn AccountPage() -> impl IntoView {
                         {mail.then(|| view! { <NewLoginsCard enabled=mails_new_logins /> })}
                         <CodeHostsCard names />
                         <DelegationCard user_delegations=delegations effective=effective_delegators me can_edit_policies />
-                        <NotificationPreferencesCard preferences=wanted can_send_mail=mail zone />
+                        <NotificationPreferencesCard preferences=wanted can_send_mail=mail has_slack zone />
+                        {slack.map(|own| view! { <SlackCard own me email=address moment /> })}
                         <ThemeCard theme />
                         <ShortcutsCard shortcuts />
                     </div>
@@ -133,6 +138,7 @@ async fn load() -> Result<AccountPageData, AppError> {
             .await?,
         delegations,
         notification_preferences: preferences(&system, &viewer.caller).await?,
+        slack: slack::account(&system, &viewer.caller).await?,
         can_send_mail: system.mail_from().is_some(),
         moment: viewer.moment,
         viewer,

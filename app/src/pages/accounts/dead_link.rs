@@ -14,6 +14,7 @@ pub fn DeadLink(
     /// An explanation that is specific to the kind of link.
     #[prop(into)]
     text: String,
+    #[prop(optional)] is_logged_in: bool,
     /// Instructions for getting a new link.
     children: Children,
 ) -> impl IntoView {
@@ -25,7 +26,7 @@ pub fn DeadLink(
                 <EmptyState icon=Glyph::Unlink page=true title=t!(login.dead_link_title) text>
                     <div class="grid justify-items-center gap-4">
                         <p class="max-w-md text-sm text-muted">{children()}</p>
-                        <LinkButton href="/login">{t!(login.log_in)}</LinkButton>
+                        {(!is_logged_in).then(|| view! { <LinkButton href="/login">{t!(login.log_in)}</LinkButton> })}
                     </div>
                 </EmptyState>
             </Card>

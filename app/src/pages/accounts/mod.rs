@@ -14,6 +14,7 @@ mod reset_password;
 mod second_factors;
 mod second_step;
 mod setup;
+mod slack_link;
 mod verify_email;
 
 pub use account::AccountPage;
@@ -25,4 +26,5 @@ pub use login_link::LoginLinkPage;
 pub use recovery_codes::RecoveryCodesPage;
 pub use reset_password::ResetPasswordPage;
 pub use setup::SetupPage;
+pub use slack_link::SlackLinkPage;
 pub use verify_email::VerifyEmailPage;

@@ -114,6 +114,7 @@ fn blank_policy() -> PolicyBody {
         requester_can_approve: false,
         require_step_up: false,
         allow_delegates: false,
+        allow_chat_approval: false,
         reminders: None,
         stage: None,
         wait_minutes: None,

@@ -9,12 +9,13 @@ use crate::{AppError, form};
 
 /// Saves the kinds of notification that the viewer gets in the current organization.
 ///
-/// `mail` is true if the form has email settings: the kinds to send by email (`email`) and the quiet hours, which two
-/// empty hours turn off. A server that can't send email omits those fields, and their saved values stay unchanged.
+/// `mail` is true if the form has the kinds to send by email (`email`), and `quiet` if it has quiet hours, which two
+/// empty hours turn off. The saved values of fields that the form lacks stay unchanged.
 #[server(endpoint = "notifications/preferences")]
 pub async fn set_notification_preferences(
     #[server(default)] kinds: Vec<NotificationKind>,
     #[server(default)] mail: bool,
+    #[server(default)] quiet: bool,
     #[server(default)] email: Vec<NotificationKind>,
     #[server(default)]
     #[server(rename = "quietFrom")]
@@ -27,8 +28,9 @@ pub async fn set_notification_preferences(
     quiet_zone: String,
 ) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
-    let updated = if mail {
-        let quiet_hours = match (parse_hour("quietFrom", &quiet_from)?, parse_hour("quietTo", &quiet_to)?) {
+    let current = service::notifications::preferences(&system, &caller).await?;
+    let quiet_hours = if mail || quiet {
+        match (parse_hour("quietFrom", &quiet_from)?, parse_hour("quietTo", &quiet_to)?) {
             (None, None) => {
                 validate_optional_zone(&quiet_zone)?;
                 None
@@ -38,12 +40,11 @@ pub async fn set_notification_preferences(
             }
             (None, Some(_)) => return Err(AppError::invalid().field("quietFrom", t!(notifications.quiet_from_missing))),
             (Some(from), Some(to)) => Some(QuietHoursBody { from, to, timezone: quiet_zone }),
-        };
-        NotificationPreferences { kinds, email, quiet_hours }
+        }
     } else {
-        let current = service::notifications::preferences(&system, &caller).await?;
-        NotificationPreferences { kinds, ..current }
+        current.quiet_hours
     };
+    let updated = NotificationPreferences { kinds, email: if mail { email } else { current.email }, quiet_hours };
     service::notifications::set_preferences(&system, &caller, &updated).await.map_err(rename_error_fields)?;
     form::redirect_with_notice("/account#notifications", t!(notifications.saved));
     Ok(())

@@ -98,6 +98,8 @@ pub struct PolicyForm {
     pub require_step_up: String,
     #[serde(rename = "allowDelegates")]
     pub allow_delegates: String,
+    #[serde(rename = "allowChatApproval")]
+    pub allow_chat_approval: String,
     #[serde(rename = "reminders.remindAfterHours")]
     pub remind_after: String,
     #[serde(rename = "reminders.escalateAfterHours")]
@@ -160,6 +162,7 @@ impl PolicyForm {
             requester_can_approve: one("requesterCanApprove"),
             require_step_up: one("requireStepUp"),
             allow_delegates: one("allowDelegates"),
+            allow_chat_approval: one("allowChatApproval"),
             remind_after: one("reminders.remindAfterHours"),
             escalate_after: one("reminders.escalateAfterHours"),
             escalate_to: one("reminders.escalateTo"),
@@ -220,6 +223,7 @@ impl PolicyForm {
             requester_can_approve: self.requester_can_approve == "true",
             require_step_up: self.require_step_up == "true",
             allow_delegates: self.allow_delegates == "true",
+            allow_chat_approval: self.allow_chat_approval == "true",
             reminders: parse_reminders(&self.remind_after, &self.escalate_after, &self.escalate_to),
             stage: parse_number(&self.stage),
             wait_minutes: parse_number(&self.wait_minutes),

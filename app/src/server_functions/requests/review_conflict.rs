@@ -143,6 +143,7 @@ mod tests {
             comment: String::new(),
             at: noon(),
             confirmed: None,
+            via: None,
         };
         let message = describe_conflict(
             &request_in_state(StateName::Pending),

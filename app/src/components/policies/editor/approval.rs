@@ -57,6 +57,12 @@ pub(super) fn ApproverFields(form: FormHandle, stored: PolicyBody, options: Poli
                 checked=delegates
             />
             <Checkbox
+                name="allowChatApproval"
+                label=t!(editor.chat_label)
+                hint=t!(editor.chat_hint)
+                checked=form.is_selected("allowChatApproval", "true", stored.allow_chat_approval)
+            />
+            <Checkbox
                 name="requireStepUp"
                 label=t!(editor.step_up_label)
                 hint=t!(editor.step_up_hint)

@@ -72,6 +72,7 @@ impl ExpandedSections {
                 || body.requester_can_approve
                 || body.require_step_up
                 || body.allow_delegates
+                || body.allow_chat_approval
                 || has_error(&approver_fields),
             conditions: has_hours || has_filters || during.is_some() || has_error(&["conditions."]),
             requirements: *require_reason || unknown_trigger.is_some() || require_ticket.is_some(),

@@ -9,10 +9,6 @@ use super::labels::{event_group_title, event_kinds_in_group};
 use crate::form::FormHandle;
 use crate::kit::{Checkbox, CheckboxBranch, CheckboxTree, Choice, Field, FormRow, Select, TextInput};
 
-/// The hint and the placeholder of the URL field.
-const URL_FIELD_TEXTS: (&str, &str) = (t!(webhooks.url_hint), "https://hooks.example.com/countersign");
-const SLACK_URL_FIELD_TEXTS: (&str, &str) = (t!(webhooks.url_hint_slack), "https://hooks.slack.com/services/…");
-
 /// Renders the inputs for the name, the URL, the events and the "enabled" checkbox.
 #[component]
 pub fn WebhookFields(
@@ -25,19 +21,23 @@ pub fn WebhookFields(
     let everything = Choice::new("*", t!(webhooks.all_events)).hint(t!(webhooks.all_events_hint));
     let branches = event_categories().into_iter().map(event_group_branch).collect();
     let (name, url) = (form.value("name", &stored.name), form.value("url", &stored.url));
-    let slack = stored.format.is_some_and(Format::is_chat);
-    let (hint, placeholder) = if slack { SLACK_URL_FIELD_TEXTS } else { URL_FIELD_TEXTS };
+    let format = stored.format.unwrap_or_default();
+    let (hint, placeholder) = match format {
+        Format::Standard => (t!(webhooks.url_hint), "https://hooks.example.com/countersign"),
+        Format::Slack => (t!(webhooks.url_hint_slack), "https://hooks.slack.com/services/…"),
+        Format::Teams => (t!(webhooks.url_hint_teams), "https://…/workflows/…"),
+    };
     let hint = match &redacted_url {
         Some(redacted) => t!(webhooks.url_hint_kept, url = redacted),
         None => hint.to_owned(),
     };
     view! {
-        {slack.then(|| view! { <input type="hidden" name="format" value=Format::Slack.key() /> })}
+        {format.is_chat().then(|| view! { <input type="hidden" name="format" value=format.key() /> })}
         <FormRow>
             <Field
                 name="name"
                 label=t!(webhooks.name)
-                hint=if slack { t!(webhooks.name_hint_slack) } else { t!(webhooks.name_hint) }
+                hint=if format.is_chat() { t!(webhooks.name_hint_slack) } else { t!(webhooks.name_hint) }
                 required=true
                 error=form.error("name")
             >

@@ -19,12 +19,19 @@ pub struct EventPreset {
 }
 
 impl EventPreset {
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 6] = [
         Self {
             key: "slack",
             name: t!(webhooks.example_slack),
             description: t!(webhooks.example_slack_text),
             format: Format::Slack,
+            events: &slack::DEFAULT_EVENTS,
+        },
+        Self {
+            key: "teams",
+            name: t!(webhooks.example_teams),
+            description: t!(webhooks.example_teams_text),
+            format: Format::Teams,
             events: &slack::DEFAULT_EVENTS,
         },
         Self {

@@ -1,6 +1,7 @@
 //! A row of the webhook list.
 
 use leptos::prelude::*;
+use messages::outgoing::Format;
 use messages::webhooks::WebhookView;
 use words::view;
 
@@ -29,7 +30,11 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
     let disabled_reason = disabled_reason.map(|text| view! { <p class="text-sm text-muted">{text}</p> });
     let backlog = describe_backlog(&webhook).map(|text| view! { <p class="text-sm text-muted">{text}</p> });
     let host = display_host(&webhook.url);
-    let host = if !webhook.format.is_signed() { t!(webhooks.slack_host, host) } else { host };
+    let host = match webhook.format {
+        Format::Standard => host,
+        Format::Slack => t!(webhooks.slack_host, host),
+        Format::Teams => t!(webhooks.teams_host, host),
+    };
     let (name, events) = (webhook.name.clone(), describe_event_patterns(&webhook.events));
     view! {
         <Row>

@@ -30,11 +30,12 @@ pub fn NewWebhookPage() -> impl IntoView {
             enabled: true,
             // New webhooks default to the upcoming CDEvents version, since they have no existing receivers to break.
             cdevents: (!format.is_chat()).then_some(CdEventsVersion::V06),
-            chat: format.is_chat().then_some(Chat::Auto),
+            chat: format.has_chat_apps().then_some(Chat::Auto),
         };
         let (title, description) = match format {
             Format::Standard => (t!(webhooks.new), t!(webhooks.new_description)),
             Format::Slack => (t!(webhooks.new_slack), t!(webhooks.new_slack_description)),
+            Format::Teams => (t!(webhooks.new_teams), t!(webhooks.new_teams_description)),
         };
         let form = FormHandle::new(form::state_for::<CreateWebhook>());
         view! {

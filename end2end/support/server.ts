@@ -40,6 +40,7 @@ export const DEMO: ServerOptions = { args: ["demo"], env: { DATABASE_URL: "sqlit
 export interface Server {
   /** The base URL, without a trailing slash. */
   url: string;
+  databaseUrl: string;
   /** Returns the output so far, which can include a setup link. */
   output: () => string;
   /** Runs another subcommand on the same database, and returns its output. */
@@ -92,5 +93,5 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     await running.end("SIGTERM");
     await rm(folder, { recursive: true, force: true });
   };
-  return { url, output: () => output, run, killAndRestart, stop };
+  return { url, databaseUrl: env.DATABASE_URL ?? "", output: () => output, run, killAndRestart, stop };
 }

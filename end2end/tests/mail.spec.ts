@@ -22,13 +22,13 @@ test("email preferences are validated and saved, and control who gets an email a
   await expectError(zone, /Time zone “Berlin” not found\. Did you mean Europe\/Berlin\?/);
   await expect(zone, "the zone is validated even without quiet hours").toHaveValue("Berlin");
   await zone.fill("Europe/Berlin");
-  await preferences.getByRole("combobox", { name: "No email from" }).selectOption("22:00");
+  await preferences.getByRole("combobox", { name: "Quiet from" }).selectOption("22:00");
   await cy.getByRole("button", { name: "Save notifications" }).click();
-  await expectError(preferences.getByRole("combobox", { name: "Until" }), /Required when “No email from” is set\./);
+  await expectError(preferences.getByRole("combobox", { name: "Until" }), /Required when “Quiet from” is set\./);
   await axe(cy);
   await preferences.getByRole("combobox", { name: "Until" }).selectOption("22:00");
   await cy.getByRole("button", { name: "Save notifications" }).click();
-  await expectError(preferences.getByRole("combobox", { name: "Until" }), /Must differ from “No email from”\./);
+  await expectError(preferences.getByRole("combobox", { name: "Until" }), /Must differ from “Quiet from”\./);
   await preferences.getByRole("combobox", { name: "Until" }).selectOption("07:00");
   await cy.getByRole("button", { name: "Save notifications" }).click();
   await expectNotice(cy, "Notification settings saved.");

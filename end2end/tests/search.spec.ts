@@ -13,7 +13,7 @@ test("a search finds requests, people and pages", { tag: "@also-without-script" 
   const found = main(owner).locator("#found");
   await expect(found.getByRole("link", { name: `#${number}` })).toHaveAttribute("href", `/approvals/${id}`);
   await expect(found.getByRole("link", { name: "Webster" })).toBeVisible();
-  await expect(found.getByRole("link", { name: /^Slack and webhooks/ })).toBeVisible();
+  await expect(found.getByRole("link", { name: /^Channels and webhooks/ })).toBeVisible();
   await axe(owner);
   await visit(owner, "/search?q=nothing+like+it");
   await expect(found).toContainText("No results");

@@ -217,7 +217,7 @@ test.describe("the full provisioning workflow", () => {
     await continueAs(fi, "fi");
     await expect(fi).toHaveURL("/account");
     // This provider reports the login time only when asked for a fresh login.
-    await expect(card(fi, "Second factor")).toContainText("To change these, log in again.");
+    await expect(card(fi, "Second factor")).toContainText("To make a change, log in again.");
     await logInAgainAs(fi, "fi");
     await expect(fi).toHaveURL("/account#second-factor");
     await visit(fi, "/account");

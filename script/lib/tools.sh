@@ -76,6 +76,13 @@ python_tool() {
   touch "$2/installed"
 }
 
+# install_slack_validators: sets SLACK_PYTHON to a Python that has Slack's SDK.
+install_slack_validators() {
+  local folder="$CACHE/tools/slack-sdk-3.53.0"
+  python_tool "Slack's SDK" "$folder" slack-sdk==3.53.0 jsonschema==4.26.0
+  SLACK_PYTHON="$folder/bin/python"
+}
+
 # The linters come as binaries if possible, because each takes minutes to compile.
 install_typos() {
   (python_tool typos "$TYPOS" "typos==$TYPOS_VERSION") && return

@@ -57,3 +57,9 @@ pub(super) fn event_comment(event: &EventView, request: Option<&RequestBrief>) -
         _ => text,
     }
 }
+
+/// Returns the first `max_lines` lines, and "and 2 more" if there are others.
+pub(crate) fn shorten_list(lines: &[String], max_lines: usize) -> (&[String], Option<String>) {
+    let (shown, rest) = lines.split_at(lines.len().min(max_lines));
+    (shown, (!rest.is_empty()).then(|| t!(chat.and_more, count = rest.len())))
+}

@@ -30,7 +30,7 @@ mod cdevents;
 mod chat;
 pub(crate) mod cloud_event;
 mod endpoint;
-mod event_text;
+pub(crate) mod event_text;
 mod execution_event;
 mod executor;
 mod filter;

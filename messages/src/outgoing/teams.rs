@@ -4,7 +4,7 @@
 //! only the people that it lists separately, and these list no one.
 
 use super::cloud_event::page_url;
-use super::event_text::{event_comment, title};
+use super::event_text::{event_comment, shorten_list, title};
 use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
 use governance::evaluation::GroupedNeed;
 use governance::request::StateName;
@@ -117,8 +117,7 @@ fn details(pairs: impl IntoIterator<Item = (&'static str, String)>) -> Value {
 }
 
 fn list(label: &str, lines: &[String]) -> Value {
-    let more = lines.len().checked_sub(MAX_LIST_LINES).filter(|count| *count > 0);
-    let lines = lines.iter().take(MAX_LIST_LINES).cloned().chain(more.map(|count| t!(chat.and_more, count)));
-    let lines = lines.map(|line| paragraph(&format!("• {line}"), MAX_LINE_CHARS));
+    let (shown, more) = shorten_list(lines, MAX_LIST_LINES);
+    let lines = shown.iter().chain(&more).map(|line| paragraph(&format!("• {line}"), MAX_LINE_CHARS));
     group(std::iter::once(block([bold(label)])).chain(lines))
 }

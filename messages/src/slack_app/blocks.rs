@@ -1,19 +1,12 @@
 //! Block Kit elements. People's text goes only into `plain_text`, where Slack makes no mentions, links or formatting.
 
-use crate::outgoing::slack::link;
+use crate::outgoing::slack::{MAX_HEADER_CHARS, MAX_QUOTE_LINES, break_mentions, link};
 use governance::visible::{cut, one_line, sanitize};
 use serde_json::{Value, json};
 
-/// Slack's limits for a header and a section.
-const MAX_HEADER_CHARS: usize = 150;
-pub(super) const MAX_SECTION_CHARS: usize = 3_000;
-
-const MAX_LINES: usize = 12;
-
-/// Builds a text object. Zero-width spaces are a second safeguard against mentions.
 pub(super) fn plain(text: &str, max_chars: usize) -> Value {
-    let lines: Vec<_> = text.trim().lines().take(MAX_LINES).map(sanitize).collect();
-    let text = cut(&lines.join("\n").replace("<!", "<\u{200b}!").replace("<@", "<\u{200b}@"), max_chars);
+    let lines: Vec<_> = text.trim().lines().take(MAX_QUOTE_LINES).map(sanitize).collect();
+    let text = cut(&break_mentions(&lines.join("\n")), max_chars);
     // Slack refuses an empty text.
     json!({ "type": "plain_text", "text": if text.trim().is_empty() { "…" } else { &text }, "emoji": false })
 }

@@ -1,10 +1,10 @@
 //! Direct messages that aren't about a request, and the form that all of them share.
 
-use super::blocks::{MAX_SECTION_CHARS, actions, button, header, link_section, plain, section};
+use super::blocks::{actions, button, header, link_section, plain, section};
 use super::interaction::TEST;
 use crate::brief::{RequestBrief, SessionBrief};
 use crate::outgoing::Chat;
-use crate::outgoing::slack::{escape_line, event_message, link};
+use crate::outgoing::slack::{MAX_SECTION_CHARS, escape_line, event_message, link};
 use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
 use governance::zone::Tz;

@@ -1,10 +1,11 @@
 //! Direct messages about a request. Each is built from the request's current state, also for an update.
 
-use super::blocks::{MAX_SECTION_CHARS, actions, button, context, header, link_section, markup, plain, section};
+use super::blocks::{actions, button, context, header, link_section, markup, plain, section};
 use super::interaction::{APPROVE, REJECT};
 use super::{ButtonTarget, DirectMessage};
 use crate::brief::{PayloadBrief, RequestBrief, format_timestamp};
-use crate::outgoing::slack::link;
+use crate::outgoing::event_text::shorten_list;
+use crate::outgoing::slack::{MAX_SECTION_CHARS, link};
 use governance::action::Risk;
 use governance::change_summary::ChangeSummary;
 use governance::danger::{Assessment, Doubt};
@@ -58,7 +59,7 @@ pub struct Decision {
     pub can_reject: bool,
 }
 
-/// What a request means for the reader.
+/// The reason for a message about a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RequestNews {
     /// The request needs the reader's approval, for the reason `why`.
@@ -145,10 +146,9 @@ impl RequestMessage<'_> {
         let mut blocks: Vec<_> =
             fields.chunks(MAX_FIELDS).map(|fields| json!({ "type": "section", "fields": fields })).collect();
         if let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload {
-            let max_lines = MAX_CHANGES + SUMMARY_FRAME_LINES;
-            let more = lines.len().checked_sub(max_lines).filter(|count| *count > 0);
-            let lines = lines.iter().take(max_lines).map(|line| format!("• {}", one_line(line, MAX_CHANGE_CHARS)));
-            let list: Vec<_> = lines.chain(more.map(|count| t!(chat.and_more, count))).collect();
+            let (shown, more) = shorten_list(lines, MAX_CHANGES + SUMMARY_FRAME_LINES);
+            let lines = shown.iter().map(|line| format!("• {}", one_line(line, MAX_CHANGE_CHARS)));
+            let list: Vec<_> = lines.chain(more).collect();
             blocks.extend([
                 section(&markup(t!(slack_app.changes))),
                 section(&plain(&list.join("\n"), MAX_SECTION_CHARS)),

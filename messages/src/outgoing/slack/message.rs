@@ -2,9 +2,9 @@
 
 use super::super::Chat;
 use super::super::cloud_event::page_url;
-use super::super::event_text::{event_comment, title};
+use super::super::event_text::{event_comment, shorten_list, title};
 use super::rocket_chat::unescape;
-use super::text::{LOOKALIKES, MAX_QUOTE_LINES, escape, escape_line, escape_quote};
+use super::text::{LOOKALIKES, MAX_QUOTE_LINES, break_mentions, escape, escape_line, escape_quote};
 use crate::brief::{PayloadBrief, RequestBrief, SessionBrief, format_timestamp};
 use governance::Timestamp;
 use governance::evaluation::GroupedNeed;
@@ -16,8 +16,8 @@ use governance::zone::Tz;
 use serde_json::{Value, json};
 
 /// Slack's limits for a header, a section and a section field (Block Kit reference).
-const MAX_HEADER_CHARS: usize = 150;
-const MAX_SECTION_CHARS: usize = 3_000;
+pub(crate) const MAX_HEADER_CHARS: usize = 150;
+pub(crate) const MAX_SECTION_CHARS: usize = 3_000;
 const MAX_FIELD_CHARS: usize = 2_000;
 
 /// The limit for the fallback text, which notifications and Mattermost show instead of blocks.
@@ -134,9 +134,8 @@ fn build_body(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) ->
 /// Builds the section that lists the requested changes.
 fn changes_section(request: &RequestBrief) -> Option<Value> {
     let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload else { return None };
-    let more = lines.len().saturating_sub(MAX_CHANGES);
-    let more = (more > 0).then(|| t!(chat.and_more, count = more));
-    let list = bullet_list(lines.iter().take(MAX_CHANGES).cloned().chain(more), MAX_CHANGE_CHARS);
+    let (shown, more) = shorten_list(lines, MAX_CHANGES);
+    let list = bullet_list(shown.iter().cloned().chain(more), MAX_CHANGE_CHARS);
     Some(section(&t!(chat.changes, changes = list)))
 }
 
@@ -177,8 +176,7 @@ fn quote_blocks(label: Option<&str>, text: &str) -> Vec<Value> {
         return vec![section(&format!("{label}{marked}"))];
     }
     let lines: Vec<_> = text.trim_start_matches('\n').lines().take(MAX_QUOTE_LINES).map(sanitize).collect();
-    // Slack doesn't parse mentions in plain text. The zero-width space is a second safeguard.
-    let plain = cut(&lines.join("\n"), MAX_QUOTE_CHARS).replace("<!", "<\u{200b}!").replace("<@", "<\u{200b}@");
+    let plain = break_mentions(&cut(&lines.join("\n"), MAX_QUOTE_CHARS));
     let plain = json!({ "type": "section", "text": { "type": "plain_text", "text": plain, "emoji": false } });
     label.map(section).into_iter().chain([plain]).collect()
 }

@@ -50,7 +50,7 @@ pub(super) fn escape(text: &str, max_chars: usize) -> String {
 /// Similar-looking characters that replace `*`, `~`, `` ` `` and `_`, but don't format text.
 pub(super) const LOOKALIKES: [char; 4] = ['\u{2217}', '\u{223c}', '\u{2cb}', '\u{2cd}'];
 
-pub(super) const MAX_QUOTE_LINES: usize = 12;
+pub(crate) const MAX_QUOTE_LINES: usize = 12;
 
 /// Replaces `c` with a lookalike if it could start or end formatting between its neighbours. Slack has no escape for
 /// formatting characters, and a zero-width space doesn't disable them everywhere.
@@ -65,6 +65,11 @@ fn to_lookalike(c: char, before: char, after: char) -> char {
         '_' if !within_a_word => LOOKALIKES[3],
         c => c,
     }
+}
+
+/// Breaks up mentions with a zero-width space. Slack doesn't parse them in plain text, so this is a second safeguard.
+pub(crate) fn break_mentions(text: &str) -> String {
+    text.replace("<!", "<\u{200b}!").replace("<@", "<\u{200b}@")
 }
 
 /// Like [`escape`], but collapses the text to one line.

@@ -26,7 +26,7 @@ pub fn why_notified(
     }
     let review = request.reviews.iter().find(|review| review.by == member).map(|review| review.verdict);
     let delegate_review = request.reviews.iter().find(|review| review.on_behalf_of == Some(member));
-    let needs_action = matches!(kind, K::Waiting | K::Escalated | K::Expiring) && !handled && review.is_none();
+    let needs_action = kind.asks_for_approval() && !handled && review.is_none();
     if needs_action
         && request.state_at(now) == StateName::Pending
         && let Some(name) = request.review_options(member, roster).first()

@@ -64,6 +64,11 @@ impl NotificationKind {
         }
     }
 
+    /// Whether this kind can ask its recipient for an approval.
+    pub const fn asks_for_approval(self) -> bool {
+        matches!(self, Self::Waiting | Self::Escalated | Self::Expiring)
+    }
+
     /// Returns the kind of notification that an event causes, if any. `after` is the request's resulting state.
     pub(crate) fn for_event(event: &Event, after: StateName) -> Option<Self> {
         match event.happening.kind() {

@@ -1,9 +1,9 @@
 //! Counts the comments on requests, for lists that don't load their timelines.
 
-use crate::store::log;
+use crate::store::{Tx, log};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
-use governance::ids::{MemberId, RequestId};
+use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::ReviewView;
 use std::collections::BTreeMap;
@@ -19,7 +19,12 @@ pub struct Discussion {
 impl Discussion {
     /// Whether someone requested changes and hasn't reviewed since.
     pub fn has_open_change_request(&self, reviews: &[ReviewView]) -> bool {
-        self.changes_requested_by.iter().any(|member| reviews.iter().all(|review| review.by.id != member.0))
+        self.awaits_changes(|member| reviews.iter().any(|review| review.by.id == member.0))
+    }
+
+    /// Like [`Self::has_open_change_request`], for reviews in any form.
+    pub(crate) fn awaits_changes(&self, has_reviewed: impl Fn(MemberId) -> bool) -> bool {
+        self.changes_requested_by.iter().any(|member| !has_reviewed(*member))
     }
 }
 
@@ -33,8 +38,16 @@ pub async fn discussions(
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
+    load_discussions(&tx, caller.organization, ids).await
+}
+
+pub(crate) async fn load_discussions(
+    tx: &Tx,
+    organization: OrganizationId,
+    ids: &[RequestId],
+) -> Result<BTreeMap<RequestId, Discussion>, Error> {
     let mut all: BTreeMap<RequestId, Discussion> = BTreeMap::new();
-    for (request, author, comment) in log::comments(&tx, caller.organization, ids).await? {
+    for (request, author, comment) in log::comments(tx, organization, ids).await? {
         let discussion = all.entry(request).or_default();
         discussion.comments += 1;
         let requests_changes = matches!(comment, Happening::RequestCommented { changes_requested: true, .. });

@@ -1,11 +1,10 @@
 //! Loads what a direct message shows of a request. A click loads the same, so both agree on who can decide.
 
-use crate::requests::load_brief;
-use crate::store::{Tx, bound_inputs, log, message_settings, organizations, payloads};
+use crate::requests::{load_brief_with_summary, load_discussions, load_shown_summary};
+use crate::store::{Tx, bound_inputs, organizations};
 use crate::{Error, System};
 use governance::Facts;
-use governance::event::Happening;
-use governance::ids::{MemberId, OrganizationId};
+use governance::ids::OrganizationId;
 use governance::request::{ChatContext, Request};
 use messages::brief::RequestBrief;
 use messages::slack_app::describe_changes;
@@ -23,19 +22,16 @@ pub(crate) async fn load_for_chat(
     request: &Request,
     facts: &Facts,
 ) -> Result<ChatView, Error> {
-    let mut brief = load_brief(tx, system, organization, request.clone(), facts).await?;
-    let shows_changes = message_settings::read(tx, organization).await?.show_changes;
-    let summary = if shows_changes { payloads::summary(tx, request.id).await? } else { None };
-    let has_reviewed = |member: &MemberId| request.reviews.iter().any(|review| review.by == *member);
-    let comments = log::comments(tx, organization, &[request.id]).await?;
+    let summary = load_shown_summary(tx, organization, request.id).await?;
+    let mut brief = load_brief_with_summary(tx, system, organization, request.clone(), facts, summary.as_ref()).await?;
+    let has_reviewed = |member| request.reviews.iter().any(|review| review.by == member);
+    let discussion = load_discussions(tx, organization, &[request.id]).await?.remove(&request.id).unwrap_or_default();
     let bound = bound_inputs::read(tx, request.id).await?;
     let context = ChatContext {
         requires_second_factor: organizations::requires_second_factor(tx, organization).await?,
         shows_all_dangers: describe_changes(&mut brief, request.assessment, summary.as_ref()),
         has_bound_command: !bound.command.is_empty(),
-        has_open_change_request: comments.iter().any(|(_, author, comment)| {
-            matches!(comment, Happening::RequestCommented { changes_requested: true, .. }) && !has_reviewed(author)
-        }),
+        has_open_change_request: discussion.awaits_changes(has_reviewed),
     };
     Ok(ChatView { brief, bound_files: bound.files.len(), context })
 }

@@ -1,4 +1,4 @@
-//! Who gets direct messages, what they say, and how they're updated and retried.
+//! Tests of direct messages: their recipients, content, updates and retries.
 
 use super::{confirm_link, workspace};
 use crate::break_glass::one_hour_session;

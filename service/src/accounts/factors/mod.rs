@@ -162,12 +162,17 @@ pub async fn memberships_not_requiring_factor(system: &System, login: LoginId) -
     Ok(accessible)
 }
 
+/// Sorts by organization ID, the order in which every writer locks several organizations.
+async fn memberships_in_lock_order(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Error> {
+    let mut memberships = members::memberships(tx, login).await?;
+    memberships.sort_by_key(|membership| membership.organization.id);
+    Ok(memberships)
+}
+
 /// Locks a login and returns its factors. Its organizations are locked first, because [`record_and_notify`] needs them
 /// and other writers lock in that order.
 async fn lock_for_change(tx: &Tx, login: LoginId) -> Result<Vec<factors::StoredFactor>, Error> {
-    let mut memberships = members::memberships(tx, login).await?;
-    memberships.sort_by_key(|membership| membership.organization.id);
-    for membership in memberships {
+    for membership in memberships_in_lock_order(tx, login).await? {
         organizations::lock(tx, membership.organization.id).await?;
     }
     factors::list_for_update(tx, login).await
@@ -183,10 +188,7 @@ async fn record_and_notify(
     actor: FactorActor,
     happening: &Happening,
 ) -> Result<(), Error> {
-    let mut memberships = members::memberships(tx, login).await?;
-    // Lock organizations in id order, like every writer that changes several.
-    memberships.sort_by_key(|membership| membership.organization.id);
-    for membership in memberships {
+    for membership in memberships_in_lock_order(tx, login).await? {
         let actor = match actor {
             FactorActor::Owner => Actor::member(membership.member),
             FactorActor::Administrator => Actor::System,

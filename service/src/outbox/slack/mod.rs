@@ -62,7 +62,7 @@ impl OutgoingSlackMessage {
     }
 }
 
-/// What one attempt found out, up to its first error.
+/// The results of one attempt's calls, up to its first error.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SlackAttempt {
     /// The recipient, if they were looked up.

@@ -70,13 +70,9 @@ pub(super) async fn plan(tx: &Tx, system: &System, row: &mut StoredMessage) -> R
     })
 }
 
-const fn asks_for_approval(kind: NotificationKind) -> bool {
-    matches!(kind, NotificationKind::Waiting | NotificationKind::Escalated | NotificationKind::Expiring)
-}
-
 /// Whether a message can still need an update. If the request needs approval again later, that's a new message.
 fn can_change(kind: NotificationKind, state: StateName) -> bool {
-    if asks_for_approval(kind) { state == StateName::Pending } else { !state.is_final() }
+    if kind.asks_for_approval() { state == StateName::Pending } else { !state.is_final() }
 }
 
 /// Returns the member's linked user, or else the one with their verified address. Returns `None` if there is neither.
@@ -138,7 +134,7 @@ impl Reader<'_> {
         let state = request.state_at(now);
         let stored = notifications::for_requests(tx, &caller, [id]).await?;
         let notification = stored.into_iter().find(|notification| notification.kind == kind.key());
-        let is_actionable = asks_for_approval(kind);
+        let is_actionable = kind.asks_for_approval();
         let is_needed = is_actionable && state == StateName::Pending && request.needs_member(row.member, roster);
         let verdict = request.reviews.iter().find(|review| review.by == row.member).map(|review| review.verdict);
         let is_over =

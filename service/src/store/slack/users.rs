@@ -16,7 +16,7 @@ use sea_orm::{
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// What is known about a member in Slack. The default is nothing.
+/// A member's Slack user, link and settings. The default is a member who was never looked up.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SlackAccount {
     pub user: Option<SlackUser>,

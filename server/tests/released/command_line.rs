@@ -54,7 +54,7 @@ fn required_arguments(help: &str) -> Vec<&str> {
     needed.skip(2).collect()
 }
 
-fn assert_backward_compatible(released: [&str; 2], help: impl Fn(&[&str]) -> String) {
+fn assert_backward_compatible(released: [&str; 3], help: impl Fn(&[&str]) -> String) {
     let commands: Vec<_> = released.into_iter().flat_map(parse_commands).collect();
     assert!(commands.len() > 14, "{}", commands.len());
     for (arguments, before) in commands {
@@ -73,7 +73,9 @@ fn assert_backward_compatible(released: [&str; 2], help: impl Fn(&[&str]) -> Str
 
 #[test]
 fn cli_accepts_all_released_arguments() {
-    assert_backward_compatible([include_str!("1/command-line.txt"), include_str!("2/command-line.txt")], |arguments| {
+    let released =
+        [include_str!("1/command-line.txt"), include_str!("2/command-line.txt"), include_str!("3/command-line.txt")];
+    assert_backward_compatible(released, |arguments| {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         let line = ["countersign"].iter().chain(arguments).chain(&["--help"]);
         assert_eq!(cli::run(line, &mut out, &mut err), 0, "{arguments:?}: {}", String::from_utf8_lossy(&err));
@@ -87,7 +89,8 @@ fn cli_accepts_all_released_arguments() {
 
 #[test]
 fn server_accepts_all_released_arguments() {
-    assert_backward_compatible([include_str!("1/server.txt"), include_str!("2/server.txt")], |arguments| {
+    let released = [include_str!("1/server.txt"), include_str!("2/server.txt"), include_str!("3/server.txt")];
+    assert_backward_compatible(released, |arguments| {
         let output = Command::new(env!("CARGO_BIN_EXE_server")).args(arguments).arg("--help").output().unwrap();
         assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).unwrap()

@@ -43,8 +43,9 @@ const DEMO_2: DatabaseContents = DatabaseContents {
     member_to_erase: ["priya", "Priya Raman", "Erased person 2"],
     ..DEMO_1
 };
+const DEMO_3: DatabaseContents = DatabaseContents { requests: 57, events: 332, ..DEMO_2 };
 
-pub(super) const RELEASES: [ReleaseFixture; 2] = [
+pub(super) const RELEASES: [ReleaseFixture; 3] = [
     ReleaseFixture {
         folder: "1",
         clock_offset: TimeDelta::days(345),
@@ -58,6 +59,13 @@ pub(super) const RELEASES: [ReleaseFixture; 2] = [
         },
     },
     ReleaseFixture { folder: "2", clock_offset: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
+    ReleaseFixture {
+        folder: "3",
+        // Within the hour in which the execution in `integrations.sql` is retried.
+        clock_offset: TimeDelta::minutes(355 * 24 * 60 + 20),
+        sqlite: DEMO_3,
+        postgres: DEMO_3,
+    },
 ];
 
 impl ReleaseFixture {
@@ -71,7 +79,7 @@ impl ReleaseFixture {
 }
 
 /// Migrates a release's database, and logs an owner in.
-async fn open_release(release: &ReleaseFixture) -> (Site, TestServer, DatabaseContents) {
+pub(super) async fn open_release(release: &ReleaseFixture) -> (Site, TestServer, DatabaseContents) {
     open_release_with(release, "", &[]).await
 }
 
@@ -100,7 +108,7 @@ pub(super) async fn open_release_with(
     };
     if !statements.is_empty() {
         let connection = sea_orm::Database::connect(&database.url).await.unwrap();
-        let for_postgres = statements.replace("(X'", "('").replace(" X'", " '");
+        let for_postgres = statements.replace("(X'", "('").replace(" X'", " '").replace(" x'", r" '\x");
         connection
             .execute_unprepared(if database.url.starts_with("sqlite") { statements } else { &for_postgres })
             .await
@@ -119,7 +127,7 @@ fn is_sqlite(site: &Site) -> bool {
     site.state.config.database_url.starts_with("sqlite")
 }
 
-async fn get(browser: &TestServer, path: &str) -> Value {
+pub(super) async fn get(browser: &TestServer, path: &str) -> Value {
     let answer = browser.get(&format!("/api/v1{path}")).await;
     assert_eq!(answer.status_code(), StatusCode::OK, "{path}: {}", answer.text());
     answer.json()
@@ -251,7 +259,7 @@ async fn assert_log_verifies_after_erasure(release: &ReleaseFixture) {
     assert!(!export.contains(&format!("member {name}")));
     let export = keep("export.jsonl", &export);
     let key = keep("key.pem", &browser.get("/api/v1/audit-events/key.pem").await.text());
-    // Use the release's checkpoints, except the one for its export event, which isn't in the saved database.
+    // Use the release's checkpoints, except one for an export event that isn't in the saved database.
     let (old, later) = (release.read_file("export.jsonl"), format!("\"sequence\":{},", contents.events + 1));
     let signed = old.lines().filter(|line| line.starts_with("{\"checkpoint\"") && !line.contains(&later));
     let signed: Vec<_> = signed.collect();

@@ -4,4 +4,5 @@
 mod accounts;
 mod command_line;
 mod data;
+mod integrations;
 mod rest_api;

@@ -1,7 +1,7 @@
 //! Argo CD's Applications. A sync starts when `operation` is set, and ends when the controller removes it.
 
-use crate::change::{Change, Classified, Context, Obstacle, Tool};
-use crate::classify::describe_new_object;
+use crate::change::{Change, Classified, Obstacle, Sync, Tool};
+use crate::create::describe_new_object;
 use crate::json::{get, get_mut, items, remove, remove_if_empty, set, text};
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
@@ -32,14 +32,13 @@ impl ArgoCdAccounts {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sync {
-    /// The person who started it in Argo CD. `None` unless Argo CD's server names one.
-    pub started_by: Option<String>,
-}
-
 /// Returns `None` unless the review creates or updates an Application.
-pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -> Option<Classified> {
+pub(crate) fn classify(
+    review: &Review,
+    change: &Change,
+    accounts: &ArgoCdAccounts,
+    key: &SecretKey,
+) -> Option<Classified> {
     if !change.is("argoproj.io", "applications") || !matches!(review.operation, Operation::Create | Operation::Update) {
         return None;
     }
@@ -49,10 +48,10 @@ pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -
             remove(application, &["metadata", "annotations", annotation]);
         }
         remove_if_empty(application, &["metadata", "annotations"]);
-        hide_local_manifests(application, context.secret_key);
+        hide_local_manifests(application, key);
         application["operation"].clone()
     });
-    let is_controller = review.user() == context.argocd.controller;
+    let is_controller = review.user() == accounts.controller;
     if is_controller && operation.is_null() && !old_operation.is_null() {
         let succeeded = text(&change.new, PHASE) == "Succeeded";
         return Some(Classified::Finished { object: change.object, succeeded });
@@ -81,7 +80,7 @@ pub(crate) fn classify(review: &Review, change: &Change, context: Context<'_>) -
     if !starts || (is_controller && change.actions.is_empty() && is_self_heal(&change, &operation)) {
         return Some(change.finish());
     }
-    let started_by = operation["initiatedBy"]["username"].as_str().filter(|_| review.user() == context.argocd.server);
+    let started_by = operation["initiatedBy"]["username"].as_str().filter(|_| review.user() == accounts.server);
     Some(describe_sync(change, operation.clone(), started_by))
 }
 

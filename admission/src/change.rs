@@ -1,20 +1,11 @@
 //! What a review would do to a cluster.
 
-use crate::argocd::{ArgoCdAccounts, Sync};
-use crate::helm::Release;
+use crate::release::Release;
 use crate::review::{Operation, Review};
-use crate::secrets::SecretKey;
 use governance::{Action, Digest};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-
-/// A gate's settings that affect how it reads reviews.
-#[derive(Clone, Copy, Debug)]
-pub struct Context<'a> {
-    pub secret_key: &'a SecretKey,
-    pub argocd: &'a ArgoCdAccounts,
-}
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Classified {
@@ -124,6 +115,12 @@ pub enum Tool {
         pod: String,
         container: String,
     },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sync {
+    /// The person who started it in Argo CD. `None` unless Argo CD's server names one.
+    pub started_by: Option<String>,
 }
 
 impl Change {

@@ -1,12 +1,22 @@
 //! Turns a review into a change with its actions.
 
-use crate::change::{Change, Classified, Context, Obstacle, Reuse, Tool};
+use crate::argocd::{self, ArgoCdAccounts};
+use crate::change::{Change, Classified, Obstacle, Reuse};
 use crate::clean::clean;
-use crate::json::{get, items, remove, set, text};
+use crate::create::describe_new_object;
+use crate::json::remove;
 use crate::review::{Operation, Review};
-use crate::{argocd, generated, helm, update};
+use crate::secrets::SecretKey;
+use crate::{helm, update};
 use governance::Action;
 use serde_json::{Value, json};
+
+/// A gate's settings that affect how it reads reviews.
+#[derive(Clone, Copy, Debug)]
+pub struct Context<'a> {
+    pub secret_key: &'a SecretKey,
+    pub argocd: &'a ArgoCdAccounts,
+}
 
 pub fn classify(review: &Review, context: Context<'_>) -> Classified {
     if is_exempt(review) {
@@ -15,7 +25,7 @@ pub fn classify(review: &Review, context: Context<'_>) -> Classified {
     let key = context.secret_key;
     let change = Change::start(review, clean(&review.old_object, key), clean(&review.object, key));
     if let Some(classified) =
-        helm::classify(review, &change, key).or_else(|| argocd::classify(review, &change, context))
+        helm::classify(review, &change, key).or_else(|| argocd::classify(review, &change, context.argocd, key))
     {
         let ends_nothing = review.dry_run && matches!(classified, Classified::Finished { .. });
         return if ends_nothing { Classified::Exempt } else { classified };
@@ -59,29 +69,6 @@ fn classify_create(review: &Review, change: Change) -> Classified {
         }
         _ => describe_new_object(review, change).finish(),
     }
-}
-
-pub(crate) fn describe_new_object(review: &Review, mut change: Change) -> Change {
-    change.after = generated::mask_values(&change, text(&review.object, &["metadata", "uid"]));
-    let debugger = generated::mask_node_debugger_name(&change.new).filter(|_| change.is("", "pods"));
-    if debugger.is_some() {
-        // It's `manifest.apply` as well, because anyone can give any pod such a name.
-        change.actions.insert(Action::CommandExecute);
-        let container = items(&change.new, &["spec", "containers"]).first().map_or("", |first| text(first, &["name"]));
-        change.tool = Some(Tool::Debug { pod: change.object.name.clone(), container: container.to_owned() });
-    }
-    if let Some(name) = debugger.or_else(|| generated::mask_generated_name(&change.new)) {
-        set(&mut change.after, &["metadata", "name"], name.as_str().into());
-        (change.object.name, change.reuse) = (name, Reuse::Once);
-    }
-    let is_token = update::is_token_secret(&change);
-    if is_token {
-        change.actions.insert(Action::TokenIssue);
-    }
-    if !is_token || !get(&change.new, &["data"]).is_null() {
-        change.actions.insert(Action::ManifestApply);
-    }
-    change
 }
 
 /// Returns the options that a deletion's digest covers. Preconditions can only prevent the deletion.

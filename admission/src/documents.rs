@@ -1,9 +1,9 @@
 //! Writes changes as the YAML that approvers read: the old and the new version of each object.
 
 use crate::change::{Change, Tool};
-use crate::helm::Release;
 use crate::json::{get, remove, set, text};
 use crate::manifest::Manifest;
+use crate::release::Release;
 use crate::review::Operation;
 use crate::secrets;
 use governance::visible::one_line;

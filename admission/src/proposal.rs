@@ -2,8 +2,8 @@
 
 use crate::change::{Change, Obstacle, Tool};
 use crate::documents::Documents;
-use crate::helm::{Release, ReleaseHistory};
 use crate::json::text;
+use crate::release::{Release, ReleaseHistory};
 use crate::review::Operation;
 use governance::change_summary::ChangeSummary;
 use governance::danger::{Danger, Doubt};

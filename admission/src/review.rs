@@ -1,11 +1,13 @@
 //! The request and the response of `AdmissionReview` v1.
 
-use crate::helm::RELEASE_PREFIX;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// A call to the API server has at most 3 MiB, but its review holds two objects and escapes characters such as `<`.
 pub const MAX_REVIEW_BYTES: usize = 16 << 20;
+
+/// The start of the name of each Secret in which Helm stores a release.
+pub(crate) const RELEASE_PREFIX: &str = "sh.helm.release.v1.";
 
 const API_VERSION: &str = "admission.k8s.io/v1";
 

@@ -1,8 +1,8 @@
 //! Replaces the values of Secrets with keyed hashes. Every member can read payloads, and could guess a password from a
 //! plain hash.
 
-use crate::helm::RELEASE_PREFIX;
 use crate::json::{get_mut, remove, set, text};
+use crate::review::RELEASE_PREFIX;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, Mac};

@@ -1,6 +1,5 @@
-//! Checks that the crate's top-level modules have no import cycles, so that each can be understood from the modules
+//! Checks that a crate's top-level modules have no import cycles, so that each can be understood from the modules
 //! below it.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -10,9 +9,20 @@ use std::path::Path;
 type ImportGraph = BTreeMap<String, BTreeSet<String>>;
 
 #[test]
-fn modules_have_no_import_cycles() {
-    let mut remaining = build_import_graph(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
-    assert!(remaining["request"].contains("policy"), "imports are found");
+fn governance_has_no_import_cycles() {
+    let graph = build_import_graph("governance");
+    assert!(graph["request"].contains("policy"), "imports are found");
+    assert_no_cycle(graph);
+}
+
+#[test]
+fn admission_has_no_import_cycles() {
+    let graph = build_import_graph("admission");
+    assert!(graph["classify"].contains("helm"), "imports are found");
+    assert_no_cycle(graph);
+}
+
+fn assert_no_cycle(mut remaining: ImportGraph) {
     // Repeatedly remove the modules that import no remaining module, since they can't be in a cycle.
     loop {
         let modules: BTreeSet<String> = remaining.keys().cloned().collect();
@@ -41,7 +51,8 @@ fn find_cycle(graph: &ImportGraph) -> Vec<&str> {
     path
 }
 
-fn build_import_graph(src: &Path) -> ImportGraph {
+fn build_import_graph(package: &str) -> ImportGraph {
+    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(package).join("src");
     let passed_on = parse_reexports(&fs::read_to_string(src.join("lib.rs")).unwrap());
     let mut imports = ImportGraph::new();
     for entry in fs::read_dir(src).unwrap() {

@@ -1,0 +1,94 @@
+//! The changes that an approved Helm release covers.
+
+use super::Coverage;
+use crate::change::Change;
+use crate::json::text;
+use crate::manifest::Manifest;
+use crate::release::{Release, superseded};
+use crate::review::{Operation, RELEASE_PREFIX};
+use governance::{Action, Digest};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+impl Release {
+    /// Returns the actions whose policies must have approved the release, for a change that it covers. `requested`
+    /// starts with the request's own action, under which Helm also scales, restarts and deletes its hooks.
+    ///
+    /// Returns `None` for a deletion that the request didn't announce.
+    pub fn required_actions(&self, change: &Change, requested: &[Action]) -> Option<Vec<Action>> {
+        let own = *requested.first()?;
+        let required = |action: &Action| match *action {
+            Action::ManifestApply | Action::ClusterScale | Action::ClusterRestart => Some(own),
+            Action::ResourceDelete if self.deletes_hook(change) => Some(own),
+            Action::ResourceDelete => requested.contains(action).then_some(*action),
+            other => Some(other),
+        };
+        change.actions.iter().map(required).collect()
+    }
+
+    /// Returns the path at which a change differs from the release's object of the same name.
+    pub fn difference(&self, change: &Change, free_paths: &BTreeSet<String>) -> Option<String> {
+        [&self.objects, &self.hooks].into_iter().find_map(|manifest| {
+            match manifest.coverage(change, &self.namespace, free_paths) {
+                Coverage::Differs(path) => Some(path),
+                Coverage::Covered(_) | Coverage::Unlisted => None,
+            }
+        })
+    }
+
+    /// Returns the keys under which a change that the release covers is used up. A hook can run before and after the
+    /// objects, so it has two. Deleting a hook isn't counted, and has none.
+    pub fn usage_keys(&self, change: &Change) -> Vec<Digest> {
+        let count = match self.hooks.lists(change, &self.namespace) {
+            _ if self.deletes_hook(change) => 0,
+            true => 2,
+            false => 1,
+        };
+        let key = |run: u8| Digest::compute(json!([change.operation, change.object.key(), run]).to_string());
+        (0..count).map(key).collect()
+    }
+
+    /// A hook can have the name of any object, so only one that is a hook itself can be deleted or replaced.
+    fn is_stored_hook(&self, change: &Change) -> bool {
+        !change.old["metadata"]["annotations"]["helm.sh/hook"].is_null() && self.hooks.lists(change, &self.namespace)
+    }
+
+    fn deletes_hook(&self, change: &Change) -> bool {
+        change.operation == Operation::Delete && self.is_stored_hook(change)
+    }
+
+    /// Whether the change retires a Secret of this release: it marks one as superseded, or an uninstall deletes one.
+    fn retires_record(&self, change: &Change) -> bool {
+        let revision = change.object.name.strip_prefix(&format!("{RELEASE_PREFIX}{}.v", self.name));
+        let is_own = revision.is_some_and(|revision| revision.parse::<u64>().is_ok());
+        let retires = match change.operation {
+            Operation::Delete => self.is_uninstall,
+            _ => change.after == superseded(),
+        };
+        change.is("", "secrets") && change.object.namespace == self.namespace && is_own && retires
+    }
+
+    /// Returns whether Helm makes this change to carry out the release. See [`Manifest::covers`] for `free_paths`.
+    pub fn covers(&self, change: &Change, free_paths: &BTreeSet<String>) -> bool {
+        if self.retires_record(change) {
+            return true;
+        }
+        let owner = |key| text(&change.old, &["metadata", "annotations", key]);
+        let is_owned = owner("meta.helm.sh/release-name") == self.name
+            && owner("meta.helm.sh/release-namespace") == self.namespace;
+        if change.operation != Operation::Delete {
+            // Approvers see an object of another owner as added, although it would be replaced.
+            let is_new = change.operation == Operation::Create;
+            let covers = |manifest: &Manifest| manifest.covers(change, &self.namespace, free_paths);
+            return ((is_new || self.is_stored_hook(change)) && covers(&self.hooks))
+                || ((is_new || is_owned) && !self.is_uninstall && covers(&self.objects));
+        }
+        let is_listed = self.objects.lists(change, &self.namespace);
+        // Helm leaves these alone. ReplicaSets inherit the annotations of their Deployment.
+        let is_kept =
+            owner("helm.sh/resource-policy") == "keep" || !change.old["metadata"]["ownerReferences"].is_null();
+        // An upgrade deletes only the objects that it drops.
+        let is_removed = is_owned && is_listed == self.is_uninstall;
+        self.is_stored_hook(change) || (is_removed && !is_kept)
+    }
+}

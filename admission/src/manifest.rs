@@ -1,0 +1,67 @@
+//! The Kubernetes objects of approved YAML.
+
+use crate::clean::clean;
+use crate::json::{items, text};
+use crate::secrets::SecretKey;
+use governance::wire::requests::MAX_PAYLOAD_BYTES;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The limit on a manifest's memory, once aliases are expanded.
+const MAX_EXPANDED_BYTES: usize = 32 << 20;
+
+/// Kubernetes objects, with the values of Secrets hidden.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Manifest(Vec<Value>);
+
+/// Says where a manifest is invalid. It never quotes the manifest, which can hold Secrets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ManifestError {
+    #[error("the manifest is larger than {MAX_PAYLOAD_BYTES} bytes")]
+    TooLarge,
+    #[error("the manifest isn't valid YAML or JSON at line {0}")]
+    Syntax(usize),
+    #[error("document {0} isn't a Kubernetes object")]
+    NotAnObject(usize),
+}
+
+impl Manifest {
+    /// Reads YAML documents or JSON, as `kubectl apply` takes them.
+    pub fn parse(yaml: &str, key: &SecretKey) -> Result<Self, ManifestError> {
+        if yaml.len() > MAX_PAYLOAD_BYTES {
+            return Err(ManifestError::TooLarge);
+        }
+        let mut objects = Vec::new();
+        let documents = governance::yaml::parse_as_json(yaml, MAX_EXPANDED_BYTES)
+            .map_err(|problem| ManifestError::Syntax(problem.line))?;
+        for (number, document) in (1..).zip(documents) {
+            let listed = match text(&document, &["kind"]) {
+                kind if kind.ends_with("List") && document["items"].is_array() => items(&document, &["items"]),
+                _ => std::slice::from_ref(&document),
+            };
+            for object in listed {
+                // Otherwise a Secret could stand where its values aren't hidden.
+                if text(object, &["kind"]).is_empty() || object["items"].is_array() {
+                    return Err(ManifestError::NotAnObject(number));
+                }
+                objects.push(clean(object, key));
+            }
+        }
+        Ok(Self(objects))
+    }
+
+    pub(crate) fn objects(&self) -> &[Value] {
+        &self.0
+    }
+
+    /// Pairs the objects of this manifest with their versions in `newer`, in its order. Dropped objects come last.
+    pub(crate) fn pair_with<'a>(&'a self, newer: &'a Self) -> Vec<(Option<&'a Value>, Option<&'a Value>)> {
+        let identity = |object: &'a Value| {
+            (text(object, &["kind"]), text(object, &["metadata", "namespace"]), text(object, &["metadata", "name"]))
+        };
+        let mut old: BTreeMap<_, &Value> = self.0.iter().map(|object| (identity(object), object)).collect();
+        let kept: Vec<_> = newer.0.iter().map(|new| (old.remove(&identity(new)), Some(new))).collect();
+        kept.into_iter().chain(old.into_values().map(|dropped| (Some(dropped), None))).collect()
+    }
+}

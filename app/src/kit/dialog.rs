@@ -2,7 +2,9 @@
 
 use leptos::prelude::*;
 
-/// A dialog that is opened by a [`Button`](super::Button) with `opens` set to its ID. A button with `closes`, Escape or
+use super::{Button, Variant};
+
+/// A dialog that is opened by a [`Button`] with `opens` set to its ID. A button with `closes`, Escape or
 /// a click outside closes it.
 ///
 /// It's a `<dialog>` with the `popover` attribute, so it works without JavaScript.
@@ -14,7 +16,7 @@ pub fn Dialog(
     /// A question that names the action to confirm.
     #[prop(into)]
     title: String,
-    /// The action's consequences and the form. Put the buttons in a `<div class="dialog-footer">`.
+    /// The action's consequences and the form. End the form with a [`DialogFooter`].
     children: Children,
 ) -> impl IntoView {
     let title_id = format!("{id}-title");
@@ -26,5 +28,24 @@ pub fn Dialog(
                 {children()}
             </div>
         </dialog>
+    }
+}
+
+/// The buttons of a form in a [`Dialog`]: one cancels, and one submits.
+#[component]
+pub fn DialogFooter(
+    /// The dialog's ID.
+    #[prop(into)]
+    closes: String,
+    /// The submit button's variant.
+    variant: Variant,
+    /// The submit button's label.
+    children: Children,
+) -> impl IntoView {
+    view! {
+        <div class="dialog-footer">
+            <Button closes variant=Variant::Ghost>{t!(controls.cancel)}</Button>
+            <Button variant>{children()}</Button>
+        </div>
     }
 }

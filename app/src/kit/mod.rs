@@ -65,7 +65,7 @@ pub use code::{Code, CodeBlock};
 pub use control::{NumberInput, SearchInput, TextArea, TextInput};
 #[cfg(feature = "ssr")]
 pub use copy_button::{CopyButton, CopyScript};
-pub use dialog::Dialog;
+pub use dialog::{Dialog, DialogFooter};
 pub use disclosure::Disclosure;
 pub use empty_state::EmptyState;
 pub use error_summary::ErrorSummary;

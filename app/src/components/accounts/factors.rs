@@ -9,8 +9,8 @@ use words::view;
 use super::{PasskeyStep, ProviderLinks, SecondFactorFields, code_label};
 use crate::form::{self, FormHandle, FormState};
 use crate::kit::{
-    Button, Card, Cell, Column, Dialog, ErrorSummary, Field, Form, FormRow, Glyph, Icon, LinkButton, Row, Table,
-    TextInput, Variant,
+    Button, Card, Cell, Column, Dialog, DialogFooter, ErrorSummary, Field, Form, FormRow, Glyph, Icon, LinkButton, Row,
+    Table, TextInput, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::factors::{AddPasskey, Confirm, RemoveFactor, RenameFactor, RenewRecoveryCodes};
@@ -96,20 +96,14 @@ fn factor_row(user_factor: OwnFactor, can_change: bool, moment: Moment) -> impl 
                     <Field name="name" id=format!("{rename}-name") label=t!(second_factor.name) required=true>
                         <TextInput value=name autocomplete="off" />
                     </Field>
-                    <div class="dialog-footer">
-                        <Button closes=rename variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
-                        <Button variant=Variant::Primary>{t!(second_factor.rename_submit)}</Button>
-                    </div>
+                    <DialogFooter closes=rename variant=Variant::Primary>{t!(second_factor.rename_submit)}</DialogFooter>
                 </Form>
             </Dialog>
             <Dialog id=remove.clone() title=question>
                 <p class="text-muted">{t!(second_factor.remove_text)}</p>
                 <Form action={form::action::<RemoveFactor>()}>
                     <input type="hidden" name="id" value=id_to_remove />
-                    <div class="dialog-footer">
-                        <Button closes=remove variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
-                        <Button variant=Variant::Danger>{t!(second_factor.remove_submit)}</Button>
-                    </div>
+                    <DialogFooter closes=remove variant=Variant::Danger>{t!(second_factor.remove_submit)}</DialogFooter>
                 </Form>
             </Dialog>
         }
@@ -140,10 +134,7 @@ fn RecoveryCodes(remaining: u64, can_change: bool) -> impl IntoView {
             <Dialog id=RENEW_DIALOG_ID title=t!(second_factor.renew_title)>
                 <p class="text-muted">{t!(second_factor.renew_text)}</p>
                 <Form action={form::action::<RenewRecoveryCodes>()}>
-                    <div class="dialog-footer">
-                        <Button closes=RENEW_DIALOG_ID variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
-                        <Button variant=Variant::Primary>{t!(second_factor.renew_submit)}</Button>
-                    </div>
+                    <DialogFooter closes=RENEW_DIALOG_ID variant=Variant::Primary>{t!(second_factor.renew_submit)}</DialogFooter>
                 </Form>
             </Dialog>
         }

@@ -6,7 +6,7 @@ use words::view;
 
 use super::binding_changes::ChangeReasonField;
 use crate::form;
-use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
+use crate::kit::{Button, Card, Dialog, DialogFooter, Form, Glyph, Variant};
 use crate::server_functions::policies::archive::ArchivePolicy;
 
 /// An archive button with a confirmation dialog that says how many bindings will be removed.
@@ -38,10 +38,7 @@ pub fn ArchivePolicyCard(
             <Form action={form::action::<ArchivePolicy>()}>
                 <input type="hidden" name="id" value=id.to_string() />
                 {reason}
-                <div class="dialog-footer">
-                    <Button closes="archive">{t!(policies.cancel)}</Button>
-                    <Button variant=Variant::Danger>{t!(policies.archive_submit)}</Button>
-                </div>
+                <DialogFooter closes="archive" variant=Variant::Danger>{t!(policies.archive_submit)}</DialogFooter>
             </Form>
         </Dialog>
     }

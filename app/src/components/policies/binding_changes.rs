@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::form::{self, FormState};
-use crate::kit::{Button, Dialog, Field, Form, Size, TextArea, Variant, VisuallyHidden};
+use crate::kit::{Button, Dialog, DialogFooter, Field, Form, Size, TextArea, Variant, VisuallyHidden};
 use crate::server_functions::bindings::set_mode::SetMode;
 use crate::server_functions::bindings::unbind::Unbind;
 
@@ -86,10 +86,7 @@ fn BindingConfirmDialog(
             <p>{consequence}</p>
             <Form action>
                 {children()}
-                <div class="dialog-footer">
-                    <Button closes=closes.clone()>{t!(bindings.cancel)}</Button>
-                    <Button variant>{button}</Button>
-                </div>
+                <DialogFooter closes=closes.clone() variant>{button}</DialogFooter>
             </Form>
         </Dialog>
     }

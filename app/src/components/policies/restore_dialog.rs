@@ -6,7 +6,7 @@ use words::view;
 use super::binding_changes::ChangeReasonField;
 use super::history::RestorablePolicy;
 use crate::form;
-use crate::kit::{Button, Dialog, Form, Variant};
+use crate::kit::{Dialog, DialogFooter, Form, Variant};
 use crate::server_functions::policies::restore::RestorePolicy;
 
 /// The dialog's id is `restore-<version>`. Pass that id to a button's `opens` prop.
@@ -35,10 +35,7 @@ pub fn RestoreDialog(restorable: RestorablePolicy, version: u32) -> impl IntoVie
                 <input type="hidden" name="id" value=id.to_string() />
                 <input type="hidden" name="version" value=version.to_string() />
                 {reason}
-                <div class="dialog-footer">
-                    <Button closes=closes.clone()>{t!(policies.cancel)}</Button>
-                    <Button variant=Variant::Primary>{t!(policies.restore_submit, version)}</Button>
-                </div>
+                <DialogFooter closes=closes.clone() variant=Variant::Primary>{t!(policies.restore_submit, version)}</DialogFooter>
             </Form>
         </Dialog>
     }

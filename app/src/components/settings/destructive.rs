@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use words::view;
 
-use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
+use crate::kit::{Button, Card, Dialog, DialogFooter, Form, Glyph, Variant};
 
 /// Describes a destructive operation, next to the button or link that starts it.
 #[component]
@@ -56,10 +56,7 @@ pub fn DestructiveActionCard(
             <Form action>
                 <input type="hidden" name="id" value=target />
                 {children.map(|children| children())}
-                <div class="dialog-footer">
-                    <Button closes variant=Variant::Ghost>{t!(settings.cancel)}</Button>
-                    <Button variant=Variant::Danger>{title}</Button>
-                </div>
+                <DialogFooter closes variant=Variant::Danger>{title}</DialogFooter>
             </Form>
         </Dialog>
     }

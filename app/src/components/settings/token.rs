@@ -9,7 +9,7 @@ use words::view;
 use super::KeepPreviousSecretField;
 use crate::form::{self, IdempotencyKeyInput};
 use crate::kit::{
-    Badge, Button, Cell, Choice, Code, Dialog, Field, Form, Glyph, Row, Select, Size, Variant, non_empty,
+    Badge, Button, Cell, Choice, Code, Dialog, DialogFooter, Field, Form, Glyph, Row, Select, Size, Variant, non_empty,
 };
 use crate::moment::Moment;
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
@@ -123,10 +123,7 @@ fn RotateTokenDialog(token: TokenView, has_previous_secret: bool, return_to: Str
                 <Field name="expiresInDays" id=format!("expires-{id}") label=t!(tokens.new_expiry)>
                     <Select choices=lifetime_choices() blank=t!(tokens.keep_expiry) />
                 </Field>
-                <div class="dialog-footer">
-                    <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
-                    <Button variant=Variant::Primary>{t!(tokens.rotate_confirm)}</Button>
-                </div>
+                <DialogFooter closes=dialog variant=Variant::Primary>{t!(tokens.rotate_confirm)}</DialogFooter>
             </Form>
         </Dialog>
     }
@@ -144,10 +141,7 @@ fn RevokeTokenDialog(id: String, name: String, return_to: String) -> impl IntoVi
             <Form action={form::action::<RevokeToken>()}>
                 <input type="hidden" name="id" value=id />
                 {non_empty(return_to).map(|return_to| view! { <input type="hidden" name="back" value=return_to /> })}
-                <div class="dialog-footer">
-                    <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
-                    <Button variant=Variant::Danger>{t!(tokens.revoke_confirm)}</Button>
-                </div>
+                <DialogFooter closes=dialog variant=Variant::Danger>{t!(tokens.revoke_confirm)}</DialogFooter>
             </Form>
         </Dialog>
     }

@@ -15,7 +15,9 @@ use crate::components::comparison::FieldChanges;
 use crate::components::policies::{ChangeReasonField, ChangeRequestNotice};
 use crate::components::schedules::{ComingPeriods, PlaceChips, ScheduleBadge, WindowList, schedule_path};
 use crate::components::settings::LinkChips;
-use crate::kit::{Button, Card, Dialog, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, PageHeader, Variant};
+use crate::kit::{
+    Button, Card, Dialog, DialogFooter, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, PageHeader, Variant,
+};
 use crate::moment::Moment;
 use crate::pages::pending_change::load_pending_change;
 use crate::server_functions::schedules::ArchiveSchedule;
@@ -129,10 +131,7 @@ fn archive_card(id: ScheduleId, name: &str) -> AnyView {
             <Form action={form::action::<ArchiveSchedule>()}>
                 <input type="hidden" name="id" value=id.to_string() />
                 <ChangeReasonField id="archive-reason" submitted_value error />
-                <div class="dialog-footer">
-                    <Button closes="archive">{t!(policies.cancel)}</Button>
-                    <Button variant=Variant::Danger>{t!(schedules.archive)}</Button>
-                </div>
+                <DialogFooter closes="archive" variant=Variant::Danger>{t!(schedules.archive)}</DialogFooter>
             </Form>
         </Dialog>
     }

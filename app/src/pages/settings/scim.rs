@@ -9,7 +9,9 @@ use super::single_sign_on::RoleSelect;
 use crate::components::OneTimeSecretCard;
 use crate::components::settings::LinkChips;
 use crate::form::{self, IdempotencyKeyInput};
-use crate::kit::{Button, Card, Chip, CopyButton, Dialog, ErrorSummary, Fact, Facts, Field, Form, Variant};
+use crate::kit::{
+    Button, Card, Chip, CopyButton, Dialog, DialogFooter, ErrorSummary, Fact, Facts, Field, Form, Variant,
+};
 use crate::moment::Moment;
 use crate::server_functions::single_sign_on::{ConnectScim, DisconnectScim};
 
@@ -107,10 +109,7 @@ fn ScimControls(id: String, scim: ScimView, roles: Vec<OrgRoleView>) -> impl Int
         <Dialog id=replace.clone() title=t!(single_sign_on.replace_title)>
             <p class="text-muted">{t!(single_sign_on.replace_text)}</p>
             <TokenForm id provider roles role>
-                <div class="dialog-footer">
-                    <Button closes=replace variant=Variant::Ghost>{t!(single_sign_on.cancel)}</Button>
-                    <Button variant=Variant::Primary>{t!(single_sign_on.replace_submit)}</Button>
-                </div>
+                <DialogFooter closes=replace variant=Variant::Primary>{t!(single_sign_on.replace_submit)}</DialogFooter>
             </TokenForm>
         </Dialog>
         <Dialog id=off.clone() title=t!(single_sign_on.turn_off_title)>
@@ -119,10 +118,7 @@ fn ScimControls(id: String, scim: ScimView, roles: Vec<OrgRoleView>) -> impl Int
             </p>
             <Form action={form::action::<DisconnectScim>()}>
                 <input type="hidden" name="provider" value=scim.provider />
-                <div class="dialog-footer">
-                    <Button closes=off variant=Variant::Ghost>{t!(single_sign_on.cancel)}</Button>
-                    <Button variant=Variant::Danger>{t!(single_sign_on.turn_off_submit)}</Button>
-                </div>
+                <DialogFooter closes=off variant=Variant::Danger>{t!(single_sign_on.turn_off_submit)}</DialogFooter>
             </Form>
         </Dialog>
     }

@@ -16,166 +16,90 @@ use crate::form::FormState;
 pub const ANY_TEAM: &str = "any";
 pub const NEW_TEAM: &str = "new";
 
-/// The fields that the editor posts, as text. Missing fields count as empty.
-///
-/// Lists are posted as `actions[]` and so on. Each `more_*` field holds free text whose entries are added to the
-/// matching list: comma-separated names, or a pasted list of people.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PolicyForm {
-    pub name: String,
-    pub description: String,
+/// Declares [`PolicyForm`] from lines of the form `field: Type = "name in the HTML form"`.
+macro_rules! policy_form {
+    (@read String, $one:expr, $many:expr) => { $one };
+    (@read Vec, $one:expr, $many:expr) => { $many };
+    ($($(#[$doc:meta])* $field:ident: $kind:ident $(<$item:ty>)? = $name:literal,)*) => {
+        /// The fields that the editor posts, as text. Missing fields count as empty.
+        ///
+        /// Lists are posted as `actions[]` and so on. Each `more_*` field holds free text whose entries are added to the
+        /// matching list: comma-separated names, or a pasted list of people.
+        #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+        #[serde(default)]
+        pub struct PolicyForm {
+            $($(#[$doc])* #[serde(rename = $name)] pub $field: $kind $(<$item>)?,)*
+        }
+
+        impl PolicyForm {
+            /// Builds the form from lookups by name: `one` returns a single value, and `many` the values of a list.
+            pub fn from_fields(one: impl Fn(&str) -> String, many: impl Fn(&str) -> Vec<String>) -> Self {
+                Self { $($field: policy_form!(@read $kind, one($name), many($name)),)* }
+            }
+        }
+    };
+}
+
+policy_form! {
+    name: String = "name",
+    description: String = "description",
     /// The policy's scope. Used only if `applies_to` is empty.
-    pub scope: String,
+    scope: String = "scope",
     /// An encoded [`AppliesTo`] that says where to bind a new policy, or empty.
-    #[serde(rename = "appliesTo")]
-    pub applies_to: String,
+    applies_to: String = "appliesTo",
     /// The choice of actions to protect, parsed by [`ProtectedActions::parse`].
-    pub protects: String,
-    pub actions: Vec<String>,
+    protects: String = "protects",
+    actions: Vec<String> = "actions",
     /// The value `named` limits approvers to the `approver_*` lists. Any other value allows everyone who can review.
-    pub approvers: String,
-    #[serde(rename = "approvers.users")]
-    pub approver_users: Vec<String>,
-    #[serde(rename = "approvers.users.more")]
-    pub more_approver_users: String,
-    #[serde(rename = "approvers.teams")]
-    pub approver_teams: Vec<String>,
-    #[serde(rename = "approvers.teams.more")]
-    pub more_approver_teams: String,
-    #[serde(rename = "approvers.orgRoles")]
-    pub approver_roles: Vec<String>,
-    #[serde(rename = "approvers.orgRoles.more")]
-    pub more_approver_roles: String,
-    #[serde(rename = "quorum.minApprovals")]
-    pub min_approvals: String,
-    #[serde(rename = "quorum.minDistinctTeams")]
-    pub min_distinct_teams: String,
-    #[serde(rename = "quorum.requiredUserIds")]
-    pub required_users: Vec<String>,
-    #[serde(rename = "quorum.requiredUserIds.more")]
-    pub more_required_users: String,
-    #[serde(rename = "quorum.requiredTeamIds")]
-    pub required_teams: Vec<String>,
-    #[serde(rename = "quorum.requiredTeamIds.more")]
-    pub more_required_teams: String,
+    approvers: String = "approvers",
+    approver_users: Vec<String> = "approvers.users",
+    more_approver_users: String = "approvers.users.more",
+    approver_teams: Vec<String> = "approvers.teams",
+    more_approver_teams: String = "approvers.teams.more",
+    approver_roles: Vec<String> = "approvers.orgRoles",
+    more_approver_roles: String = "approvers.orgRoles.more",
+    min_approvals: String = "quorum.minApprovals",
+    min_distinct_teams: String = "quorum.minDistinctTeams",
+    required_users: Vec<String> = "quorum.requiredUserIds",
+    more_required_users: String = "quorum.requiredUserIds.more",
+    required_teams: Vec<String> = "quorum.requiredTeamIds",
+    more_required_teams: String = "quorum.requiredTeamIds.more",
     /// The sentence's choices of required teams: an id, [`ANY_TEAM`] or [`NEW_TEAM`].
-    pub teams: Vec<String>,
+    teams: Vec<String> = "teams",
     /// Comma-separated names of required teams to create with the policy. Ignored if the sentence has choices and none
     /// is [`NEW_TEAM`].
-    #[serde(rename = "newTeams")]
-    pub new_teams: String,
-    #[serde(rename = "quorum.requiredOrgRoles")]
-    pub required_roles: Vec<String>,
-    #[serde(rename = "quorum.requiredOrgRoles.more")]
-    pub more_required_roles: String,
-    #[serde(rename = "conditions.environments")]
-    pub environments: Vec<String>,
-    #[serde(rename = "conditions.environments.more")]
-    pub more_environments: String,
+    new_teams: String = "newTeams",
+    required_roles: Vec<String> = "quorum.requiredOrgRoles",
+    more_required_roles: String = "quorum.requiredOrgRoles.more",
+    environments: Vec<String> = "conditions.environments",
+    more_environments: String = "conditions.environments.more",
     /// The required labels, one per line.
-    #[serde(rename = "conditions.labels")]
-    pub labels: String,
-    #[serde(rename = "conditions.changes")]
-    pub changes: Vec<String>,
-    #[serde(rename = "conditions.weekdays")]
-    pub weekdays: Vec<String>,
-    #[serde(rename = "conditions.startHour")]
-    pub start_hour: String,
-    #[serde(rename = "conditions.endHour")]
-    pub end_hour: String,
-    #[serde(rename = "conditions.timezone")]
-    pub timezone: String,
-    #[serde(rename = "conditions.timeMatch")]
-    pub time_match: String,
-    #[serde(rename = "conditions.requireReason")]
-    pub require_reason: String,
-    #[serde(rename = "conditions.unknownTrigger")]
-    pub unknown_trigger: String,
-    #[serde(rename = "requesterCanApprove")]
-    pub requester_can_approve: String,
-    #[serde(rename = "requireStepUp")]
-    pub require_step_up: String,
-    #[serde(rename = "allowDelegates")]
-    pub allow_delegates: String,
-    #[serde(rename = "allowChatApproval")]
-    pub allow_chat_approval: String,
-    #[serde(rename = "reminders.remindAfterHours")]
-    pub remind_after: String,
-    #[serde(rename = "reminders.escalateAfterHours")]
-    pub escalate_after: String,
-    #[serde(rename = "reminders.escalateTo")]
-    pub escalate_to: String,
-    #[serde(rename = "conditions.during")]
-    pub during: String,
-    #[serde(rename = "conditions.requireTicket.prefixes")]
-    pub ticket_prefixes: String,
-    #[serde(rename = "conditions.requireTicket.link")]
-    pub ticket_link: String,
-    pub stage: String,
-    #[serde(rename = "waitMinutes")]
-    pub wait_minutes: String,
-    #[serde(rename = "requireSuccessIn.environments")]
-    pub promotion_environments: String,
-    #[serde(rename = "requireSuccessIn.soakMinutes")]
-    pub soak_minutes: String,
+    labels: String = "conditions.labels",
+    changes: Vec<String> = "conditions.changes",
+    weekdays: Vec<String> = "conditions.weekdays",
+    start_hour: String = "conditions.startHour",
+    end_hour: String = "conditions.endHour",
+    timezone: String = "conditions.timezone",
+    time_match: String = "conditions.timeMatch",
+    require_reason: String = "conditions.requireReason",
+    unknown_trigger: String = "conditions.unknownTrigger",
+    requester_can_approve: String = "requesterCanApprove",
+    require_step_up: String = "requireStepUp",
+    allow_delegates: String = "allowDelegates",
+    allow_chat_approval: String = "allowChatApproval",
+    remind_after: String = "reminders.remindAfterHours",
+    escalate_after: String = "reminders.escalateAfterHours",
+    escalate_to: String = "reminders.escalateTo",
+    during: String = "conditions.during",
+    ticket_prefixes: String = "conditions.requireTicket.prefixes",
+    ticket_link: String = "conditions.requireTicket.link",
+    stage: String = "stage",
+    wait_minutes: String = "waitMinutes",
+    promotion_environments: String = "requireSuccessIn.environments",
+    soak_minutes: String = "requireSuccessIn.soakMinutes",
 }
 
 impl PolicyForm {
-    /// Builds the form from lookups by field name: `one` returns a single value, and `many` the values of a list.
-    pub fn from_fields(one: impl Fn(&str) -> String, many: impl Fn(&str) -> Vec<String>) -> Self {
-        Self {
-            name: one("name"),
-            description: one("description"),
-            scope: one("scope"),
-            applies_to: one("appliesTo"),
-            protects: one("protects"),
-            actions: many("actions"),
-            approvers: one("approvers"),
-            approver_users: many("approvers.users"),
-            more_approver_users: one("approvers.users.more"),
-            approver_teams: many("approvers.teams"),
-            more_approver_teams: one("approvers.teams.more"),
-            approver_roles: many("approvers.orgRoles"),
-            more_approver_roles: one("approvers.orgRoles.more"),
-            min_approvals: one("quorum.minApprovals"),
-            min_distinct_teams: one("quorum.minDistinctTeams"),
-            required_users: many("quorum.requiredUserIds"),
-            more_required_users: one("quorum.requiredUserIds.more"),
-            required_teams: many("quorum.requiredTeamIds"),
-            more_required_teams: one("quorum.requiredTeamIds.more"),
-            teams: many("teams"),
-            new_teams: one("newTeams"),
-            required_roles: many("quorum.requiredOrgRoles"),
-            more_required_roles: one("quorum.requiredOrgRoles.more"),
-            environments: many("conditions.environments"),
-            more_environments: one("conditions.environments.more"),
-            labels: one("conditions.labels"),
-            changes: many("conditions.changes"),
-            weekdays: many("conditions.weekdays"),
-            start_hour: one("conditions.startHour"),
-            end_hour: one("conditions.endHour"),
-            timezone: one("conditions.timezone"),
-            time_match: one("conditions.timeMatch"),
-            require_reason: one("conditions.requireReason"),
-            unknown_trigger: one("conditions.unknownTrigger"),
-            requester_can_approve: one("requesterCanApprove"),
-            require_step_up: one("requireStepUp"),
-            allow_delegates: one("allowDelegates"),
-            allow_chat_approval: one("allowChatApproval"),
-            remind_after: one("reminders.remindAfterHours"),
-            escalate_after: one("reminders.escalateAfterHours"),
-            escalate_to: one("reminders.escalateTo"),
-            during: one("conditions.during"),
-            ticket_prefixes: one("conditions.requireTicket.prefixes"),
-            ticket_link: one("conditions.requireTicket.link"),
-            stage: one("stage"),
-            wait_minutes: one("waitMinutes"),
-            promotion_environments: one("requireSuccessIn.environments"),
-            soak_minutes: one("requireSuccessIn.soakMinutes"),
-        }
-    }
-
     /// Converts the form to a policy without validating it. Unparsable numbers become invalid values, so that
     /// validation reports all field errors at once.
     pub fn into_body(self) -> PolicyBody {

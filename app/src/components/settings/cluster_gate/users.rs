@@ -9,8 +9,8 @@ use words::view;
 use super::ReasonField;
 use crate::form::{self, FormHandle};
 use crate::kit::{
-    Badge, Button, Card, Cell, Column, Dialog, EmptyState, ErrorSummary, Field, Form, Glyph, Row, Size, Table,
-    TextInput, Tone, Variant,
+    Badge, Button, Card, Cell, Column, Dialog, DialogFooter, EmptyState, ErrorSummary, Field, Form, Glyph, Row, Size,
+    Table, TextInput, Tone, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::cluster_gates::{MapGateUser, TrustGateUser};
@@ -84,10 +84,7 @@ fn UserDialogs(cluster: ClusterId, index: usize, user: String) -> impl IntoView 
                     <TextInput value=member />
                 </Field>
                 <ReasonField form=map id=id("map-reason") />
-                <div class="dialog-footer">
-                    <Button closes=id("map") variant=Variant::Ghost>{t!(settings.cancel)}</Button>
-                    <Button variant=Variant::Primary>{t!(cluster_gate.map_submit)}</Button>
-                </div>
+                <DialogFooter closes=id("map") variant=Variant::Primary>{t!(cluster_gate.map_submit)}</DialogFooter>
             </Form>
         </Dialog>
         <Dialog id=id("trust") title=trust_title>
@@ -95,10 +92,7 @@ fn UserDialogs(cluster: ClusterId, index: usize, user: String) -> impl IntoView 
                 <p class="text-muted">{t!(cluster_gate.trust_text)}</p>
                 {hidden()}
                 <ReasonField form=trust id=id("trust-reason") />
-                <div class="dialog-footer">
-                    <Button closes=id("trust") variant=Variant::Ghost>{t!(settings.cancel)}</Button>
-                    <Button variant=Variant::Danger>{t!(cluster_gate.trust_submit)}</Button>
-                </div>
+                <DialogFooter closes=id("trust") variant=Variant::Danger>{t!(cluster_gate.trust_submit)}</DialogFooter>
             </Form>
         </Dialog>
     }

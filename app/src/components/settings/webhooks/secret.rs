@@ -8,7 +8,7 @@ use words::view;
 use crate::components::OneTimeSecretCard;
 use crate::components::settings::KeepPreviousSecretField;
 use crate::form;
-use crate::kit::{Button, Card, CodeBlock, Dialog, Form, Glyph, Notice, Variant};
+use crate::kit::{Button, Card, CodeBlock, Dialog, DialogFooter, Form, Glyph, Notice, Variant};
 use crate::moment::Moment;
 use crate::server_functions::webhooks::RotateWebhookSecret;
 
@@ -97,10 +97,7 @@ pub fn RotateSecretCard(
             <Form action>
                 <input type="hidden" name="id" value=id />
                 <KeepPreviousSecretField label=t!(webhooks.keep_previous) />
-                <div class="dialog-footer">
-                    <Button closes=ROTATE_DIALOG_ID variant=Variant::Ghost>{t!(webhooks.cancel)}</Button>
-                    <Button variant=Variant::Primary>{t!(webhooks.rotate_submit)}</Button>
-                </div>
+                <DialogFooter closes=ROTATE_DIALOG_ID variant=Variant::Primary>{t!(webhooks.rotate_submit)}</DialogFooter>
             </Form>
         </Dialog>
     }

@@ -12,7 +12,8 @@ use words::view;
 use super::require_account_manager;
 use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{
-    Button, Card, Cell, Code, Column, Dialog, EmptyState, ErrorSummary, Filters, Form, Glyph, Row, Size, Table, Variant,
+    Button, Card, Cell, Code, Column, Dialog, DialogFooter, EmptyState, ErrorSummary, Filters, Form, Glyph, Row, Size,
+    Table, Variant,
 };
 use crate::moment::Moment;
 use crate::server_functions::service_accounts::ResetCodeHostId;
@@ -92,10 +93,7 @@ fn row(stored: CodeHostIdView, moment: Moment) -> impl IntoView {
                     <p class="text-start whitespace-normal text-muted">{t!(service_accounts.id_reset_text)}</p>
                     <Form action={form::action::<ResetCodeHostId>()}>
                         <input type="hidden" name="id" value=id.to_string() />
-                        <div class="dialog-footer">
-                            <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
-                            <Button variant=Variant::Danger>{t!(service_accounts.id_reset_confirm)}</Button>
-                        </div>
+                        <DialogFooter closes=dialog variant=Variant::Danger>{t!(service_accounts.id_reset_confirm)}</DialogFooter>
                     </Form>
                 </Dialog>
             </Cell>

@@ -143,18 +143,7 @@ const FORMS_SENT_BY_SCRIPTS = [
 /** Collects uncaught errors, panics, hydration warnings, CSP violations, cross-origin requests and unexpected form submits by scripts. */
 function collectPageProblems(context: BrowserContext, origin: string): string[] {
   const problems: string[] = [];
-  // Leaving a page aborts its prefetch of the editor. Leptos's loader then panics, in a document that is being unloaded.
-  const abortedDownloads = new Set<Page | null>();
-  context.on("page", (page) => {
-    page.on("requestfailed", (request) => {
-      if (request.url().endsWith(".wasm") && request.failure()?.errorText === "net::ERR_ABORTED") abortedDownloads.add(page);
-    });
-  });
-  context.on("weberror", (error) => {
-    const stack = String(error.error().stack ?? error.error());
-    const isAbortedPrefetch = stack.includes("__preload_Studio_loader") && abortedDownloads.delete(error.page());
-    if (!isAbortedPrefetch) problems.push(`page error: ${stack}`);
-  });
+  context.on("weberror", (error) => problems.push(`page error: ${error.error().stack ?? error.error()}`));
   context.on("console", (message) => {
     const text = message.text();
     if (/content security policy|panicked at|hydrat/i.test(text)) problems.push(`console: ${text}`);

@@ -57,7 +57,7 @@ fn wasm_links(files: WasmFiles) -> impl IntoView {
     view! {
         <template id="wasm-files">
             <link id="wasm-script" rel="modulepreload" href=files.script />
-            <link rel="modulepreload" href=files.split_script />
+            <link id="wasm-loaders" rel="modulepreload" href=files.split_script />
             <link id="wasm-module" rel="preload" href=files.module r#as="fetch" r#type="application/wasm" crossorigin="" />
         </template>
     }

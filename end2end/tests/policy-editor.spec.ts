@@ -236,10 +236,6 @@ test("without the wasm the preview still updates, and its button works when requ
   await createApiProject(rest);
   const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   await owner.route(WASM_URL, (route) => route.abort());
-  // Leptos doesn't catch the failed wasm download, so suppress that error. Other errors still fail the test.
-  await owner.addInitScript(() =>
-    addEventListener("unhandledrejection", (event) => /Failed to fetch/.test(String(event.reason)) && event.preventDefault()),
-  );
   await owner.goto(`/approval-policies/${policy}/edit`);
   await field(owner, "Approvals").fill("2");
   await previewButton(owner).focus();
@@ -277,6 +273,15 @@ test("the policy list prefetches the editor, except for read-only members and in
   expect(await prefetches(owner)).toBe(true);
   await owner.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
   expect(await prefetches(owner)).toBe(false);
+});
+
+test("a failed download of the editor breaks neither the list nor the form", async ({ owner }) => {
+  await owner.route(/studio.*\.wasm$/, (route) => route.fulfill({ status: 503 }));
+  for (const path of ["/approval-policies", "/approval-policies/new"]) {
+    await Promise.all([owner.waitForEvent("console", (message) => message.text().includes("WebAssembly")), owner.goto(path)]);
+  }
+  await field(owner, "Approvals").fill("3");
+  await expect(sentence(owner)).toContainText("3 approvals");
 });
 
 /** Enough teams for the editor to show a search field. */

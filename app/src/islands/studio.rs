@@ -108,21 +108,11 @@ pub fn Studio(
     }
 }
 
-/// Loads the editor's code in advance, unless the browser is in data saver mode. Use it on pages from which the user is
-/// likely to open the policy editor.
+/// Makes `public/islands.js` load the editor's code in advance. Use it on pages from which the user is likely to open
+/// the policy editor.
 #[island]
 pub fn PrefetchEditor() -> impl IntoView {
-    #[cfg(feature = "islands")]
-    {
-        use leptos::web_sys::js_sys::Reflect;
-        let connection = Reflect::get(&window(), &"navigator".into())
-            .and_then(|navigator| Reflect::get(&navigator, &"connection".into()));
-        let saves_data = connection.and_then(|connection| Reflect::get(&connection, &"saveData".into()));
-        if !saves_data.is_ok_and(|saves| saves.is_truthy()) {
-            leptos::task::spawn_local(__preload_Studio_loader());
-        }
-    }
-    view! { <span hidden data-hydrated=hydrated()></span> }
+    view! { <span hidden data-prefetch="Studio" data-hydrated=hydrated()></span> }
 }
 
 /// Renders the button that posts the form with ID `form`, to get a preview from the server.

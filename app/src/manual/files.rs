@@ -1,6 +1,25 @@
-//! The files that are embedded in the manual, and the order of its pages.
+//! The files of the manual, and the order of its pages.
+
+use std::borrow::Cow;
 
 use super::links;
+
+type ReadFile = fn() -> Cow<'static, [u8]>;
+
+#[cfg(not(debug_assertions))]
+macro_rules! reader {
+    ($path:literal) => {
+        || Cow::Borrowed(include_bytes!(concat!("../../../", $path)))
+    };
+}
+
+/// Debug builds read from the checkout, so that editing the manual compiles nothing.
+#[cfg(debug_assertions)]
+macro_rules! reader {
+    ($path:literal) => {
+        || Cow::Owned(std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../", $path)).expect($path))
+    };
+}
 
 /// The Markdown source of a manual page.
 pub struct PageSource {
@@ -10,14 +29,20 @@ pub struct PageSource {
     pub group: &'static str,
     /// The page's title in the table of contents.
     pub title: &'static str,
-    pub text: &'static str,
+    pub read: ReadFile,
 }
 
-/// An embedded image or example file.
+impl PageSource {
+    pub fn text(&self) -> String {
+        String::from_utf8_lossy(&(self.read)()).into_owned()
+    }
+}
+
+/// An image or example file.
 pub struct ManualAsset {
     /// The path from the repository's root.
     pub path: &'static str,
-    pub bytes: &'static [u8],
+    pub read: ReadFile,
 }
 
 impl ManualAsset {
@@ -29,13 +54,13 @@ impl ManualAsset {
 
 macro_rules! sources {
     ($($group:expr => { $($path:literal => $title:expr,)+ })+) => {
-        &[$($(PageSource { path: $path, group: $group, title: $title, text: include_str!(concat!("../../../", $path)) }),+),+]
+        &[$($(PageSource { path: $path, group: $group, title: $title, read: reader!($path) }),+),+]
     };
 }
 
 macro_rules! files {
     ($($path:literal)+) => {
-        &[$(ManualAsset { path: $path, bytes: include_bytes!(concat!("../../../", $path)) }),+]
+        &[$(ManualAsset { path: $path, read: reader!($path) }),+]
     };
 }
 

@@ -45,7 +45,8 @@ pub struct Section {
     pub text: String,
 }
 
-static PAGES: LazyLock<Vec<DocPage>> = LazyLock::new(|| SOURCES.iter().map(DocPage::new).collect());
+static PAGES: LazyLock<Vec<DocPage>> =
+    LazyLock::new(|| SOURCES.iter().map(|source| DocPage::new(source, &source.text())).collect());
 
 /// Returns all pages, in the order of the table of contents.
 pub fn pages() -> &'static [DocPage] {
@@ -66,8 +67,8 @@ impl DocPage {
         self.html.replace(EXAMPLE_SERVER, &format!("COUNTERSIGN_URL={}", html::escape_html(url)))
     }
 
-    fn new(source: &PageSource) -> Self {
-        let html::RenderedMarkdown { summary, html, sections } = html::render(source.text, source.path);
+    fn new(source: &PageSource, text: &str) -> Self {
+        let html::RenderedMarkdown { summary, html, sections } = html::render(text, source.path);
         let address = links::url_for_path(source.path).unwrap_or_default();
         Self { address, group: source.group, title: source.title, summary, html, sections }
     }
@@ -112,7 +113,7 @@ mod tests {
         let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let mut dead = Vec::new();
         for source in SOURCES {
-            for event in Parser::new_ext(source.text, html::OPTIONS) {
+            for event in Parser::new_ext(&source.text(), html::OPTIONS) {
                 let Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) = event else { continue };
                 let is_outside = dest_url.contains("://") || dest_url.contains('@');
                 if !is_outside && !link_resolves(&dest_url, source.path, &repository) {

@@ -129,7 +129,8 @@ mod tests {
     use crate::manual::files::PageSource;
 
     fn result_urls(query: &str) -> Vec<String> {
-        let page = |path, title, text| DocPage::new(&PageSource { path, group: "", title, text });
+        let page =
+            |path, title, text| DocPage::new(&PageSource { path, group: "", title, read: Default::default }, text);
         let pages = [
             page(
                 "docs/policies.md",

@@ -12,7 +12,7 @@ pub fn file_routes() -> Router<AppState> {
     FILES.iter().fold(Router::new(), |router, file| {
         // Use `no-cache`, so that no one copies an outdated recipe after an upgrade.
         let headers = [(header::CONTENT_TYPE, content_type(file)), (header::CACHE_CONTROL, "no-cache")];
-        router.route(&file.address(), get(move || async move { (headers, file.bytes) }))
+        router.route(&file.address(), get(move || async move { (headers, (file.read)()) }))
     })
 }
 

@@ -45,7 +45,7 @@ fn changed_line_endings_are_reported_once_and_do_not_hide_real_changes() {
 
 #[test]
 fn helm_diff_is_shown_as_a_diff_and_its_masked_values_are_not_secrets() {
-    let helm = "default, foobar, Secret (v1) has changed:\n  kind: Secret\n  data:\n-   key1: '-------- # (6 bytes)'\n+   key1: '++++++++ # (13 bytes)'\n  type: Opaque\n\ndefault, nginx, Deployment (apps) has changed:\n-   name: nginx\n+   name: nginx-renamed\n";
+    let helm = "shop, smtp, Secret (v1) has changed:\n  kind: Secret\n  data:\n-   pin: '-------- # (4 bytes)'\n+   pin: '++++++++ # (8 bytes)'\n  type: Opaque\n\nshop, mailer, Deployment (apps) has changed:\n-   replicas: 2\n+   replicas: 3\n";
     for media_type in ["text/plain", "text/x-diff"] {
         let page = render_payload_card(&text_payload(media_type, helm, None), "");
         assert_eq!(page.matches("diff-added").count(), 2, "{page}");

@@ -81,7 +81,7 @@ async function manifestOnPage(owner: Page): Promise<unknown> {
   return JSON.parse(new URL(href ?? "").searchParams.get("manifest_json") ?? "");
 }
 
-base("Slack's own client accepts the mock, and its validators refuse what is wrong", async () => {
+base("Slack's own client accepts the mock, and the validators refuse what is wrong", async () => {
   const slack = await MockSlack.start();
   const client = new SocketModeClient({ appToken: APP_TOKEN, clientOptions: { slackApiUrl: `${slack.url}/api/` } });
   client.on("interactive", ({ ack, body }) => ack({ received: body.type }));

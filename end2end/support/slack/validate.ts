@@ -1,4 +1,4 @@
-// Runs Slack's own validators.
+// Checks blocks and modals with Slack's SDK, and manifests against Slack's limits.
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 

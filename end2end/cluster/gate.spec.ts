@@ -1,7 +1,6 @@
 // Real kubectl and helm against a real API server, which asks the gate.
 import { test as base, expect } from "@playwright/test";
 import { readFileSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { ONE_APPROVAL, createBoundPolicy } from "../support/acme";
@@ -62,7 +61,7 @@ async function addApplication(gate: Gate, name: string) {
   };
 }
 
-test("each of the eight actions is denied with a link, passes once approved, and is denied after that", async ({ gate }) => {
+test("each of the eight actions is denied with a link, and its approval is used up when it passes", async ({ gate }) => {
   const kubelet = await addPodOnNode(gate);
   const [synced, rolledBack] = [await addApplication(gate, "synced"), await addApplication(gate, "rolled-back")];
   await gate.asAdmin("kubectl create deployment checkout --image shop:1; kubectl create deployment cart --image shop:1; kubectl create configmap old");
@@ -72,7 +71,6 @@ test("each of the eight actions is denied with a link, passes once approved, and
     "cluster.scale": {
       script: "kubectl scale deploy/checkout --replicas 0",
       check: async () => expect(await read("deploy/checkout", ".spec.replicas")).toBe("0"),
-      undo: "kubectl scale deploy/checkout --replicas 1",
     },
     "cluster.restart": {
       script: "kubectl rollout restart deploy/cart",
@@ -81,7 +79,6 @@ test("each of the eight actions is denied with a link, passes once approved, and
     "manifest.apply": {
       script: "kubectl create configmap new --from-literal a=1",
       check: async () => expect(await read("configmap/new", ".data.a")).toBe("1"),
-      undo: "kubectl delete configmap new",
     },
     "resource.delete": {
       script: "kubectl delete configmap old",
@@ -105,10 +102,14 @@ test("each of the eight actions is denied with a link, passes once approved, and
       used.push(request.id);
     });
   }
-  // For a minute, a write can be repeated after a conflict. The last such write was four commands ago.
-  const lastWrite = Date.parse((await gate.request(used[3] ?? "")).since);
-  await sleep(lastWrite + 60_500 - Date.now());
-  for (const { script } of Object.values(commands)) expect(used).not.toContain(await gate.denied(script));
+  // For a minute, a write can be repeated after a conflict. The service's tests pass that minute with a manual clock.
+  const repeatable = ["cluster.scale", "cluster.restart", "manifest.apply"];
+  for (const [action, { script }] of Object.entries(commands)) {
+    if (repeatable.includes(action)) continue;
+    expect((await gate.asAna(script)).output, action).toContain("denied the request");
+    // Just after its use, a command is denied without a new request.
+    await expect(async () => expect(used).not.toContain(await gate.denied(script))).toPass({ timeout: 15_000 });
+  }
   expect(kubelet.calls).toHaveLength(1);
   kubelet.close();
 });

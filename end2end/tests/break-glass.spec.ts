@@ -103,7 +103,8 @@ test("a session visibly bypasses two policies and a freeze, is revoked, and is r
   await field(ruth, "Follow-up 1").fill("Page a second person");
   await expect(ruth.locator("#follow-up-owners option", { hasText: "Ruth" })).toHaveCount(1);
   await ruth.getByLabel("Owner").first().fill("Ruth");
-  await ruth.getByLabel("Due", { exact: true }).first().fill("2030-01-31");
+  const nextMonth = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
+  await ruth.getByLabel("Due", { exact: true }).first().fill(nextMonth);
   await ruth.getByRole("button", { name: "Submit review" }).click();
   await expectNotice(ruth, "Review submitted.");
   await expect(main(ruth)).toContainText("Justified");

@@ -23,6 +23,7 @@ use server::workers::outbox::{self, Transport};
 use service::outbox::{Executions, Outbox};
 use service::{Caller, directory, executors, requests};
 use tokio::net::TcpListener;
+use tokio::sync::Barrier;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
@@ -30,22 +31,25 @@ use tokio_util::sync::CancellationToken;
 type ReceivedRequests = Arc<Mutex<Vec<(HeaderMap, Bytes)>>>;
 
 /// A mock executor. The request path selects its response.
+#[derive(Clone)]
 struct MockExecutor {
     url: String,
     received: ReceivedRequests,
+    /// The first call to `/slow` meets the test here twice: when it arrives, and before it's answered.
+    barrier: Arc<Barrier>,
 }
 
 async fn start_mock_executor() -> MockExecutor {
-    let received = ReceivedRequests::default();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
-    let router = Router::new().fallback(record_and_respond).with_state(received.clone());
+    let executor = MockExecutor { url, received: Arc::default(), barrier: Arc::new(Barrier::new(2)) };
+    let router = Router::new().fallback(record_and_respond).with_state(executor.clone());
     tokio::spawn(axum::serve(listener, router).into_future());
-    MockExecutor { url, received }
+    executor
 }
 
 async fn record_and_respond(
-    State(received): State<ReceivedRequests>,
+    State(MockExecutor { received, barrier, .. }): State<MockExecutor>,
     uri: Uri,
     headers: HeaderMap,
     body: Bytes,
@@ -60,8 +64,9 @@ async fn record_and_respond(
         "/broken-once" if first => (StatusCode::INTERNAL_SERVER_ERROR, "out of disk").into_response(),
         "/broken" => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
         "/hanging" => std::future::pending().await,
-        "/slow" => {
-            tokio::time::sleep(Duration::from_millis(1200)).await;
+        "/slow" if first => {
+            barrier.wait().await;
+            barrier.wait().await;
             StatusCode::ACCEPTED.into_response()
         }
         _ => StatusCode::ACCEPTED.into_response(),
@@ -116,6 +121,10 @@ async fn executor_fixture(path: &str) -> ExecutorFixture {
 }
 
 impl ExecutorFixture {
+    async fn wait_for_acknowledgement(&self, request: &RequestView) {
+        while self.states(request).await.1 != ExecutionState::Acknowledged {}
+    }
+
     /// Opens a request that needs no approval.
     async fn open_request(&self) -> RequestView {
         let body = OpenBody {
@@ -282,12 +291,13 @@ async fn two_workers_send_to_a_slow_executor_only_once() {
     };
     let workers = [tokio::spawn(run()), tokio::spawn(run())];
     let request = scene.open_request().await;
-    let acknowledged = async {
-        while scene.states(&request).await.1 != ExecutionState::Acknowledged {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    };
-    timeout(Duration::from_secs(20), acknowledged).await.expect("the execution wasn't acknowledged in time");
+    timeout(Duration::from_secs(20), scene.receiver.barrier.wait()).await.expect("the executor wasn't called in time");
+    // A whole round of another worker, while the call is in flight.
+    scene.send_due_executions().await;
+    scene.receiver.barrier.wait().await;
+    timeout(Duration::from_secs(20), scene.wait_for_acknowledgement(&request))
+        .await
+        .expect("the execution wasn't acknowledged in time");
     closing.cancel();
     for worker in workers {
         timeout(Duration::from_secs(20), worker).await.expect("the worker didn't stop in time").unwrap();
@@ -329,12 +339,9 @@ async fn hanging_executor_does_not_delay_other_executors() {
         system.clone(),
         CancellationToken::new(),
     ));
-    let acknowledged = async {
-        while scene.states(&request).await.1 != ExecutionState::Acknowledged {
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    };
     // A hanging call times out after 15 seconds.
-    timeout(Duration::from_secs(14), acknowledged).await.expect("the hanging executor delayed the other one");
+    timeout(Duration::from_secs(14), scene.wait_for_acknowledgement(&request))
+        .await
+        .expect("the hanging executor delayed the other one");
     worker.abort();
 }

@@ -109,3 +109,14 @@ fn describe_unexpected_status(status: StatusCode) -> String {
 fn retry_after(headers: &HeaderMap) -> Option<Duration> {
     headers.get("retry-after")?.to_str().ok()?.trim().parse().ok().map(Duration::from_secs)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn refused_connection_is_retried() {
+        let failure = from_transport_error(&Error::Io(ErrorKind::ConnectionRefused.into()));
+        assert!(failure.min_retry_delay().is_some());
+    }
+}

@@ -23,12 +23,22 @@ pub struct Retrier {
     retry_outages: bool,
     cancelled: Arc<AtomicBool>,
     status_message: Arc<Mutex<Option<String>>>,
+    /// The clock, which tests replace.
+    now: fn() -> Instant,
+    pause: fn(Duration),
 }
 
 impl Retrier {
     /// Creates a retrier that retries all temporary failures until `timeout`.
     pub fn new(timeout: Duration) -> Self {
-        Self { timeout, retry_outages: true, cancelled: Arc::default(), status_message: Arc::default() }
+        Self {
+            timeout,
+            retry_outages: true,
+            cancelled: Arc::default(),
+            status_message: Arc::default(),
+            now: Instant::now,
+            pause: thread::sleep,
+        }
     }
 
     /// Creates a retrier that waits up to a minute for a busy server. An unreachable server fails at once, because the
@@ -54,7 +64,7 @@ impl Retrier {
         should_retry: impl Fn(&CliFailure) -> bool,
         mut operation: impl FnMut() -> Result<T, CliFailure>,
     ) -> Result<T, CliFailure> {
-        let (started_at, mut backoff) = (Instant::now(), INITIAL_RETRY_DELAY);
+        let (started_at, mut backoff) = ((self.now)(), INITIAL_RETRY_DELAY);
         loop {
             let failure = match operation() {
                 Ok(value) => {
@@ -68,7 +78,7 @@ impl Retrier {
             };
             // Add jitter, so the pipelines that wait for one server don't all retry at the same moment.
             let wait = backoff.mul_f64(rand::random_range(0.5..1.0)).max(min_delay);
-            let remaining = self.timeout.saturating_sub(started_at.elapsed());
+            let remaining = self.timeout.saturating_sub((self.now)() - started_at);
             if wait > remaining || self.is_cancelled() {
                 self.set_status_message(None);
                 return Err(failure);
@@ -102,13 +112,13 @@ impl Retrier {
     }
 
     fn sleep(&self, time: Duration) {
-        let until = Instant::now() + time;
+        let until = (self.now)() + time;
         while !self.is_cancelled() {
-            let left = until.saturating_duration_since(Instant::now());
+            let left = until.saturating_duration_since((self.now)());
             if left.is_zero() {
                 return;
             }
-            thread::sleep(left.min(CANCEL_POLL_INTERVAL));
+            (self.pause)(left.min(CANCEL_POLL_INTERVAL));
         }
     }
 }
@@ -120,6 +130,23 @@ fn describe_cause(failure: &CliFailure) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::cell::Cell;
+    use std::sync::LazyLock;
+
+    thread_local!(static SLEPT: Cell<Duration> = const { Cell::new(Duration::ZERO) });
+
+    fn advance_clock(time: Duration) {
+        SLEPT.set(SLEPT.get() + time);
+    }
+
+    fn with_manual_clock(retrier: Retrier) -> Retrier {
+        static START: LazyLock<Instant> = LazyLock::new(Instant::now);
+        Retrier { now: || *START + SLEPT.get(), pause: advance_clock, ..retrier }
+    }
+
+    fn retrier(timeout_seconds: u64) -> Retrier {
+        with_manual_clock(Retrier::new(Duration::from_secs(timeout_seconds)))
+    }
 
     fn connection_refused() -> CliFailure {
         CliFailure::Unavailable { message: "connection refused".to_owned(), status: None, retry_after: None }
@@ -145,7 +172,7 @@ mod tests {
 
     #[test]
     fn non_idempotent_calls_are_retried_only_after_a_rate_limit() {
-        let (long, brief) = (Retrier::new(Duration::from_secs(5)), Retrier::fail_fast());
+        let (long, brief) = (retrier(5), with_manual_clock(Retrier::fail_fast()));
         let table = [(None, [2, 1, 1]), (Some(502), [2, 1, 1]), (Some(503), [2, 2, 1]), (Some(429), [2, 2, 2])];
         for (status, times) in table {
             let fails = || failure_with_retry_after(status, 0);
@@ -162,7 +189,7 @@ mod tests {
     #[test]
     fn retry_succeeds_if_the_server_recovers_in_time() {
         let mut attempts = 0;
-        let result = Retrier::new(Duration::from_secs(5)).run_idempotent(|| {
+        let result = retrier(5).run_idempotent(|| {
             attempts += 1;
             if attempts < 2 { Err(connection_refused()) } else { Ok(attempts) }
         });
@@ -171,19 +198,19 @@ mod tests {
 
     #[test]
     fn retries_stop_at_the_timeout() {
-        let (began, mut attempts) = (Instant::now(), 0);
-        let result: Result<(), _> = Retrier::new(Duration::from_millis(600)).run_idempotent(|| {
+        let mut attempts = 0;
+        let result: Result<(), _> = retrier(10).run_idempotent(|| {
             attempts += 1;
-            Err(connection_refused())
+            Err(failure_with_retry_after(None, 3))
         });
         assert_eq!(result.unwrap_err().exit_status(), crate::exit::UNREACHABLE);
-        assert!(attempts >= 2 && began.elapsed() < Duration::from_secs(2), "{attempts}");
+        assert_eq!(attempts, 4, "at 0, 3, 6 and 9 seconds");
     }
 
     #[test]
     fn permanent_failure_is_not_retried() {
         let mut attempts = 0;
-        let result: Result<(), _> = Retrier::new(Duration::from_secs(5)).run_idempotent(|| {
+        let result: Result<(), _> = retrier(5).run_idempotent(|| {
             attempts += 1;
             Err(CliFailure::Unreachable(String::new()))
         });
@@ -192,26 +219,26 @@ mod tests {
 
     #[test]
     fn retry_after_is_honoured_unless_it_exceeds_the_timeout() {
-        let (began, mut attempts) = (Instant::now(), 0);
-        let result = Retrier::new(Duration::from_secs(5)).run_idempotent(|| {
-            attempts += 1;
-            if attempts < 2 { Err(failure_with_retry_after(None, 1)) } else { Ok(()) }
-        });
-        assert!(result.is_ok() && began.elapsed() >= Duration::from_secs(1));
-        let began = Instant::now();
-        let result: Result<(), _> =
-            Retrier::new(Duration::from_millis(100)).run_idempotent(|| Err(failure_with_retry_after(None, 60)));
-        assert!(result.is_err() && began.elapsed() < Duration::from_secs(1));
+        let attempts =
+            |seconds| count_attempts(|| failure_with_retry_after(None, seconds), |ask| retrier(5).run_idempotent(ask));
+        assert_eq!((attempts(6), SLEPT.get()), (1, Duration::ZERO));
+        assert_eq!((attempts(5), SLEPT.get()), (2, Duration::from_secs(5)));
     }
 
     #[test]
     fn cancel_stops_a_waiting_retry() {
-        let retrier = Retrier::new(Duration::from_secs(60));
-        let other = retrier.clone();
-        let worker = thread::spawn(move || other.run_idempotent(|| Err::<(), _>(connection_refused())));
-        thread::sleep(Duration::from_millis(100));
-        retrier.cancel();
-        let began = Instant::now();
-        assert!(worker.join().unwrap().is_err() && began.elapsed() < Duration::from_secs(2));
+        static RETRIER: LazyLock<Retrier> = LazyLock::new(|| Retrier {
+            pause: |time| {
+                advance_clock(time);
+                RETRIER.cancel();
+            },
+            ..retrier(60)
+        });
+        let mut attempts = 0;
+        let result: Result<(), _> = RETRIER.run_idempotent(|| {
+            attempts += 1;
+            Err(connection_refused())
+        });
+        assert_eq!((result.is_err(), attempts, SLEPT.get()), (true, 2, CANCEL_POLL_INTERVAL));
     }
 }

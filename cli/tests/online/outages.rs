@@ -5,7 +5,6 @@ use crate::process::{FinishedProcess, RunToCompletion, Sandbox, wait_until};
 use crate::stub::{Reply, Stub};
 use serde_json::json;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 use std::time::{Duration, Instant};
 
 #[test]
@@ -15,7 +14,7 @@ fn wait_survives_a_server_restart() {
     let child = sandbox.run(&server, &[], "echo ran >> runs").spawn().unwrap();
     wait_until(|| server.request().polls > 0);
     server.stub.stop();
-    thread::sleep(Duration::from_millis(2500));
+    server.stub.drop_connections(2);
     server.request().view["state"] = json!("approved");
     server.stub.start();
     let done: FinishedProcess = child.wait_with_output().unwrap().into();

@@ -83,6 +83,15 @@ impl Stub {
         thread.join().unwrap();
     }
 
+    /// While stopped, waits for `count` connections and closes each unread, as a server that is starting can.
+    pub fn drop_connections(&self, count: usize) {
+        let listener = TcpListener::bind(self.address).unwrap();
+        listener.set_nonblocking(true).unwrap();
+        for _ in 0..count {
+            crate::process::wait_until(|| listener.accept().is_ok());
+        }
+    }
+
     /// Listens again on the same port.
     pub fn start(&mut self) {
         self.serve(TcpListener::bind(self.address).unwrap());

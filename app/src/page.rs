@@ -12,6 +12,7 @@
 //! Use [`load_in_frame`] for pages that require a login, and [`load`] for others, such as login and setup.
 
 use std::future::Future;
+use std::pin::Pin;
 use std::str::FromStr;
 
 use axum::http::request::Parts;
@@ -33,18 +34,13 @@ use crate::{AppError, form, onboarding, session};
 pub fn load<T, E, V>(
     data: impl Future<Output = Result<T, E>> + Send + 'static,
     view: impl FnOnce(T) -> V + Send + 'static,
-) -> impl IntoView
+) -> AnyView
 where
     T: Send + 'static,
     E: Into<AppError> + Send + 'static,
     V: IntoView + 'static,
 {
-    Suspend::new(async move {
-        match data.await {
-            Ok(data) => Either::Left(view(data)),
-            Err(error) => Either::Right(error_page(error.into())),
-        }
-    })
+    render(erase(data, view))
 }
 
 /// Like [`load`], for a logged-in member. Renders the page, or its error, inside the application frame.
@@ -53,15 +49,45 @@ where
 pub fn load_in_frame<T, E, V>(
     data: impl Future<Output = Result<T, E>> + Send + 'static,
     view: impl FnOnce(T) -> V + Send + 'static,
-) -> impl IntoView
+) -> AnyView
 where
     T: Send + 'static,
     E: Into<AppError> + Send + 'static,
     V: IntoView + 'static,
 {
+    render_in_frame(erase(data, view))
+}
+
+/// Loads a page's data, and returns the function that renders it. The types are erased, so that the code around pages
+/// is compiled once.
+type PageFuture = Pin<Box<dyn Future<Output = Result<Box<dyn FnOnce() -> AnyView + Send>, AppError>> + Send>>;
+
+fn erase<T: Send + 'static, V: IntoView + 'static>(
+    data: impl Future<Output = Result<T, impl Into<AppError>>> + Send + 'static,
+    view: impl FnOnce(T) -> V + Send + 'static,
+) -> PageFuture {
+    Box::pin(async move {
+        match data.await {
+            Ok(data) => Ok(Box::new(move || view(data).into_any()) as _),
+            Err(error) => Err(error.into()),
+        }
+    })
+}
+
+fn render(page: PageFuture) -> AnyView {
+    Suspend::new(async move {
+        match page.await {
+            Ok(view) => Either::Left(view()),
+            Err(error) => Either::Right(error_page(error)),
+        }
+    })
+    .into_any()
+}
+
+fn render_in_frame(page: PageFuture) -> AnyView {
     Suspend::new(async move {
         // Load the viewer last. Loading the data can mark notifications as read, and the frame must reflect that.
-        let data = data.await.map_err(Into::into);
+        let page = page.await;
         let viewer = match session::viewer().await {
             Ok(viewer) => viewer,
             Err(refused) => return Either::Right(error_page(refused)),
@@ -71,8 +97,8 @@ where
             None => None,
         };
         provide_context(viewer.actions.clone());
-        let page = match data {
-            Ok(data) => view(data).into_any(),
+        let page = match page {
+            Ok(view) => view(),
             Err(refused) if refused.status == 401 => return Either::Right(error_page(refused)),
             Err(refused) => {
                 set_error_status(&refused);
@@ -81,6 +107,7 @@ where
         };
         Either::Left(view! { <AppLayout viewer next_step>{page}</AppLayout> })
     })
+    .into_any()
 }
 
 /// Runs work that can take more than a few milliseconds on a blocking thread. A panic becomes a 500 error.

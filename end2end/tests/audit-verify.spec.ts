@@ -10,7 +10,7 @@ const released = (format: number, name: string) => readFileSync(new URL(`../../s
 const file = (name: string, text: string) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
 const result = (page: Page) => main(page).getByRole("status");
 
-/** The tamperings of cli/tests/audit_verify.rs, and changes that only look like one. */
+/** The tamperings of cli/tests/files/audit_verify.rs, and changes that only look like one. */
 function variantsOf(text: string): Record<string, string> {
   const lines = text.trimEnd().split("\n");
   const header = JSON.parse(lines[0] ?? "");

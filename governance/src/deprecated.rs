@@ -1,10 +1,11 @@
-//! Former names of public items, so that programs written against earlier releases still compile. Don't use them in new code.
+//! Former names and forms of public items, so that programs written against earlier releases still compile. Don't use them in new code.
 //!
 //! Each module here holds the aliases of one public module, which re-exports them. Aliases of methods follow.
 #![allow(deprecated, clippy::wrong_self_convention, clippy::type_complexity, clippy::should_implement_trait)]
 
 pub mod action {
     #[deprecated = "use `ParseActionError`"] pub use crate::action::ParseActionError as NoAction;
+    #[deprecated = "use `Scope`"] pub use crate::Scope as Aim;
 }
 
 pub mod audience {
@@ -30,6 +31,7 @@ pub mod break_glass {
     #[deprecated = "use `ReviewUrgency`"] pub use crate::break_glass::ReviewUrgency as Standing;
     #[deprecated = "use `is_holder_authorized`"] pub fn may_hold(session: &crate::break_glass::Session, roster: &crate::Roster) -> bool { crate::break_glass::is_holder_authorized(session, roster) }
     #[deprecated = "use `SessionReviewReport`"] pub use crate::break_glass::SessionReviewReport as Account;
+    #[deprecated = "use `NewSession`"] pub use crate::break_glass::NewSession as Wish;
 }
 
 #[cfg(feature = "cases")]
@@ -45,6 +47,7 @@ pub mod changes {
 
 #[cfg(feature = "difference")]
 pub mod difference {
+    #[deprecated = "use `read_changes(payload).summary().to_text(max_lines)`"] pub fn summarize_changes(payload: &crate::Payload, max_lines: usize) -> Vec<String> { crate::difference::read_changes(payload).summary().to_text(max_lines) }
     #[deprecated = "use `DiffLine`"] pub use crate::difference::DiffLine as Side;
     #[deprecated = "use `TextComparison`"] pub use crate::difference::TextComparison as Texts;
     #[deprecated = "use `quoted_string_end`"] pub fn quoted(line: &str, start: usize) -> usize { crate::difference::quoted_string_end(line, start) }
@@ -54,7 +57,7 @@ pub mod difference {
     #[deprecated = "use `SECRET_MASK`"] pub const DOTS: &str = crate::difference::SECRET_MASK;
     #[deprecated = "use `secrets_in_line`"] pub fn on_line(secrets: &[std::ops::Range<usize>], start: usize, line: &str) -> Vec<std::ops::Range<usize>> { crate::difference::secrets_in_line(secrets, start, line) }
     #[deprecated = "use `find_secrets`"] pub fn secrets(text: &str, language: crate::difference::Language) -> Vec<std::ops::Range<usize>> { crate::difference::find_secrets(text, language) }
-    #[deprecated = "use `summarize_changes`"] pub fn telling_changes(payload: &crate::Payload, max_lines: usize) -> Vec<String> { crate::difference::summarize_changes(payload, max_lines) }
+    #[deprecated = "use `read_changes(payload).summary().to_text(max_lines)`"] pub fn telling_changes(payload: &crate::Payload, max_lines: usize) -> Vec<String> { crate::difference::summarize_changes(payload, max_lines) }
 }
 
 pub mod evaluation {
@@ -74,6 +77,8 @@ pub mod evaluation {
     #[deprecated = "use `SearchBudget`"] pub use crate::evaluation::SearchBudget as Looks;
     #[deprecated = "use `SmallestApproverSet`"] pub use crate::evaluation::SmallestApproverSet as Smallest;
     #[deprecated = "use `find_at_most`"] pub fn few_enough(policies: &[&crate::Policy], approved: &std::collections::BTreeSet<crate::policy::Approval>, candidates: &std::collections::BTreeSet<crate::ids::MemberId>, max_size: usize, requester: Option<crate::ids::MemberId>, roster: &crate::Roster, budget: &crate::evaluation::SearchBudget) -> crate::evaluation::BoundedSearchResult { crate::evaluation::find_at_most(policies, approved, candidates, max_size, requester, roster, budget) }
+    #[deprecated = "moved to `impact`"] pub use crate::impact::{Impact, PolicyImpact, RequestImpact, impact};
+    #[deprecated = "moved to `impact`"] pub mod impact { pub use crate::impact::{Impact, PolicyImpact, RequestImpact, impact, takes}; }
 }
 
 pub mod evaluation_contributors {
@@ -104,11 +109,14 @@ pub mod evaluation_suggestion {
 }
 
 pub mod event {
+    #[deprecated = "use `frozen_environment`"] pub fn parse_freeze_message(freeze: &str) -> (&str, Option<&str>) { crate::event::frozen_environment(freeze).unwrap_or((freeze, None)) }
     #[deprecated = "use `alert_recipients`"] pub fn alerted(kind: crate::event::EventKind, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { crate::event::alert_recipients(kind, roster) }
     #[deprecated = "use `affected_members`"] pub fn concerned(event: &crate::event::Event, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { crate::event::affected_members(event, roster) }
     #[deprecated = "use `AttributedEvent`"] pub use crate::event::AttributedEvent as Deed;
-    #[deprecated = "use `parse_freeze_message`"] pub fn frozen(freeze: &str) -> (&str, Option<&str>) { crate::event::parse_freeze_message(freeze) }
+    #[deprecated = "use `frozen_environment`"] pub fn frozen(freeze: &str) -> (&str, Option<&str>) { crate::event::parse_freeze_message(freeze) }
     #[deprecated = "use `to_plain_text`"] pub fn written(kind: Option<crate::event::EventKind>, text: &str) -> String { crate::event::to_plain_text(kind, text) }
+    #[deprecated = "moved to `audience`"] pub use crate::audience::{Audience, CHANGES_MEMBERSHIP, News, Waiting, audience, expiring, soon};
+    #[deprecated = "use `Request::awaited_approvers`"] pub fn waits_for(request: &crate::Request, roster: &crate::Roster) -> std::collections::BTreeSet<crate::ids::MemberId> { request.awaited_approvers(roster) }
 }
 
 pub mod execution {
@@ -121,6 +129,11 @@ pub mod execution {
     #[deprecated = "use `GiveUpReason`"] pub use crate::execution::GiveUpReason as GivenUp;
     #[deprecated = "use `DEFAULT_LIMIT_MINUTES`"] pub const LIMIT_DEFAULT: u32 = crate::execution::DEFAULT_LIMIT_MINUTES;
     #[deprecated = "use `ExecutionClosed`"] pub use crate::execution::ExecutionClosed as Spent;
+}
+
+pub mod gate {
+    #[deprecated = "use `Proposed::decide`"] pub fn decide_over(facts: &crate::Facts, by: &crate::event::Actor, action: crate::Action, targets: &[crate::Target], reason: &str, at: crate::Timestamp) -> crate::GateDecision { decide_assessed(facts, by, action, targets, crate::danger::Assessment::NO_PAYLOAD, reason, at) }
+    #[deprecated = "use `Proposed::decide`"] pub fn decide_assessed(facts: &crate::Facts, by: &crate::event::Actor, action: crate::Action, targets: &[crate::Target], assessment: crate::danger::Assessment, reason: &str, at: crate::Timestamp) -> crate::GateDecision { crate::gate::Proposed { by, actions: &[action], targets, assessment, reason: Some(reason), options: &Default::default() }.decide(facts, at) }
 }
 
 pub mod impact {
@@ -172,15 +185,27 @@ pub mod people {
 }
 
 pub mod policy {
+    pub use super::policy_resolve::resolve_over;
     #[deprecated = "use `describe`"] pub use crate::policy::describe as words;
     #[deprecated = "use `RECOVERY_ACTIONS`"] pub const WAYS_OUT: [crate::Action; 2] = crate::policy::RECOVERY_ACTIONS;
     #[deprecated = "use `PolicyMatch`"] pub use crate::policy::PolicyMatch as Matched;
+    #[deprecated = "moved to `policy_file`"] pub use crate::policy_file::PolicyFile;
+    #[deprecated = "moved to `policy_file`"] pub mod file { pub use crate::policy_file::{BindingEntry, Plan, Planned, PolicyFile, Verb}; }
+    #[deprecated = "moved to `preview`"] pub mod preview { pub use crate::preview::{Approving, Draft, Preview, When}; }
 }
 
 pub mod policy_approvers {
     #[deprecated = "use `EligibilityReason`"] pub use crate::policy::approvers::EligibilityReason as Ground;
     #[deprecated = "use `IneligibilityReason`"] pub use crate::policy::approvers::IneligibilityReason as Bar;
     #[deprecated = "use `ApprovalReach`"] pub use crate::policy::approvers::ApprovalReach as Reach;
+}
+
+pub mod policy_binding {
+    #[deprecated = "moved to `resources`"] pub use crate::resources::{Place, Scope};
+}
+
+pub mod policy_change {
+    #[deprecated = "moved to `changes`"] pub use crate::changes::{Applied, Obstacle, Step};
 }
 
 pub mod policy_describe {
@@ -201,9 +226,11 @@ pub mod policy_protects {
 
 pub mod policy_quorum {
     #[deprecated = "use `with_article`"] pub fn a(name: &str) -> String { crate::policy::quorum::with_article(name) }
+    #[deprecated = "write the plural yourself"] pub fn count_of(count: usize, noun: &str) -> String { format!("{count} {noun}{}", if count == 1 { "" } else { "s" }) }
 }
 
 pub mod policy_resolve {
+    #[deprecated = "use `resolve_assessed`"] pub fn resolve_over(set: &crate::PolicySet, action: crate::Action, targets: &[crate::Target], directory: &crate::Directory, zone: crate::zone::Tz, at: crate::Timestamp) -> crate::policy::Resolution { crate::policy::resolve_assessed(set, action, targets, crate::danger::Assessment::NO_PAYLOAD, directory, zone, at) }
     #[deprecated = "use `PolicyMatch`"] pub use crate::policy::resolve::PolicyMatch as Matched;
 }
 
@@ -233,9 +260,17 @@ pub mod request {
     #[deprecated = "use `BulkReviewKey`"] pub use crate::request::BulkReviewKey as Matter;
     #[deprecated = "use `MAX_BULK_REVIEW_REQUESTS`"] pub const TOGETHER_MOST: usize = crate::request::MAX_BULK_REVIEW_REQUESTS;
     #[deprecated = "use `check_bulk_review`"] pub fn check_together(requests: &[crate::Request]) -> Result<(), crate::FieldErrors> { crate::request::check_bulk_review(requests) }
+    #[deprecated = "moved to `people`"] pub use crate::people::in_words;
+    #[deprecated = "use `RequestInput`"] pub use crate::request::RequestInput as Ask;
+    #[deprecated = "use `ReminderStage`"] pub use crate::request::ReminderStage as Told;
+}
+
+pub mod samples {
+    #[deprecated = "use `request_input`"] pub fn ask() -> crate::request::RequestInput { crate::samples::request_input() }
 }
 
 pub mod simulation {
+    #[deprecated = "use `dry_run_with_options`"] pub fn dry_run_assessed(input: &crate::request::RequestInput, assessment: crate::danger::Assessment, reviews: &[(crate::ids::MemberId, crate::request::Verdict)], facts: &crate::Facts, at: crate::Timestamp) -> crate::simulation::DryRun { crate::simulation::dry_run_with_options(input, &Default::default(), assessment, reviews, facts, at) }
     #[deprecated = "use `DryRun`"] pub use crate::simulation::DryRun as Played;
     #[deprecated = "use `dry_run`"] pub fn play(input: &crate::request::RequestInput, reviews: &[(crate::ids::MemberId, crate::request::Verdict)], facts: &crate::Facts, at: crate::Timestamp) -> crate::simulation::DryRun { crate::simulation::dry_run(input, reviews, facts, at) }
     #[deprecated = "use `missing_permission`"] pub fn lacks(input: &crate::request::RequestInput, roster: &crate::Roster) -> Option<crate::permission::Permission> { crate::simulation::missing_permission(input, roster) }
@@ -260,8 +295,22 @@ pub mod visible {
     #[deprecated = "use `find_deceptive`"] pub fn deceiving(text: &str) -> Vec<usize> { crate::visible::find_deceptive(text) }
 }
 
+pub mod wire_break_glass {
+    #[deprecated = "use `SessionParts`"] pub use crate::wire::break_glass::SessionParts as Shown;
+    #[deprecated = "use `SessionPayload`"] pub use crate::wire::break_glass::SessionPayload as WishView;
+}
+
 pub mod wire_live {
     #[deprecated = "use `LiveUpdate`"] pub use crate::wire::live::LiveUpdate as LiveNews;
+}
+
+pub mod wire_policies {
+    /// `PATCH /policy-bindings/{id}`.
+    #[deprecated = "no operation takes it"]
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+    #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+    #[serde(deny_unknown_fields)]
+    pub struct ModeBody { pub mode: crate::Mode }
 }
 
 pub mod wire_replays {
@@ -272,6 +321,7 @@ pub mod wire_replays {
 
 pub mod wire_requests {
     #[deprecated = "use `MAX_PAYLOAD_BYTES`"] pub const PAYLOAD_MOST: usize = crate::wire::requests::MAX_PAYLOAD_BYTES;
+    #[deprecated = "moved to `machine_text`"] pub use crate::machine_text::TEXT_MOST;
 }
 
 #[cfg(feature = "cases")]
@@ -300,6 +350,7 @@ impl<'a> crate::difference::TextComparison<'a> {
 impl crate::Action {
     #[deprecated = "use `describe_with_target`"] pub fn on(self, target: &str) -> String { Self::describe_with_target(self, target) }
     #[deprecated = "use `required_permissions`"] pub const fn needs(self) -> &'static [crate::permission::Permission] { Self::required_permissions(self) }
+    #[deprecated = "use `BUILT_IN`"] pub const ALL: [Self; 16] = Self::BUILT_IN;
 }
 
 impl crate::Confirmation {
@@ -343,6 +394,7 @@ impl crate::Refusal {
 }
 
 impl crate::Request {
+    #[deprecated = "use `open_with_options`"] pub fn open_assessed(input: crate::request::RequestInput, assessment: crate::danger::Assessment, facts: &crate::Facts, now: crate::Timestamp) -> Result<crate::Outcome, crate::Refusal> { Self::open_with_options(input, Default::default(), None, assessment, facts, now) }
     #[deprecated = "use `nudge_recipients`"] pub fn nudged(&self, by: crate::ids::MemberId, roster: &crate::Roster) -> Result<Vec<crate::ids::MemberId>, crate::Refusal> { Self::nudge_recipients(self, by, roster) }
     #[deprecated = "use `check_nudge_timing`"] pub fn nudge_due(&self, now: crate::Timestamp) -> Result<(), crate::Refusal> { Self::check_nudge_timing(self, now) }
     #[deprecated = "use `changes_since`"] pub fn since(&self, earlier: &Self) -> crate::request::ResubmissionChanges { Self::changes_since(self, earlier) }
@@ -688,6 +740,7 @@ impl crate::request::BulkReviewKey {
 
 impl crate::request::BypassRecord {
     #[deprecated = "use `from_event`"] pub fn of_event(happening: &crate::event::Happening, at: crate::Timestamp) -> Option<Self> { Self::from_event(happening, at) }
+    #[deprecated = "use `from_event`"] pub fn told(happening: &crate::event::Happening, at: crate::Timestamp) -> Option<Self> { Self::from_event(happening, at) }
 }
 
 impl crate::request::ResubmissionChanges {
@@ -739,11 +792,29 @@ impl crate::wire::break_glass::PlaceView {
     #[deprecated = "use `describe`"] pub fn in_words(&self) -> String { Self::describe(self) }
 }
 
+impl crate::replay::ReplayTally {
+    #[deprecated = "use `count` or `groups`"] pub fn changes_nothing(&self) -> bool { self.groups.values().all(|group| group.count == 0) }
+}
+
 impl crate::wire::break_glass::ScopeBody {
-    #[deprecated = "use `from_places`"] pub fn of(places: &std::collections::BTreeSet<crate::Place>, directory: &crate::Directory) -> Self { Self::from_places(places, directory) }
+    #[deprecated = "set the fields"]
+    pub fn from_places(places: &std::collections::BTreeSet<crate::Place>, directory: &crate::Directory) -> Self {
+        let mut body = Self::default();
+        for place in places {
+            let entry = crate::policy_file::BindingEntry::new("", place, crate::policy::Mode::Enforce, directory);
+            body.organization |= entry.organization == Some(true);
+            body.projects.extend(entry.project);
+            body.environments.extend(entry.environment);
+            body.clusters.extend(entry.cluster);
+        }
+        body
+    }
+    #[deprecated = "set the fields"] pub fn of(places: &std::collections::BTreeSet<crate::Place>, directory: &crate::Directory) -> Self { Self::from_places(places, directory) }
 }
 
 impl crate::wire::break_glass::SessionPayload {
+    #[deprecated = "use `read`"] pub fn asked(action: crate::Action, payload: &crate::Payload) -> Option<Self> { Self::read(action, payload) }
+    #[deprecated = "use `new_session`"] pub fn wish(&self) -> Option<crate::break_glass::NewSession> { Self::new_session(self) }
     #[deprecated = "use `from_new_session`"] pub fn of(new_session: &crate::break_glass::NewSession, tokens: Vec<crate::ids::Ref>, directory: &crate::Directory) -> Self { Self::from_new_session(new_session, tokens, directory) }
 }
 

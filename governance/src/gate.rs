@@ -81,38 +81,11 @@ pub struct Bypass {
     pub freezes: Vec<Violation>,
 }
 
-/// Decides the gate for a request by `by` for an action on one target, without a payload.
+/// The short form of [`Proposed::decide`], for one action on one target, without a payload or options.
 pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
-    decide_over(facts, by, action, &[*target], reason, at)
-}
-
-/// Like [`decide`], for an action that affects several targets at once.
-pub fn decide_over(
-    facts: &Facts,
-    by: &Actor,
-    action: Action,
-    targets: &[Target],
-    reason: &str,
-    at: Timestamp,
-) -> GateDecision {
-    decide_assessed(facts, by, action, targets, Assessment::NO_PAYLOAD, reason, at)
-}
-
-/// Like [`decide_over`], for a request whose payload was read.
-///
-/// A break-glass session bypasses only approvals and freezes, so its holder must still give a reason if a policy
-/// requires one. A request that needs no approval and hits no freeze doesn't count as bypassed.
-pub fn decide_assessed(
-    facts: &Facts,
-    by: &Actor,
-    action: Action,
-    targets: &[Target],
-    assessment: Assessment,
-    reason: &str,
-    at: Timestamp,
-) -> GateDecision {
-    let options = &RequestOptions::default();
-    Proposed { by, actions: &[action], targets, assessment, reason: Some(reason), options }.decide(facts, at)
+    let (assessment, options) = (Assessment::NO_PAYLOAD, &RequestOptions::default());
+    Proposed { by, actions: &[action], targets: &[*target], assessment, reason: Some(reason), options }
+        .decide(facts, at)
 }
 
 /// A request that isn't opened yet, with everything that the gate decides on.
@@ -129,8 +102,12 @@ pub struct Proposed<'a> {
 }
 
 impl Proposed<'_> {
-    /// Like [`decide_assessed`]. A planned request must start in open time, and break-glass doesn't cover it, because
-    /// it isn't an emergency.
+    /// Decides whether the request is allowed, pending, bypassed or blocked.
+    ///
+    /// A break-glass session bypasses only approvals and freezes, so its holder must still give a reason if a policy
+    /// requires one. A request that needs no approval and hits no freeze doesn't count as bypassed.
+    ///
+    /// A planned request must start in open time. Break-glass doesn't cover it, because it isn't an emergency.
     pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
         let Self { by, actions, targets, assessment, reason, options } = self;
         let (directory, zone, period) = (&facts.directory, facts.settings.timezone, options.start_period(at));
@@ -209,3 +186,5 @@ pub(crate) fn known_triggers_required<'a>(
     };
     enforced.filter_map(violation).collect()
 }
+
+pub use crate::deprecated::gate::*;

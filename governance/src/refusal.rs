@@ -128,7 +128,7 @@ impl Violation {
         Self::new(Self::UNKNOWN_TRIGGER_CODE, message, Some(policy))
     }
 
-    /// The environment is frozen. The text is hard-coded, because `parse_freeze_message` reads it from stored events.
+    /// The environment is frozen. The text is hard-coded, because `frozen_environment` reads it from stored events.
     pub fn environment_frozen(environment: &Environment, freeze: &Freeze) -> Self {
         let because = if freeze.reason.is_empty() { String::new() } else { format!(": {}", freeze.reason) };
         Self::new("environment-frozen", format!("{} is frozen{because}", environment.name), None)

@@ -143,8 +143,6 @@ pub fn production_gate_body() -> PolicyBody {
         description: "Two people from two teams approve each production deployment.".into(),
         scope: "environment".into(),
         actions: vec!["release.deploy".into()],
-        except_actions: Vec::new(),
-        approvers: None,
         quorum: QuorumBody {
             min_approvals: 2,
             min_distinct_teams: 2,
@@ -153,14 +151,7 @@ pub fn production_gate_body() -> PolicyBody {
             required_org_roles: vec!["tech-lead".into()],
         },
         conditions: Default::default(),
-        requester_can_approve: false,
-        require_step_up: false,
-        allow_delegates: false,
-        allow_chat_approval: false,
-        reminders: None,
-        stage: None,
-        wait_minutes: None,
-        require_success_in: None,
+        ..PolicyBody::default()
     }
 }
 
@@ -205,3 +196,5 @@ pub fn request_input() -> RequestInput {
         resubmission_of: None,
     }
 }
+
+pub use crate::deprecated::samples::*;

@@ -27,24 +27,13 @@ pub struct DryRun {
     pub reviews: Vec<Result<(), Refusal>>,
 }
 
+/// The short form of [`dry_run_with_options`], without options and without reading the payload.
+pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> DryRun {
+    dry_run_with_options(input, &RequestOptions::default(), input.default_assessment(), reviews, facts, at)
+}
+
 /// Opens the request and applies the reviews in order, all at the same instant. Ignores whether the requester is active
 /// and has the permissions to open it: see [`missing_permission`].
-pub fn dry_run(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> DryRun {
-    dry_run_assessed(input, input.default_assessment(), reviews, facts, at)
-}
-
-/// Like [`dry_run`], for a request whose payload was read.
-pub fn dry_run_assessed(
-    input: &RequestInput,
-    assessment: Assessment,
-    reviews: &[(MemberId, Verdict)],
-    facts: &Facts,
-    at: Timestamp,
-) -> DryRun {
-    dry_run_with_options(input, &RequestOptions::default(), assessment, reviews, facts, at)
-}
-
-/// Like [`dry_run_assessed`], for a request with options.
 pub fn dry_run_with_options(
     input: &RequestInput,
     options: &RequestOptions,
@@ -149,7 +138,7 @@ pub fn simulate_assessed(
     facts: &Facts,
     at: Timestamp,
 ) -> Simulation {
-    let played = dry_run_assessed(input, assessment, reviews, facts, at);
+    let played = dry_run_with_options(input, &RequestOptions::default(), assessment, reviews, facts, at);
     let requester = Some(input.requester);
     let roster = &facts.roster;
     let approved: BTreeSet<Approval> = played.opened.iter().flat_map(Request::approvals).collect();

@@ -12,6 +12,7 @@ use openidconnect::core::CoreJsonWebKeySet;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use service::store::OpaqueArc;
 use tokio::sync::OnceCell;
 
 use crate::jwt::Jwt;
@@ -30,9 +31,9 @@ const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
 #[derive(Clone, Debug)]
 pub struct IssuerCache {
     connections: EgressClient,
-    entries: Arc<Mutex<HashMap<String, IssuerCacheEntry>>>,
+    entries: OpaqueArc<Mutex<HashMap<String, IssuerCacheEntry>>>,
     /// The fetch in flight for each issuer. Callers share it, because unauthenticated requests can trigger fetches.
-    fetches: Arc<Mutex<HashMap<String, Arc<SharedFetch>>>>,
+    fetches: OpaqueArc<Mutex<HashMap<String, Arc<SharedFetch>>>>,
 }
 
 type SharedFetch = OnceCell<Result<Arc<IssuerMetadata>, IssuerFetchError>>;
@@ -78,7 +79,7 @@ impl IssuerCacheEntry {
 
 impl IssuerCache {
     pub fn new(connections: EgressClient) -> Self {
-        Self { connections, entries: Arc::default(), fetches: Arc::default() }
+        Self { connections, entries: OpaqueArc::default(), fetches: OpaqueArc::default() }
     }
 
     /// Returns an issuer's metadata, from the cache if it's fresh. If fetching fails, falls back to cached metadata

@@ -64,7 +64,7 @@ pub fn router(state: AppState) -> Router {
                 .layer(from_fn_with_state(state.clone(), metrics::track_request))
                 .propagate_request_id(id)
                 .layer(map_response_with_state(state.clone(), headers::add_security_headers))
-                .layer(CompressionLayer::new().no_br().quality(CompressionLevel::Precise(3)))
+                .layer(CompressionLayer::new().quality(CompressionLevel::Precise(3)))
                 .layer(from_fn_with_state(state.clone(), base_path::rewrite_response))
                 .layer(CatchPanicLayer::custom(pages::panic_response))
                 .map_request(auth::strip_browser_headers_if_token)

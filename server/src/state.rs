@@ -6,6 +6,7 @@ use app::session::DemoLogins;
 use axum::extract::FromRef;
 use leptos::config::LeptosOptions;
 use service::System;
+use service::store::OpaqueArc;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
@@ -29,7 +30,7 @@ pub struct AppState {
     /// Cancelled when the server starts to shut down, so that handlers end their long-running responses.
     pub shutdown: CancellationToken,
     pub metrics: Metrics,
-    pub sign_on: SignOnProviders,
+    pub sign_on: OpaqueArc<SignOnProviders>,
     /// Verifies the ID tokens of pipeline jobs.
     pub id_tokens: JobTokenVerifier,
     pub slack: SlackApp,
@@ -55,7 +56,7 @@ impl AppState {
             id_tokens: JobTokenVerifier::new(IssuerCache::new(code_hosts)),
             system,
             shutdown: CancellationToken::new(),
-            sign_on: SignOnProviders::default(),
+            sign_on: OpaqueArc::default(),
             demo: Arc::default(),
         }
     }
@@ -63,7 +64,7 @@ impl AppState {
     /// Sets the single sign-on providers. They must already be registered with `system`.
     #[must_use]
     pub fn with_sign_on(self, sign_on: SignOnProviders) -> Self {
-        Self { sign_on, ..self }
+        Self { sign_on: OpaqueArc::new(sign_on), ..self }
     }
 
     #[must_use]

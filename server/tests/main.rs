@@ -1,5 +1,4 @@
-//! HTTP tests of the server: pages and forms, logins, live updates, outgoing messages and operations. The REST API is
-//! tested in `rest`.
+//! HTTP tests of the server: pages and forms, REST, logins, live updates, outgoing messages and operations.
 //!
 //! The tests share one binary, because linking one per file takes longer than running them.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
@@ -24,6 +23,7 @@ mod payload;
 mod pipelines;
 mod proxies;
 mod released;
+mod rest;
 mod sessions;
 mod single_sign_on;
 mod site;
@@ -31,3 +31,5 @@ mod unsent_forms;
 mod upgrades;
 mod web;
 mod webhooks_http;
+#[path = "../../service/tests/support/mod.rs"]
+mod world;

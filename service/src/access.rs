@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 /// Returns the permissions that the caller currently has through org roles.
 ///
 /// Fails with [`Error::Unauthenticated`] if the caller is no longer an active member.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn permissions(system: &System, caller: &Caller) -> Result<BTreeSet<Permission>, Error> {
     system.store.read().await?.permissions(caller).await
 }

@@ -33,6 +33,8 @@
 //! Every operation takes the [`System`] (database, clock, ids). Operations that need authentication also take the
 //! [`Caller`] they act for.
 
+#[macro_use(boxed, operation)]
+extern crate service_macros;
 #[macro_use(t)]
 extern crate words;
 

@@ -19,7 +19,7 @@ const MAX_EVENTS_PER_UPDATE: u64 = 100;
 const DEBOUNCE_DELAY: Duration = Duration::from_millis(150);
 
 /// Returns the sequence number of the newest event in the caller's organization.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
     organizations::event_sequence(&system.store.read().await?, caller.organization).await
 }
@@ -27,7 +27,7 @@ pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
 /// Returns the events after the sequence number `since`, and the current counts. Not available to tokens.
 ///
 /// Fails with [`Error::Unauthenticated`] if the caller is no longer an active member.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn load_update(system: &System, caller: &Caller, since: i64) -> Result<LiveUpdate, Error> {
     Ok(load_with_permissions(system, caller, since).await?.0)
 }
@@ -123,7 +123,7 @@ impl LiveSubscription {
 
 /// Exchanges commit notifications with other processes that use the same database. Runs until it fails, and must then
 /// be restarted.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await
 }

@@ -22,7 +22,7 @@ use uuid::Uuid;
 
 /// Replays a policy's current version, an earlier version or a draft, at the policy's bindings or at the resources in
 /// the body. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn replay_policy(
     system: &System,
     caller: &Caller,
@@ -63,7 +63,7 @@ pub async fn replay_policy(
 }
 
 /// Replays an unsaved policy at the resources in the body, or at every resource of its scope. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn replay_draft(system: &System, caller: &Caller, body: &DraftReplayBody) -> Result<ReplayView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;

@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 
 const PURGE_BATCH_SIZE: u64 = 500;
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -26,7 +26,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> 
 }
 
 /// Changes the retention setting. Requires `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(system: &System, caller: &Caller, retention: Retention) -> Result<Retention, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -53,7 +53,7 @@ pub struct ExpiredPayloads {
 }
 
 /// Returns the next batch of expired payloads from any organization, or `None` if there are none.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn next_expired_batch(system: &System) -> Result<Option<ExpiredPayloads>, Error> {
     let tx = system.store.read().await?;
     for id in organizations::list_ids(&tx).await? {
@@ -129,7 +129,7 @@ impl PayloadExport<'_> {
 }
 
 /// Removes the payloads and records that in the audit log.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn remove(system: &System, expired: &ExpiredPayloads) -> Result<(), Error> {
     let ExpiredPayloads { organization, retention_months: months, requests } = expired;
     let ids: Vec<RequestId> = requests.iter().map(|(id, ..)| *id).collect();

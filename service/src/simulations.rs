@@ -12,7 +12,7 @@ use governance::wire::simulations::{SimulationBody, SimulationView};
 use governance::{Facts, Permission};
 
 /// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) -> Result<SimulationView, Error> {
     let summary =
         summarize(body.payload.as_ref(), async { authorize(&system.store.read().await?, caller).await }).await?;
@@ -21,7 +21,7 @@ pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) ->
 }
 
 /// Like [`simulate`], but assumes the dangers in `assessment` instead of reading the payload.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn simulate_assessed(
     system: &System,
     caller: &Caller,
@@ -41,7 +41,7 @@ pub async fn simulate_assessed(
 }
 
 /// Builds the input of a simulation from an existing request. Requires the same permissions as [`simulate`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn body_from_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;

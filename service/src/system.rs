@@ -207,6 +207,12 @@ impl System {
         &self.watcher
     }
 
+    /// For tests: waits until the long polls have been checked, and returns how many wait with a deadline.
+    #[doc(hidden)]
+    pub async fn next_long_poll_round(&self) -> usize {
+        self.watcher.next_round().await
+    }
+
     pub(crate) fn live_reads(&self) -> &Semaphore {
         &self.live_reads
     }

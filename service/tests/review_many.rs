@@ -206,7 +206,13 @@ async fn requests_that_bind_different_commands_are_not_decided_together() {
         let payload = PayloadBody { json: Some("{}".parse().unwrap()), ..PayloadBody::default() };
         let body = OpenBody { action: "release.deploy".into(), target, payload: Some(payload), ..OpenBody::default() };
         let bound = BoundInputs { command: vec!["tofu".into(), verb.into()], ..BoundInputs::default() };
-        ids.push(requests::open_bound(&world.system, &cast.el, body, &bound, None).await.unwrap().request.id);
+        ids.push(
+            requests::open_with_options(&world.system, &cast.el, body, &bound, &Default::default(), None)
+                .await
+                .unwrap()
+                .request
+                .id,
+        );
     }
     let refused = review_many(&world.system, &cast.ana, &ids, &review_body(Verdict::Approve)).await;
     assert!(matches!(refused, Err(Error::Invalid(_))), "{refused:?}");

@@ -1,6 +1,6 @@
 //! Revoking a member's access while their calls are waiting for the organization's lock.
 
-use crate::support::world_with_cast;
+use crate::support::{World, world_with_cast};
 use governance::action::ActionBody;
 use governance::wire::directory::{MemberBody, ProjectBody, TeamBody, TokenBody};
 use governance::wire::privacy::Retention;
@@ -8,7 +8,20 @@ use serde_json::json;
 use service::store::organizations;
 use service::{Error, actions, directory, policies, retention, tokens, webhooks};
 use std::time::Duration;
-use tokio::time::sleep;
+
+/// Waits until `count` writers are queued behind a lock.
+async fn wait_for_writers(world: &World, count: usize) {
+    let store = &world.system.store;
+    if store.sqlite_connections().is_none() {
+        return world.database.wait_for_sessions(count, "wait_event_type = 'Lock'").await;
+    }
+    let queued = async {
+        while store.queued_writers() < count {
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(30), queued).await.expect("too few writers are queued");
+}
 
 #[tokio::test]
 async fn call_queued_behind_a_revocation_is_refused() {
@@ -27,11 +40,11 @@ async fn call_queued_behind_a_revocation_is_refused() {
     let holder = system.store.write().await.unwrap();
     organizations::lock(&holder, cast.organization).await.unwrap();
     let release = async {
-        sleep(Duration::from_millis(1_200)).await;
+        wait_for_writers(&world, 9).await;
         holder.commit().await.unwrap();
     };
     let calls = async {
-        sleep(Duration::from_millis(600)).await;
+        wait_for_writers(&world, 1).await;
         tokio::join!(
             async { directory::teams::create(system, admin, team, None).await.err() },
             async { directory::projects::create(system, admin, project, None).await.err() },

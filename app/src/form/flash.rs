@@ -150,8 +150,12 @@ pub fn notice_link() -> Option<String> {
 
 /// Returns the state of the form for server function `F`, with the submitted values if it was just refused.
 pub fn state_for<F: ServerFn>() -> FormState {
+    state_at(F::PATH)
+}
+
+fn state_at(path: &str) -> FormState {
     use_context::<SessionFlash>()
-        .and_then(|flash| flash.refusal.into_iter().chain(flash.unsent).find(|refusal| refusal.form == F::PATH))
+        .and_then(|flash| flash.refusal.into_iter().chain(flash.unsent).find(|refusal| refusal.form == path))
         .map(|refusal| FormState { values: refusal.values, refused: Some(refusal.refused) })
         .unwrap_or_default()
 }

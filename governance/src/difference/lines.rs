@@ -2,7 +2,7 @@
 
 /// A line's ending, relative to the dominant ending in its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum LineEnding {
+pub(crate) enum LineEnding {
     /// The ending that most lines in the text have.
     Usual,
     /// The less common of `\n` and `\r\n`.
@@ -45,7 +45,7 @@ impl<'a> LineIndex<'a> {
         self.starts[line] as usize
     }
 
-    pub fn line(&self, line: usize) -> (&'a str, LineEnding) {
+    pub(crate) fn line(&self, line: usize) -> (&'a str, LineEnding) {
         let whole = &self.text[self.start(line)..self.start(line + 1)];
         let Some(line) = whole.strip_suffix('\n') else { return (whole, LineEnding::None) };
         match (line.strip_suffix('\r'), self.is_mostly_crlf) {

@@ -8,7 +8,6 @@
 //! | [`changed_ranges`] | finds the changed words within a line |
 //! | [`read_changes`] | reads a payload by its structure, as a list of changes |
 //! | [`find_secrets`] | finds secrets, which stay masked until someone reveals them |
-//! | [`summarize_changes`] | builds a summary without secrets, for email and chat |
 
 mod compare;
 mod language;
@@ -24,7 +23,7 @@ pub use language::{Language, quoted_string_end};
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
 pub use reader::{
     ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, SECRET_MASK, Section,
-    find_secrets, read_changes, secrets_in_line, summarize_changes,
+    find_secrets, read_changes, secrets_in_line,
 };
 pub use word_diff::changed_ranges;
 

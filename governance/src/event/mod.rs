@@ -16,7 +16,7 @@ pub use notification::NotificationKind;
 pub use quiet::QuietHours;
 pub use quoting::{has_comment, to_plain_text};
 pub(crate) use sentence::describe_bypass;
-pub use sentence::{frozen_environment, parse_freeze_message};
+pub use sentence::frozen_environment;
 
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};

@@ -365,12 +365,7 @@ pub(crate) fn describe_bypass<'a>(
 }
 
 /// Splits a freeze message ("production is frozen: Quarter end") into the environment and the reason.
-pub fn parse_freeze_message(freeze: &str) -> (&str, Option<&str>) {
-    frozen_environment(freeze).unwrap_or((freeze, None))
-}
-
-/// Like [`parse_freeze_message`], but returns `None` for the other waits that break-glass skips, such as "the schedule
-/// Weekend freeze".
+/// Returns `None` for the other waits that break-glass skips, such as "the schedule Weekend freeze".
 pub fn frozen_environment(skipped: &str) -> Option<(&str, Option<&str>)> {
     let (environment, reason) = skipped.split_once(" is frozen").filter(|_| !skipped.starts_with("the "))?;
     Some((environment, reason.strip_prefix(": ")))

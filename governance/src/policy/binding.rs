@@ -3,7 +3,6 @@
 use super::Policy;
 use crate::ids::{BindingId, TemplateId};
 use crate::names;
-use crate::resources::Place;
 use serde::{Deserialize, Serialize};
 
 pub use crate::mode::Mode;
@@ -69,3 +68,5 @@ impl PolicySet {
         names::find(self.policies.iter(), text, |policy| [policy.template.name.as_str()])
     }
 }
+
+pub use crate::deprecated::policy_binding::*;

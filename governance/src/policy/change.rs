@@ -61,3 +61,5 @@ impl From<Change> for ChangeSet {
         Self { changes: vec![change] }
     }
 }
+
+pub use crate::deprecated::policy_change::*;

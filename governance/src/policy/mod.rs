@@ -36,7 +36,7 @@ pub use protects::RECOVERY_ACTIONS;
 pub use quorum::Quorum;
 pub use reminders::{Escalation, Reminders};
 pub use requirements::PromotionRule;
-pub use resolve::{PolicyMatch, Resolution, resolve, resolve_assessed, resolve_over};
+pub use resolve::{PolicyMatch, Resolution, resolve, resolve_assessed};
 pub(crate) use resolve::{resolve_actions, resolve_with_period};
 pub use template::{Policy, Template};
 pub use ticket::TicketRule;

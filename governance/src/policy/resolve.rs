@@ -70,19 +70,7 @@ pub fn resolve(
     zone: Tz,
     at: Timestamp,
 ) -> Resolution {
-    resolve_over(set, action, std::slice::from_ref(target), directory, zone, at)
-}
-
-/// Like [`resolve_assessed`], for a request without a payload.
-pub fn resolve_over(
-    set: &PolicySet,
-    action: Action,
-    targets: &[Target],
-    directory: &Directory,
-    zone: Tz,
-    at: Timestamp,
-) -> Resolution {
-    resolve_assessed(set, action, targets, Assessment::NO_PAYLOAD, directory, zone, at)
+    resolve_assessed(set, action, std::slice::from_ref(target), Assessment::NO_PAYLOAD, directory, zone, at)
 }
 
 /// Resolves the bindings for an action that affects several targets at once. A policy matches if it matches any target,

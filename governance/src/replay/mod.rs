@@ -185,10 +185,6 @@ impl ReplayTally {
     pub fn count(&self, difference: Difference) -> u64 {
         self.groups.get(&difference).map_or(0, |group| group.count)
     }
-
-    pub fn changes_nothing(&self) -> bool {
-        self.groups.values().all(|group| group.count == 0)
-    }
 }
 
 impl<'a> Replay<'a> {

@@ -64,24 +64,16 @@ impl RequestInput {
 }
 
 impl Request {
-    /// Like [`Self::open_assessed`], without reading the payload. Every `changes` condition then holds.
+    /// The short form of [`Self::open_with_options`]. It doesn't read the payload, so every `changes` condition holds.
     pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         let assessment = input.default_assessment();
-        Self::open_assessed(input, assessment, facts, now)
+        Self::open_with_options(input, RequestOptions::default(), None, assessment, facts, now)
     }
 
     /// Opens a request as allowed, bypassed or pending. Fails with [`Refusal::MayNot`] if a permission is missing, and
     /// with all violations at once if governance checks fail.
-    pub fn open_assessed(
-        input: RequestInput,
-        assessment: Assessment,
-        facts: &Facts,
-        now: Timestamp,
-    ) -> Result<Outcome, Refusal> {
-        Self::open_with_options(input, RequestOptions::default(), None, assessment, facts, now)
-    }
-
-    /// Like [`Self::open_assessed`], with options. `admission` is set if a cluster's gate opens the request.
+    ///
+    /// `admission` is set if a cluster's gate opens the request.
     pub fn open_with_options(
         input: RequestInput,
         mut options: RequestOptions,

@@ -143,14 +143,6 @@ pub struct PlaceBody {
     pub cluster: Option<String>,
 }
 
-/// `PATCH /policy-bindings/{id}`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
-pub struct ModeBody {
-    pub mode: Mode,
-}
-
 /// The result of a protected change: it took effect, or its request is waiting for approval.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -183,3 +175,5 @@ impl Gated {
         }
     }
 }
+
+pub use crate::deprecated::wire_policies::*;

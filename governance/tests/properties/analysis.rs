@@ -2,9 +2,9 @@
 //! compared with binding resolution. Version comparison and shadowing (one policy making another redundant) are
 //! compared with a brute-force search over all requesters and approvers.
 
-use crate::config;
-use crate::oracle;
-use crate::world::{MEMBERS, World, any_instant, any_policy, any_world, pick};
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{MEMBERS, World, any_instant, any_policy, any_world, pick};
 use chrono::TimeDelta;
 use governance::analysis::{Cell, Change, Example, PolicyFlaw, Space, compare, findings};
 use governance::ids::MemberId;
@@ -212,7 +212,7 @@ proptest! {
         let mut facts = world.facts;
         let old = facts.policies.policies[0].clone();
         let new = if any_old { other } else { Policy { template: with_fields_from(&old.template, &other.template, fields), ..old.clone() } };
-        let places = pick(places, &crate::world::PLACES);
+        let places = pick(places, &crate::properties::world::PLACES);
         facts.policies.policies = vec![old.clone(), new.clone()];
         let bound: Vec<Place> = places.iter().copied().collect();
         let found = compare(&old.template, &new.template, &bound, &facts, now());

@@ -1,9 +1,9 @@
 //! Property tests that only the right members are notified of changes to a request.
 
-use crate::config;
-use crate::histories::{HistoryRun, StepResult, any_history};
-use crate::oracle;
-use crate::world::{MEMBERS, World, pick};
+use crate::properties::config;
+use crate::properties::histories::{HistoryRun, StepResult, any_history};
+use crate::properties::oracle;
+use crate::properties::world::{MEMBERS, World, pick};
 use governance::audience::{Audience, audience};
 use governance::evaluation::possible_contributors;
 use governance::ids::MemberId;

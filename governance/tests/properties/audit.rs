@@ -1,6 +1,6 @@
 //! Property tests of the audit log's hash chain.
 
-use crate::config;
+use crate::properties::config;
 use governance::Target;
 use governance::audit::{
     Chain, Checkpoint, Fault, FaultKind, Format, Hash, Header, Line, Row, Seal, SealedEntry, SigningKey,

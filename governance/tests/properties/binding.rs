@@ -1,8 +1,8 @@
 //! Property tests of binding resolution, stacked policies and the gate, compared with the oracle.
 
-use crate::config;
-use crate::oracle;
-use crate::world::{MEMBERS, World, any_binding, any_world, pick};
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{MEMBERS, World, any_binding, any_world, pick};
 use governance::event::Actor;
 use governance::gate::{GateDecision, decide};
 use governance::ids::{BindingId, TemplateId};

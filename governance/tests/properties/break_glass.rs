@@ -1,8 +1,8 @@
 //! Property tests of the limits of break-glass sessions (docs/rules.md, section 9).
 
-use crate::config;
-use crate::oracle;
-use crate::world::{
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{
     MEMBERS, PLACES, World, any_gated_world, any_world, pick, with_changed_member, with_freeze_toggled,
 };
 use chrono::TimeDelta;
@@ -222,7 +222,7 @@ proptest! {
         let clock = newest - TimeDelta::seconds(back.unwrap_or_default());
         facts.sessions = Sessions::new(scene.sessions.clone(), Some(newest));
         if let Some(which) = frozen {
-            facts.directory = with_freeze_toggled(&facts.directory, crate::world::ENVIRONMENTS[which], newest);
+            facts.directory = with_freeze_toggled(&facts.directory, crate::properties::world::ENVIRONMENTS[which], newest);
         }
         let claim = ClaimId(Uuid::from_u128(1));
         let by = Actor::member(request.requester);

@@ -1,9 +1,11 @@
 //! Property tests of policy changes, and of requests that affect several targets.
 
-use crate::config;
-use crate::world::{any_binding, any_policy, any_world};
+use crate::properties::config;
+use crate::properties::world::{any_binding, any_policy, any_world};
+use governance::danger::Assessment;
+use governance::gate::Proposed;
 use governance::ids::BindingId;
-use governance::policy::{Change, ChangeSet, resolve, resolve_over};
+use governance::policy::{Change, ChangeSet, resolve, resolve_assessed};
 use governance::{Action, Facts, Mode, Target};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
@@ -87,7 +89,9 @@ proptest! {
         };
         let all: Vec<Target> = facts.directory.environments().map(Target::for_environment).collect();
         let (by, action, reason) = (input.actor(), input.action, &input.reason);
-        let decision = governance::gate::decide_over(facts, &by, action, &all, reason, world.at);
+        let (assessment, options) = (Assessment::NO_PAYLOAD, &Default::default());
+        let proposed = Proposed { by: &by, actions: &[action], targets: &all, assessment, reason: Some(reason), options };
+        let decision = proposed.decide(facts, world.at);
         let mut expected: Vec<_> = all
             .iter()
             .flat_map(|at| governance::gate::decide(facts, &by, action, at, reason, world.at).matched)
@@ -113,7 +117,7 @@ proptest! {
         }).collect();
         let zone = facts.settings.timezone;
         let resolve_for = |targets: &[Target]| {
-            resolve_over(&facts.policies, world.action, targets, &facts.directory, zone, world.at)
+            resolve_assessed(&facts.policies, world.action, targets, Assessment::NO_PAYLOAD, &facts.directory, zone, world.at)
         };
         let together = resolve_for(&all);
         let apart: Vec<_> = all.iter().map(|target| resolve_for(std::slice::from_ref(target))).collect();

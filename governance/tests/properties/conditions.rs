@@ -1,8 +1,8 @@
 //! Property tests of policy conditions, compared with the oracle.
 
-use crate::config;
-use crate::oracle;
-use crate::world::{any_conditions, any_instant};
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{any_conditions, any_instant};
 use governance::zone::Tz;
 use proptest::prelude::*;
 

@@ -1,8 +1,8 @@
 //! Property tests that a custom action behaves exactly like a built-in action with the same definition.
 
-use crate::config;
-use crate::histories::{HistoryRun, StepResult, any_history};
-use crate::world::{ROLES, World, any_gated_world, any_policy, any_world, with_changed_member};
+use crate::properties::config;
+use crate::properties::histories::{HistoryRun, StepResult, any_history};
+use crate::properties::world::{ROLES, World, any_gated_world, any_policy, any_world, with_changed_member};
 use chrono::TimeDelta;
 use governance::action::{ActionBody, Actions, Definition, Executor};
 use governance::analysis::{compare, findings};

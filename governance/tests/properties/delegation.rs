@@ -1,9 +1,9 @@
 //! Property tests of approvals by delegates.
 
-use crate::config;
-use crate::histories::HistoryRun;
-use crate::oracle;
-use crate::world::{MEMBERS, any_gated_world, any_policy, any_roster};
+use crate::properties::config;
+use crate::properties::histories::HistoryRun;
+use crate::properties::oracle;
+use crate::properties::world::{MEMBERS, any_gated_world, any_policy, any_roster};
 use chrono::NaiveDate;
 use governance::evaluation::evaluate;
 use governance::ids::{DelegationId, MemberId};

@@ -1,7 +1,7 @@
 //! Property tests of executions. In any order of events, nothing is sent after an acknowledgement and only one result
 //! is accepted.
 
-use crate::config;
+use crate::properties::config;
 use chrono::TimeDelta;
 use governance::execution::{ExecutionProgress, ExecutionState, Report, ReportEffect, SendAttemptResult};
 use governance::samples::noon;

@@ -1,8 +1,10 @@
 //! Property tests of per-requester feasibility and the impact of roster changes, compared with brute force.
 
-use crate::config;
-use crate::oracle;
-use crate::world::{MEMBERS, ROLES, TEAMS, any_gated_world, any_policy, any_roster, pick, with_changed_member};
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{
+    MEMBERS, ROLES, TEAMS, any_gated_world, any_policy, any_roster, pick, with_changed_member,
+};
 use governance::evaluation::{blocked_requesters, feasibility};
 use governance::impact::{impact, reduces_access};
 use governance::{Permission, Request, Roster, StateName};

@@ -1,8 +1,8 @@
 //! Property tests of exporting and applying policy files.
 
-use crate::config;
-use crate::policies::with_all_members;
-use crate::world::any_world;
+use crate::properties::config;
+use crate::properties::policies::with_all_members;
+use crate::properties::world::any_world;
 use governance::action::{ActionBody, Actions, CustomAction};
 use governance::policy::PolicySet;
 use governance::policy_file::PolicyFile;

@@ -1,8 +1,8 @@
 //! Property tests of the smallest set of approvers that completes a quorum, compared with brute force.
 
-use crate::config;
-use crate::oracle;
-use crate::world::{MEMBERS, any_policy, any_roster, pick};
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{MEMBERS, any_policy, any_roster, pick};
 use governance::evaluation::matching::distinct_teams;
 use governance::evaluation::{ApproverSuggestion, evaluate, smallest, suggest_approvers};
 use governance::ids::MemberId;

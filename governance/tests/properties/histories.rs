@@ -1,6 +1,6 @@
 //! Random request histories: sequences of user actions, organization changes and elapsed time.
 
-use crate::world::{
+use crate::properties::world::{
     ENVIRONMENTS, MEMBERS, ROLES, TEAMS, World, any_gated_world, any_world, pick, with_changed_member,
     with_freeze_toggled,
 };

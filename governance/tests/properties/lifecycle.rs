@@ -1,9 +1,9 @@
 //! Invariants of the request lifecycle over random histories (docs/rules.md, sections 7 and 8).
 
-use crate::config;
-use crate::histories::{HistoryRun, HistoryStep, StepResult, any_history};
-use crate::oracle;
-use crate::world::World;
+use crate::properties::config;
+use crate::properties::histories::{HistoryRun, HistoryStep, StepResult, any_history};
+use crate::properties::oracle;
+use crate::properties::world::World;
 use governance::event::EventKind;
 use governance::ids::MemberId;
 use governance::request::{Outcome, Review, Verdict};

@@ -1,7 +1,7 @@
 //! Property tests that the weekly grid and the upcoming time spans agree with a policy's conditions.
 
-use crate::config;
-use crate::world::{any_conditions, any_instant};
+use crate::properties::config;
+use crate::properties::world::{any_conditions, any_instant};
 use chrono::{TimeDelta, Timelike};
 use governance::policy::clocks::ZoneDatabase;
 use governance::policy::next_days::{LocalTime, next_days};

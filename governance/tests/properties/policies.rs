@@ -1,7 +1,7 @@
 //! Property tests that policies round-trip through the editor and through storage.
 
-use crate::config;
-use crate::world::{MEMBERS, TEAMS, any_policy, any_roster};
+use crate::properties::config;
+use crate::properties::world::{MEMBERS, TEAMS, any_policy, any_roster};
 use governance::action::Actions;
 use governance::policy::{Policy, PolicyBody};
 use governance::{OrgRole, Roster, Team};

@@ -1,8 +1,8 @@
 //! Property tests of eligibility, quorum and feasibility, compared with the oracle.
 
-use crate::config;
-use crate::oracle;
-use crate::world::{MEMBERS, any_policy, any_roster, pick, with_changed_member};
+use crate::properties::config;
+use crate::properties::oracle;
+use crate::properties::world::{MEMBERS, any_policy, any_roster, pick, with_changed_member};
 use governance::evaluation::{evaluate, feasibility, matching};
 use governance::ids::MemberId;
 use governance::policy::approvers::eligible;
@@ -110,7 +110,7 @@ proptest! {
         policy in any_policy(0), roster in any_roster(), by in 0u8..64, who in 0usize..6, lost in any::<u8>(),
     ) {
         let later = with_changed_member(&roster, MEMBERS[who], |member| {
-            let (teams, roles) = (pick(lost & 15, &crate::world::TEAMS), pick(lost >> 4, &crate::world::ROLES));
+            let (teams, roles) = (pick(lost & 15, &crate::properties::world::TEAMS), pick(lost >> 4, &crate::properties::world::ROLES));
             member.teams.retain(|team| !teams.contains(team));
             member.roles.retain(|role| !roles.contains(role));
         });

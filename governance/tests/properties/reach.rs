@@ -1,7 +1,7 @@
 //! Property tests that the eligibility shortcuts used for lists agree with the full check for each request.
 
-use crate::config;
-use crate::world::{MEMBERS, any_gated_world, any_policy, any_roster};
+use crate::properties::config;
+use crate::properties::world::{MEMBERS, any_gated_world, any_policy, any_roster};
 use governance::policy::approvers::{ApprovalReach, eligibility, eligible};
 use governance::wire::requests::{RequestView, Viewer};
 use governance::{Request, Roster};

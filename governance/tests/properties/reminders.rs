@@ -1,10 +1,10 @@
 //! Property tests that each reminder is sent at most once and never early.
 
-use crate::config;
-use crate::histories::{HistoryRun, any_history};
-use crate::oracle;
-use crate::policies::with_all_members;
-use crate::world::{TEAMS, any_policy, any_roster};
+use crate::properties::config;
+use crate::properties::histories::{HistoryRun, any_history};
+use crate::properties::oracle;
+use crate::properties::policies::with_all_members;
+use crate::properties::world::{TEAMS, any_policy, any_roster};
 use governance::StateName;
 use governance::action::Actions;
 use governance::ids::MemberId;

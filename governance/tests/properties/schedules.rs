@@ -59,7 +59,7 @@ fn new_year(hour: u32, minute: u32) -> NaiveDateTime {
 }
 
 proptest! {
-    #![proptest_config(crate::config())]
+    #![proptest_config(crate::properties::config())]
 
     /// No start is in an hour that the clocks skip or repeat, where the two differ on purpose.
     #[test]

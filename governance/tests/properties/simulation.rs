@@ -1,7 +1,7 @@
 //! Property tests that the simulator and replay agree with real request handling.
 
-use crate::config;
-use crate::world::{MEMBERS, World, any_gated_world, any_policy, any_world, with_changed_member};
+use crate::properties::config;
+use crate::properties::world::{MEMBERS, World, any_gated_world, any_policy, any_world, with_changed_member};
 use governance::people::Permission;
 use governance::policy::resolve;
 use governance::replay::{Coverage, PastEnforcement, PastRequest, Replay};

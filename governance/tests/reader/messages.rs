@@ -2,11 +2,11 @@
 
 use super::payload;
 use governance::Payload;
-use governance::difference::summarize_changes;
+use governance::difference::read_changes;
 use serde_json::{Value, json};
 
 fn summary(media_type: &str, before: Option<&str>, text: &str) -> Vec<String> {
-    summarize_changes(&payload(media_type, before, text), 5)
+    read_changes(&payload(media_type, before, text)).summary().to_text(5)
 }
 
 fn yaml_summary(before: &str, after: &str) -> Vec<String> {
@@ -14,7 +14,7 @@ fn yaml_summary(before: &str, after: &str) -> Vec<String> {
 }
 
 fn json_summary(before: Value, after: Value) -> Vec<String> {
-    summarize_changes(&Payload::Json { json: after.into(), before: Some(before.into()) }, 5)
+    read_changes(&Payload::Json { json: after.into(), before: Some(before.into()) }).summary().to_text(5)
 }
 
 #[test]

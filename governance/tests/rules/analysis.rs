@@ -1,6 +1,6 @@
 //! Tests of policy analysis: the findings about a set of policies, and the comparison of two policy versions.
 
-use crate::fixtures::change_member;
+use crate::rules::fixtures::change_member;
 use governance::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_within};
 use governance::evaluation::SearchBudget;
 use governance::ids::{BindingId, ClusterId};

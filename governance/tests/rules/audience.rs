@@ -1,6 +1,6 @@
 //! Tests of which members are notified about a request's events.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approve, approved_by, change_member, custom_policy, deactivate, leave_team, only_approvers,
     open_request, org_facts, policy_needing, timestamp,
 };

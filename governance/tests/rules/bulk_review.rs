@@ -1,6 +1,6 @@
 //! Tests of which requests can be reviewed together in one batch.
 
-use crate::fixtures::open_request;
+use crate::rules::fixtures::open_request;
 use governance::payload::digest;
 use governance::request::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
 use governance::samples::facts;

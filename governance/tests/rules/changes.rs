@@ -1,7 +1,7 @@
 //! Tests of changing policies and bindings, and of re-evaluating requests under newer versions (docs/rules.md, section
 //! 12).
 
-use crate::fixtures::{approvals, bind, custom_policy, open_request, org_facts, policy_needing, timestamp};
+use crate::rules::fixtures::{approvals, bind, custom_policy, open_request, org_facts, policy_needing, timestamp};
 use governance::changes::ChangeError;
 use governance::event::{Actor, EventKind};
 use governance::ids::{BindingId, TemplateId};

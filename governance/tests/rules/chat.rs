@@ -1,6 +1,6 @@
 //! Tests of deciding in Slack (docs/rules.md, section 7).
 
-use crate::fixtures::{custom_policy, open_request, org_facts, state};
+use crate::rules::fixtures::{custom_policy, open_request, org_facts, state};
 use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
 use governance::danger::{Danger, Dangers, Doubt};
 use governance::event::Actor;

@@ -1,6 +1,6 @@
 //! Tests of claiming an approved request, which can happen only once (docs/rules.md, section 8).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     IN_PRODUCTION, approvals, approve, approved_by, bind, change_environments, change_member, custom_policy,
     deactivate, event_kinds, freeze, grant, leave_team, open_request, org_facts, policy_needing, state, timestamp,
     violation_codes, violations,
@@ -186,9 +186,9 @@ fn claim_detects_each_way_of_losing_a_quorum() {
 #[test]
 fn violations_name_only_the_policies_that_lost_their_quorum() {
     let mut first = policy_needing(1);
-    first.template.approvers = crate::fixtures::only_approvers(&[CY]);
+    first.template.approvers = crate::rules::fixtures::only_approvers(&[CY]);
     let mut second = other_policy(2);
-    second.template.approvers = crate::fixtures::only_approvers(&[ANA]);
+    second.template.approvers = crate::rules::fixtures::only_approvers(&[ANA]);
     let mut facts = org_facts([first, second]);
     let approved = approved_by(&facts, &[ANA, CY]);
     deactivate(&mut facts, CY);

@@ -1,6 +1,6 @@
 //! Tests of the conditions under which a policy applies (docs/rules.md, section 4).
 
-use crate::fixtures::{directory_with_cluster_environment, policy_needing, timestamp};
+use crate::rules::fixtures::{directory_with_cluster_environment, policy_needing, timestamp};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
 use governance::samples::{API, EU_1, STAGING, TO_PRODUCTION, binding};
 use governance::zone::Tz;

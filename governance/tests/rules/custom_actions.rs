@@ -1,6 +1,6 @@
 //! Tests of an organization's custom actions: changing them, and the checks that stop a change from evading policies.
 
-use crate::fixtures::{IN_PRODUCTION, approvals, custom_policy, open_request, violation_codes};
+use crate::rules::fixtures::{IN_PRODUCTION, approvals, custom_policy, open_request, violation_codes};
 use governance::action::{ActionBody, Actions, CustomAction};
 use governance::changes::ChangeError;
 use governance::event::Happening;

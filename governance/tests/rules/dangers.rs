@@ -44,7 +44,14 @@ fn the_condition_fails_closed_and_says_why() {
 fn a_claim_uses_the_dangers_that_were_kept_with_the_request() {
     let later = bound(&[policy_for(1, &[Destroy])]);
     let violations = |dangers: Dangers| {
-        let opened = Request::open_assessed(request_input(), Assessment::certain(dangers), &bound(&[]), noon());
+        let opened = Request::open_with_options(
+            request_input(),
+            Default::default(),
+            None,
+            Assessment::certain(dangers),
+            &bound(&[]),
+            noon(),
+        );
         opened.unwrap().request.claim_violations(&later, noon()).len()
     };
     assert_eq!(

@@ -1,6 +1,8 @@
 //! Tests of delegations, and of approvals that delegates give for other members.
 
-use crate::fixtures::{approve, custom_policy, deactivate, event_kinds, only_approvers, open_request, org_facts};
+use crate::rules::fixtures::{
+    approve, custom_policy, deactivate, event_kinds, only_approvers, open_request, org_facts,
+};
 use chrono::TimeDelta;
 use governance::event::{Actor, Event, EventKind, Happening, MemberRef, affected_members};
 use governance::fields::FieldErrors;
@@ -98,7 +100,7 @@ fn delegate_approval_counts_as_the_delegators_approval() {
 fn each_policy_decides_for_itself_whether_delegates_count() {
     let accepting = custom_policy(1, |policy| policy.template.allow_delegates = true);
     let other =
-        governance::samples::policy(2, "Strict", governance::Scope::Organization, crate::fixtures::approvals(1));
+        governance::samples::policy(2, "Strict", governance::Scope::Organization, crate::rules::fixtures::approvals(1));
     let facts = add_delegations(org_facts([accepting, other]), &[(ANA, CY)]);
     let request = approve_for(open_request(&facts), &facts, CY, ANA).unwrap().request;
     let satisfied: Vec<bool> = request.verdicts(&facts.roster).iter().map(|verdict| verdict.satisfied).collect();

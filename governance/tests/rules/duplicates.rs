@@ -1,7 +1,7 @@
 //! Tests that member accounts of the same person count only once (docs/rules.md, section 5).
 
-use crate::delegation::facts_with_delegates;
-use crate::fixtures::{
+use crate::rules::delegation::facts_with_delegates;
+use crate::rules::fixtures::{
     approve, approved_by, custom_policy, deactivate, only_approvers, open_request, org_facts, policy_needing, state,
 };
 use governance::evaluation::feasibility;

@@ -1,8 +1,8 @@
 //! Tests of separation of duties with pipelines, service accounts and delegates (docs/rules.md, section 5).
 
-use crate::delegation::{add_delegations, approve_for, delegation, facts_with_delegates};
-use crate::fixtures::{change_member, open_request, org_facts, policy_needing};
-use crate::pipelines::{DEPLOYMENTS, job_input, with_service_account};
+use crate::rules::delegation::{add_delegations, approve_for, delegation, facts_with_delegates};
+use crate::rules::fixtures::{change_member, open_request, org_facts, policy_needing};
+use crate::rules::pipelines::{DEPLOYMENTS, job_input, with_service_account};
 use governance::erasure::Person;
 use governance::fields::FieldErrors;
 use governance::policy::Approval;

@@ -1,6 +1,6 @@
 //! Tests of which members are eligible to approve (docs/rules.md, section 5).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     change_member, custom_policy, deactivate, grant, leave_team, only_approvers, open_request, org_facts,
     policy_needing,
 };
@@ -185,7 +185,7 @@ fn one_policy_makes_a_member_eligible_and_refusals_give_a_specific_reason() {
     let ana_only = custom_policy(1, |policy| policy.template.approvers = only_approvers(&[ANA]));
     let facts: Facts = org_facts([
         ana_only,
-        governance::samples::policy(2, "Open", governance::Scope::Organization, crate::fixtures::approvals(1)),
+        governance::samples::policy(2, "Open", governance::Scope::Organization, crate::rules::fixtures::approvals(1)),
     ]);
     let request = open_request(&facts);
     assert_eq!(request.eligibility(ANA, &facts.roster), Ok(()));

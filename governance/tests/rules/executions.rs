@@ -1,6 +1,6 @@
 //! Tests of executors and the execution state machine: retries, callbacks and time limits.
 
-use crate::fixtures::{approved_by, freeze, org_facts, policy_needing};
+use crate::rules::fixtures::{approved_by, freeze, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::event::Happening;
 use governance::execution::{

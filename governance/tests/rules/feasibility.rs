@@ -1,6 +1,8 @@
 //! Tests of detecting policies that the current members can't satisfy (docs/rules.md, section 5).
 
-use crate::fixtures::{approvals, custom_policy, deactivate, leave_team, only_approvers, org_facts, policy_needing};
+use crate::rules::fixtures::{
+    approvals, custom_policy, deactivate, leave_team, only_approvers, org_facts, policy_needing,
+};
 use governance::evaluation::{FeasibilityOutlook, blocked_requesters, feasibility, outlook};
 use governance::ids::MemberId;
 use governance::policy::Quorum;

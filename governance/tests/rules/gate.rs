@@ -1,6 +1,6 @@
 //! Tests of the gate's decision when a request is opened (docs/rules.md, section 6).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, bind, change_member, deactivate, event_kinds, freeze, grant, org_facts, policy_needing, timestamp,
     violation_codes, violations,
 };
@@ -62,7 +62,7 @@ fn request_keeps_the_policy_version_it_was_opened_under() {
     let mut gate = policy_needing(1);
     gate.version = 7;
     let mut facts = org_facts([gate]);
-    let request = crate::fixtures::open_request(&facts);
+    let request = crate::rules::fixtures::open_request(&facts);
     facts.policies.policies[0].version = 8;
     facts.policies.policies[0].template.quorum = approvals(0);
     assert_eq!(request.matched[0].policy.version, 7);
@@ -209,7 +209,7 @@ fn the_requester_of_a_request_opened_through_a_token_is_its_owner() {
     )
     .unwrap();
     assert_eq!(outcome.events()[0].actor, Actor::Member { id: DI, token });
-    let refused = crate::fixtures::approve(outcome.request, &org_facts([policy_needing(1)]), DI);
+    let refused = crate::rules::fixtures::approve(outcome.request, &org_facts([policy_needing(1)]), DI);
     assert_eq!(refused, Err(Refusal::NotEligible));
 }
 

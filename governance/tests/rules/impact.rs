@@ -1,6 +1,6 @@
 //! Tests of which policies and requests a membership change makes impossible to approve.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approved_by, change_member, deactivate, leave_team, open_request, org_facts, policy_needing,
 };
 use governance::impact::{Impact, impact, reopened_requests};

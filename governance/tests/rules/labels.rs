@@ -1,6 +1,6 @@
 //! Tests of environment and cluster labels, and of policies that require them (docs/rules.md, sections 4 and 12).
 
-use crate::fixtures::{custom_policy, deactivate, matched_names, org_facts};
+use crate::rules::fixtures::{custom_policy, deactivate, matched_names, org_facts};
 use governance::action::Actions;
 use governance::analysis::{Change, PolicyFlaw, compare, findings};
 use governance::event::Actor;

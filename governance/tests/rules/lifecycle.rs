@@ -1,6 +1,6 @@
 //! Tests of a request's lifecycle: cancellation, expiry, comments and stored states (docs/rules.md, section 7).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approve, approved_by, deactivate, event_kinds, grant, open_request, org_facts, policy_needing, state,
 };
 use chrono::TimeDelta;

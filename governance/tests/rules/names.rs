@@ -1,6 +1,6 @@
 //! Tests that name comparisons ignore case, extra spaces and Unicode normalization.
 
-use crate::fixtures::{approvals, org_facts};
+use crate::rules::fixtures::{approvals, org_facts};
 use governance::changes::ChangeError;
 use governance::ids::{EnvironmentId, TeamId, TemplateId};
 use governance::policy::{Change, ChangeSet, PolicyBody};

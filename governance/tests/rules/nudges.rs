@@ -1,6 +1,6 @@
 //! Tests of nudging the members whose approval a stale request still needs.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approved_by, custom_policy, deactivate, event_kinds, grant, only_approvers, open_request, org_facts,
     policy_needing,
 };

@@ -1,6 +1,6 @@
 //! Tests of requests from pipelines (docs/rules.md, sections 4, 5 and 6, and docs/service-accounts.md).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approve, custom_policy, only_approvers, open_request, org_facts, policy_needing, state, violation_codes, violations,
 };
 use governance::event::{Actor, TriggerRef};

@@ -1,6 +1,6 @@
 //! Tests of policy files: exporting them, planning their changes, and validating them.
 
-use crate::fixtures::bind;
+use crate::rules::fixtures::bind;
 use governance::analysis::Change;
 use governance::policy::draft::ApproversBody;
 use governance::policy::{Escalation, PolicySet, Quorum, Reminders};

@@ -1,6 +1,6 @@
 //! Tests of finding and describing the smallest set of approvers that would complete a quorum.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approved_by, change_member, custom_policy, only_approvers, open_request, org_facts, policy_needing,
 };
 use governance::evaluation::{ApproverSuggestion, smallest, suggest_approvers};

@@ -1,6 +1,6 @@
 //! Tests of the two stages of a request that stays pending: the reminder and the escalation.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approved_by, change_member, custom_policy, deactivate, event_kinds, leave_team, only_approvers, open_request,
     org_facts, policy_needing,
 };

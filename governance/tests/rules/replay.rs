@@ -1,6 +1,6 @@
 //! Tests of replay, which shows how a policy version would have treated past requests.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     bind, change_environments, custom_policy, deactivate, only_approvers, org_facts, policy_needing, timestamp,
 };
 use governance::danger::Assessment;
@@ -77,7 +77,7 @@ fn replaying_the_enforced_version_changes_nothing() {
     let version = policy_needing(2);
     let mut replay = Replay::new(&version, &places, &facts);
     assert_eq!(replay.add_request(&past_request(&facts, &policy_needing(2))), None);
-    assert!(replay.tally.changes_nothing());
+    assert!(replay.tally.groups.values().all(|group| group.count == 0));
     assert_eq!((replay.tally.seen, replay.tally.gated_then, replay.tally.gated_now), (1, 1, 1));
 }
 
@@ -207,7 +207,7 @@ fn bypassed_request_is_counted_but_never_a_difference() {
     let (version, facts) = (policy_needing(1), org_facts([]));
     let mut replay = Replay::new(&version, &[Place::Organization], &facts);
     replay.add_bypassed(&past_request(&facts, &version), Assessment::NO_PAYLOAD);
-    assert!(replay.tally.changes_nothing());
+    assert!(replay.tally.groups.values().all(|group| group.count == 0));
     assert_eq!((replay.tally.seen, replay.tally.bypassed, replay.tally.gated_now), (1, 1, 0));
 }
 

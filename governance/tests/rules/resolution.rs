@@ -1,6 +1,6 @@
 //! Tests of which bindings match an action and a target (docs/rules.md, section 3).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, bind, change_environments, custom_policy, matched_names, org_facts, policy_needing, timestamp,
 };
 use governance::evaluation::Rule;

@@ -1,6 +1,6 @@
 //! Tests of reporting the result of an execution (docs/rules.md, section 8).
 
-use crate::fixtures::{approved_by, deactivate, event_kinds, open_request, org_facts, policy_needing};
+use crate::rules::fixtures::{approved_by, deactivate, event_kinds, open_request, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
 use governance::execution::GiveUpReason;

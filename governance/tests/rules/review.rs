@@ -1,6 +1,6 @@
 //! Tests of approving, rejecting and retracting (docs/rules.md, section 7).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approve, approved_by, change_member, custom_policy, deactivate, event_kinds, leave_team, only_approvers,
     open_request, org_facts, policy_needing, state, timestamp,
 };
@@ -67,7 +67,8 @@ fn requester_can_approve_if_the_policy_allows_it() {
 #[test]
 fn self_approval_counts_only_for_policies_that_allow_it() {
     let own = custom_policy(1, |policy| policy.template.requester_can_approve = true);
-    let other = governance::samples::policy(2, "Other", governance::Scope::Organization, crate::fixtures::approvals(1));
+    let other =
+        governance::samples::policy(2, "Other", governance::Scope::Organization, crate::rules::fixtures::approvals(1));
     let facts = org_facts([own, other]);
     let request = approve(open_request(&facts), &facts, EL).unwrap().request;
     let satisfied: Vec<_> = request.verdicts(&facts.roster).iter().map(|verdict| verdict.satisfied).collect();

@@ -1,6 +1,6 @@
 //! Schedules: their validation, their words and their findings. `files/timing.yaml` has their effect on requests.
 
-use crate::fixtures::{change_environments, custom_policy, org_facts, timestamp};
+use crate::rules::fixtures::{change_environments, custom_policy, org_facts, timestamp};
 use governance::FieldErrors;
 use governance::action::Actions;
 use governance::policy::PromotionRule;

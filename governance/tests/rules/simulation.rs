@@ -1,6 +1,6 @@
 //! Tests of the simulator, which predicts the outcome of a request and its reviews.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     bind, change_member, custom_policy, deactivate, freeze, only_approvers, org_facts, policy_needing, timestamp,
 };
 use governance::policy::approvers::EligibilityReason;

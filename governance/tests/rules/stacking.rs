@@ -1,7 +1,7 @@
 //! Tests of several policies on one request, which never override or merge, and of observe mode (docs/rules.md, section
 //! 3).
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approve, approved_by, bind, event_kinds, only_approvers, open_request, org_facts, policy_needing, state,
 };
 use governance::event::{EventKind, Happening};

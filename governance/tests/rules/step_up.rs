@@ -1,7 +1,9 @@
 //! Tests of step-up: confirming approvals and break-glass with a passkey or a code (docs/rules.md, sections 7 and 9).
 
-use crate::delegation::facts_with_delegates;
-use crate::fixtures::{approvals, approve, approved_by, custom_policy, open_request, org_facts, policy_needing, state};
+use crate::rules::delegation::facts_with_delegates;
+use crate::rules::fixtures::{
+    approvals, approve, approved_by, custom_policy, open_request, org_facts, policy_needing, state,
+};
 use chrono::TimeDelta;
 use governance::break_glass::Limits;
 use governance::event::{Actor, Happening};

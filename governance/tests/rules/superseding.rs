@@ -1,6 +1,6 @@
 //! Tests of superseding a request with a newer one that has the same action and target.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approve, approved_by, event_kinds, grant, open_request, org_facts, policy_needing, state,
 };
 use chrono::TimeDelta;
@@ -177,7 +177,7 @@ fn membership_change_does_not_auto_approve_a_superseded_request() {
     let quorum = Quorum { required_team_ids: [governance::samples::SRE].into(), ..approvals(1) };
     let mut facts = org_facts([governance::samples::policy(1, "Gate", governance::Scope::Organization, quorum)]);
     let waiting = approve(open_request(&facts), &facts, CY).unwrap().request;
-    crate::fixtures::change_member(&mut facts, CY, |member| {
+    crate::rules::fixtures::change_member(&mut facts, CY, |member| {
         member.teams.insert(governance::samples::SRE);
     });
     let superseded = Request { superseded_by: Some((NEWER_REQUEST_ID, 45)), ..waiting.clone() };

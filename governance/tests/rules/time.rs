@@ -1,6 +1,6 @@
 //! Tests of finding the start of a local day, and of formatting durations.
 
-use crate::fixtures::timestamp;
+use crate::rules::fixtures::timestamp;
 use chrono::TimeDelta;
 use governance::time::{duration_in_words, length_in_words, start_of_day};
 use governance::zone::Tz;

@@ -1,6 +1,6 @@
 //! Tests of `RequestView`, the representation of a request that all interfaces show.
 
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, approve, approved_by, bind, deactivate, leave_team, open_request, org_facts, policy_needing,
 };
 use chrono::TimeDelta;

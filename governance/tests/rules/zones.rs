@@ -1,6 +1,6 @@
 //! Tests of time zone names, and of time zone rules now and far in the future.
 
-use crate::fixtures::{custom_policy, org_facts, timestamp};
+use crate::rules::fixtures::{custom_policy, org_facts, timestamp};
 use chrono::{NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone};
 use governance::policy::{Conditions, Hours};
 use governance::samples::{DI, noon};

@@ -30,10 +30,4 @@ pub use email::{
 pub use plan::{DEBOUNCE_DELAY, DueMail, MAX_DEBOUNCE_DELAY, MAX_SINGLE_MAILS, MailPlan, RecipientState, plan_mails};
 pub use purpose::MailPurpose;
 
-// Former names of types that operations of `service` take or return.
-#[deprecated = "use `SmtpOutcome`"]
-pub type Outcome = SmtpOutcome;
-#[deprecated = "use `RenderedEmail`"]
-pub type Letter = RenderedEmail;
-#[deprecated = "use `MailPurpose`"]
-pub type Occasion = MailPurpose;
+pub use crate::deprecated::mail::*;

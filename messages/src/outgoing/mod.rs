@@ -54,12 +54,6 @@ pub use executor::ExecutorSettings;
 pub use filter::{EventFilter, event_categories};
 pub use secret::{ParseSecretError, WebhookMessage, WebhookSecret, WebhookSignatureError};
 
-// Former names of types that operations of `service` take or return.
-#[deprecated = "use `DeliveryOutcome`"]
-pub type Outcome = DeliveryOutcome;
-#[deprecated = "use `AllowedNetwork`"]
-pub type Network = AllowedNetwork;
-
 use serde::{Deserialize, Serialize};
 
 /// The format in which a webhook receives events.
@@ -135,3 +129,5 @@ pub struct WebhookSettings {
     /// `None` if the input doesn't specify a chat app.
     pub chat: Option<Chat>,
 }
+
+pub use crate::deprecated::outgoing::*;

@@ -36,7 +36,6 @@ fn cluster_command_policy() -> PolicyBody {
             .to_owned(),
         scope: "cluster".to_owned(),
         actions: ["command.execute", "manifest.apply", "resource.delete"].map(str::to_owned).to_vec(),
-        except_actions: Vec::new(),
         approvers: Some(ApproversBody {
             teams: vec!["SRE".to_owned()],
             org_roles: vec!["tech-lead".to_owned()],
@@ -48,14 +47,7 @@ fn cluster_command_policy() -> PolicyBody {
             ..QuorumBody::default()
         },
         conditions: ConditionsBody { require_reason: true, ..ConditionsBody::default() },
-        requester_can_approve: false,
-        require_step_up: false,
-        allow_delegates: false,
-        allow_chat_approval: false,
-        reminders: None,
-        stage: None,
-        wait_minutes: None,
-        require_success_in: None,
+        ..PolicyBody::default()
     }
 }
 
@@ -109,18 +101,8 @@ fn trial_policy() -> PolicyBody {
         description: "Requires approval from two teams. In test mode until the end of the quarter.".to_owned(),
         scope: "project".to_owned(),
         actions: ["release.deploy", "promotion.execute"].map(str::to_owned).to_vec(),
-        except_actions: Vec::new(),
-        approvers: None,
         quorum: QuorumBody { min_approvals: 2, min_distinct_teams: 2, ..QuorumBody::default() },
-        conditions: ConditionsBody::default(),
-        requester_can_approve: false,
-        require_step_up: false,
-        allow_delegates: false,
-        allow_chat_approval: false,
-        reminders: None,
-        stage: None,
-        wait_minutes: None,
-        require_success_in: None,
+        ..PolicyBody::default()
     }
 }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use messages::outgoing::{AllowedNetwork, Endpoint, TransportError};
 use reqwest::{Client, ClientBuilder, Method, Proxy, RequestBuilder, Url, header, redirect};
+use service::store::OpaqueArc;
 
 use super::Proxies;
 use super::resolver::{FilteringResolver, resolve};
@@ -41,8 +42,8 @@ pub enum UnresolvedHostPolicy {
 /// One client per scheme. Each is built on first use, so that a server that can't set up TLS still starts.
 #[derive(Clone, Debug)]
 struct SchemeClients {
-    https: Arc<LazyClient>,
-    http: Arc<LazyClient>,
+    https: OpaqueArc<LazyClient>,
+    http: OpaqueArc<LazyClient>,
 }
 
 /// A client that is built on first use. Building can fail, such as on a machine without CA certificates.
@@ -53,7 +54,7 @@ impl SchemeClients {
     fn new(configure: impl Fn(ClientBuilder, bool) -> reqwest::Result<ClientBuilder> + Clone + Send + 'static) -> Self {
         let lazy_client = |is_https| {
             let configure = configure.clone();
-            Arc::new(LazyClient::new(Box::new(move || {
+            OpaqueArc::new(LazyClient::new(Box::new(move || {
                 // Ignore the error if the crypto provider is already installed.
                 let _ = rustls::crypto::ring::default_provider().install_default();
                 let client = Client::builder().user_agent(concat!("Countersign/", env!("CARGO_PKG_VERSION")));
@@ -70,7 +71,7 @@ impl SchemeClients {
 
     fn get(&self, endpoint: &Endpoint) -> Result<&Client, TransportError> {
         let client = if endpoint.is_https() { &self.https } else { &self.http };
-        client.as_ref().as_ref().map_err(TransportError::clone)
+        client.as_ref().map_err(TransportError::clone)
     }
 }
 

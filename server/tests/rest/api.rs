@@ -76,6 +76,12 @@ impl Api {
         self.token(&self.cast.el, &["requests.open", "requests.read", "requests.claim"]).await
     }
 
+    /// Waits until the server has checked its long polls, and `count` of them are waiting.
+    pub async fn wait_for_polls(&self, count: usize) {
+        let rounds = async { while self.world.system.next_long_poll_round().await < count {} };
+        tokio::time::timeout(std::time::Duration::from_secs(30), rounds).await.expect("too few polls are waiting");
+    }
+
     pub async fn get(&self, auth: &TestAuth, path: &str) -> ApiResponse {
         self.send(auth, Method::GET, path, None, &[]).await
     }

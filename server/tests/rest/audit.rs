@@ -3,7 +3,7 @@
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api};
+use crate::rest::api::{Api, TestAuth, api};
 
 async fn event_kinds(api: &Api, auth: &TestAuth, query: &str) -> Vec<Value> {
     let page = api.get(auth, &format!("/audit-events?limit=200&{query}")).await.expect(200);

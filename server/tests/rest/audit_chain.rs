@@ -4,7 +4,7 @@ use axum::http::Method;
 use axum::http::header::CONTENT_DISPOSITION;
 use governance::audit::{Checkpoint, PublicKey};
 
-use crate::api::api;
+use crate::rest::api::api;
 
 #[tokio::test]
 async fn auditor_can_get_the_public_key_and_verify_the_log() {

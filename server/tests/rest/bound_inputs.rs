@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
 
-use crate::api::{Api, TestAuth, api, id};
-use crate::command::{CliRunOutput, countersign, listen};
-use crate::examples::{deployment, simple_policy};
+use crate::rest::api::{Api, TestAuth, api, id};
+use crate::rest::command::{CliRunOutput, countersign, listen};
+use crate::rest::examples::{deployment, simple_policy};
 
 /// A pipeline with a binary plan, its readable form, and a folder of migrations.
 struct Pipeline {

@@ -3,8 +3,8 @@
 use axum::http::StatusCode;
 use serde_json::{Value, json};
 
-use crate::api::{TestAuth, api};
-use crate::command::{countersign, listen};
+use crate::rest::api::{TestAuth, api};
+use crate::rest::command::{countersign, listen};
 
 const REVIEW: &str = include_str!("../../../admission/tests/captures/scale.try1-denied.json");
 

@@ -7,7 +7,7 @@ use server::router::router;
 use tokio::net::TcpListener;
 use tokio::task::{JoinHandle, spawn_blocking};
 
-use crate::api::Api;
+use crate::rest::api::Api;
 
 /// The exit status and output of a CLI run, without ANSI colors.
 pub struct CliRunOutput {

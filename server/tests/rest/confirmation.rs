@@ -3,8 +3,8 @@
 use axum::http::Method;
 use serde_json::json;
 
-use crate::api::{api, id};
-use crate::examples::production_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::production_policy;
 
 #[tokio::test]
 async fn change_that_makes_approval_impossible_returns_its_impact() {

@@ -9,9 +9,9 @@ use service::service_accounts::job;
 use service::{Caller, tokens};
 use uuid::Uuid;
 
-use crate::api::{Api, ApiResponse, TestAuth, api, id};
-use crate::examples::{deployment, simple_policy};
-use crate::openapi::operations;
+use crate::rest::api::{Api, ApiResponse, TestAuth, api, id};
+use crate::rest::examples::{deployment, simple_policy};
+use crate::rest::openapi::operations;
 
 /// The ID of one resource of each kind in an organization, keyed by the first path segment.
 struct SampleResources(Vec<(&'static str, String)>);

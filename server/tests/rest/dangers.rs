@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api, id};
-use crate::command::{countersign, listen};
-use crate::examples::{deployment, simple_policy};
+use crate::rest::api::{Api, TestAuth, api, id};
+use crate::rest::command::{countersign, listen};
+use crate::rest::examples::{deployment, simple_policy};
 
 const PLAN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../governance/tests/payloads/tofu/aws.txt");
 const ROUTINE: &str = include_str!("../../../governance/tests/payloads/tofu/routine.txt");

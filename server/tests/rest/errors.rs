@@ -8,8 +8,8 @@ use serde_json::json;
 use tower::ServiceExt;
 use uuid::Uuid;
 
-use crate::api::{ApiResponse, TestAuth, api, id};
-use crate::examples::{deployment, production_policy, simple_policy};
+use crate::rest::api::{ApiResponse, TestAuth, api, id};
+use crate::rest::examples::{deployment, production_policy, simple_policy};
 
 fn is_problem(answer: &ApiResponse) -> bool {
     answer.header(header::CONTENT_TYPE) == "application/problem+json" && answer.body["status"] == answer.status

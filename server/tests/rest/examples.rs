@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, id};
+use crate::rest::api::{Api, TestAuth, id};
 
 /// Returns a policy that requires two approvals from two teams, including one from SRE and one from a tech-lead.
 pub fn production_policy() -> Value {

@@ -2,18 +2,16 @@
 //! an hour, so the tests advance the server's clock.
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use chrono::TimeDelta;
 use serde_json::Value;
 use service::requests::upkeep;
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
-use tokio::time::sleep;
 
-use crate::api::{Api, TestAuth, api, id};
-use crate::command::{CliRunOutput, countersign, listen};
-use crate::examples::simple_policy;
+use crate::rest::api::{Api, TestAuth, api, id};
+use crate::rest::command::{CliRunOutput, countersign, listen};
+use crate::rest::examples::simple_policy;
 
 /// A listening server that requires one approval for production deployments, with a pipeline's token and folder.
 struct ExpiryFixture {
@@ -54,18 +52,12 @@ impl ExpiryFixture {
         self.folder.path().join("ran")
     }
 
-    /// Waits for the deploy request and returns it as the pipeline sees it. Skips the request that bound the policy.
+    /// Returns the deploy request as the pipeline sees it. Skips the request that bound the policy.
     async fn deploy_request(&self) -> Value {
         let pipeline = TestAuth::Token(self.token.clone());
-        for _ in 0..200 {
-            let page = self.api.get(&pipeline, "/requests").await.expect(200);
-            let mut requests = page["items"].as_array().unwrap().iter();
-            if let Some(request) = requests.find(|request| request["action"] == "release.deploy") {
-                return request.clone();
-            }
-            sleep(Duration::from_millis(50)).await;
-        }
-        panic!("no request was opened");
+        let page = self.api.get(&pipeline, "/requests").await.expect(200);
+        let mut requests = page["items"].as_array().unwrap().iter();
+        requests.find(|request| request["action"] == "release.deploy").expect("no request was opened").clone()
     }
 
     fn advance_clock(&self, time: TimeDelta) {
@@ -91,10 +83,13 @@ async fn run_reports_expiry_and_does_not_run_the_command() {
     let fixture = ExpiryFixture::new().await;
     let options = ["--reason", "Fix checkout", "--idempotency-key", "pipeline-7"];
     let run = fixture.run(&options);
+    fixture.api.wait_for_polls(1).await;
     assert_eq!(fixture.deploy_request().await["state"], "pending");
     fixture.advance_clock(REQUEST_TTL - MINUTE);
-    // Sleep longer than the interval at which the server rechecks the clock.
-    sleep(Duration::from_millis(1500)).await;
+    // The first round can have read the clock before it moved, and the third follows any wake-up by the second.
+    for _ in 0..3 {
+        fixture.api.wait_for_polls(1).await;
+    }
     assert!(!run.is_finished(), "its time has not come");
     fixture.advance_clock(MINUTE);
     let done = run.await.unwrap();
@@ -113,7 +108,7 @@ async fn request_wait_reports_expiry() {
     let fixture = ExpiryFixture::new().await;
     fixture.run(&["--no-wait"]).await.unwrap().expect(20);
     let wait = fixture.wait(&["--output", "json"]).await;
-    sleep(Duration::from_millis(500)).await;
+    fixture.api.wait_for_polls(1).await;
     fixture.advance_clock(REQUEST_TTL);
     assert_eq!(fixture.upkeep().await, 1);
     let done = wait.await.unwrap();
@@ -128,7 +123,7 @@ async fn unclaimed_approval_expires() {
     let ana = fixture.api.person("ana").await;
     fixture.api.approve(&ana, &id(&fixture.deploy_request().await)).await;
     let wait = fixture.wait(&["--executed"]).await;
-    sleep(Duration::from_millis(500)).await;
+    fixture.api.wait_for_polls(1).await;
     fixture.advance_clock(APPROVAL_TTL);
     let done = wait.await.unwrap();
     assert!(done.err.contains("countersign: #2 expired\n"), "{}", done.err);

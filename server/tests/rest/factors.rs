@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 use service::accounts::factors::{self, Proof};
 use service::accounts::login;
 
-use crate::api::{Api, ApiResponse, TestAuth, api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{Api, ApiResponse, TestAuth, api, id};
+use crate::rest::examples::simple_policy;
 use crate::world::codes::totp_code;
 use crate::world::{PASSWORD, password};
 

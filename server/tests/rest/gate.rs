@@ -3,8 +3,8 @@
 use axum::http::Method;
 use serde_json::json;
 
-use crate::api::{api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::simple_policy;
 
 #[tokio::test]
 async fn gate_is_open_only_while_the_request_is_approved_and_unclaimed() {

@@ -4,8 +4,8 @@ use axum::http::{HeaderName, Method};
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use crate::api::{Api, ApiResponse, TestAuth, api, id};
-use crate::examples::{deployment, simple_policy};
+use crate::rest::api::{Api, ApiResponse, TestAuth, api, id};
+use crate::rest::examples::{deployment, simple_policy};
 
 const IDEMPOTENCY_KEY_HEADER: HeaderName = HeaderName::from_static("idempotency-key");
 

@@ -4,8 +4,8 @@ use chrono::TimeDelta;
 use serde_json::json;
 use service::{insights, requests};
 
-use crate::api::{api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::simple_policy;
 
 #[tokio::test]
 async fn requests_are_filtered_by_expiry_or_by_requester_and_approver() {

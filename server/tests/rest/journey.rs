@@ -4,8 +4,8 @@ use axum::http::header;
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
 
-use crate::api::{ApiResponse, api, id, redacted};
-use crate::examples::{deployment, production_policy};
+use crate::rest::api::{ApiResponse, api, id, redacted};
+use crate::rest::examples::{deployment, production_policy};
 
 /// Summarizes a request's state and the approval progress of each policy.
 fn progress(request: &Value) -> Value {

@@ -3,10 +3,10 @@
 use axum::http::Method;
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api};
-use crate::examples::simple_policy;
+use crate::rest::api::{Api, TestAuth, api};
+use crate::rest::examples::simple_policy;
 
-async fn put(api: &Api, auth: &TestAuth, path: &str, body: Value) -> crate::api::ApiResponse {
+async fn put(api: &Api, auth: &TestAuth, path: &str, body: Value) -> crate::rest::api::ApiResponse {
     api.send(auth, Method::PUT, path, Some(body), &[]).await
 }
 

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api, id};
-use crate::examples::{deployment, production_policy, simple_policy};
+use crate::rest::api::{Api, TestAuth, api, id};
+use crate::rest::examples::{deployment, production_policy, simple_policy};
 
 /// Fetches every page of a list, and returns `field` of each item, grouped by page.
 async fn pages(api: &Api, auth: &TestAuth, path: &str, field: &str) -> Vec<Vec<Value>> {

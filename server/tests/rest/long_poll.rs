@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use serde_json::json;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 
-use crate::api::{api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::simple_policy;
 
 #[tokio::test]
 async fn poll_returns_as_soon_as_the_request_is_approved() {
@@ -16,7 +16,7 @@ async fn poll_returns_as_soon_as_the_request_is_approved() {
     let request = id(&api.deploy(&el).await);
     let path = format!("/requests/{request}?wait=30");
     let (waited, ()) = tokio::join!(api.get(&el, &path), async {
-        sleep(Duration::from_millis(200)).await;
+        api.wait_for_polls(1).await;
         api.approve(&ana, &request).await;
     });
     assert_eq!(waited.expect(200)["state"], "approved");
@@ -42,10 +42,12 @@ async fn poll_returns_on_shutdown() {
     api.bind_policy(&di, simple_policy("Light")).await;
     let request = id(&api.deploy(&el).await);
     let path = format!("/requests/{request}?wait=30");
-    let (waited, ()) = tokio::join!(timeout(Duration::from_secs(5), api.get(&el, &path)), async {
-        sleep(Duration::from_millis(100)).await;
-        api.state.shutdown.cancel();
-    });
+    let mut poll = std::pin::pin!(api.get(&el, &path));
+    tokio::select! {
+        _ = &mut poll => panic!("the poll returned before the shutdown"),
+        () = api.wait_for_polls(1) => api.state.shutdown.cancel(),
+    }
+    let waited = timeout(Duration::from_secs(5), poll).await;
     assert_eq!(waited.expect("the poll didn't return on shutdown").expect(200)["state"], "pending");
 }
 
@@ -94,7 +96,9 @@ async fn waiting_pipelines_do_not_each_read_the_database() {
             let before = store.statement_count();
             let other = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } });
             api.post(&el, "/requests", other).await.expect(201);
-            sleep(Duration::from_millis(2_200)).await;
+            for _ in 0..3 {
+                api.wait_for_polls(POLLS as usize).await;
+            }
             statements = store.statement_count() - before;
             if statements < 2 * POLLS {
                 break;
@@ -115,13 +119,13 @@ async fn a_revoked_token_and_a_deadline_end_a_wait() {
     let path = format!("/requests/{}?wait=60", id(&api.deploy(&pipeline).await));
     let token = format!("/tokens/{}", id(&api.get(&el, "/tokens").await.expect(200)["items"][0]));
     let (waited, ()) = tokio::join!(timeout(Duration::from_secs(20), api.get(&pipeline, &path)), async {
-        sleep(Duration::from_millis(200)).await;
+        api.wait_for_polls(1).await;
         assert!(api.delete(&el, &token).await.status < 300);
     });
     waited.expect("the poll didn't return in time").expect(401);
 
     let (waited, ()) = tokio::join!(timeout(Duration::from_secs(20), api.get(&el, &path)), async {
-        sleep(Duration::from_millis(200)).await;
+        api.wait_for_polls(1).await;
         api.world.clock.advance(chrono::TimeDelta::days(7));
     });
     assert_eq!(waited.expect("the poll didn't return in time").expect(200)["state"], "expired");

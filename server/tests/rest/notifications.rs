@@ -4,8 +4,8 @@ use axum::http::{Method, header};
 use insta::assert_json_snapshot;
 use serde_json::json;
 
-use crate::api::{TestAuth, api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{TestAuth, api, id};
+use crate::rest::examples::simple_policy;
 
 #[tokio::test]
 async fn approver_and_requester_are_notified_and_can_mark_as_read() {

@@ -6,7 +6,7 @@ use axum::http::header;
 use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 
-use crate::api::{TestAuth, api};
+use crate::rest::api::{TestAuth, api};
 
 /// Returns the method, path and OpenAPI object of every operation.
 pub fn operations() -> Vec<(String, String, &'static Value)> {

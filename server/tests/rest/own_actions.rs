@@ -4,11 +4,11 @@ use axum::http::{Method, header};
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api};
-use crate::command::{countersign, listen};
-use crate::examples::deployment;
+use crate::rest::api::{Api, TestAuth, api};
+use crate::rest::command::{countersign, listen};
+use crate::rest::examples::deployment;
 
-async fn update_action(api: &Api, auth: &TestAuth, body: Value) -> crate::api::ApiResponse {
+async fn update_action(api: &Api, auth: &TestAuth, body: Value) -> crate::rest::api::ApiResponse {
     api.send(auth, Method::PUT, "/actions/terraform.apply", Some(body), &[]).await
 }
 

@@ -4,8 +4,8 @@ use axum::http::header;
 use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api, id};
-use crate::examples::deployment;
+use crate::rest::api::{Api, TestAuth, api, id};
+use crate::rest::examples::deployment;
 
 #[tokio::test]
 async fn payload_is_returned_unchanged_with_its_digest() {

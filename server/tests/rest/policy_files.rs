@@ -6,9 +6,9 @@ use governance::policy_file::PolicyFile;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::api::{Api, TestAuth, api, id};
-use crate::command::{CliRunOutput, countersign, listen};
-use crate::examples::{production_policy, simple_policy};
+use crate::rest::api::{Api, TestAuth, api, id};
+use crate::rest::command::{CliRunOutput, countersign, listen};
+use crate::rest::examples::{production_policy, simple_policy};
 
 /// A listening server, and a folder for policy files.
 struct PolicyCliFixture {

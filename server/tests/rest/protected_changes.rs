@@ -3,7 +3,7 @@
 use axum::http::header;
 use serde_json::json;
 
-use crate::api::{api, id};
+use crate::rest::api::{api, id};
 
 /// Returns a project policy that requires Ana's approval for policy changes, freezes and project deletion.
 fn guard_policy() -> serde_json::Value {
@@ -39,7 +39,7 @@ async fn protected_change_becomes_a_request_and_applies_when_approved() {
     let guard = json!({ "policy": policy, "project": "api" });
     let guard = id(&api.post(&di, "/policy-bindings", guard).await.expect(201));
 
-    let mut light = crate::examples::simple_policy("Light");
+    let mut light = crate::rest::examples::simple_policy("Light");
     light["scope"] = json!("environment");
     let light = id(&api.post(&di, "/approval-policies", light).await.expect(201));
     let body = json!({ "policy": light, "environment": "api/production", "mode": "observe", "reason": "try it" });
@@ -77,12 +77,12 @@ async fn protected_change_becomes_a_request_and_applies_when_approved() {
 async fn reevaluation_moves_a_request_to_the_latest_policy_version() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    let policy = api.bind_policy(&di, crate::examples::simple_policy("Light")).await;
+    let policy = api.bind_policy(&di, crate::rest::examples::simple_policy("Light")).await;
     let request = id(&api.deploy(&el).await);
     let reevaluation = format!("/requests/{request}/reevaluation");
     let again = api.send(&di, axum::http::Method::POST, &reevaluation, None, &[]).await.expect(409);
     assert_eq!(again["detail"], "this request already uses the current version of every policy");
-    let mut stricter = crate::examples::simple_policy("Light");
+    let mut stricter = crate::rest::examples::simple_policy("Light");
     stricter["quorum"]["minApprovals"] = json!(2);
     api.post(&di, &format!("/approval-policies/{policy}/versions"), json!({ "policy": stricter })).await.expect(201);
     assert_eq!(api.get(&el, &format!("/requests/{request}")).await.expect(200)["policies"][0]["newerVersion"], 2);
@@ -94,7 +94,8 @@ async fn reevaluation_moves_a_request_to_the_latest_policy_version() {
 async fn token_that_manages_policies_gets_the_created_binding() {
     let api = api().await;
     let token = api.token(&api.cast.di, &["policies.manage"]).await;
-    let policy = id(&api.post(&token, "/approval-policies", crate::examples::simple_policy("Light")).await.expect(201));
+    let policy =
+        id(&api.post(&token, "/approval-policies", crate::rest::examples::simple_policy("Light")).await.expect(201));
     let body = json!({ "policy": policy, "environment": "api/production" });
     assert_eq!(api.post(&token, "/policy-bindings", body).await.expect(201)["name"], "api / production");
 }
@@ -103,7 +104,7 @@ async fn token_that_manages_policies_gets_the_created_binding() {
 async fn archived_policy_no_longer_requires_approval() {
     let api = api().await;
     let (di, el) = (api.person("di").await, api.person("el").await);
-    let policy = api.bind_policy(&di, crate::examples::simple_policy("Light")).await;
+    let policy = api.bind_policy(&di, crate::rest::examples::simple_policy("Light")).await;
     assert_eq!(api.deploy(&el).await["gate"], "pending");
     let archive = format!("/approval-policies/{policy}/archival");
     let archived = api.send(&di, axum::http::Method::POST, &archive, None, &[]).await.expect(200);

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 use service::requests::{counts, upkeep};
 
-use crate::api::{api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::simple_policy;
 
 fn policy_requiring_sre() -> Value {
     let mut policy = simple_policy("SRE");

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::api::{api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::simple_policy;
 
 fn policy_with_reminders(remind_hours: i64, escalate_hours: i64, team: &str) -> Value {
     let mut policy = simple_policy("Told");

@@ -4,7 +4,7 @@ use axum::http::{Method, header};
 use insta::assert_json_snapshot;
 use serde_json::json;
 
-use crate::api::{TestAuth, api};
+use crate::rest::api::{TestAuth, api};
 use crate::world::PASSWORD;
 
 #[tokio::test]

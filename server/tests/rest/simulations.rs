@@ -3,8 +3,8 @@
 use chrono::TimeDelta;
 use serde_json::{Value, json};
 
-use crate::api::{api, id};
-use crate::examples::{production_policy, simple_policy};
+use crate::rest::api::{api, id};
+use crate::rest::examples::{production_policy, simple_policy};
 
 fn simulation_body(reviews: Value) -> Value {
     json!({

@@ -1,7 +1,7 @@
 //! Limits on the number of SQL statements per call, a cost that doesn't depend on the machine.
 
-use crate::api::{TestAuth, api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{TestAuth, api, id};
+use crate::rest::examples::simple_policy;
 
 #[tokio::test]
 async fn common_reads_run_few_sql_statements() {

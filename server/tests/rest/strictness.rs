@@ -3,8 +3,8 @@
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};
 
-use crate::api::{Api, TestAuth, api};
-use crate::examples::{deployment, production_policy};
+use crate::rest::api::{Api, TestAuth, api};
+use crate::rest::examples::{deployment, production_policy};
 
 async fn field_errors(api: &Api, auth: &TestAuth, path: &str, body: Value) -> Value {
     api.post(auth, path, body).await.expect(422)["errors"].clone()

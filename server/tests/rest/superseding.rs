@@ -5,8 +5,8 @@ use chrono::TimeDelta;
 use insta::assert_json_snapshot;
 use serde_json::json;
 
-use crate::api::{api, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{api, id};
+use crate::rest::examples::simple_policy;
 
 #[tokio::test]
 async fn approving_a_superseded_request_requires_the_newer_requests_number() {

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use service::Error;
 use service::directory::environments;
 
-use crate::api::{Api, ApiResponse, TestAuth, api, id};
-use crate::examples::{deployment, simple_policy};
+use crate::rest::api::{Api, ApiResponse, TestAuth, api, id};
+use crate::rest::examples::{deployment, simple_policy};
 
 async fn put(api: &Api, auth: &TestAuth, path: &str, body: Value) -> ApiResponse {
     api.send(auth, Method::PUT, path, Some(body), &[]).await

@@ -7,7 +7,7 @@ use axum::http::header::RETRY_AFTER;
 use chrono::TimeDelta;
 use serde_json::json;
 
-use crate::api::{TestAuth, api, api_with};
+use crate::rest::api::{TestAuth, api, api_with};
 
 #[tokio::test]
 async fn token_over_its_rate_limit_gets_429_until_the_retry_time() {

@@ -1,12 +1,10 @@
 //! A per-test installation with an in-process router. Runs on SQLite, or on PostgreSQL if `TEST_DATABASE_URL` is set.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
-#[path = "../../../service/tests/support/codes.rs"]
-pub mod codes;
-#[path = "../../../service/tests/support/database.rs"]
-pub mod database;
 #[path = "../../../service/tests/factors/passkey.rs"]
 pub mod passkey;
+
+pub use crate::world::{codes, database};
 
 use std::sync::Arc;
 

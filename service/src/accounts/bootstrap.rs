@@ -24,7 +24,7 @@ pub struct Bootstrap {
 
 /// Creates the organization, its owner and the token, and returns `true`. If an organization already exists, returns
 /// `false` without validating anything.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn bootstrap(system: &System, config: Bootstrap) -> Result<bool, Error> {
     if !setup::needed(system).await? {
         return Ok(false);

@@ -85,7 +85,7 @@ pub fn new_browser_id() -> String {
 /// they opted out.
 ///
 /// `browser_id` comes from the browser's cookie. A program has none, so its user agent and IP address identify it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn record_login(
     system: &System,
     login: LoginId,
@@ -112,7 +112,7 @@ pub async fn record_login(
 }
 
 /// Sets whether the user gets an email about logins from new browsers.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn mail_new_logins(system: &System, login: LoginId, enabled: bool) -> Result<(), Error> {
     let tx = system.store.write().await?;
     logins::set_mails_new_logins(&tx, login, enabled).await?;

@@ -13,7 +13,7 @@ use governance::{CodeHost, FieldErrors, Roster};
 const MAX_USERNAME_CHARS: usize = 255;
 
 /// Returns the caller's usernames. API tokens can't call this.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Error> {
     caller.require_in_person(t!(errors.read_account))?;
     let roster = facts::roster(&system.store.read().await?, caller.organization).await?;
@@ -22,7 +22,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Err
 
 /// Sets the caller's usernames, and removes any that are absent or empty. An inactive member's username can be taken
 /// over. API tokens can't call this.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Result<CodeHostNames, Error> {
     caller.require_in_person(t!(errors.change_account))?;
     let tx = system.store.write_as(caller).await?;

@@ -30,7 +30,7 @@ pub async fn is_verified(tx: &Tx, login: LoginId) -> Result<bool, Error> {
 }
 
 /// Returns whether a member of the caller's organization has a verified email address.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn is_member_verified(system: &System, caller: &Caller, member: MemberId) -> Result<bool, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -43,7 +43,7 @@ pub async fn is_member_verified(system: &System, caller: &Caller, member: Member
 }
 
 /// Loads a login's account. Fails with [`Error::Unauthenticated`] if the login no longer exists.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> {
     logins::load_account(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)
 }
@@ -51,7 +51,7 @@ pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> 
 /// Emails a verification link to the login's current address, and returns that address.
 ///
 /// Fails with [`Error::Conflict`] if no mail server is configured or the address is already verified.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn request_verification(system: &System, login: LoginId) -> Result<String, Error> {
     let Account { email, verified, .. } = account(system, login).await?;
     if verified {
@@ -65,7 +65,7 @@ pub async fn request_verification(system: &System, login: LoginId) -> Result<Str
 /// opened. Requires the current `password`, or a recent `proof` if the user has no password.
 ///
 /// Fails with [`Error::Conflict`] if no mail server is configured, or if that proof is missing.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn request_change(
     system: &System,
     login: LoginId,
@@ -125,7 +125,7 @@ pub(super) async fn build_verification_mail(
 
 /// Returns the address that a link verifies. Fails with [`Error::NotFound`] if the link is invalid, expired or belongs
 /// to another login.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     address_for_link(&system.store.read().await?, system, login, secret).await
 }
@@ -141,7 +141,7 @@ async fn address_for_link(tx: &Tx, system: &System, login: LoginId, secret: &str
 /// login's other one-time links.
 ///
 /// Fails with [`Error::Conflict`] if another login now has the address, or a provider knows another member by it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     let now = system.now();
     let tx = system.store.write().await?;

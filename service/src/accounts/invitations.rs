@@ -33,7 +33,7 @@ const INVITATION_TTL: TimeDelta = TimeDelta::days(7);
 /// the first link isn't stored.
 ///
 /// The caller needs every permission that the roles grant. Only owners can invite an owner ([`Error::OwnersOnly`]).
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -141,7 +141,7 @@ fn build_invitation(
 }
 
 /// Lists the pending invitations, newest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -150,7 +150,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView
     Ok(waiting.iter().map(|invitation| to_view(invitation, &roster)).collect())
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -163,7 +163,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
 
 /// Returns the details of the invitation with this secret. Fails with [`Error::NotFound`] if it's unknown or no longer
 /// valid.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Error> {
     let tx = system.store.read().await?;
     let (invitation, _) = find_valid_invitation(&tx, system, secret, false).await?;
@@ -181,7 +181,7 @@ pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Erro
 ///
 /// Fails with [`Error::BadCredentials`] for an existing user's wrong password, and with [`Error::Conflict`] if a member
 /// now has the email address or passwords are turned off.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn accept(system: &System, secret: &str, body: AcceptBody) -> Result<SignedIn, Error> {
     let details = show(system, secret).await?;
     password::require_enabled(system)?;

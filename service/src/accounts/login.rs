@@ -15,7 +15,7 @@ use std::net::IpAddr;
 ///
 /// Fails with [`Error::BadCredentials`] also if the user has no active membership, and with [`Error::Conflict`] if
 /// passwords are turned off.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn login(system: &System, email: &str, password: &SecretString, address: IpAddr) -> Result<SignedIn, Error> {
     let email = email.trim().to_lowercase();
     system.login_attempts().count_from_address(address)?;
@@ -47,7 +47,7 @@ pub(super) async fn verify_credentials(
 
 /// Checks the password of a logged-in user. Fails with [`Refusal::StepUpRequired`] if they have a second factor, which
 /// they must use instead.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn confirm_password(system: &System, login: LoginId, password: &SecretString) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let login = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
@@ -62,7 +62,7 @@ pub async fn confirm_password(system: &System, login: LoginId, password: &Secret
 }
 
 /// Changes the password, invalidates the login's one-time links, and ends all its sessions except `keep`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change_password(
     system: &System,
     login: LoginId,
@@ -92,7 +92,7 @@ pub async fn change_password(
 }
 
 /// Returns the login's active memberships, sorted by organization name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     members::memberships(&system.store.read_autocommit().await?, login).await
 }
@@ -101,7 +101,7 @@ pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membersh
 /// a member there.
 ///
 /// Fails with [`Error::Unauthenticated`] if the login has no active membership.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn caller(system: &System, login: LoginId, organization: Option<OrganizationId>) -> Result<Caller, Error> {
     caller_among(&memberships(system, login).await?, organization)
 }

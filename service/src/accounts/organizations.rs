@@ -11,7 +11,7 @@ use governance::zone::Tz;
 /// Creates an organization, and returns a message that describes the result. If `owner_email` is the verified address
 /// of a login, that login becomes the owner immediately. Otherwise the message contains an invitation link for the
 /// owner.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<String, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", name);

@@ -8,7 +8,7 @@ use governance::ids::LoginId;
 pub use crate::store::sessions::{Record, key};
 
 /// Inserts a session. Returns `false` if its id is taken, so that the web layer can choose another.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, record: &Record) -> Result<bool, Error> {
     let tx = system.store.write().await?;
     let created = sessions::insert(&tx, record).await?;
@@ -17,20 +17,20 @@ pub async fn create(system: &System, record: &Record) -> Result<bool, Error> {
 }
 
 /// Loads a session, unless it has expired.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn load(system: &System, id: &str) -> Result<Option<Record>, Error> {
     sessions::find(&system.store.read_autocommit().await?, id, system.now()).await
 }
 
 /// Updates a session, keeping its creation time. A session that has ended in the meantime isn't restored.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn save(system: &System, record: &Record) -> Result<(), Error> {
     let tx = system.store.write().await?;
     sessions::update(&tx, record).await?;
     tx.commit().await
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, id: &str) -> Result<(), Error> {
     let tx = system.store.write().await?;
     sessions::delete(&tx, id).await?;
@@ -38,7 +38,7 @@ pub async fn delete(system: &System, id: &str) -> Result<(), Error> {
 }
 
 /// Purges expired sessions, expired one-time links and long-unused browsers. Returns the number of sessions purged.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete_expired(system: &System) -> Result<u64, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
@@ -50,7 +50,7 @@ pub async fn delete_expired(system: &System) -> Result<u64, Error> {
 }
 
 /// Ends all of a login's sessions, other than `except`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&str>) -> Result<(), Error> {
     let tx = system.store.write().await?;
     sessions::delete_all_for_login(&tx, login, except).await?;
@@ -59,7 +59,7 @@ pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&st
 
 /// Ends one of a login's sessions, identified by its storage key. Fails with [`Error::NotFound`] if it has already
 /// ended or belongs to another login.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error> {
     let tx = system.store.write().await?;
     if !sessions::delete_by_key(&tx, login, key).await? {
@@ -69,7 +69,7 @@ pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error
 }
 
 /// Lists a login's active sessions, newest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list_of_login(system: &System, login: LoginId) -> Result<Vec<Record>, Error> {
     sessions::for_login(&system.store.read().await?, login, system.now()).await
 }

@@ -15,13 +15,13 @@ use secrecy::SecretString;
 const SETUP_LINK_TTL: TimeDelta = TimeDelta::minutes(30);
 
 /// Returns whether setup is still needed, because no organization exists.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn needed(system: &System) -> Result<bool, Error> {
     Ok(!organizations::has_any(&system.store.read().await?).await?)
 }
 
 /// Creates a setup link, replacing all older ones. Fails with [`Error::Conflict`] if an organization already exists.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn link(system: &System) -> Result<String, Error> {
     let secret = secret::random();
     let now = system.now();
@@ -35,7 +35,7 @@ pub async fn link(system: &System) -> Result<String, Error> {
 }
 
 /// Fails with [`Error::NotFound`] if the setup link with this secret is unknown or no longer valid.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let open = setup_links::is_usable(&tx, &secret::fingerprint(secret), system.now()).await?;
@@ -43,7 +43,7 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
 }
 
 /// Creates the organization, its built-in roles and its owner, and consumes the setup link.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn complete(system: &System, secret: &str, body: SetupBody) -> Result<SignedIn, Error> {
     check(system, secret).await?;
     let mut errors = FieldErrors::default();

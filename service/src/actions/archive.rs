@@ -11,7 +11,7 @@ use governance::wire::actions::ActionView;
 /// Archives an action, so that new requests can't use it. Open requests continue. Needs `policies.manage`.
 ///
 /// Fails with [`Error::Conflict`] if a policy names the action, or the action is built in.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
     let action = action_for_key(key);
     change(system, caller, ChangeReason::default(), None, |_| Ok(Change::ArchiveAction { action }.into())).await?;
@@ -19,7 +19,7 @@ pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result
 }
 
 /// Restores an archived action. Needs `policies.manage`. Fails with [`Error::Conflict`] for a built-in action.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn restore(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
     let action = action_for_key(key);
     change(system, caller, ChangeReason::default(), None, |_| Ok(Change::RestoreAction { action }.into())).await?;

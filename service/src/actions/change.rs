@@ -15,7 +15,7 @@ use governance::wire::actions::ActionView;
 ///
 /// Fails with [`Error::Conflict`] if the change would exempt the action from a policy or a freeze, if the body omits
 /// the action's existing schema, or if the action is built in.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &ActionBody) -> Result<ActionView, Error> {
     let action = action_for_key(key);
     let faults = schema_errors(system, body).await?;

@@ -11,7 +11,7 @@ use governance::wire::actions::ActionView;
 
 /// Creates a custom action, or returns an identical one that already exists. Policies that cover all actions protect it
 /// immediately. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, caller: &Caller, body: &ActionBody) -> Result<ActionView, Error> {
     let action = with_schema_errors(body.check(), schema_errors(system, body).await?)?;
     let key = action.definition.action;

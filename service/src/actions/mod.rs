@@ -20,7 +20,7 @@ use governance::wire::actions::ActionView;
 use governance::wire::directory::TokenScope;
 
 /// Returns all actions of the caller's organization. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Actions, Error> {
     // A token that can change actions can also read them.
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
@@ -29,7 +29,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Actions, Error> {
     Ok(facts::directory(&tx, caller.organization).await?.actions().clone())
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, action: Action) -> Result<ActionView, Error> {
     ActionView::for_action(action, &list(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))
 }

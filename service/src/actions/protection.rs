@@ -10,7 +10,7 @@ use governance::wire::Ref;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Counts the policies that protect each action on at least one target. Archived actions are omitted.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn policy_counts(system: &System, caller: &Caller) -> Result<BTreeMap<Action, usize>, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -21,7 +21,7 @@ pub async fn policy_counts(system: &System, caller: &Caller) -> Result<BTreeMap<
 }
 
 /// Returns the policies that protect an action on at least one target, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn protecting_policies(system: &System, caller: &Caller, action: Action) -> Result<Vec<Ref>, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

@@ -40,7 +40,7 @@ impl From<SigningKeyUnavailable> for Error {
 /// The public key is stored, so that its signatures can still be verified after a key change.
 ///
 /// Call this outside a transaction, because the first call writes.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn try_signing_key(system: &System) -> Result<Result<SigningKey, SigningKeyUnavailable>, Error> {
     for _ in 0..2 {
         let tx = system.store.read().await?;
@@ -85,14 +85,14 @@ async fn load_stored_key(tx: &Tx) -> Result<Result<Option<SigningKey>, SigningKe
 }
 
 /// Returns the signing key. Fails with [`Error::Conflict`], which gives the reason, if the key is unavailable.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn signing_key(system: &System) -> Result<SigningKey, Error> {
     Ok(try_signing_key(system).await??)
 }
 
 /// Returns the current public key, which verifies the checkpoints of all organizations. Needs `audit.read`. Fails with
 /// [`Error::Conflict`] if the key is unavailable.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn public_key(system: &System, caller: &Caller) -> Result<AuditKeyView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     Ok(installation_key(system).await?.into())
@@ -100,7 +100,7 @@ pub async fn public_key(system: &System, caller: &Caller) -> Result<AuditKeyView
 
 /// Returns the current public key without a permission check, for the server administrator. Fails with
 /// [`Error::Conflict`] if the key is unavailable.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn installation_key(system: &System) -> Result<PublicKey, Error> {
     Ok(signing_key(system).await?.public())
 }

@@ -26,7 +26,7 @@ use governance::wire::events::EventView;
 /// have a next page.
 ///
 /// Fails with [`Error::Invalid`] if the cursor is malformed or belongs to the other sort order.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(
     system: &System,
     caller: &Caller,

@@ -10,7 +10,7 @@ const SWEEP_BATCH_SIZE: u64 = 1_000;
 
 /// Runs one verification round for every organization. A failure in one organization is logged and doesn't affect the
 /// others. A missing signing key is logged, and verification continues without signing.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<(), Error> {
     let key = try_signing_key(system).await?;
     if let Err(SigningKeyUnavailable(why)) = &key {

@@ -21,7 +21,7 @@ use governance::{Permission, Timestamp};
 const MAX_ON_DEMAND_EVENTS: u64 = 100_000;
 
 /// Returns the log's current verification status. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn verification(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     // Get the key before the transaction, because creating it needs its own write transaction.
@@ -31,13 +31,13 @@ pub async fn verification(system: &System, caller: &Caller) -> Result<Verificati
 
 /// Verifies the log now. A log of up to 100,000 events is verified completely. For a longer log, verifies the new
 /// events and the next 100,000 events of the sweep. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn verify(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     verify_up_to(system, caller, MAX_ON_DEMAND_EVENTS).await
 }
 
 /// Verifies the log like [`verify`], with a custom limit on the number of events.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn verify_up_to(system: &System, caller: &Caller, max_events: u64) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     let key = try_signing_key(system).await?.ok();
@@ -46,7 +46,7 @@ pub async fn verify_up_to(system: &System, caller: &Caller, max_events: u64) -> 
 }
 
 /// Returns the log's current fault, if any, for the warning on every page. Needs `security.alerts`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn alarm(system: &System, caller: &Caller) -> Result<Option<Fault>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::SecurityAlerts).await?;

@@ -26,7 +26,7 @@ pub struct BindingFilter {
 }
 
 /// Lists the matching bindings, oldest first. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller, filter: &BindingFilter) -> Result<Vec<BindingView>, Error> {
     // A token that can change bindings can also read them.
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
@@ -43,7 +43,7 @@ pub async fn list(system: &System, caller: &Caller, filter: &BindingFilter) -> R
         .collect())
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<BindingView, Error> {
     let all = list(system, caller, &BindingFilter::default()).await?;
     all.into_iter().find(|binding| binding.id == id).ok_or(Error::NotFound(t!(errors.binding)))
@@ -126,7 +126,7 @@ pub async fn set_mode(
 }
 
 /// Removes a binding. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn unbind(system: &System, caller: &Caller, id: BindingId, reason: &str) -> Result<Gated, Error> {
     change_existing_binding(system, caller, reason.into(), Change::Unbind { binding: id }, id).await
 }

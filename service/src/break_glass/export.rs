@@ -55,7 +55,7 @@ enum SessionExportStage {
 }
 
 /// Starts an export of the matching sessions, in list order. Every member can export them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn begin(system: &System, caller: &Caller, filter: BreakGlassFilter) -> Result<Export, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

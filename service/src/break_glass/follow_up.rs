@@ -9,7 +9,7 @@ use governance::wire::break_glass::SessionView;
 /// Marks a follow-up as done, and returns its session. The caller must own the follow-up or have `break_glass.review`.
 ///
 /// Fails with [`governance::Refusal::FollowUpDone`] if it's already done.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn finish_follow_up(system: &System, caller: &Caller, id: FollowUpId) -> Result<SessionView, Error> {
     reject_api_token(caller)?;
     let organization = caller.organization;

@@ -8,7 +8,7 @@ use governance::wire::break_glass::LimitsBody;
 use governance::wire::directory::TokenScope;
 
 /// Returns the limits. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -18,7 +18,7 @@ pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Erro
 
 /// Updates the limits. Active sessions keep their end time, and ended sessions keep their review deadline. Needs
 /// `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> Result<LimitsBody, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

@@ -18,7 +18,7 @@ const SCAN_BATCH_SIZE: u64 = 200;
 
 /// Lists the sessions with a given status, newest first, or oldest first for those awaiting review. Every member can
 /// see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -32,7 +32,7 @@ pub async fn list(
 ///
 /// The cost of a page doesn't depend on the number of sessions. A resource or text filter scans a limited number of
 /// sessions, so a page can be short or empty and still have a next page.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn find(
     system: &System,
     caller: &Caller,
@@ -62,7 +62,7 @@ pub(super) async fn find_page(
 }
 
 /// Counts the sessions with a given status. Every member can see the count.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn count(system: &System, caller: &Caller, sessions: SessionFilter) -> Result<u64, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

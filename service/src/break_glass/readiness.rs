@@ -24,7 +24,7 @@ pub struct Readiness {
 }
 
 /// Checks whether the caller can start a session now. Needs `break_glass.initiate`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Error> {
     super::reject_api_token(caller)?;
     let now = system.now();

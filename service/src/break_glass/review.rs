@@ -15,7 +15,7 @@ const MAX_FOLLOW_UPS: usize = 20;
 ///
 /// Fails with [`governance::Refusal::OwnSession`], [`governance::Refusal::SessionRuns`] or
 /// [`governance::Refusal::AlreadyReviewed`] if the caller can't review the session.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn review(
     system: &System,
     caller: &Caller,
@@ -41,7 +41,7 @@ pub async fn review(
 }
 
 /// Validates a draft review without saving it. Fails with the same errors as [`review`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn check_review(
     system: &System,
     caller: &Caller,

@@ -12,7 +12,7 @@ use governance::wire::requests::check_text;
 /// expire, and running requests can finish.
 ///
 /// Fails with [`governance::Refusal::SessionOver`] if the session has already ended.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn revoke(
     system: &System,
     caller: &Caller,

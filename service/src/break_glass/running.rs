@@ -38,7 +38,7 @@ pub struct OtherActiveSession {
 
 /// Returns the caller's active session. Also returns other members' sessions if the caller has `security.alerts` or
 /// `break_glass.revoke`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn active_sessions(system: &System, caller: &Caller) -> Result<VisibleActiveSessions, Error> {
     let tx = system.store.read().await?;
     let sessions = facts::sessions(&tx, caller.organization).await?;

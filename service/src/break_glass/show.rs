@@ -16,7 +16,7 @@ use governance::wire::requests::RequestView;
 const MAX_PENDING_STARTS: usize = 50;
 
 /// Lists the pending requests to start a session, oldest first. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn pending_starts(system: &System, caller: &Caller, only_own: bool) -> Result<Vec<RequestView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let ids = {
@@ -36,7 +36,7 @@ pub async fn pending_starts(system: &System, caller: &Caller, only_own: bool) ->
 /// caller must be allowed to end the session.
 ///
 /// Fails with [`governance::Refusal::SessionOver`] if the session has already ended.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn requests_expiring_on_end(
     system: &System,
     caller: &Caller,
@@ -71,7 +71,7 @@ async fn load_requests_in_state(
 }
 
 /// Returns one session. Every member can see it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -114,7 +114,7 @@ pub struct AlertedMember {
 }
 
 /// Returns a session with its bypassed requests, events and alerts. Every member can see these, like requests.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn details(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionDetails, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

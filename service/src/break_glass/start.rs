@@ -24,7 +24,7 @@ use std::collections::BTreeSet;
 /// Fails with [`governance::Refusal::SessionActive`], [`governance::Refusal::SessionPause`],
 /// [`governance::Refusal::ReviewsOwed`] or [`governance::Refusal::StepUpRequired`] if the organization's limits don't
 /// allow the session.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn start(
     system: &System,
     caller: &Caller,

@@ -15,7 +15,7 @@ const UPKEEP_BATCH_SIZE: u64 = 100;
 pub(crate) const MAX_UTC_OFFSET: TimeDelta = TimeDelta::hours(14);
 
 /// Runs one maintenance round. A failure for one session is logged and doesn't affect the others.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let now = system.now();

@@ -42,7 +42,7 @@ impl GateCaller {
 /// Finds a gate by the bearer `token`, or else by the key in the URL. `revision` is the URL's last part.
 ///
 /// Fails with [`Error::NotFound`] if neither is a valid key, or if the gate requires a token and got none.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn authenticate(
     system: &System,
     url_key: &str,

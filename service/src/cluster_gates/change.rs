@@ -10,7 +10,7 @@ use governance::wire::cluster_gates::ClusterGateBody;
 use governance::wire::policies::Gated;
 
 /// Changes the settings that `body` names. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(
     system: &System,
     caller: &Caller,
@@ -22,7 +22,7 @@ pub async fn change(
 }
 
 /// Adds a trusted Kubernetes user.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn trust_user(
     system: &System,
     caller: &Caller,
@@ -38,7 +38,7 @@ pub async fn trust_user(
 }
 
 /// Maps a Kubernetes user to a member or service account, which `member` names by email address, name or ID.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn map_user(
     system: &System,
     caller: &Caller,

@@ -12,7 +12,7 @@ use governance::wire::policies::Gated;
 
 /// Makes the gate observe or enforce, and returns its configuration unless that needs approval first. It never weakens
 /// the mode. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn connect(
     system: &System,
     caller: &Caller,
@@ -34,7 +34,7 @@ pub async fn connect(
 /// Returns the configuration for the gate as it is. Needs `policies.manage`, because it holds the gate's key.
 ///
 /// Fails with [`Error::NotFound`] if the gate was never turned on.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn configuration(
     system: &System,
     caller: &Caller,

@@ -9,7 +9,7 @@ use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 
 /// Needs `requests.manage`, unless it's the caller's own draft. No event records it, since no one was asked.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn discard_draft(system: &System, caller: &Caller, id: RequestId) -> Result<(), Error> {
     caller.require_scope(TokenScope::RequestsOpen)?;
     let tx = system.store.write_as(caller).await?;

@@ -30,7 +30,7 @@ static LARGE_REVIEWS: Semaphore = Semaphore::const_new(4);
 /// Returns the response to an `AdmissionReview`. If deciding fails, an enforcing gate denies.
 ///
 /// Fails with [`Error::Invalid`] if `body` isn't a review.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn review(system: &System, gate: &GateCaller, body: Vec<u8>) -> Result<Value, Error> {
     let is_large = body.len() > MAX_INLINE_BYTES;
     let _turn = if is_large { LARGE_REVIEWS.acquire().await.ok() } else { None };

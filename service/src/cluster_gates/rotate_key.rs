@@ -10,7 +10,7 @@ use governance::ids::ClusterId;
 
 /// Gives the gate a new key. The one that the cluster uses stays valid until shortly after its first call with the new
 /// one, so the cluster is never locked out. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn rotate_key(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;

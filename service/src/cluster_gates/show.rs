@@ -11,7 +11,7 @@ use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView, Observed
 use governance::wire::directory::TokenScope;
 
 /// Every member can see the settings. A gate that was never turned on has the default ones.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterGateView, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -37,7 +37,7 @@ pub struct DraftView {
 }
 
 /// Returns `None` unless `id` is a draft, such as after it has become a request. Every member can see a draft.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show_draft(system: &System, caller: &Caller, id: RequestId) -> Result<Option<DraftView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

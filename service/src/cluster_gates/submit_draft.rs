@@ -13,7 +13,7 @@ use governance::{Refusal, Violation};
 /// number of changes that the caller has seen. If the request is open already, nothing happens.
 ///
 /// Fails with [`Error::Conflict`] if further changes have joined the draft.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn submit_draft(
     system: &System,
     caller: &Caller,

@@ -15,7 +15,7 @@ const DRAFT_TTL: TimeDelta = TimeDelta::days(1);
 const SEEN_USER_TTL: TimeDelta = TimeDelta::days(30);
 
 /// Opens the requests of quiet drafts, and ends permits. A failure with one is logged, and doesn't affect the others.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<(), Error> {
     let due = permits::due(&system.store.read_autocommit().await?, system.now()).await?;
     for permit in due {
@@ -32,7 +32,7 @@ pub async fn run(system: &System) -> Result<(), Error> {
 }
 
 /// Deletes the users that no gate has seen for a month.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn purge_users(system: &System) -> Result<u64, Error> {
     let tx = system.store.write().await?;
     let purged = users::purge(&tx, system.now() - SEEN_USER_TTL).await?;

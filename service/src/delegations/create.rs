@@ -15,7 +15,7 @@ const MAX_NOTE_CHARS: usize = 200;
 
 /// Lets another member approve for the caller. The delegation starts immediately if today is its first day. Tokens
 /// can't delegate.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,

@@ -10,7 +10,7 @@ use governance::wire::directory::TokenScope;
 use std::collections::BTreeSet;
 
 /// Returns those delegators who can approve under an enforced policy that accepts delegates.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn effective_delegators(
     system: &System,
     caller: &Caller,

@@ -11,7 +11,7 @@ use governance::{Permission, Roster};
 /// no token.
 ///
 /// Fails with [`Error::NotFound`] if the delegation has already ended.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;

@@ -11,7 +11,7 @@ use governance::wire::directory::TokenScope;
 use governance::{Member, Permission};
 
 /// Returns the delegations from or to the caller, sorted by date. Callers with `members.manage` get everyone's.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -21,7 +21,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView
 }
 
 /// Returns the delegations from or to a member, sorted by date.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list_for_member(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<DelegationView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -42,7 +42,7 @@ pub struct OwnDelegations {
 }
 
 /// Returns the caller's delegations, and the choices for creating another.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list_own(system: &System, caller: &Caller) -> Result<OwnDelegations, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

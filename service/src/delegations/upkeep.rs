@@ -31,7 +31,7 @@ impl DueTransition {
 }
 
 /// Runs one round. A failure with one delegation is logged and doesn't affect the others.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<(), Error> {
     let now = system.now();
     let mut due = Vec::new();

@@ -2,7 +2,9 @@
 
 #[deprecated(note = "use `outbox::Webhooks`")]
 pub mod webhook_sending {
-    pub use crate::outbox::{HttpAttempt as Attempt, HttpPost as Outgoing, OutgoingDelivery as DueDelivery};
+    pub use crate::outbox::{
+        HttpAttempt as Attempt, HttpPost as Outgoing, OutgoingDelivery as DueDelivery, OutgoingDelivery as Parcel,
+    };
     use crate::outbox::{HttpMessage, Outbox, Webhooks};
     use crate::{Error, System};
     use governance::ids::WebhookId;

@@ -55,6 +55,8 @@ pub mod break_glass {
     #[deprecated = "use `requests_expiring_on_end`"] pub async fn lapsing(system: &crate::System, caller: &crate::Caller, id: governance::ids::BreakGlassSessionId) -> Result<Vec<governance::wire::requests::RequestView>, crate::Error> { crate::break_glass::requests_expiring_on_end(system, caller, id).await }
     #[deprecated = "use `details`"] pub async fn story(system: &crate::System, caller: &crate::Caller, id: governance::ids::BreakGlassSessionId) -> Result<crate::break_glass::SessionDetails, crate::Error> { crate::break_glass::details(system, caller, id).await }
     #[deprecated = "use `pending_starts`"] pub async fn waiting(system: &crate::System, caller: &crate::Caller, only_own: bool) -> Result<Vec<governance::wire::requests::RequestView>, crate::Error> { crate::break_glass::pending_starts(system, caller, only_own).await }
+    #[deprecated = "use `AlertedMember`"] pub use crate::break_glass::AlertedMember as Told;
+    #[deprecated = "use `SessionFilter`"] pub use crate::break_glass::SessionFilter as Wanted;
 }
 
 pub mod clock {
@@ -131,12 +133,18 @@ pub mod policies {
     #[deprecated = "use `editor_facts`"] pub async fn studio(system: &crate::System, caller: &crate::Caller) -> Result<governance::wire::studio::StudioFacts, crate::Error> { crate::policies::editor_facts(system, caller).await }
 }
 
+pub mod policies_files {
+    #[deprecated = "use `ApplyOptions`"] pub use crate::policies::files::ApplyOptions as Applying;
+}
+
 pub mod replay {
     #[deprecated = "use `replay_policy`"] pub async fn of_policy(system: &crate::System, caller: &crate::Caller, id: governance::ids::TemplateId, body: &governance::wire::replays::ReplayBody) -> Result<governance::wire::replays::ReplayView, crate::Error> { crate::replay::replay_policy(system, caller, id, body).await }
     #[deprecated = "use `replay_draft`"] pub async fn of_draft(system: &crate::System, caller: &crate::Caller, body: &governance::wire::replays::DraftReplayBody) -> Result<governance::wire::replays::ReplayView, crate::Error> { crate::replay::replay_draft(system, caller, body).await }
 }
 
 pub mod requests {
+    #[deprecated = "use `open_with_options`"] pub async fn open_bound(system: &crate::System, caller: &crate::Caller, body: governance::wire::requests::OpenBody, bound: &governance::payload::BoundInputs, key: Option<&crate::Idempotency>) -> Result<crate::requests::OpenedRequest, crate::Error> { crate::requests::open_with_options(system, caller, body, bound, &Default::default(), key).await }
+    #[deprecated = "use `list_opened_in_with_counts`"] pub async fn list_with_counts(system: &crate::System, caller: &crate::Caller, filter: &crate::requests::RequestListFilter, seek: &crate::page::PageRequest) -> Result<governance::wire::Page<governance::wire::requests::RequestView>, crate::Error> { crate::requests::list_opened_in_with_counts(system, caller, filter, Default::default(), seek).await }
     #[deprecated = "use `InboxCounts`"] pub use crate::requests::InboxCounts as Counts;
     #[deprecated = "use `RequestListFilter`"] pub use crate::requests::RequestListFilter as Filter;
     #[deprecated = "use `StatusFilter`"] pub use crate::requests::StatusFilter as Status;
@@ -148,6 +156,7 @@ pub mod requests {
     #[deprecated = "use `ResubmittedRequest`"] pub use crate::requests::ResubmittedRequest as Earlier;
     #[deprecated = "use `RequestPreview`"] pub use crate::requests::RequestPreview as Preview;
     #[deprecated = "use `MAX_WAIT`"] pub const LONGEST_WAIT: std::time::Duration = crate::requests::MAX_WAIT;
+    #[deprecated = "use `KnownState`"] pub use crate::requests::KnownState as Known;
 }
 
 pub mod retention {
@@ -170,6 +179,19 @@ pub mod service_accounts_job {
 
 pub mod simulations {
     #[deprecated = "use `body_from_request`"] pub async fn of_request(system: &crate::System, caller: &crate::Caller, id: governance::ids::RequestId) -> Result<governance::wire::simulations::SimulationBody, crate::Error> { crate::simulations::body_from_request(system, caller, id).await }
+}
+
+pub mod store {
+    #[deprecated = "use `ChangeNotifier`"] pub use crate::store::ChangeNotifier as Changes;
+    #[deprecated = "use `TxConnection`"] pub use crate::store::TxConnection as Statements;
+}
+
+pub mod store_audit {
+    #[deprecated = "use `ChainVerificationError`"] pub use crate::store::audit::ChainVerificationError as Unsound;
+}
+
+pub mod store_search {
+    #[deprecated = "use `RequestCursor`"] pub use crate::store::search::RequestCursor as Cursor;
 }
 
 pub mod webhooks {

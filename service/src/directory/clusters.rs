@@ -17,7 +17,7 @@ use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// Returns all clusters, sorted by slug.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -26,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, 
     Ok(clusters)
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -36,7 +36,7 @@ pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<Clu
         .ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -81,7 +81,7 @@ pub async fn create(
 /// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it.
 ///
 /// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to a target.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
     update_with_consent(system, caller, id, body, Consent::Implied).await
 }
@@ -89,7 +89,7 @@ pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: Clust
 /// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
 ///
 /// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update_confirmed(
     system: &System,
     caller: &Caller,
@@ -149,7 +149,7 @@ async fn update_with_consent(
 
 /// Deletes a cluster. Fails with [`Error::Conflict`] if it hosts an environment, a policy is bound to it, or its gate
 /// is on.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;

@@ -15,7 +15,7 @@ use governance::people::{Member, Roster};
 use governance::wire::directory::MemberView;
 
 /// Returns the duplicates who are still active, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -35,7 +35,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, E
 /// Fails with [`Error::Conflict`] if the member isn't a duplicate, the provider has deactivated the person, or no
 /// active owner would remain. Like any deactivation or reactivation, it can fail with [`Error::OwnersOnly`] or
 /// [`Error::Unconfirmed`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn make_primary(
     system: &System,
     caller: &Caller,
@@ -77,7 +77,7 @@ pub async fn make_primary(
 ///
 /// Fails with [`Error::Conflict`] if the member isn't a duplicate, or if a provider knows both members by the same
 /// email address.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn separate(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;

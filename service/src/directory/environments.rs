@@ -19,7 +19,7 @@ use governance::wire::directory::{EnvironmentBody, EnvironmentView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// Returns all environments, sorted by project and name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -29,7 +29,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentVie
     Ok(environments)
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -37,7 +37,7 @@ pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result
     Ok(views::environment_view(environment, &directory))
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -89,7 +89,7 @@ pub(super) async fn insert(
 /// Updates an environment's name, aliases, labels and hosting cluster. A body without a cluster clears the cluster.
 ///
 /// Fails with [`Error::Conflict`] if a policy whose changes require approval would stop applying to the environment.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -102,7 +102,7 @@ pub async fn update(
 /// Like [`update`], but for web pages, which ask for confirmation before a policy stops applying.
 ///
 /// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update_confirmed(
     system: &System,
     caller: &Caller,
@@ -159,7 +159,7 @@ async fn update_with_consent(
 
 /// Deletes an environment. Fails with [`Error::Conflict`] while it's frozen or has bindings, because unfreezing and
 /// unbinding must go through the gate.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;

@@ -22,7 +22,7 @@ use governance::{Member, Permission, Roster};
 ///
 /// Fails with [`Error::Conflict`] if the member is active here or at a provider, is already erased, or if there is no
 /// key to sign the redacted events.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &ErasureBody) -> Result<MemberView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -85,7 +85,7 @@ async fn check_erasable(
 /// Resumes unfinished erasures. Called by a worker.
 ///
 /// Fails with [`Error::Conflict`] if an erasure is unfinished and there is no signing key.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<(), Error> {
     if erasures::list_open(&system.store.read().await?).await?.is_empty() {
         return scrub_database_file(system).await;

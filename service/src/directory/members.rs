@@ -31,7 +31,7 @@ pub struct MemberFilter {
 }
 
 /// Returns active and deactivated members, sorted by name. `search` matches a substring of the name or email address.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -42,7 +42,7 @@ pub async fn list(
 }
 
 /// Returns the members who match the filter, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn find(
     system: &System,
     caller: &Caller,
@@ -70,7 +70,7 @@ pub async fn find(
     Ok(Page { items: found.into_iter().map(view).collect(), next })
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -83,7 +83,7 @@ pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<Memb
 ///
 /// The caller needs every permission that a new role or a reactivation would grant. Fails with [`Error::Conflict`] if
 /// no active owner would remain, and can fail with [`Error::OwnersOnly`] or [`Error::Unconfirmed`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -151,7 +151,7 @@ pub(super) async fn apply_roster_change(
 }
 
 /// Previews the policies and requests that deactivating a member would make impossible to satisfy.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: MemberId) -> Result<Impact, Error> {
     let tx = system.store.read().await?;
     let (before, after) = simulate_deactivation(&tx, caller, id).await?;
@@ -159,7 +159,7 @@ pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: Member
 }
 
 /// Returns the approved requests that deactivating a member would send back to pending.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn reopened_by_deactivation(
     system: &System,
     caller: &Caller,
@@ -171,7 +171,7 @@ pub async fn reopened_by_deactivation(
 }
 
 /// Returns the approved requests that would expire because deactivating a member ends their break-glass session.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn expired_by_deactivation(
     system: &System,
     caller: &Caller,

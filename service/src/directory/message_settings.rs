@@ -8,13 +8,13 @@ use governance::event::Happening;
 use governance::wire::directory::MessageSettings;
 
 /// Returns the settings, which every member can read.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller) -> Result<MessageSettings, Error> {
     message_settings::read(&begin_read(system, caller).await?, caller.organization).await
 }
 
 /// Updates the settings. Needs `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(system: &System, caller: &Caller, settings: MessageSettings) -> Result<MessageSettings, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

@@ -5,7 +5,7 @@ use governance::resources::Directory;
 use governance::{FieldErrors, Place};
 
 /// The name and aliases requested for a resource.
-pub struct RequestedNames<'a> {
+pub(crate) struct RequestedNames<'a> {
     pub place: Place,
     /// The input field under which errors about the name are reported.
     pub field: &'static str,

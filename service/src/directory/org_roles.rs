@@ -17,7 +17,7 @@ use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeSet;
 
 /// Returns all org roles, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -26,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, 
     Ok(roles)
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<OrgRoleView, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -34,7 +34,7 @@ pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<Org
 }
 
 /// Creates an org role. The caller must have every permission that the role carries.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -76,7 +76,7 @@ pub async fn create(
 ///
 /// Fails with [`Error::Conflict`] when renaming a built-in role or changing the owner role's permissions. Can fail with
 /// [`Error::Unconfirmed`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -122,7 +122,7 @@ pub async fn update(
 
 /// Deletes an org role. Fails with [`Error::Conflict`] if the role is built in or has holders, so a deletion never
 /// makes a policy impossible to satisfy.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

@@ -9,7 +9,7 @@ use governance::event::Happening;
 use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, Error> {
     let tx = begin_read(system, caller).await?;
     organizations::load_view(&tx, caller.organization).await
@@ -18,7 +18,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, 
 /// Updates the name and settings. The slug never changes, because links can contain it.
 ///
 /// Fails with [`Error::Conflict`] if a new time zone would shift the hours of a policy whose changes require approval.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) -> Result<OrganizationView, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);

@@ -13,7 +13,7 @@ use governance::wire::directory::{EnvironmentBody, ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 
 /// Returns all projects with their environments, sorted by slug.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -22,7 +22,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, 
     Ok(projects)
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
     let tx = begin_read(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -34,7 +34,7 @@ pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<Pro
 
 /// Creates a project without environments. Fails with [`Error::Conflict`] if it reuses a name in a way that would
 /// bypass a policy whose changes require approval.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -48,7 +48,7 @@ pub async fn create(
 const MAX_FIRST_ENVIRONMENTS: usize = 20;
 
 /// Like [`create`], with environments of these names. Their errors are in the field `environments`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create_with_environments(
     system: &System,
     caller: &Caller,
@@ -97,7 +97,7 @@ fn as_environments_error(name: &str, error: Error) -> Error {
 /// Updates a project's slug, name and aliases. Pipelines that use a removed slug or alias no longer find the project.
 ///
 /// Fails with [`Error::Conflict`] if reusing a name would bypass a policy whose changes require approval.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;

@@ -16,7 +16,7 @@ use governance::{FieldError, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// Returns all teams with their members, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -39,7 +39,7 @@ pub struct TeamSummary {
 }
 
 /// Returns all teams with a few members each, sorted by name. Unlike [`list`], its cost doesn't grow with team size.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -62,21 +62,21 @@ pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSumma
 }
 
 /// Returns the teams for a picker, sorted by name. Faster than [`list`], which includes their members.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     Ok(views::sort_by_name(roster.teams().map(|team| Ref::new(team.id.0, &team.name))))
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamView, Error> {
     let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     roster.team(id).map(|team| view(team, &roster)).ok_or(Error::NotFound(t!(errors.team)))
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -151,7 +151,7 @@ async fn insert_team(
 }
 
 /// Updates a team's name and members. Can fail with [`Error::Unconfirmed`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -206,7 +206,7 @@ pub async fn update(
 }
 
 /// Deletes a team, but not its members. Can fail with [`Error::Unconfirmed`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Option<Digest>) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;

@@ -12,7 +12,7 @@ use governance::{Refusal, Timestamp};
 ///
 /// Fails with [`Error::NotFound`] for an unknown secret, and with [`Refusal::CallbackSpent`] after the final report or
 /// the time limit.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Result<CallbackTaken, Error> {
     let detail = storable(body.detail.trim(), Truncation::BothEnds);
     let hash = crate::secret::fingerprint(secret);

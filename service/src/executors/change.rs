@@ -16,7 +16,7 @@ use messages::outgoing::ExecutorSettings;
 /// Requests that were already sent stay with the executor, at the URL that it had when they were claimed. They fail if
 /// the executor is disabled before it acknowledges them. Unsent requests that it no longer covers become claimable by
 /// callers again.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(
     system: &System,
     caller: &Caller,

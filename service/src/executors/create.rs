@@ -17,7 +17,7 @@ use messages::outgoing::ExecutorSettings;
 ///
 /// Fails with [`Error::Conflict`] if the idempotency key has already created an executor, because the secret can't be
 /// shown again.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,

@@ -9,7 +9,7 @@ use governance::ids::ExecutorId;
 
 /// Deletes an executor. Unsent requests become claimable by callers again. The executor can still report on requests
 /// that it has acknowledged, and those it hasn't acknowledged fail.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, caller: &Caller, id: ExecutorId) -> Result<(), Error> {
     let (tx, directory) = begin_write(system, caller).await?;
     let executor = store::lock(&tx, caller.organization, id).await?;

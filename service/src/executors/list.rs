@@ -8,7 +8,7 @@ use governance::ids::ExecutorId;
 use governance::wire::executors::{ExecutionRow, ExecutorView};
 
 /// Returns all executors, oldest first, without their secrets.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>, Error> {
     let (tx, directory) = begin_read(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
@@ -16,7 +16,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>,
 }
 
 /// Returns the executor of a project or cluster, if it has one.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn find_for_place(system: &System, caller: &Caller, place: Place) -> Result<Option<ExecutorView>, Error> {
     let (tx, directory) = begin_read(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
@@ -24,14 +24,14 @@ pub async fn find_for_place(system: &System, caller: &Caller, place: Place) -> R
     Ok(found.map(|executor| view(system, executor, &directory)))
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: ExecutorId) -> Result<ExecutorView, Error> {
     let (tx, directory) = begin_read(system, caller).await?;
     Ok(view(system, executors::get(&tx, caller.organization, id).await?, &directory))
 }
 
 /// Returns up to `limit` of an executor's executions, newest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn executions(
     system: &System,
     caller: &Caller,

@@ -10,7 +10,7 @@ use messages::webhooks::{RotateBody, SecretRotated};
 
 /// Rotates the secret. As with webhooks, messages are signed with both the old and the new secret for
 /// `keepPreviousHours`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn rotate(
     system: &System,
     caller: &Caller,

@@ -20,7 +20,7 @@ pub struct OwnFollowUp {
 }
 
 /// Returns the caller's open follow-ups, earliest due date first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn follow_ups(system: &System, caller: &Caller) -> Result<Vec<OwnFollowUp>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -12,7 +12,7 @@ const MAX_RECENT_FAILURES: u64 = 10;
 
 /// Returns the requests that failed or expired since `since`, newest first. Reads only the newest matching events,
 /// using the index on event kind.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn recent_failures(system: &System, caller: &Caller, since: Timestamp) -> Result<Vec<RequestView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let mut ids: Vec<RequestId> = Vec::new();

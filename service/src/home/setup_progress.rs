@@ -48,13 +48,13 @@ const SETUP_PERMISSIONS: [Permission; 3] =
     [Permission::ResourcesManage, Permission::PoliciesManage, Permission::MembersManage];
 
 /// Like [`setup_status`], without the details.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn setup_progress(system: &System, caller: &Caller) -> Result<Option<SetupProgress>, Error> {
     Ok(setup_status(system, caller).await?.map(|status| status.progress))
 }
 
 /// Returns `None` if the caller can't complete any step, or once a person has approved a request.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn setup_status(system: &System, caller: &Caller) -> Result<Option<SetupStatus>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -29,7 +29,7 @@ pub struct InsightsCsv {
 
 /// Exports the wait times from [`super::show`]: one row for all requests, then one per day or week, policy, team and
 /// project. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn export_csv(
     system: &System,
     caller: &Caller,

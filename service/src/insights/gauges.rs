@@ -16,7 +16,7 @@ pub struct Gauges {
 }
 
 /// Returns the figures of every organization, for the server's operator.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn gauges(system: &System) -> Result<Vec<Gauges>, Error> {
     let tx = system.store.read().await?;
     let now = system.now();

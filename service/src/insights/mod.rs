@@ -41,7 +41,7 @@ const MAX_UNCOUNTED_EVENTS: i64 = 1_000;
 
 /// Returns the figures for the period that ends on `until`, a day in the organization's time zone. `until` defaults to
 /// today and can't be in the future. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(
     system: &System,
     caller: &Caller,

@@ -31,7 +31,7 @@ pub struct RecentFigures {
 }
 
 /// Returns the figures of the last 7 days. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn recent_figures(system: &System, caller: &Caller) -> Result<RecentFigures, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;

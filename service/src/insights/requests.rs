@@ -55,7 +55,7 @@ pub struct RequestFilter {
 }
 
 /// Returns decided or expired requests, most recent day first. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn requests(
     system: &System,
     caller: &Caller,
@@ -100,7 +100,7 @@ pub async fn requests(
 }
 
 /// Resolves a segment's IDs to the names that the figures show, including those of deleted items. Needs `audit.read`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn resolve_segment_names(
     system: &System,
     caller: &Caller,

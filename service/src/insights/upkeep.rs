@@ -16,7 +16,7 @@ const MAX_BATCHES_PER_ROUND: usize = 50;
 
 /// Runs one round, and returns whether all events are counted. A failure in one organization is logged and doesn't
 /// affect the others.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<bool, Error> {
     for _ in 0..MAX_BATCHES_PER_ROUND {
         let batches = counting::next_ranges(&system.store.read().await?, EVENT_BATCH_SIZE).await?;

@@ -50,7 +50,7 @@ async fn begin_write(system: &System, caller: &Caller) -> Result<Tx, Error> {
 }
 
 /// Returns the mail delivery status of the caller's organization.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn overview(system: &System, caller: &Caller) -> Result<MailOverview, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -76,7 +76,7 @@ pub async fn overview(system: &System, caller: &Caller) -> Result<MailOverview, 
 }
 
 /// Queues a test mail to the caller, without recording an audit event. Not available to tokens.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
     caller.require_in_person(t!(errors.get_emails))?;
     let tx = begin_write(system, caller).await?;
@@ -88,7 +88,7 @@ pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
 /// stale are dropped.
 ///
 /// Fails with [`Error::NotFound`] unless `mail_id` is a mail of this organization whose retries have stopped.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn retry(system: &System, caller: &Caller, mail_id: Option<Uuid>) -> Result<u64, Error> {
     let tx = begin_write(system, caller).await?;
     let retried = mails::retry(&tx, caller.organization, mail_id, system.now()).await?;

@@ -13,7 +13,7 @@ use governance::wire::notifications::{AlertView, AlertsReadBody, Unread};
 const MAX_EVENTS_PER_CALL: usize = 500;
 
 /// Returns the caller's alerts, newest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list_alerts(
     system: &System,
     caller: &Caller,
@@ -31,7 +31,7 @@ pub async fn list_alerts(
 
 /// Marks some or all of the caller's alerts as read, and returns how many remain unread. Ignores events for which the
 /// caller has no alert. The body must have either `events` or `until`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn mark_alerts_read(system: &System, caller: &Caller, body: &AlertsReadBody) -> Result<Unread, Error> {
     reject_tokens(caller)?;
     let selection = match (&body.events[..], body.until) {
@@ -52,7 +52,7 @@ pub async fn mark_alerts_read(system: &System, caller: &Caller, body: &AlertsRea
 
 /// Marks the caller's alerts for a break-glass session as read, when they open its page. Writes nothing if none are
 /// unread.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn mark_session_alerts_read(
     system: &System,
     caller: &Caller,

@@ -15,7 +15,7 @@ const MEMBER_BATCH_SIZE: usize = 500;
 
 /// Runs one round, and returns the number of requests whose notifications were sent. A failure with one request is
 /// logged and doesn't affect the others.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let waiting = list_deferred(&system.store.read().await?, MAX_REQUESTS_PER_ROUND).await?;
     let mut done = 0;

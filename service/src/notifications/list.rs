@@ -9,7 +9,7 @@ use governance::wire::Page;
 use governance::wire::notifications::{AlertView, NotificationView};
 
 /// Returns the caller's notifications, newest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -25,7 +25,7 @@ pub async fn list(
     Ok(Page { items: store::build_views(&tx, system, caller, rows).await?, next })
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     reject_tokens(caller)?;
     let tx = system.store.read().await?;
@@ -56,7 +56,7 @@ const MAX_BELL_ALERTS: u64 = 3;
 
 /// Loads the caller's notification bell. Every page calls this, so it only does two index lookups and loads the newest
 /// items.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn bell(system: &System, caller: &Caller) -> Result<NotificationBell, Error> {
     reject_tokens(caller)?;
     let tx = system.store.read().await?;

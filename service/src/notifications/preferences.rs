@@ -9,7 +9,7 @@ use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use std::collections::BTreeSet;
 
 /// Returns the caller's preferences. By default, all kinds are on, both in the app and by email.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn preferences(system: &System, caller: &Caller) -> Result<NotificationPreferences, Error> {
     reject_tokens(caller)?;
     let tx = system.store.read().await?;
@@ -28,7 +28,7 @@ pub async fn preferences(system: &System, caller: &Caller) -> Result<Notificatio
 /// Stores the caller's preferences. Muted kinds create no new notifications, but existing ones stay. Queued mails
 /// follow the preferences in effect when they're due. Muting a kind also turns off its emails, which stay off after
 /// unmuting.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn set_preferences(
     system: &System,
     caller: &Caller,

@@ -10,7 +10,7 @@ const MAX_IDS_PER_CALL: usize = 500;
 
 /// Marks some or all of the caller's notifications as read, and returns how many remain unread. Ignores IDs that aren't
 /// the caller's. The body must have either `ids` or `all`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Result<Unread, Error> {
     reject_tokens(caller)?;
     match (body.all, body.ids.as_slice()) {
@@ -35,7 +35,7 @@ pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Res
 
 /// Marks the caller's notifications for a request as read, when they open its page. Writes nothing if none are unread
 /// or the request doesn't exist.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn mark_request_read(system: &System, caller: &Caller, request: RequestId) -> Result<(), Error> {
     reject_tokens(caller)?;
     let has_unread = store::has_unread_for_request(&system.store.read().await?, caller, request).await?;

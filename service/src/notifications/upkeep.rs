@@ -25,7 +25,7 @@ const RETENTION: TimeDelta = TimeDelta::days(90);
 
 /// Runs one round, and returns the number of requests whose notifications changed. A failure with one request is logged
 /// and doesn't affect the others.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let organizations = store::organization_ttls(&system.store.read().await?).await?;
     let mut changed = 0;

@@ -9,7 +9,7 @@ use governance::wire::directory::TokenScope;
 use governance::{Facts, Permission, Policy};
 
 /// Returns the findings for the live policies, sorted by policy name. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFinding>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -21,7 +21,7 @@ pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFind
 
 /// Returns the findings that a new policy would have, leaving out the finding that it's unbound. Writes nothing. Needs
 /// `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn findings_for_new_policy(
     system: &System,
     caller: &Caller,

@@ -12,7 +12,7 @@ use governance::wire::policies::Gated;
 /// `policies.manage`. Archiving a bound policy can require approval.
 ///
 /// Fails with [`Error::Conflict`] if the policy is already archived.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn archive(system: &System, caller: &Caller, id: TemplateId, reason: &str) -> Result<Gated, Error> {
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;

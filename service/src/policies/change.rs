@@ -61,6 +61,7 @@ pub(crate) async fn change(
 
 /// Like [`change`], but inside a transaction that has locked the organization and loaded `facts`. The calling code must
 /// authorize the caller and commit.
+#[boxed]
 pub(super) async fn change_in_transaction(
     tx: &Tx,
     system: &System,

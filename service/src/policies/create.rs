@@ -12,7 +12,7 @@ use governance::policy::{Change, PolicyBody};
 use governance::wire::policies::PolicyView;
 
 /// Creates version 1 of a policy, without bindings. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,

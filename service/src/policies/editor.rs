@@ -10,7 +10,7 @@ use governance::wire::studio::{StudioFacts, draft};
 
 /// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
 /// `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn editor_facts(system: &System, caller: &Caller) -> Result<StudioFacts, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
@@ -19,7 +19,7 @@ pub async fn editor_facts(system: &System, caller: &Caller) -> Result<StudioFact
 }
 
 /// Previews a draft policy as if `new_teams` had been created. Writes nothing. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn preview(
     system: &System,
     caller: &Caller,
@@ -35,7 +35,7 @@ pub async fn preview(
 }
 
 /// Validates a policy without saving it. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn check(system: &System, caller: &Caller, body: &PolicyBody) -> Result<(), Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;

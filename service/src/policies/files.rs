@@ -32,7 +32,7 @@ pub struct ApplyOptions {
 }
 
 /// Exports all live policies, bindings and custom actions as a file. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Error> {
     // A token that can change policies can also read them.
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::PoliciesManage))?;
@@ -44,7 +44,7 @@ pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Erro
 /// Returns the changes that applying a file would make. Writes nothing. Needs `policies.manage`.
 ///
 /// [`Error::Invalid`] names fields by path, such as `policies[2].quorum.requiredTeamIds`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
@@ -79,7 +79,7 @@ async fn validate_payload_schemas(system: &System, file: &PolicyFile) -> Result<
 ///
 /// Fails with [`Error::Conflict`] if something would be archived without `prune`, or if `base` is outdated. Fails with
 /// [`Error::Unconfirmed`] on an unconfirmed lockout.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn apply(
     system: &System,
     caller: &Caller,
@@ -137,3 +137,5 @@ fn check_nothing_archived(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     }
     Err(Error::Conflict(t!(policies.would_be_archived, names = names.join(", "))))
 }
+
+pub use crate::deprecated::policies_files::*;

@@ -15,7 +15,7 @@ use governance::wire::accounts::OrganizationRef;
 /// Returns the policies that require an approval that no one can give, for their own removal or for break-glass.
 ///
 /// Fails with [`Error::Conflict`] unless `organization` identifies exactly one organization.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn find_locking_policies(system: &System, organization: Option<&str>) -> Result<Vec<PolicyImpact>, Error> {
     let tx = system.store.read().await?;
     let facts = facts::load(&tx, resolve_organization(&tx, organization).await?).await?;
@@ -27,7 +27,7 @@ pub async fn find_locking_policies(system: &System, organization: Option<&str>) 
 /// stays.
 ///
 /// Fails with [`Error::Conflict`] unless the arguments identify exactly one organization and one policy.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn force_unbind(system: &System, organization: Option<&str>, policy: &str) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
     let organization = resolve_organization(&tx, organization).await?;

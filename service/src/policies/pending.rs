@@ -23,7 +23,7 @@ pub struct PendingChange {
 
 /// Returns the policy changes that are waiting for approval, oldest request first. Every member can see them. Reads
 /// only pending requests, so the cost doesn't grow with history.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn pending_changes(system: &System, caller: &Caller) -> Result<Vec<PendingChange>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -23,7 +23,7 @@ pub struct PolicySaveResult {
 ///
 /// Fails with [`Error::Conflict`] if the policy is archived or someone else has saved a version meanwhile, and with
 /// [`Error::Unconfirmed`] on an unconfirmed lockout.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn save(
     system: &System,
     caller: &Caller,
@@ -34,7 +34,7 @@ pub async fn save(
 }
 
 /// Like [`save`], but also binds the policy to one more resource. Both changes are approved and take effect together.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn save_and_bind(
     system: &System,
     caller: &Caller,

@@ -11,7 +11,7 @@ use governance::wire::policies::PolicyView;
 use governance::wire::{Page, Ref};
 
 /// Returns either the live or the archived policies, sorted by name. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -34,7 +34,7 @@ pub async fn list(
 }
 
 /// Returns the IDs and names of the live policies, in display order.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -44,7 +44,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
 }
 
 /// Returns a live or archived policy.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -55,7 +55,7 @@ pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<Po
 
 /// Returns the names of the policies that are meant for all production environments but wouldn't cover one with this
 /// name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn production_policies_not_covering(
     system: &System,
     caller: &Caller,

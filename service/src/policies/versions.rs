@@ -17,7 +17,7 @@ use governance::wire::policies::VersionView;
 use governance::{Facts, Permission};
 
 /// Returns a policy's versions, newest first. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn versions(
     system: &System,
     caller: &Caller,
@@ -35,7 +35,7 @@ pub async fn versions(
     Ok(Page { items, next })
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u32) -> Result<VersionView, Error> {
     let (tx, _) = begin_read(system, caller, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -46,7 +46,7 @@ pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u
 
 /// Compares two versions of a policy, including whether the policy gets weaker or stronger for its current bindings.
 /// `to` defaults to the current version, and `from` to the version before `to`. Every member can see the result.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn compare(
     system: &System,
     caller: &Caller,
@@ -64,7 +64,7 @@ pub async fn compare(
 }
 
 /// Compares a draft with the current version of a policy. Writes nothing. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn compare_draft(
     system: &System,
     caller: &Caller,

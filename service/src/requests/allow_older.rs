@@ -11,7 +11,7 @@ use governance::wire::requests::RequestView;
 /// runs immediately.
 ///
 /// Fails with [`Error::Conflict`] if no newer request blocks it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn allow_older(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     apply_transition(system, caller, id, |request, facts| {

@@ -7,7 +7,7 @@ use governance::payload::BoundInputs;
 use governance::wire::directory::TokenScope;
 
 /// Returns a request's bound inputs, which are empty for most requests. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Result<BoundInputs, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -8,7 +8,7 @@ use governance::wire::requests::{RequestView, check_text};
 
 /// Cancels a pending or approved request. Needs `requests.manage`, unless it's the caller's own request. Fails with
 /// [`governance::Refusal::Closed`] in any other state.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn cancel(system: &System, caller: &Caller, id: RequestId, comment: &str) -> Result<RequestView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     let comment = check_text("comment", comment)?;

@@ -17,7 +17,7 @@ use governance::{Executor, Refusal};
 ///
 /// Fails with [`Refusal::ExecutorInCharge`] if an executor runs the request, or with [`Refusal::Violations`] listing
 /// everything that blocks the claim. A refusal for violations is recorded.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn claim(
     system: &System,
     caller: &Caller,

@@ -6,7 +6,7 @@ use governance::ids::RequestId;
 use governance::wire::requests::{RequestView, check_text};
 
 /// Adds a non-empty comment to a request's timeline. Every member can comment, but not through a token.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn comment(
     system: &System,
     caller: &Caller,

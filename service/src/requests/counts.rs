@@ -19,7 +19,7 @@ pub struct InboxCounts {
     pub mine: u64,
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn counts(system: &System, caller: &Caller) -> Result<InboxCounts, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

@@ -29,7 +29,7 @@ impl Discussion {
 }
 
 /// Returns the discussions of those requests that have a comment.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn discussions(
     system: &System,
     caller: &Caller,

@@ -33,6 +33,7 @@ impl RequestAndFacts {
 }
 
 /// Records whether an approved request has to wait. If it doesn't and Countersign is its executor, runs it.
+#[boxed]
 pub(super) async fn run_if_approved(
     tx: &Tx,
     system: &System,

@@ -60,7 +60,7 @@ enum Stage {
 }
 
 /// Starts an export of the matching requests, oldest first. Every member can export them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn begin(
     system: &System,
     caller: &Caller,

@@ -8,7 +8,7 @@ use governance::wire::requests::GateAnswer;
 use governance::{StateName, Violation};
 
 /// Returns the answer that a claim would get now, without claiming. Loads the facts only if the request is approved.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<GateAnswer, Error> {
     require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;

@@ -15,13 +15,13 @@ use governance::{Action, Facts, Permission, Place};
 use std::collections::BTreeSet;
 
 /// Freezes an environment. Fails with [`Error::Conflict`] if it's already frozen.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
     request_freeze_change(system, caller, id, Action::EnvironmentFreeze, reason).await
 }
 
 /// Unfreezes an environment. Fails with [`Error::Conflict`] if it isn't frozen.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn unfreeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
     request_freeze_change(system, caller, id, Action::EnvironmentUnfreeze, reason).await
 }
@@ -50,7 +50,7 @@ async fn request_freeze_change(
 
 /// Deletes a project with its environments and all their bindings. Fails with [`Error::Conflict`] if one of its
 /// environments is frozen.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
     open_resource_request(system, caller, Action::ProjectDelete, reason, |facts| {
         let project = facts.directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;

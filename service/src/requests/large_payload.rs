@@ -10,7 +10,7 @@ const LARGE_PAYLOAD_BYTES: i64 = 256 * 1024;
 
 /// Returns whether a request, or the earlier request that it resubmits, has a large payload. Returns `false` for an
 /// unknown request.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn has_large_payload(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -30,7 +30,7 @@ pub struct RequestLine {
 }
 
 /// Returns the same requests as [`list`](super::list()), as one-line summaries.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn lines(
     system: &System,
     caller: &Caller,

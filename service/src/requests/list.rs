@@ -13,9 +13,8 @@ use governance::wire::requests::{RequestView, Viewer};
 use governance::{Facts, Request, Timestamp};
 use std::collections::BTreeMap;
 
-/// Returns the requests that match the filter, in the filter's order. A cursor is only valid for the order that
-/// produced it.
-#[tracing::instrument(skip_all)]
+/// The short form of [`list_opened_in`], for requests of any age.
+#[operation]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -25,8 +24,9 @@ pub async fn list(
     list_opened_in(system, caller, filter, OpenedIn::default(), seek).await
 }
 
-/// Like [`list`], for the requests that were opened in a period.
-#[tracing::instrument(skip_all)]
+/// Returns the requests that match the filter and were opened in the period, in the filter's order. A cursor is only
+/// valid for the order that produced it.
+#[operation]
 pub async fn list_opened_in(
     system: &System,
     caller: &Caller,
@@ -37,19 +37,8 @@ pub async fn list_opened_in(
     list_with_builder(system, caller, filter, period, seek, view_builder_for(caller)).await
 }
 
-/// Like [`list`], but with the number of eligible approvers instead of their names.
-#[tracing::instrument(skip_all)]
-pub async fn list_with_counts(
-    system: &System,
-    caller: &Caller,
-    filter: &RequestListFilter,
-    seek: &PageRequest,
-) -> Result<Page<RequestView>, Error> {
-    list_opened_in_with_counts(system, caller, filter, OpenedIn::default(), seek).await
-}
-
-/// Like [`list_with_counts`], for the requests that were opened in a period.
-#[tracing::instrument(skip_all)]
+/// Like [`list_opened_in`], but with the number of eligible approvers instead of their names.
+#[operation]
 pub async fn list_opened_in_with_counts(
     system: &System,
     caller: &Caller,

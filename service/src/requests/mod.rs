@@ -55,10 +55,10 @@ pub use gate::gate;
 pub use large_payload::has_large_payload;
 pub use lines::{RequestLine, lines};
 pub(crate) use list::find;
-pub use list::{list, list_opened_in, list_opened_in_with_counts, list_with_counts};
+pub use list::{list, list_opened_in, list_opened_in_with_counts};
 pub use nudge::nudge;
 pub use older_versions::count_on_older_versions;
-pub use open::{OpenedRequest, open, open_bound, open_with_options};
+pub use open::{OpenedRequest, open, open_with_options};
 pub use reevaluate::reevaluate;
 pub use request_changes::request_changes;
 pub use result::report;
@@ -66,7 +66,8 @@ pub use resume::resume;
 pub use review::{retract, review};
 pub use review_many::{review_many, show_all, show_for_bulk_review};
 pub use show::{
-    RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options, show,
+    PreviewPolicy, RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options,
+    show,
 };
 pub(crate) use transition::record_outcome;
 pub use wait::{KnownState, MAX_WAIT, wait};

@@ -12,7 +12,7 @@ use governance::wire::requests::RequestView;
 /// caller's own request. Not available to tokens.
 ///
 /// Fails if the request is closed, isn't stale, was nudged recently, or can no longer reach its quorum.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_in_person(t!(errors.nudge))?;
     let tx = system.store.read().await?;

@@ -8,7 +8,7 @@ use governance::ids::TemplateId;
 use governance::wire::directory::TokenScope;
 
 /// Returns the number of pending requests that await approval under an older version of the policy.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn count_on_older_versions(system: &System, caller: &Caller, policy: TemplateId) -> Result<u64, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

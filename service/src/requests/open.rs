@@ -28,34 +28,23 @@ pub struct OpenedRequest {
     pub created: bool,
 }
 
-/// Opens a request on behalf of the caller, who needs `requests.open`.
-///
-/// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
-/// idempotency key was used for a different call.
-#[tracing::instrument(skip_all)]
+/// The short form of [`open_with_options`], without bound inputs or options.
+#[operation]
 pub async fn open(
     system: &System,
     caller: &Caller,
     body: OpenBody,
     key: Option<&Idempotency>,
 ) -> Result<OpenedRequest, Error> {
-    open_bound(system, caller, body, &BoundInputs::default(), key).await
+    open_with_options(system, caller, body, &BoundInputs::default(), &OptionsBody::default(), key).await
 }
 
-/// Like [`open`], for a request whose approval also covers files or a command line.
-#[tracing::instrument(skip_all)]
-pub async fn open_bound(
-    system: &System,
-    caller: &Caller,
-    body: OpenBody,
-    bound: &BoundInputs,
-    key: Option<&Idempotency>,
-) -> Result<OpenedRequest, Error> {
-    open_with_options(system, caller, body, bound, &OptionsBody::default(), key).await
-}
-
-/// Like [`open_bound`], for a request with a planned start, an artifact or a ticket.
-#[tracing::instrument(skip_all)]
+/// Opens a request on behalf of the caller, who needs `requests.open`. Its approval also covers the files or the
+/// command line in `bound`. `options` has its planned start, artifact and ticket.
+///
+/// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
+/// idempotency key was used for a different call.
+#[operation]
 pub async fn open_with_options(
     system: &System,
     caller: &Caller,
@@ -66,23 +55,28 @@ pub async fn open_with_options(
 ) -> Result<OpenedRequest, Error> {
     let authorize = async { system.store.read().await?.authorize(caller, Permission::RequestsOpen).await.map(drop) };
     let summary = summarize(body.payload.as_ref(), authorize).await?;
-    retry_on_conflict(key, || Box::pin(validate_and_open(system, caller, &body, bound, options, summary.as_ref(), key)))
-        .await
+    let call = OpenCall { system, caller, body: &body, bound, options, summary: summary.as_ref(), key };
+    retry_on_conflict(key, || Box::pin(validate_and_open(call))).await
+}
+
+/// The arguments of [`open_with_options`], with the summary of the payload.
+#[derive(Clone, Copy)]
+struct OpenCall<'a> {
+    system: &'a System,
+    caller: &'a Caller,
+    body: &'a OpenBody,
+    bound: &'a BoundInputs,
+    options: &'a OptionsBody,
+    summary: Option<&'a ChangeSummary>,
+    key: Option<&'a Idempotency>,
 }
 
 /// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
-async fn validate_and_open(
-    system: &System,
-    caller: &Caller,
-    body: &OpenBody,
-    bound: &BoundInputs,
-    options: &OptionsBody,
-    summary: Option<&ChangeSummary>,
-    key: Option<&Idempotency>,
-) -> Result<OpenedRequest, Error> {
+async fn validate_and_open(call: OpenCall<'_>) -> Result<OpenedRequest, Error> {
+    let OpenCall { system, caller, body, key, .. } = call;
     let mut payload = CheckedPayload::with_current_schema(system, caller, body, key).await?;
     loop {
-        match try_open(system, caller, body, bound, options, &payload, summary, key).await? {
+        match try_open(call, &payload).await? {
             Ok(opened) => return Ok(opened),
             Err(SchemaChanged(schema)) => payload = CheckedPayload::with_schema(system, body, schema).await?,
         }
@@ -92,16 +86,8 @@ async fn validate_and_open(
 /// Signals that the action's schema changed after the payload was validated. Holds the new schema.
 struct SchemaChanged(Option<String>);
 
-async fn try_open(
-    system: &System,
-    caller: &Caller,
-    body: &OpenBody,
-    bound: &BoundInputs,
-    options: &OptionsBody,
-    payload: &CheckedPayload,
-    summary: Option<&ChangeSummary>,
-    key: Option<&Idempotency>,
-) -> Result<Result<OpenedRequest, SchemaChanged>, Error> {
+async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result<OpenedRequest, SchemaChanged>, Error> {
+    let OpenCall { system, caller, body, key, .. } = call;
     let tx = system.store.write_as(caller).await?;
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
@@ -115,11 +101,7 @@ async fn try_open(
     if schema != payload.schema.as_deref() {
         return Ok(Err(SchemaChanged(schema.map(str::to_owned))));
     }
-    let new = NewRequest {
-        bound: bound.clone(),
-        summary: summary.cloned(),
-        ..validate(&tx, system, caller, body, options, payload.result.clone(), &facts).await?
-    };
+    let new = validate(&tx, call, payload.result.clone(), &facts).await?;
     check_bound_inputs(&tx, caller, &new, &facts).await?;
     // Requesting an action that Countersign runs needs the same permissions as making the change directly.
     for needed in new.action.required_permissions() {
@@ -161,13 +143,11 @@ pub(crate) struct NewRequest {
 
 async fn validate(
     tx: &Tx,
-    system: &System,
-    caller: &Caller,
-    body: &OpenBody,
-    options: &OptionsBody,
+    call: OpenCall<'_>,
     payload: Result<Option<Payload>, FieldErrors>,
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
+    let OpenCall { system, caller, body, bound, options, summary, .. } = call;
     let mut errors = FieldErrors::default();
     let mut collect_errors = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
     let action = facts.directory.actions().find(&body.action);
@@ -210,22 +190,19 @@ async fn validate(
     let triggered_by = RequesterAttribution::validate_triggered_by(&mut errors, caller, body.triggered_by.as_deref());
     errors.or(())?;
     match (action, target, reason, payload) {
-        (Ok(action), Ok(target), Ok(reason), Ok(payload)) => {
-            let (touches, bound) = (BTreeSet::new(), BoundInputs::default());
-            Ok(NewRequest {
-                action,
-                target,
-                touches,
-                reason,
-                payload,
-                summary: None,
-                bound,
-                options: checked_options,
-                resubmission_of,
-                triggered_by,
-                admission: None,
-            })
-        }
+        (Ok(action), Ok(target), Ok(reason), Ok(payload)) => Ok(NewRequest {
+            action,
+            target,
+            touches: BTreeSet::new(),
+            reason,
+            payload,
+            summary: summary.cloned(),
+            bound: bound.clone(),
+            options: checked_options,
+            resubmission_of,
+            triggered_by,
+            admission: None,
+        }),
         _ => Err(Error::internal("a validated request lacks a required field")),
     }
 }
@@ -246,6 +223,7 @@ async fn check_bound_inputs(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &
 
 /// Opens a request inside a transaction and supersedes older requests. Runs it immediately if it needs no approval and
 /// Countersign is its executor.
+#[boxed]
 pub(crate) async fn open_in_transaction(
     tx: &Tx,
     system: &System,

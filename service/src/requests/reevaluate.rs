@@ -8,7 +8,7 @@ use governance::wire::requests::RequestView;
 
 /// Moves a pending request to the current versions of its policies. Needs `policies.manage`. Fails with
 /// [`governance::Refusal::NothingNewer`] if it already uses them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn reevaluate(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;

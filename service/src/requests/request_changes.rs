@@ -7,7 +7,7 @@ use governance::wire::requests::{RequestView, check_text};
 
 /// Adds a non-empty comment that asks for changes. The request stays pending, and the caller can still decide. Only
 /// eligible approvers can do this, and not through a token.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn request_changes(
     system: &System,
     caller: &Caller,

@@ -14,7 +14,7 @@ use governance::{Permission, Refusal};
 /// `requests.manage`.
 ///
 /// Fails with [`Refusal::ClaimNotFound`], [`Refusal::ExecutorInCharge`], or [`Refusal::Closed`] for a second report.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn report(system: &System, caller: &Caller, id: RequestId, body: ResultBody) -> Result<RequestView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     let detail = storable(body.detail.trim(), Truncation::BothEnds);

@@ -14,7 +14,7 @@ use governance::{Executor, StateName};
 /// it's the caller's own request. Nothing has been sent yet, and all checks run again.
 ///
 /// Fails with [`Error::Conflict`] if the request isn't approved, has no executor, or is already being sent.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     let tx = system.store.write_as(caller).await?;

@@ -12,7 +12,7 @@ use governance::wire::requests::{RequestView, ReviewBody, check_text};
 ///
 /// Fails with [`governance::Refusal::Superseded`] if an approval of a superseded request doesn't name the newer
 /// request, and with [`governance::Refusal::StepUpRequired`] if a policy requires a second-factor confirmation.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn review(system: &System, caller: &Caller, id: RequestId, body: ReviewBody) -> Result<RequestView, Error> {
     caller.require_in_person(t!(errors.review_requests))?;
     let comment = check_text("comment", &body.comment)?;
@@ -46,7 +46,7 @@ fn resolve_on_behalf_of(
 
 /// Retracts the caller's own approval while the request is pending. Fails with
 /// [`governance::Refusal::NothingToRetract`] or [`governance::Refusal::Closed`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn retract(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_in_person(t!(errors.review_requests))?;
     apply_transition(system, caller, id, |request, _| Ok(request.retract(caller.member, system.now())?)).await

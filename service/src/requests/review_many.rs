@@ -16,7 +16,7 @@ type BulkReviewResult = (RequestRef, Result<RequestView, Error>);
 
 /// Returns the views of the requests selected for a bulk review, in the order of `ids` and without duplicates. Fails if
 /// any is unknown, or if there are more than [`MAX_BULK_REVIEW_REQUESTS`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show_for_bulk_review(
     system: &System,
     caller: &Caller,
@@ -29,7 +29,7 @@ pub async fn show_for_bulk_review(
 }
 
 /// Returns the list views of any number of requests, in the order of `ids`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -64,7 +64,7 @@ async fn load_views(
 ///
 /// An overall error means that nothing was reviewed, for example because the requests can't be decided together
 /// ([`check_bulk_review`]).
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn review_many(
     system: &System,
     caller: &Caller,

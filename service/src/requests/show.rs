@@ -64,7 +64,7 @@ pub struct ResubmittedRequest {
     pub since: ResubmissionChanges,
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
@@ -82,7 +82,7 @@ pub(super) fn require_read_or_open_scope(caller: &Caller) -> Result<(), Error> {
 }
 
 /// Returns a request with its payload and timeline. Every member can see it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<RequestDetail, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -142,7 +142,7 @@ async fn load_resubmitted_request(
 }
 
 /// Returns a request's number and its stored payload. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<(u64, Option<Payload>), Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -189,7 +189,7 @@ pub struct PreviewPolicy {
 }
 
 /// Predicts the result if the caller opened this request now. Writes nothing.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn preview(
     system: &System,
     caller: &Caller,
@@ -201,7 +201,7 @@ pub async fn preview(
 }
 
 /// Like [`preview`], for a request with a planned start or a ticket.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn preview_with_options(
     system: &System,
     caller: &Caller,

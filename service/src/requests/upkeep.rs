@@ -23,7 +23,7 @@ const QUORUM_BATCH_SIZE: usize = 200;
 /// - approves requests whose quorum is met after a membership change
 /// - returns approved requests to pending if their quorum is no longer met
 /// - sends due reminders, and updates break-glass sessions, delegations and notifications
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let (due, outdated) = {
         let (tx, now) = (system.store.read().await?, system.now());

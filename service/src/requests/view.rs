@@ -32,6 +32,7 @@ pub(super) struct ViewContext {
 }
 
 impl ViewContext {
+    #[boxed]
     pub(super) async fn load(
         tx: &Tx,
         system: &System,

@@ -23,7 +23,7 @@ pub(crate) async fn update(
 ) -> Result<LoadedRequest, Error> {
     let is_approved = loaded.request.state.name() == governance::StateName::Approved;
     match is_approved.then(|| loaded.request.clone().update_wait(facts, now)).flatten() {
-        Some(outcome) => Box::pin(requests::record(tx, &loaded, &outcome, facts)).await,
+        Some(outcome) => requests::record(tx, &loaded, &outcome, facts).await,
         None => Ok(loaded),
     }
 }

@@ -24,6 +24,7 @@ struct PollRegistry {
     polls: BTreeMap<OrganizationId, BTreeMap<u64, LongPoll>>,
     next_key: u64,
     is_running: bool,
+    round_ended: Arc<Notify>,
 }
 
 #[derive(Debug)]
@@ -79,7 +80,14 @@ impl LongPollWatcher {
                     BTreeMap::new()
                 }
             };
+            self.lock().round_ended.notify_waiters();
         }
+    }
+
+    pub(crate) async fn next_round(&self) -> usize {
+        let round_ended = self.lock().round_ended.clone();
+        round_ended.notified().await;
+        self.lock().polls.values().flat_map(BTreeMap::values).filter(|poll| poll.deadline.is_some()).count()
     }
 
     /// Wakes the polls affected by changes since the `known` audit log positions, and returns the new positions.

@@ -10,7 +10,7 @@ use governance::wire::policies::Gated;
 /// `policies.manage`.
 ///
 /// Fails with [`Error::Conflict`] while a policy applies during the schedule.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn archive(system: &System, caller: &Caller, id: ScheduleId, reason: &str) -> Result<Gated, Error> {
     let gated = change(system, caller, reason.into(), None, |_| Ok(Change::ArchiveSchedule { schedule: id }.into()));
     Ok(gated.await?.unwrap_or(Gated::Done { request: None }))

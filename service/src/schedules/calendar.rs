@@ -14,7 +14,7 @@ const MAX_WEEKS: u32 = 53;
 
 /// Returns the calendar of the environment that `target` names, for `weeks` from the start of the day `from`. Days are
 /// local to the organization, and the default is today. Every member can see it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn calendar(
     system: &System,
     caller: &Caller,

@@ -11,7 +11,7 @@ use governance::wire::schedules::{CalendarFileBody, ImportedWindows};
 /// Returns the coming events of an `.ics` file as windows that deny. Writes nothing. Needs `policies.manage`.
 ///
 /// Fails with [`Error::Invalid`] if the file or one of its coming events can't be read exactly.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn import(system: &System, caller: &Caller, body: CalendarFileBody) -> Result<ImportedWindows, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;

@@ -26,14 +26,14 @@ use governance::wire::directory::TokenScope;
 use governance::wire::schedules::ScheduleView;
 
 /// Returns the schedules that aren't archived, sorted by name. Every member can see them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ScheduleView>, Error> {
     let (facts, now) = (load_facts(&system.store.read().await?, caller).await?, system.now());
     blocking(move || facts.directory.schedules().iter().map(|bound| ScheduleView::new(bound, &facts, now)).collect())
         .await
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: ScheduleId) -> Result<ScheduleView, Error> {
     let facts = load_facts(&system.store.read().await?, caller).await?;
     Ok(ScheduleView::new(facts.directory.schedule(id).ok_or(NOT_FOUND)?, &facts, system.now()))

@@ -17,7 +17,7 @@ pub struct SchedulePreview {
 }
 
 /// Validates a new schedule, or the next version of the one with `id`. Writes nothing. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn preview(
     system: &System,
     caller: &Caller,

@@ -10,7 +10,7 @@ const DAYS: u32 = 30;
 
 /// Counts the requests of the last 30 days that the schedule would have refused, if all its bindings had enforced it.
 /// Writes nothing. Needs `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn replay(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<ScheduleReplay, Error> {
     let (tx, now) = (system.store.read().await?, system.now());
     tx.authorize(caller, Permission::PoliciesManage).await?;

@@ -12,7 +12,7 @@ use governance::wire::schedules::{SaveScheduleBody, SavedSchedule};
 
 /// Creates a schedule with its bindings. That needs approval where a policy protects policy changes. Needs
 /// `policies.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, caller: &Caller, body: &SaveScheduleBody) -> Result<SavedSchedule, Error> {
     write(system, caller, system.new_id(), body, true).await
 }
@@ -20,7 +20,7 @@ pub async fn create(system: &System, caller: &Caller, body: &SaveScheduleBody) -
 /// Replaces a schedule and all its bindings, with the same approval as [`create`].
 ///
 /// Fails with [`Error::Conflict`] if `baseVersion` is outdated, or if a policy names a schedule that would be renamed.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn save(
     system: &System,
     caller: &Caller,

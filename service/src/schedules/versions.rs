@@ -9,7 +9,7 @@ use governance::wire::schedules::ScheduleVersionView;
 use governance::wire::{Page, Ref};
 
 /// Returns a page of a schedule's versions, the newest first. An archived schedule keeps them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn versions(
     system: &System,
     caller: &Caller,

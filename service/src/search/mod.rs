@@ -43,7 +43,7 @@ const MAX_QUERY_CHARS: usize = 200;
 
 /// Finds everything that contains all words of `text`. Requests match on their action, target, reason and requester,
 /// and everything else on its names. All members get the same results.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<SearchResults, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let words = SearchTerms::parse(text);

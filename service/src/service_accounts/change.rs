@@ -11,7 +11,7 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 
 /// Updates a service account. Its API tokens follow its scopes, and don't work while it's inactive. Service accounts
 /// are never deleted, because the history refers to them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(
     system: &System,
     caller: &Caller,

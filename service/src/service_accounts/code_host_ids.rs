@@ -12,7 +12,7 @@ use governance::wire::service_accounts::CodeHostIdView;
 use uuid::Uuid;
 
 /// Returns all stored ids: owners first, then by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView>, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
@@ -22,7 +22,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView
 }
 
 /// Deletes a pinned id and returns it. The next job with that name pins a new one.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHostIdView, Error> {
     let (tx, roster) = begin_authorized_write(system, caller).await?;
     let old = store::delete(&tx, caller.organization, id).await?;

@@ -11,7 +11,7 @@ use governance::ids::MemberId;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 
 /// Creates a service account without API tokens. The caller needs every permission that its scopes carry.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,

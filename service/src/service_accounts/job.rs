@@ -26,7 +26,7 @@ pub fn count_failed_attempt(system: &System, address: IpAddr) -> Result<(), Erro
 }
 
 /// Whether any service account trusts ID tokens from `issuer`. The server fetches keys only from trusted issuers.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn is_trusted_issuer(system: &System, issuer: &str) -> Result<bool, Error> {
     let tx = system.store.read().await?;
     let all = tokens::list_pipeline_tokens(&tx).await?;
@@ -48,7 +48,7 @@ pub struct RequestedServiceAccount<'a> {
 /// Fails with [`Error::IdToken`] if no service account trusts the job, a name in the claims is pinned to another id, or
 /// the ID token was already used. Fails with [`Error::Invalid`] on `organization` or `serviceAccount` if several trust
 /// the job.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn sign_in(
     system: &System,
     claims: &JobClaims,

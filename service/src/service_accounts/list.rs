@@ -10,7 +10,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountView;
 
 /// Returns all service accounts, including inactive ones, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccountView>, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
@@ -21,7 +21,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccount
 }
 
 /// Returns the sorted names of all service accounts, including inactive ones. Every member can read them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -33,7 +33,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
 }
 
 /// Returns one service account with its tokens.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<ServiceAccountView, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;

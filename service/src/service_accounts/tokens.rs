@@ -21,7 +21,7 @@ use messages::outgoing::Endpoint;
 ///
 /// Fails with [`Error::Conflict`] if the service account is inactive, or if the idempotency key has already issued a
 /// token, whose secret can't be shown again.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn issue(
     system: &System,
     caller: &Caller,
@@ -55,7 +55,7 @@ pub async fn issue(
 
 /// Makes a service account trust a pipeline, whose jobs can then exchange their ID tokens for secrets ([`super::job`]).
 /// The trust is stored as a token, and ends when that token is revoked. Requires the same permissions as [`issue`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn trust_pipeline(
     system: &System,
     caller: &Caller,
@@ -93,7 +93,7 @@ pub async fn trust_pipeline(
 }
 
 /// Like [`trust_pipeline`], but trusts the pipeline's jobs whichever event triggered them.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn trust(
     system: &System,
     caller: &Caller,

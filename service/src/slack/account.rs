@@ -27,7 +27,7 @@ pub enum LinkProgress {
 }
 
 /// Returns `None` if the organization has no Slack app.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn account(system: &System, caller: &Caller) -> Result<Option<OwnSlack>, Error> {
     caller.require_in_person(t!(slack.use_slack))?;
     let tx = system.store.read().await?;
@@ -52,7 +52,7 @@ pub async fn account(system: &System, caller: &Caller) -> Result<Option<OwnSlack
 }
 
 /// Sets the kinds of notification that the caller also wants in Slack. Alerts can't be turned off.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn set_kinds(system: &System, caller: &Caller, kinds: &[NotificationKind]) -> Result<(), Error> {
     let tx = begin_write(system, caller).await?;
     let muted = NotificationKind::ALL.into_iter().filter(|kind| !kinds.contains(kind)).collect();

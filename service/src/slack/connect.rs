@@ -35,7 +35,7 @@ pub struct ConnectBody {
 ///
 /// Members must link again after a change of the app, and after a new signing secret. Someone who picks that secret can
 /// sign clicks, so earlier links must not count then.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn connect(system: &System, caller: &Caller, body: &ConnectBody) -> Result<(), Error> {
     caller.require_in_person(t!(slack.use_slack))?;
     system.store.read().await?.authorize(caller, Permission::OrganizationManage).await?;

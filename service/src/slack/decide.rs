@@ -26,7 +26,7 @@ fn refused(sentence: &str) -> Result<ClickOutcome, Error> {
 }
 
 /// Approves or rejects as the member who has linked `slack_user`. A rejection needs a `reason`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn decide(
     system: &System,
     organization: OrganizationId,

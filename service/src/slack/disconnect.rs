@@ -8,7 +8,7 @@ use governance::Permission;
 
 /// Deletes the tokens, all links and the waiting messages. Buttons on posted messages stop working. Needs
 /// `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn disconnect(system: &System, caller: &Caller) -> Result<(), Error> {
     let tx = begin_write(system, caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

@@ -18,7 +18,7 @@ pub(crate) const LINK_TTL: TimeDelta = TimeDelta::minutes(30);
 const RESEND_PAUSE: TimeDelta = TimeDelta::seconds(30);
 
 /// Sends a link to the Slack user with this email address or member ID. An earlier link stops working.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn send_link(system: &System, caller: &Caller, address: &str) -> Result<(), Error> {
     let address = parse_address(address).ok_or_else(|| Error::field("address", t!(slack.not_an_address)))?;
     let (tx, now) = (begin_write(system, caller).await?, system.now());
@@ -64,7 +64,7 @@ async fn open_link(
 }
 
 /// Returns the name of the Slack user who got the link. Fails with [`Error::NotFound`] unless it's the caller's.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show_link(system: &System, caller: &Caller, secret: &str) -> Result<String, Error> {
     caller.require_in_person(t!(slack.use_slack))?;
     let tx = system.store.read().await?;
@@ -74,7 +74,7 @@ pub async fn show_link(system: &System, caller: &Caller, secret: &str) -> Result
 
 /// Uses up the link. Fails with [`Error::Conflict`] if an active member has linked that user already, or without a
 /// recent `proof`, so that a borrowed browser can't be turned into lasting access.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn confirm_link(system: &System, caller: &Caller, secret: &str, proof: Option<Proof>) -> Result<(), Error> {
     let (tx, now) = (begin_write(system, caller).await?, system.now());
     if !proof.is_some_and(|proof| proof.is_recent(now)) {

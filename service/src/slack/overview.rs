@@ -66,7 +66,7 @@ impl Reach {
 }
 
 /// Returns `None` if no app is connected. Needs `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn overview(system: &System, caller: &Caller) -> Result<Option<SlackOverview>, Error> {
     let (tx, organization, now) = (system.store.read().await?, caller.organization, system.now());
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -100,7 +100,7 @@ async fn load_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<Membe
 }
 
 /// Looks up the members who aren't known to be reachable, in the background. Needs `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn look_up_members(system: &System, caller: &Caller) -> Result<(), Error> {
     let tx = begin_write(system, caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

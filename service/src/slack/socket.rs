@@ -11,14 +11,14 @@ use uuid::Uuid;
 pub const SOCKET_LEASE_DURATION: Duration = Duration::from_secs(15);
 
 /// Returns the connections of all organizations, with their secrets.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn connections(system: &System) -> Result<Vec<SlackConnection>, Error> {
     store::list(&system.store.read().await?).await
 }
 
 /// Takes or renews the lease for `holder`, and publishes the socket's state. Returns `false` if another process holds
 /// the lease.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn lease_socket(
     system: &System,
     organization: OrganizationId,
@@ -32,7 +32,7 @@ pub async fn lease_socket(
 }
 
 /// Ends the lease of `holder`, so that another process can take over at once.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn release_socket(system: &System, organization: OrganizationId, holder: Uuid) -> Result<(), Error> {
     let (tx, now) = (system.store.write().await?, system.now());
     store::lease_socket(&tx, organization, holder, &SocketState::Connecting, now, now).await?;

@@ -7,7 +7,7 @@ use governance::Permission;
 use governance::ids::OrganizationId;
 
 /// Queues a test message to the caller. Needs `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
     let tx = begin_write(system, caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -20,7 +20,7 @@ pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
 }
 
 /// Notes that a click has arrived, and returns the answer for Slack.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn record_test_click(system: &System, organization: OrganizationId) -> Result<&'static str, Error> {
     let tx = system.store.write().await?;
     connections::record_click(&tx, organization, system.now()).await?;

@@ -9,7 +9,7 @@ use governance::event::{Actor, Happening};
 use governance::ids::{LoginId, MemberId, OrganizationId};
 
 /// Removing someone else's link needs `organization.manage`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn unlink(system: &System, caller: &Caller, id: MemberId) -> Result<(), Error> {
     let tx = begin_write(system, caller).await?;
     if id != caller.member {

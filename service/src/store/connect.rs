@@ -4,7 +4,7 @@ use super::cache::Caches;
 use super::cancellation::run_to_completion;
 use super::group_commit::{EarlierWrites, GroupCommit};
 use super::tx::TxMode;
-use super::{ChangeNotifier, Outage, Tx, TxConnection, outage};
+use super::{ChangeNotifier, OpaqueArc, Outage, Tx, TxConnection, outage};
 use crate::{Error, OrInternal};
 use sea_orm::sqlx::Connection;
 use sea_orm::{
@@ -16,24 +16,26 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore, watch};
 
 /// The database connection pool, with this process's caches. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Store {
-    pub(super) database: DatabaseConnection,
+    pub(super) database: OpaqueArc<DatabaseConnection>,
     /// Queues writers fairly. SQLite allows one writer at a time, and its own lock isn't fair.
-    pub(super) group_commit: GroupCommit,
+    pub(super) group_commit: OpaqueArc<GroupCommit>,
     pub(super) changes: ChangeNotifier,
     /// Whether notifications are also sent by email.
     pub(super) mail_enabled: bool,
-    pub(crate) caches: Caches,
+    pub(crate) caches: OpaqueArc<Caches>,
     /// The shared read transaction, if this store serves a single page render.
     pub(super) page_transaction: Option<PageTransaction>,
     /// Limits the number of page renders that hold on to a connection.
     page_permits: Arc<Semaphore>,
     pub(super) in_memory: bool,
     statement_count: Arc<AtomicU64>,
+    /// Has one receiver for each writer that waits for its turn on SQLite.
+    queued_writers: watch::Sender<()>,
 }
 
 /// The read transaction that all queries of one page render share. Empty until a read gets a permit.
@@ -82,11 +84,12 @@ impl Store {
         });
         Ok(Self {
             statement_count: statements,
-            database,
-            group_commit: GroupCommit::default(),
+            queued_writers: watch::Sender::default(),
+            database: OpaqueArc::new(database),
+            group_commit: OpaqueArc::default(),
             changes: ChangeNotifier::default(),
             mail_enabled: false,
-            caches: Caches::default(),
+            caches: OpaqueArc::default(),
             page_transaction: None,
             page_permits: Arc::new(Semaphore::new(MAX_PAGE_CONNECTIONS)),
             in_memory,
@@ -111,6 +114,7 @@ impl Store {
         self.begin_writing(EarlierWrites::Committed).await
     }
 
+    #[boxed]
     async fn begin_writing(&self, earlier: EarlierWrites) -> Result<Tx, Error> {
         // End the page's read transaction, so that the page doesn't hold two connections.
         if let Some(page) = &self.page_transaction {
@@ -122,8 +126,9 @@ impl Store {
         };
         let begin = self.begin(options);
         if !self.is_sqlite() {
-            return Ok(Tx::new(TxConnection::InTransaction(begin.await?.into()), TxMode::Write(None), self));
+            return Ok(Tx::new(TxConnection::InTransaction(OpaqueArc::new(begin.await?)), TxMode::Write(None), self));
         }
+        let _queued = self.queued_writers.subscribe();
         let (transaction, turn) = self.group_commit.wait_for_turn(earlier, &self.changes, begin).await?;
         Ok(Tx::new(TxConnection::InTransaction(transaction), TxMode::Write(Some(turn)), self))
     }
@@ -151,6 +156,7 @@ impl Store {
         Ok(Tx::new(TxConnection::Pool(self.database.clone()), TxMode::Read, self))
     }
 
+    #[boxed]
     async fn begin_reading(&self) -> Result<Tx, Error> {
         let options = if self.is_sqlite() {
             TransactionOptions::default()
@@ -161,7 +167,7 @@ impl Store {
                 sqlite_transaction_mode: None,
             }
         };
-        Ok(Tx::new(TxConnection::InTransaction(self.begin(options).await?.into()), TxMode::Read, self))
+        Ok(Tx::new(TxConnection::InTransaction(OpaqueArc::new(self.begin(options).await?)), TxMode::Read, self))
     }
 
     /// Returns a store for one page render. Its reads share one transaction, which ends when the store is dropped or
@@ -199,6 +205,12 @@ impl Store {
         self.statement_count.load(Ordering::Relaxed)
     }
 
+    /// For tests: returns the number of writers that wait for their turn on SQLite.
+    #[doc(hidden)]
+    pub fn queued_writers(&self) -> usize {
+        self.queued_writers.receiver_count()
+    }
+
     /// Returns the number of open SQLite connections, or `None` on PostgreSQL.
     pub fn sqlite_connections(&self) -> Option<u32> {
         self.is_sqlite().then(|| self.database.get_sqlite_connection_pool().size())
@@ -230,7 +242,7 @@ impl Store {
             };
             let _ = tokio::time::timeout(RETURN_TIMEOUT, all_idle).await;
         }
-        Ok(self.database.close().await?)
+        Ok(self.database.close_by_ref().await?)
     }
 
     pub(super) fn is_sqlite(&self) -> bool {

@@ -5,10 +5,10 @@
 use super::entities::{self, audit_keys, organizations, setup_links, web_sessions};
 use super::{MAX_ROWS_PER_STATEMENT, Tx};
 use crate::{Error, OrInternal};
-use sea_orm::sea_query::{Expr, ExprTrait};
+use sea_orm::sea_query::{Expr, ExprTrait, Order, Query};
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, IdenStatic, IntoActiveModel, Iterable, ModelTrait,
-    PaginatorTrait, PrimaryKeyToColumn, QueryFilter, QueryOrder, QuerySelect,
+    ColumnTrait, ConnectionTrait, DatabaseBackend, DbErr, EntityTrait, FromQueryResult, IdenStatic, Iterable,
+    ModelTrait, PaginatorTrait, PrimaryKeyToColumn, QueryFilter, QueryResult, Value,
 };
 
 /// Slightly below SQLite's limit on bind parameters.
@@ -18,29 +18,12 @@ const MAX_VALUES_PER_STATEMENT: usize = 32_000;
 const LARGE_ROW_TABLES: ([&str; 5], usize) =
     (["payloads", "deliveries", "executions", "gate_changes", "gate_releases"], 8);
 
-/// Generates `tables` and `copy_all_tables` from one list of tables. List each table after the tables that it refers
-/// to. Rows are copied in primary key order, or `by` other columns if they refer to rows of the same table.
+/// Defines `all_tables`. List each table after the tables that it refers to. Rows are copied in primary key order, or
+/// `by` other columns if they refer to rows of the same table.
 macro_rules! tables {
     ($($table:ident $(by $($key:ident)+)?,)*) => {
-        /// Returns the name and columns of each table that is copied.
-        pub fn tables() -> Vec<(&'static str, Vec<&'static str>)> {
-            vec![$(table_and_column_names::<entities::$table::Entity>()),*]
-        }
-
-        /// Copies all rows and returns their number. Fails with [`Error::Conflict`] if the target already contains
-        /// data.
-        pub async fn copy_all_tables(from: &Tx, to: &Tx) -> Result<u64, Error> {
-            let mut rows = 0;
-            delete_first_start_rows(to).await?;
-            toggle_facts_triggers(to, "DISABLE").await?;
-            $({
-                use entities::$table::{Column, Entity};
-                let key: &[Column] = &[$($(Column::$key),+)?];
-                rows += Box::pin(copy_table::<Entity>(from, to, key)).await?;
-            })*
-            toggle_facts_triggers(to, "ENABLE").await?;
-            restore_facts_versions(from, to).await?;
-            Ok(rows)
+        fn all_tables() -> Vec<Table> {
+            vec![$(Table::new::<entities::$table::Entity>(&[$($(entities::$table::Column::$key.as_str()),+)?])),*]
         }
     };
 }
@@ -130,8 +113,60 @@ tables! {
     slack_messages,
 }
 
-fn table_and_column_names<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {
-    (E::default().table_name(), E::Column::iter().map(|column| column.as_str()).collect())
+/// An entity as plain data, so that the code that copies it is compiled once.
+struct Table {
+    name: &'static str,
+    columns: Vec<&'static str>,
+    sort_key: Vec<&'static str>,
+    /// Returns a row's values in the order of `columns`.
+    read_row: fn(&QueryResult) -> Result<Vec<Value>, DbErr>,
+}
+
+impl Table {
+    // Loops, because iterator adapters would be compiled for each entity.
+    fn new<E: EntityTrait>(order: &[&'static str]) -> Self {
+        let (mut columns, mut sort_key) = (Vec::new(), order.to_vec());
+        for column in E::Column::iter() {
+            columns.push(column.as_str());
+        }
+        if order.is_empty() {
+            for key in E::PrimaryKey::iter() {
+                sort_key.push(key.into_column().as_str());
+            }
+        }
+        let read_row = |row: &QueryResult| {
+            let (model, mut values) = (E::Model::from_query_result(row, "")?, Vec::new());
+            for column in E::Column::iter() {
+                values.push(model.get(column));
+            }
+            Ok(values)
+        };
+        Self { name: E::default().table_name(), columns, sort_key, read_row }
+    }
+
+    async fn count_rows(&self, tx: &Tx) -> Result<u64, Error> {
+        let row = tx.query_one(Query::select().expr(Expr::cust("COUNT(*)")).from(self.name)).await?;
+        let count: i64 = row.ok_or_else(|| Error::internal("a count returned no row"))?.try_get_by_index(0)?;
+        u64::try_from(count).or_internal()
+    }
+}
+
+/// Returns the name and columns of each table that is copied.
+pub fn tables() -> Vec<(&'static str, Vec<&'static str>)> {
+    all_tables().into_iter().map(|table| (table.name, table.columns)).collect()
+}
+
+/// Copies all rows and returns their number. Fails with [`Error::Conflict`] if the target already contains data.
+pub async fn copy_all_tables(from: &Tx, to: &Tx) -> Result<u64, Error> {
+    let mut rows = 0;
+    delete_first_start_rows(to).await?;
+    toggle_facts_triggers(to, "DISABLE").await?;
+    for table in all_tables() {
+        rows += copy_table(from, to, &table).await?;
+    }
+    toggle_facts_triggers(to, "ENABLE").await?;
+    restore_facts_versions(from, to).await?;
+    Ok(rows)
 }
 
 /// Deletes the leftovers of a server that was started but never set up: an unused signing key, the setup link and
@@ -146,37 +181,40 @@ async fn delete_first_start_rows(to: &Tx) -> Result<(), Error> {
 }
 
 /// Copies a table in batches, then checks that the row counts match.
-async fn copy_table<E>(from: &Tx, to: &Tx, key: &[E::Column]) -> Result<u64, Error>
-where
-    E: EntityTrait,
-    E::Model: IntoActiveModel<E::ActiveModel> + Sync + 'static,
-{
-    let name = E::default().table_name();
-    if E::find().count(&**to).await? > 0 {
+async fn copy_table(from: &Tx, to: &Tx, table: &Table) -> Result<u64, Error> {
+    let Table { name, ref columns, ref sort_key, read_row } = *table;
+    if table.count_rows(to).await? > 0 {
         return Err(Error::Conflict(t!(database.table_not_empty, table = name)));
     }
     let context = format!("failed to copy the table {name}");
-    let primary: Vec<_> = E::PrimaryKey::iter().map(PrimaryKeyToColumn::into_column).collect();
-    let key: &[E::Column] = if key.is_empty() { &primary } else { key };
-    let sort_key = || Expr::tuple(key.iter().map(|column| Expr::col(column.as_column_ref())));
     let batch_size = if LARGE_ROW_TABLES.0.contains(&name) {
         LARGE_ROW_TABLES.1
     } else {
-        MAX_ROWS_PER_STATEMENT.min(MAX_VALUES_PER_STATEMENT / E::Column::iter().count())
+        MAX_ROWS_PER_STATEMENT.min(MAX_VALUES_PER_STATEMENT / columns.len())
     };
-    let mut query = E::find();
-    loop {
-        for column in key {
-            query = query.order_by_asc(*column);
-        }
-        let rows = query.limit(batch_size as u64).all(&**from).await.or_internal_in(&context)?;
-        let Some(last) = rows.last() else { break };
-        let last = Expr::tuple(key.iter().map(|column| Expr::val(last.get(*column))));
-        query = E::find().filter(sort_key().gt(last));
-        let rows = rows.into_iter().map(|row| -> E::ActiveModel { row.into_active_model() });
-        E::insert_many(rows).exec_without_returning(&**to).await.or_internal_in(&context)?;
+    let qualified = |column: &&'static str| Expr::col((name, *column));
+    let mut first_batch =
+        Query::select().exprs(columns.iter().map(qualified)).from(name).limit(batch_size as u64).take();
+    for column in sort_key {
+        first_batch.order_by_expr(qualified(column), Order::Asc);
     }
-    let (before, now) = (E::find().count(&**from).await?, E::find().count(&**to).await?);
+    let mut batch = first_batch.clone();
+    loop {
+        let rows = from.query_all(&batch).await.or_internal_in(&context)?;
+        let rows =
+            rows.into_iter().map(|row| read_row(&row)).collect::<Result<Vec<_>, _>>().or_internal_in(&context)?;
+        let Some(last) = rows.last() else { break };
+        let positions = sort_key.iter().filter_map(|key| columns.iter().position(|column| column == key));
+        let last_key = Expr::tuple(positions.map(|position| Expr::val(last[position].clone())));
+        batch = first_batch.clone();
+        batch.and_where(Expr::tuple(sort_key.iter().map(qualified)).gt(last_key));
+        let mut insert = Query::insert().into_table(name).columns(columns.clone()).to_owned();
+        for row in rows {
+            insert.values(row.into_iter().map(Expr::val)).or_internal_in(&context)?;
+        }
+        to.execute(&insert).await.or_internal_in(&context)?;
+    }
+    let (before, now) = (table.count_rows(from).await?, table.count_rows(to).await?);
     if before != now {
         return Err(Error::internal(format!("the table {name} has {before} rows, but {now} were copied")));
     }

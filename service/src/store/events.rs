@@ -19,6 +19,7 @@ use sea_orm::{
 use uuid::Uuid;
 
 /// Appends events in order, each with the organization's next sequence number and a chained hash. Returns their ids.
+#[boxed]
 pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Result<Vec<EventId>, Error> {
     if new.is_empty() {
         return Ok(Vec::new());

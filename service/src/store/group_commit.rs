@@ -6,7 +6,7 @@
 //! response before the commit, not even one that was refused because of another writer's changes. If the commit fails,
 //! all writes in the group are lost.
 
-use super::{ChangeNotifier, Outage, outage};
+use super::{ChangeNotifier, OpaqueArc, Outage, outage};
 use crate::{Error, OrInternal};
 use governance::ids::OrganizationId;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
@@ -30,7 +30,7 @@ pub(super) struct GroupCommit(Arc<Mutex<Option<SharedTransaction>>>);
 #[derive(Debug)]
 struct SharedTransaction {
     /// The current writer holds the only other reference.
-    transaction: Arc<DatabaseTransaction>,
+    transaction: OpaqueArc<DatabaseTransaction>,
     /// The writers that wait for the result of the commit.
     waiting: Vec<oneshot::Sender<CommitResult>>,
     /// The organizations whose subscribers are notified after the commit.
@@ -104,7 +104,7 @@ impl GroupCommit {
         earlier: EarlierWrites,
         changes: &ChangeNotifier,
         begin: impl Future<Output = Result<DatabaseTransaction, DbErr>>,
-    ) -> Result<(Arc<DatabaseTransaction>, WriteTurn), Error> {
+    ) -> Result<(OpaqueArc<DatabaseTransaction>, WriteTurn), Error> {
         let mut shared = self.0.clone().lock_owned().await;
         let must_commit_first = |shared: &SharedTransaction| {
             earlier == EarlierWrites::Committed
@@ -118,7 +118,7 @@ impl GroupCommit {
         let (transaction, shared) = if shared.is_some() {
             tokio::spawn(join(shared)).await.or_internal()??
         } else {
-            let transaction = Arc::new(begin.await?);
+            let transaction = OpaqueArc::new(begin.await?);
             transaction.execute_unprepared(FIRST_SAVEPOINT_SQL).await?;
             let (waiting, changed) = (Vec::new(), BTreeSet::new());
             *shared =
@@ -136,7 +136,7 @@ impl GroupCommit {
 
 /// Sets a writer's savepoint in the shared transaction. Run it in a separate task, because cancelling it halfway would
 /// leave no savepoint.
-async fn join(mut guard: TransactionGuard) -> Result<(Arc<DatabaseTransaction>, TransactionGuard), Error> {
+async fn join(mut guard: TransactionGuard) -> Result<(OpaqueArc<DatabaseTransaction>, TransactionGuard), Error> {
     let Some(shared) = &mut *guard else { return Err(Error::internal("no shared transaction to join")) };
     match shared.transaction.execute_unprepared(NEXT_SAVEPOINT_SQL).await {
         Ok(_) => Ok((shared.transaction.clone(), guard)),
@@ -198,11 +198,12 @@ async fn commit_and_notify(mut guard: TransactionGuard, changes: ChangeNotifier)
     guard
 }
 
-async fn commit_transaction(transaction: Arc<DatabaseTransaction>, needs_rollback: bool) -> Result<(), DbErr> {
+async fn commit_transaction(transaction: OpaqueArc<DatabaseTransaction>, needs_rollback: bool) -> Result<(), DbErr> {
     if needs_rollback {
         transaction.execute_unprepared(ROLLBACK_SAVEPOINT_SQL).await?;
     }
-    let owned = Arc::into_inner(transaction).ok_or_else(|| DbErr::Custom("a writer outlived its turn".to_owned()))?;
+    let owned = Arc::into_inner(transaction.into_arc())
+        .ok_or_else(|| DbErr::Custom("a writer outlived its turn".to_owned()))?;
     owned.commit().await
 }
 

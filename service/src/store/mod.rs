@@ -24,7 +24,6 @@ pub mod delegations;
 pub mod deliveries;
 pub mod demo;
 pub mod effects;
-pub mod entities;
 pub mod erasures;
 pub mod events;
 pub mod executions;
@@ -46,6 +45,7 @@ pub mod mails;
 pub mod members;
 pub mod message_settings;
 pub mod notifications;
+mod opaque;
 pub mod organizations;
 mod outage;
 pub mod payloads;
@@ -81,8 +81,10 @@ pub mod wrong_codes;
 
 pub use changes::{ChangeNotifier, ChangeSubscription};
 pub use connect::Store;
+pub use entities;
 pub use group_commit::wait_until_durable;
 pub use lease::Attempted;
+pub use opaque::OpaqueArc;
 pub use outage::Outage;
 pub use related::RelatedRowHints;
 pub use statements::TxConnection;
@@ -125,3 +127,5 @@ fn database_error_code(error: &DbErr) -> Option<Cow<'_, str>> {
     };
     cause.as_database_error().and_then(|error| error.code())
 }
+
+pub use crate::deprecated::store::*;

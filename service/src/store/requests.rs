@@ -70,6 +70,7 @@ pub async fn read(tx: &Tx, organization: OrganizationId, id: RequestId, now: Tim
 }
 
 /// Reads a request without locking it, with hints about its payload and execution.
+#[boxed]
 pub async fn read_with_hints(
     tx: &Tx,
     organization: OrganizationId,
@@ -92,6 +93,7 @@ fn select_one() -> Select<requests::Entity> {
 }
 
 /// Builds a request from its row. To record an outcome for the request, the row must be locked.
+#[boxed]
 pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
     let (related, hints) = related::load_one(tx, &row, now).await?;
@@ -109,6 +111,7 @@ pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> R
 const REMINDERS_JSON_KEY: &str = "\"reminders\":";
 
 /// Builds requests from rows, keeping their order.
+#[boxed]
 pub(super) async fn from_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
     let related = related::load_many(tx, &rows, now).await?;
     build_requests(tx, rows, related).await
@@ -320,6 +323,7 @@ pub async fn insert(
 ///
 /// Fails with [`Error::Conflict`] if, since it was loaded, someone else changed the request, reviewed it for the same
 /// member, or claimed it.
+#[boxed]
 pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &Facts) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
     let wait = request.wait.filter(|_| request.state.name() == StateName::Approved);

@@ -1,20 +1,20 @@
 //! Routes the statements of a [`Tx`](super::Tx) to a database transaction or to the connection pool.
 
+use super::OpaqueArc;
 use super::outage::retry_if_disconnected;
 use async_trait::async_trait;
 use sea_orm::{
     ConnectionTrait, DatabaseBackend, DatabaseConnection, DatabaseTransaction, DbErr, ExecResult, QueryResult,
     Statement,
 };
-use std::sync::Arc;
 
 /// The connection on which a `Tx` runs its statements.
 #[derive(Debug)]
 pub enum TxConnection {
     /// An open transaction. On SQLite, several writers can share it.
-    InTransaction(Arc<DatabaseTransaction>),
+    InTransaction(OpaqueArc<DatabaseTransaction>),
     /// The pool, on which each statement runs without a transaction. Rejects writes.
-    Pool(DatabaseConnection),
+    Pool(OpaqueArc<DatabaseConnection>),
 }
 
 impl TxConnection {

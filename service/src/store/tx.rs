@@ -5,7 +5,7 @@ use super::cancellation::run_to_completion;
 use super::connect::PageTransaction;
 use super::facts::{Snapshot, snapshot, snapshot_for_change};
 use super::group_commit::WriteTurn;
-use super::{ChangeNotifier, Store, TxConnection};
+use super::{ChangeNotifier, OpaqueArc, Store, TxConnection};
 use crate::{Caller, Error};
 use governance::Permission;
 use governance::ids::OrganizationId;
@@ -17,7 +17,7 @@ use uuid::Uuid;
 
 /// A database transaction. Dropping it without [`Tx::commit`] rolls it back. Read-only transactions can be shared.
 #[derive(Debug)]
-pub struct Tx(Arc<TxState>);
+pub struct Tx(OpaqueArc<TxState>);
 
 #[derive(Debug)]
 struct TxState {
@@ -29,7 +29,7 @@ struct TxState {
     /// The organizations whose subscribers are notified after the commit.
     changed: Mutex<BTreeSet<OrganizationId>>,
     is_mail_enabled: bool,
-    caches: Caches,
+    caches: OpaqueArc<Caches>,
     /// Whether all statements see the same database state, apart from the transaction's own writes.
     has_consistent_view: bool,
     /// The snapshots of the organizations that this transaction has read, and isn't changing.
@@ -55,7 +55,7 @@ impl Tx {
             TxMode::Read => (true, None),
             TxMode::Write(turn) => (false, turn),
         };
-        Self(Arc::new(TxState {
+        Self(OpaqueArc::new(TxState {
             has_consistent_view: matches!(statements, TxConnection::InTransaction(_)) && (reads || turn.is_some()),
             statements,
             began: Instant::now(),
@@ -90,7 +90,7 @@ impl Tx {
     pub(super) fn read_caches(&self) -> Result<&Caches, Error> {
         self.0
             .is_read_only
-            .then_some(&self.0.caches)
+            .then_some(&*self.0.caches)
             .ok_or_else(|| Error::internal("a write transaction used a read cache"))
     }
 
@@ -145,9 +145,10 @@ impl Tx {
 
     /// Commits, and notifies the subscribers of changed organizations. Fails with an internal error if no transaction
     /// was begun.
+    #[boxed]
     pub async fn commit(self) -> Result<(), Error> {
         // Only read transactions can have other handles, and they have nothing to commit.
-        let Some(TxState { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0) else {
+        let Some(TxState { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0.into_arc()) else {
             return Ok(());
         };
         let TxConnection::InTransaction(transaction) = statements else {
@@ -158,7 +159,7 @@ impl Tx {
             drop(transaction);
             turn.commit(changed).await?;
         } else {
-            let transaction = Arc::into_inner(transaction)
+            let transaction = Arc::into_inner(transaction.into_arc())
                 .ok_or_else(|| Error::internal("failed to commit: the transaction is still in use"))?;
             run_to_completion(async move {
                 let committed = transaction.commit().await;

@@ -11,7 +11,7 @@ const LAST_USED_UPDATE_INTERVAL: TimeDelta = TimeDelta::minutes(1);
 ///
 /// Fails with [`Error::Unauthenticated`] if the token is unknown, expired or revoked, or its owner is inactive. Fails
 /// with [`Error::RateLimited`] if the token has exceeded its rate limit.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn authenticate(system: &System, secret: &str) -> Result<Caller, Error> {
     let now = system.now();
     let tx = system.store.read_autocommit().await?;

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 ///
 /// Fails with [`Error::TokenForbidden`] if the calling token requests more scopes or a later expiry than its own. Fails
 /// with [`Error::Conflict`] if the idempotency key already issued a token, because its secret can't be shown again.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn issue(
     system: &System,
     caller: &Caller,

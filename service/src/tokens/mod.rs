@@ -25,7 +25,7 @@ use governance::wire::directory::{TokenScope, TokenView};
 use governance::{Permission, Timestamp};
 
 /// Returns the organization's tokens, including revoked ones, the newest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::TokensManage).await?;
@@ -36,7 +36,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Er
 }
 
 /// Revokes a token permanently. Does nothing if it's already revoked.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::TokensManage).await?;

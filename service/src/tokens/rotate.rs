@@ -25,7 +25,7 @@ use governance::{FieldErrors, Permission};
 /// - [`Error::NotYourToken`] for another member's token.
 /// - [`Error::TokenForbidden`] if the calling token has fewer scopes or an earlier expiry than the rotated one.
 /// - [`Error::Conflict`] if the token is revoked, expired or has no secret, or the idempotency key already rotated it.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn rotate(
     system: &System,
     caller: &Caller,

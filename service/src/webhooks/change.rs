@@ -11,7 +11,7 @@ use messages::webhooks::{WebhookBody, WebhookView};
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
 /// waiting deliveries go to the new URL.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;

@@ -14,7 +14,7 @@ use messages::webhooks::{WebhookBody, WebhookCreated};
 ///
 /// Fails with [`Error::Conflict`] if the idempotency key already created a webhook, because its secret can't be shown
 /// again.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(
     system: &System,
     caller: &Caller,

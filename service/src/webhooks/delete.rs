@@ -7,7 +7,7 @@ use governance::event::Happening;
 use governance::ids::WebhookId;
 
 /// Deletes a webhook with its waiting deliveries and its delivery history.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, caller: &Caller, id: WebhookId) -> Result<(), Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, id).await?;

@@ -11,7 +11,7 @@ use governance::wire::Page;
 use messages::webhooks::{DeliveryDetail, DeliveryState, DeliveryView};
 
 /// Returns a page of a webhook's deliveries, the newest first, optionally only those in `state`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn deliveries(
     system: &System,
     caller: &Caller,
@@ -28,7 +28,7 @@ pub async fn deliveries(
 }
 
 /// Returns a delivery with its body and all its attempts.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryDetail, Error> {
     let tx = begin_authorized_read(system, caller).await?;
     let delivery = store::get(&tx, caller.organization, id).await?;
@@ -41,7 +41,7 @@ pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Resul
 
 /// Requeues a delivery that was delivered, dead or cancelled. A waiting delivery is left unchanged. Fails with
 /// [`Error::Conflict`] if the webhook is disabled.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryView, Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let delivery = store::get(&tx, caller.organization, id).await?;
@@ -56,7 +56,7 @@ pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<D
 
 /// Requeues a webhook's dead deliveries, which ran out of attempts, and returns their number. Fails with
 /// [`Error::Conflict`] if the webhook is disabled.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn retry_dead(system: &System, caller: &Caller, webhook: WebhookId) -> Result<u64, Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, webhook).await?;

@@ -7,7 +7,7 @@ use governance::ids::WebhookId;
 use messages::webhooks::WebhookView;
 
 /// Returns the organization's webhooks, sorted by name, without their secrets.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, Error> {
     let tx = begin_authorized_read(system, caller).await?;
     let all = webhooks::list(&tx, caller.organization).await?;
@@ -15,7 +15,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, 
 }
 
 /// Returns one webhook, without its secret.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller, id: WebhookId) -> Result<WebhookView, Error> {
     let tx = begin_authorized_read(system, caller).await?;
     let webhook = webhooks::find(&tx, caller.organization, id).await?;

@@ -9,7 +9,7 @@ use messages::webhooks::{RotateBody, SecretRotated};
 
 /// Rotates the secret. For a while, deliveries are signed with both secrets, so that the receiver can switch without
 /// missing any. Any older secret is dropped immediately. Fails with [`Error::Conflict`] for a Slack webhook.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn rotate(
     system: &System,
     caller: &Caller,

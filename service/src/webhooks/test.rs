@@ -9,7 +9,7 @@ use messages::webhooks::DeliveryView;
 
 /// Queues a test delivery, and returns it so that the caller can follow its result. Records no event in the audit log.
 /// Fails with [`Error::Conflict`] if the webhook is disabled.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<DeliveryView, Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, id).await?;

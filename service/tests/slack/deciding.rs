@@ -149,9 +149,16 @@ async fn bound_files_are_counted_and_a_bound_command_gives_a_link() {
         [(vec![], vec!["approve", "reject"]), (vec!["deploy".into(), "hunter2".into()], vec!["reject"])]
     {
         let bound = BoundInputs { files: files.clone(), command };
-        requests::open_bound(slack.system(), &slack.cast.el, deployment(dropped_tables(1)), &bound, None)
-            .await
-            .unwrap();
+        requests::open_with_options(
+            slack.system(),
+            &slack.cast.el,
+            deployment(dropped_tables(1)),
+            &bound,
+            &Default::default(),
+            None,
+        )
+        .await
+        .unwrap();
         slack.deliver().await;
         let message = slack.newest_to("ana");
         assert_eq!(message.actions(), actions);

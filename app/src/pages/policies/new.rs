@@ -2,7 +2,6 @@
 
 use governance::action::Definition;
 use governance::policy::PolicyBody;
-use governance::policy::draft::{ConditionsBody, QuorumBody};
 use governance::policy::presets::recovery_action_keys;
 use governance::{Permission, Scope};
 use leptos::prelude::*;
@@ -102,22 +101,5 @@ fn policy_for_action(action: &Definition) -> PolicyBody {
 }
 
 fn blank_policy() -> PolicyBody {
-    PolicyBody {
-        name: String::new(),
-        description: String::new(),
-        scope: String::new(),
-        actions: Vec::new(),
-        except_actions: recovery_action_keys(),
-        approvers: None,
-        quorum: QuorumBody::default(),
-        conditions: ConditionsBody::default(),
-        requester_can_approve: false,
-        require_step_up: false,
-        allow_delegates: false,
-        allow_chat_approval: false,
-        reminders: None,
-        stage: None,
-        wait_minutes: None,
-        require_success_in: None,
-    }
+    PolicyBody { except_actions: recovery_action_keys(), ..PolicyBody::default() }
 }

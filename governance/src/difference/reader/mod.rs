@@ -48,11 +48,6 @@ pub fn read_changes(payload: &Payload) -> PayloadChanges {
     read_text(&text, before.as_deref(), syntax)
 }
 
-/// Returns the summary of a payload as plain text, with up to `max_lines` changes. It has no secrets.
-pub fn summarize_changes(payload: &Payload, max_lines: usize) -> Vec<String> {
-    read_changes(payload).summary().to_text(max_lines)
-}
-
 /// Returns the sorted byte ranges of a text's secrets. No range spans a line break.
 pub fn find_secrets(text: &str, language: Language) -> Vec<Range<usize>> {
     let plain = strip_colours(text);

@@ -12,3 +12,5 @@ pub use views::{
     BypassStep, BypassView, BypassedRequest, BypassedView, Debt, FollowUpView, LimitsBody, PlaceView, ReviewView,
     SessionPayload, SessionState, SessionView, SkippedView, Started,
 };
+
+pub use crate::deprecated::wire_break_glass::*;

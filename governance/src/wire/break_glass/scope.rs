@@ -50,17 +50,4 @@ impl ScopeBody {
         }
         errors.or(places)
     }
-
-    /// Builds the body from the resources' current names.
-    pub fn from_places(places: &BTreeSet<Place>, directory: &Directory) -> Self {
-        let mut body = Self::default();
-        for place in places {
-            let entry = BindingEntry::new("", place, crate::policy::Mode::Enforce, directory);
-            body.organization |= entry.organization == Some(true);
-            body.projects.extend(entry.project);
-            body.environments.extend(entry.environment);
-            body.clusters.extend(entry.cluster);
-        }
-        body
-    }
 }

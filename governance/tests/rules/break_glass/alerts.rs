@@ -1,7 +1,7 @@
 //! Tests of who receives break-glass alerts, which members can't turn off.
 
 use super::{deploy_session, grant_only_to, session_end};
-use crate::fixtures::{deactivate, org_facts};
+use crate::rules::fixtures::{deactivate, org_facts};
 use governance::event::{Actor, Alert, EventKind, affected_members, alert_recipients};
 use governance::ids::MemberId;
 use governance::samples::{ANA, BO, CY, DI, EL};
@@ -25,7 +25,7 @@ fn facts() -> Facts {
             built_in: false,
         };
         for member in members {
-            crate::fixtures::change_member(facts, *member, |member| {
+            crate::rules::fixtures::change_member(facts, *member, |member| {
                 member.roles.insert(role.id);
             });
         }

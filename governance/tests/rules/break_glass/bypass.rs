@@ -1,7 +1,7 @@
 //! Tests of opening a request under a break-glass session, and of the events that record the bypass.
 
 use super::{SESSION, deploy_session, facts_with_session, install_session, one_second, session, session_end};
-use crate::fixtures::{bind, custom_policy, event_kinds, freeze, org_facts, policy_needing, state, timestamp};
+use crate::rules::fixtures::{bind, custom_policy, event_kinds, freeze, org_facts, policy_needing, state, timestamp};
 use chrono::TimeDelta;
 use governance::break_glass::Sessions;
 use governance::event::{Actor, EventKind, Happening, PolicyRef};
@@ -16,7 +16,7 @@ fn open_at(facts: &Facts, when: Timestamp) -> Outcome {
 }
 
 fn second_policy() -> Policy {
-    Policy { version: 7, ..policy(2, "Second", Scope::Organization, crate::fixtures::approvals(3)) }
+    Policy { version: 7, ..policy(2, "Second", Scope::Organization, crate::rules::fixtures::approvals(3)) }
 }
 
 fn policy_ref(policy: &Policy) -> PolicyRef {
@@ -50,7 +50,7 @@ fn bypass_event_records_session_policies_freezes_and_time_left() {
     bind(
         &mut facts,
         9,
-        &policy(3, "Observed", Scope::Organization, crate::fixtures::approvals(1)),
+        &policy(3, "Observed", Scope::Organization, crate::rules::fixtures::approvals(1)),
         Place::Organization,
         Mode::Observe,
     );
@@ -138,7 +138,7 @@ fn expiry_event_says_whether_the_session_or_the_approval_ttl_ended() {
 #[test]
 fn request_is_bypassed_only_if_all_affected_targets_are_covered() {
     let mut facts = org_facts([policy_needing(1)]);
-    crate::fixtures::grant(
+    crate::rules::fixtures::grant(
         &mut facts,
         &[EL],
         &[governance::Permission::BreakGlassInitiate, governance::Permission::PoliciesManage],
@@ -160,7 +160,7 @@ fn request_is_bypassed_only_if_all_affected_targets_are_covered() {
 #[test]
 fn session_does_not_bypass_permissions() {
     let mut facts = facts_with_session();
-    crate::fixtures::change_member(&mut facts, EL, |member| member.roles.retain(|role| role.0.as_u128() == 39));
+    crate::rules::fixtures::change_member(&mut facts, EL, |member| member.roles.retain(|role| role.0.as_u128() == 39));
     let refused = Request::open(request_input(), &facts, noon());
     assert_eq!(refused, Err(Refusal::MayNot(governance::Permission::RequestsOpen)));
     let delete = RequestInput { action: Action::ProjectDelete, ..request_input() };
@@ -172,7 +172,7 @@ fn session_does_not_bypass_permissions() {
 #[test]
 fn pending_request_is_not_bypassed_by_a_later_session() {
     let mut facts = org_facts([policy_needing(1)]);
-    let waiting = crate::fixtures::open_request(&facts);
+    let waiting = crate::rules::fixtures::open_request(&facts);
     install_session(&mut facts, deploy_session());
     assert_eq!(waiting.clone().reconsider(&facts, noon()), None);
     assert_eq!(state(&waiting), StateName::Pending);
@@ -184,7 +184,7 @@ fn pending_request_is_not_bypassed_by_a_later_session() {
 fn bypassed_request_can_be_cancelled_but_not_reviewed() {
     let facts = facts_with_session();
     let request = open_at(&facts, noon()).request;
-    assert_eq!(crate::fixtures::approve(request.clone(), &facts, BO), Err(Refusal::Closed(StateName::Approved)));
+    assert_eq!(crate::rules::fixtures::approve(request.clone(), &facts, BO), Err(Refusal::Closed(StateName::Approved)));
     let outcome = request.cancel(&facts, Actor::member(EL), "", noon()).unwrap();
     assert_eq!(state(&outcome.request), StateName::Cancelled);
 }
@@ -194,7 +194,7 @@ fn bypass_still_needs_the_reason_that_a_policy_requires() {
     let mut facts = org_facts([custom_policy(1, |policy| policy.template.conditions.require_reason = true)]);
     install_session(&mut facts, deploy_session());
     let without_reason = RequestInput { reason: " ".into(), ..request_input() };
-    let found = crate::fixtures::violations(Request::open(without_reason, &facts, noon()).unwrap_err());
-    assert_eq!(crate::fixtures::violation_codes(&found), ["reason-required"]);
+    let found = crate::rules::fixtures::violations(Request::open(without_reason, &facts, noon()).unwrap_err());
+    assert_eq!(crate::rules::fixtures::violation_codes(&found), ["reason-required"]);
     assert_eq!(open_at(&facts, noon()).request.gate, Gate::Bypassed);
 }

@@ -1,7 +1,7 @@
 //! Tests of claiming a request that was approved through break-glass.
 
 use super::{SESSION, deploy_session, facts_with_session, install_session, one_second, session, session_end};
-use crate::fixtures::{
+use crate::rules::fixtures::{
     approvals, bind, change_environments, change_member, deactivate, event_kinds, freeze, org_facts, policy_needing,
     state, violation_codes, violations,
 };
@@ -283,7 +283,7 @@ fn session_end_expires_only_the_requests_it_approved() {
     assert_eq!(event_kinds(&lost), [EventKind::RequestExpired]);
     assert_eq!(lost.events()[0].happening, Happening::RequestExpired { approved: true, session_over: true });
     assert_eq!(lost.events()[0].session, Some(SESSION));
-    let free = crate::fixtures::open_request(&org_facts([]));
+    let free = crate::rules::fixtures::open_request(&org_facts([]));
     assert_eq!(free.expire_with_session(noon()), None, "allowed, for there is no policy");
     let cancelled = bypassed_request(&facts).cancel(&facts, Actor::member(EL), "", noon()).unwrap().request;
     assert_eq!(cancelled.expire_with_session(noon()), None);

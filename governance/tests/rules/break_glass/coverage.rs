@@ -1,13 +1,14 @@
 //! Tests of which actions, targets, actors and times a break-glass session covers.
 
 use super::{deploy_session, facts_with_session, install_session, one_second, session, session_end};
-use crate::fixtures::{
+use crate::rules::fixtures::{
     bind, change_member, custom_policy, deactivate, freeze, org_facts, policy_needing, violation_codes,
 };
 use chrono::TimeDelta;
 use governance::break_glass::Sessions;
+use governance::danger::Assessment;
 use governance::event::Actor;
-use governance::gate::{GateDecision, decide, decide_over};
+use governance::gate::{GateDecision, Proposed, decide};
 use governance::ids::{MemberId, TokenId};
 use governance::samples::{API, BO, DI, EL, EU_1, PRODUCTION, STAGING, TO_PRODUCTION, noon};
 use governance::{Action, Facts, Gate, Mode, Permission, Place, Target, Timestamp};
@@ -79,7 +80,16 @@ fn change_to_several_targets_is_covered_only_if_all_are_covered() {
     let gate = |scope: &[Place], targets: &[Target]| {
         let mut facts = org_facts([policy_needing(1)]);
         install_session(&mut facts, session(&[Action::EnvironmentPolicyUpdate], scope));
-        decide_over(&facts, &Actor::member(EL), Action::EnvironmentPolicyUpdate, targets, "because", noon()).gate
+        Proposed {
+            by: &Actor::member(EL),
+            actions: &[Action::EnvironmentPolicyUpdate],
+            targets,
+            assessment: Assessment::NO_PAYLOAD,
+            reason: Some("because"),
+            options: &Default::default(),
+        }
+        .decide(&facts, noon())
+        .gate
     };
     let (production, staging) = (Place::Environment(PRODUCTION), Place::Environment(STAGING));
     assert_eq!(gate(&[production], &[TO_PRODUCTION]), Gate::Bypassed);

@@ -1,7 +1,7 @@
 //! Tests of validating a new break-glass session, and of the organization's limits on starting one.
 
 use super::{SESSION, deploy_session, facts_with_session, one_second, session_end};
-use crate::fixtures::timestamp;
+use crate::rules::fixtures::timestamp;
 use chrono::TimeDelta;
 use governance::FieldErrors;
 use governance::Refusal;

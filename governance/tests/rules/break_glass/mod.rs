@@ -9,7 +9,7 @@ mod messages;
 mod review;
 mod termination;
 
-use crate::fixtures::{grant, org_facts, policy_needing};
+use crate::rules::fixtures::{grant, org_facts, policy_needing};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Session, Sessions};
 use governance::ids::{BreakGlassSessionId, MemberId, RequestId};

@@ -1,7 +1,7 @@
 //! Tests of reviewing an ended break-glass session, and of the review's follow-ups.
 
 use super::{SESSION, deploy_session, one_second, session_end};
-use crate::fixtures::{deactivate, grant, org_facts, timestamp};
+use crate::rules::fixtures::{deactivate, grant, org_facts, timestamp};
 use governance::break_glass::{FollowUp, SessionReviewReport};
 use governance::event::{Actor, Happening, MemberRef};
 use governance::ids::FollowUpId;

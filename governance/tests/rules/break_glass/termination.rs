@@ -1,7 +1,7 @@
 //! Tests of ending a break-glass session, by expiry or by revocation.
 
 use super::{SESSION, deploy_session, grant_only_to, one_second, session_end};
-use crate::fixtures::{change_member, deactivate, grant, org_facts};
+use crate::rules::fixtures::{change_member, deactivate, grant, org_facts};
 use chrono::TimeDelta;
 use governance::break_glass::{Session, Sessions};
 use governance::event::{Actor, Happening};

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{ScimFixture, scim};
-use crate::api::{ApiResponse, TestAuth, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{ApiResponse, TestAuth, id};
+use crate::rest::examples::simple_policy;
 use crate::world::{PASSWORD, error_text, link_secret};
 
 /// The address that Bo, a member with a password, has before the provider changes it.

@@ -11,7 +11,7 @@ use service::Error;
 use service::accounts::SignedIn;
 use service::accounts::providers::{self, Identity, Provider};
 
-use crate::api::{Api, ApiResponse, TestAuth, api_with, id};
+use crate::rest::api::{Api, ApiResponse, TestAuth, api_with, id};
 
 const OKTA_ISSUER: &str = "https://acme.okta.example";
 

@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 use service::accounts::recovery;
 
 use super::{create_scim_token, scim};
-use crate::api::{TestAuth, id};
-use crate::examples::simple_policy;
+use crate::rest::api::{TestAuth, id};
+use crate::rest::examples::simple_policy;
 use crate::world::{PASSWORD, error_text, link_secret};
 
 const FI_EMAIL: &str = "fi@example.com";

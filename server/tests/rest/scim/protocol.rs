@@ -4,7 +4,7 @@ use axum::http::header;
 use serde_json::{Value, json};
 
 use super::{ScimFixture, scim};
-use crate::api::{ApiResponse, id};
+use crate::rest::api::{ApiResponse, id};
 
 const ENTERPRISE_SCHEMA: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 

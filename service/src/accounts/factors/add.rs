@@ -23,7 +23,7 @@ pub struct AddedFactor {
 }
 
 /// Returns the options for `navigator.credentials.create`, or `None` if passkeys can't work at the server's URL.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn creation_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let Some(site) = RelyingParty::for_system(system) else { return Ok(None) };
     let tx = system.store.read().await?;
@@ -36,7 +36,7 @@ pub async fn creation_options(system: &System, login: LoginId, challenge: &str) 
 /// Adds the passkey that a browser created for `challenge`. Requires a recent [`Proof`].
 ///
 /// Fails with [`Error::Conflict`] if the passkey is already registered.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn add_passkey(
     system: &System,
     login: LoginId,
@@ -72,7 +72,7 @@ pub struct AuthenticatorSetup {
 }
 
 /// Returns the setup details for an authenticator app. Generates a secret if `secret` is `None`.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) -> Result<AuthenticatorSetup, Error> {
     let owner = logins::find(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)?;
     let secret = secret.unwrap_or_else(codes::new_secret);
@@ -82,7 +82,7 @@ pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) ->
 /// Adds the authenticator app with `secret`, if `code` is correct. Requires a recent [`Proof`].
 ///
 /// Fails with [`Error::Conflict`] if the app is already registered.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn add_app(
     system: &System,
     login: LoginId,

@@ -9,7 +9,7 @@ use governance::event::Happening;
 use governance::ids::LoginId;
 use uuid::Uuid;
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
     let name = validate_factor_name(name, "")?;
     let tx = system.store.write().await?;
@@ -18,7 +18,7 @@ pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Re
 }
 
 /// Removes a second factor. Removing the last one also deletes the recovery codes. Requires a recent [`Proof`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn remove(system: &System, login: LoginId, proof: Option<Proof>, id: Uuid) -> Result<(), Error> {
     let tx = system.store.write().await?;
     let existing = lock_for_change(&tx, login).await?;
@@ -43,7 +43,7 @@ async fn delete_and_record(
 }
 
 /// Removes all second factors of a user who lost them, and returns their number. Only for the server administrator.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     let mut errors = FieldErrors::default();
     let email = input::email(&mut errors, "email", email);
@@ -73,7 +73,7 @@ async fn delete_all_and_record(tx: &Tx, system: &System, login: LoginId, actor: 
 /// Replaces all recovery codes and returns the new ones, which are shown once. Requires a recent [`Proof`].
 ///
 /// Fails with [`Error::Conflict`] if the login has no second factor.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option<Proof>) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
     if lock_for_change(&tx, login).await?.is_empty() {

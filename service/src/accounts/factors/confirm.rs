@@ -27,7 +27,7 @@ pub enum FactorResponse<'a> {
 ///
 /// With a `login`, only its passkeys are allowed. Without one, any passkey can log in, and the call is rate-limited by
 /// IP address because each call creates a session.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn request_options(
     system: &System,
     login: Option<LoginId>,
@@ -43,7 +43,7 @@ pub async fn request_options(
 }
 
 /// Returns the `navigator.credentials.get` options for the second step of a login, where a security key needs no PIN.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn second_step_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let known = load_credential_ids(system, login).await?;
     Ok(RelyingParty::for_system(system)
@@ -57,7 +57,7 @@ async fn load_credential_ids(system: &System, login: LoginId) -> Result<Vec<Stri
 
 /// Confirms an action by a logged-in user. A passkey must verify its user by PIN or biometrics, because anyone at the
 /// computer can touch a security key.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn confirm(system: &System, login: LoginId, answer: FactorResponse<'_>) -> Result<Confirmation, Error> {
     let confirmation = verify_factor(system, login, answer).await?;
     confirmation.ok_or_else(|| Error::field("passkey", t!(second_factor.passkey_cannot_confirm)))
@@ -97,7 +97,7 @@ async fn verify_factor(
 /// Verifies the second step of a login. A recovery code or a security key without a PIN completes the login, but the
 /// result is then `None`, because neither can confirm an action. Of the two, only a recovery code allows changing
 /// second factors.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn verify_second_step(
     system: &System,
     login: LoginId,
@@ -126,7 +126,7 @@ pub async fn verify_second_step(
 ///
 /// Fails with [`Error::BadCredentials`] if the user has no active membership, and with [`Error::Conflict`] if passwords
 /// are turned off so that everyone uses single sign-on.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn log_in(
     system: &System,
     (challenge, signed): (&str, &str),

@@ -108,7 +108,7 @@ fn require_recent_proof(proof: Option<Proof>, has_factors: bool, now: Timestamp)
     Err(Error::field("password", t!(second_factor.password_again)))
 }
 
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn list(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     let tx = system.store.read().await?;
     let to_own_factor = |stored: factors::StoredFactor| OwnFactor {
@@ -132,7 +132,7 @@ pub fn has_passkeys(system: &System) -> bool {
 }
 
 /// Returns whether a login has any second factor.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
     factors::has_any(&system.store.read().await?, login).await
 }
@@ -140,7 +140,7 @@ pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
 /// Enforces the organization's second-factor requirement, and returns whether it has one.
 ///
 /// Fails with [`Error::SecondFactorMissing`] if a second factor is required and the login has none.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn enforce_requirement(system: &System, caller: &Caller, login: LoginId) -> Result<bool, Error> {
     let tx = system.store.read_autocommit().await?;
     let required = organizations::requires_second_factor(&tx, caller.organization).await?;
@@ -148,7 +148,7 @@ pub async fn enforce_requirement(system: &System, caller: &Caller, login: LoginI
 }
 
 /// Returns the login's memberships in organizations that don't require a second factor, sorted by name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn memberships_not_requiring_factor(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     let tx = system.store.read().await?;
     let mut accessible = members::memberships(&tx, login).await?;

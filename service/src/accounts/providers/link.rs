@@ -23,7 +23,7 @@ use governance::ids::LoginId;
 /// - the provider restricts domains, and the account has no verified address in them
 /// - the account belongs to another member
 /// - the login already has another account at this provider
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn link(
     system: &System,
     login: LoginId,

@@ -15,7 +15,7 @@ const LOGIN_LINK_TTL: TimeDelta = TimeDelta::minutes(30);
 /// event in each organization that they own.
 ///
 /// Fails with [`Error::Conflict`] if no active owner has this address.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     let email = email.trim().to_lowercase();
     let no_owner_error = || Error::Conflict(t!(single_sign_on.no_such_owner, email));
@@ -41,7 +41,7 @@ pub async fn create(system: &System, email: &str) -> Result<String, Error> {
 }
 
 /// Fails with [`Error::NotFound`] if the link with this secret is unknown, used or expired.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let link = account_links::find(&tx, LinkPurpose::Login, &secret::fingerprint(secret), system.now()).await?;
@@ -50,7 +50,7 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
 
 /// Logs in and consumes the link. Fails with [`Error::NotFound`] if the link is invalid, or the user has no active
 /// membership.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn log_in(system: &System, secret: &str) -> Result<SignedIn, Error> {
     let hash = secret::fingerprint(secret);
     let tx = system.store.write().await?;

@@ -81,7 +81,7 @@ pub fn count_attempt(system: &System, address: IpAddr) -> Result<(), Error> {
 }
 
 /// Lists all providers, each with the login's linked account, if any.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn linked(system: &System, login: LoginId) -> Result<Vec<ProviderLinkStatus>, Error> {
     if system.providers().is_empty() {
         return Ok(Vec::new());
@@ -99,7 +99,7 @@ pub async fn linked(system: &System, login: LoginId) -> Result<Vec<ProviderLinkS
 }
 
 /// Returns whether password login is turned on and the login has a password.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error> {
     let login = logins::find(&system.store.read().await?, login).await?;
     Ok(login.is_some_and(|login| password::is_usable(system, &login)))

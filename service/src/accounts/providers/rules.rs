@@ -25,7 +25,7 @@ use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeMap;
 
 /// Returns the providers and the organization's rules.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -38,7 +38,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error>
 /// every permission that a newly granted org role has.
 ///
 /// Fails with [`Error::Unconfirmed`], which holds the impact, unless `confirmed` is the digest of that impact.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn save(
     system: &System,
     caller: &Caller,

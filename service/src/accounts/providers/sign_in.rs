@@ -66,7 +66,7 @@ impl Identity {
 /// - isn't verified, and the account is unknown
 /// - isn't in an allowed domain
 /// - belongs to another account at the provider, or possibly to another login here
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn sign_in(
     system: &System,
     identity: Identity,

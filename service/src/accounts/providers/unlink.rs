@@ -8,7 +8,7 @@ use governance::event::{Actor, Happening};
 /// again. Alerts the user, and records an event in each of their organizations.
 ///
 /// Fails with [`Error::Conflict`] if no account is linked.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn unlink(system: &System, email: &str) -> Result<(), Error> {
     let email = email.trim().to_lowercase();
     let not_linked_error = || Error::Conflict(t!(single_sign_on.nothing_linked, email));

@@ -21,7 +21,7 @@ use governance::wire::accounts::PasswordLink;
 ///
 /// Fails with [`Error::Conflict`] if passwords are turned off, or if the member is the caller, is deactivated, also
 /// belongs to another organization, or has a provider and no password.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<PasswordLink, Error> {
     caller.require_in_person(t!(errors.create_password_links))?;
     password::require_enabled(system)?;
@@ -44,7 +44,7 @@ pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<
 /// of the login's organizations.
 ///
 /// Fails with [`Error::Conflict`] if passwords are turned off.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn link_by_administrator(system: &System, email: &str) -> Result<PasswordLink, Error> {
     password::require_enabled(system)?;
     let tx = system.store.write().await?;

@@ -17,7 +17,7 @@ use std::net::IpAddr;
 /// Emails a password reset link to this address, if it belongs to an active member.
 ///
 /// Fails with [`Error::Conflict`] if no mail server is configured or passwords are turned off.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn request(system: &System, email: &str, ip_address: IpAddr) -> Result<(), Error> {
     password::require_enabled(system)?;
     if system.mail_from().is_none() {

@@ -12,7 +12,7 @@ use secrecy::SecretString;
 
 /// Returns the email address of the login that a reset link is for. Fails with [`Error::NotFound`] if the link is
 /// unknown or no longer valid.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
     Ok(find_valid_link(&system.store.read().await?, system, secret).await?.1.email)
 }
@@ -21,7 +21,7 @@ pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
 /// so the login page's other checks still apply.
 ///
 /// Fails with [`Error::Conflict`] if the password was changed concurrently or passwords are turned off.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Result<(), Error> {
     password::require_enabled(system)?;
     let email = show(system, secret).await?;

@@ -116,7 +116,7 @@ enum AuditExportStage {
 ///
 /// For a verifiable export, fails with [`Error::Conflict`] if there is no signing key, or if the log is broken and was
 /// never signed.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn begin(system: &System, caller: &Caller, filter: &AuditFilter, format: Format) -> Result<Export, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     let verification = match format {

@@ -28,3 +28,5 @@ pub use verification::{
     ChainVerificationError, VerificationStop, checkpoint_head, fault_free_head, first_fault, verified_head,
     verify_events,
 };
+
+pub use crate::deprecated::store_audit::*;

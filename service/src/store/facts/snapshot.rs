@@ -68,6 +68,7 @@ pub(in crate::store) fn group_opt_outs(rows: impl Iterator<Item = (Uuid, String)
 }
 
 /// Loads the facts from the database, bypassing the cache.
+#[boxed]
 pub async fn load_uncached(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let roster = queries::load_roster(tx, organization).await?;
     let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();
@@ -109,6 +110,7 @@ pub struct Snapshot {
 }
 
 /// Returns the organization's snapshot as this transaction sees it.
+#[boxed]
 pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     if let Some(snapshot) = tx.snapshot(id) {
         // This assertion lets tests catch a write that changes the facts without calling `Tx::clear_snapshots`.
@@ -142,6 +144,7 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
 }
 
 /// Locks the organization and returns its snapshot. No one else can change the facts until the transaction ends.
+#[boxed]
 pub(in crate::store) async fn snapshot_for_change(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     let row = organizations::lock(tx, id).await?;
     let facts = match tx.facts_cache().get(&row) {

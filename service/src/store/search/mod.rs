@@ -409,3 +409,5 @@ impl ScanSource {
         }
     }
 }
+
+pub use crate::deprecated::store_search::*;

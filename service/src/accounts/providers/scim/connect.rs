@@ -20,7 +20,7 @@ use std::iter;
 /// Creates a provider's SCIM token. Its previous token stops working, but the users and groups that it sent are kept.
 ///
 /// Fails with [`Error::Conflict`] if the idempotency key has already created a token.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn connect(
     system: &System,
     caller: &Caller,
@@ -51,7 +51,7 @@ pub async fn connect(
 }
 
 /// Revokes a provider's SCIM token, and deletes the users and groups that it sent. Members don't change.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn disconnect(system: &System, caller: &Caller, provider: Option<&str>) -> Result<(), Error> {
     let (tx, _) = begin_as_owner(system, caller).await?;
     let all = connections::for_organization(&tx, caller.organization).await?;

@@ -11,7 +11,7 @@ use governance::scim::Group;
 use uuid::Uuid;
 
 /// Returns the matching groups, oldest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn find(
     system: &System,
     client: &Client,
@@ -25,7 +25,7 @@ pub async fn find(
 /// Creates a group. Unknown users are ignored, so that a recently deleted user doesn't block changes for the others.
 ///
 /// Fails with [`Error::Conflict`] if another group has the name.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, client: &Client, group: &Group) -> Result<Resource<Group>, Error> {
     let change = ScimTransaction::begin(system, client).await?;
     let group = change.new_resource(group.clone());
@@ -33,7 +33,7 @@ pub async fn create(system: &System, client: &Client, group: &Group) -> Result<R
 }
 
 /// Updates a group. `edit` receives the current attributes and returns the new ones. Validates like [`create`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(
     system: &System,
     client: &Client,
@@ -47,7 +47,7 @@ pub async fn update(
 }
 
 /// Deletes a group. Its members lose the teams and org roles that it granted.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
     let change = ScimTransaction::begin(system, client).await?;
     let before = load(&change, id).await?;

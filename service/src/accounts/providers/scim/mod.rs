@@ -50,7 +50,7 @@ pub struct Client {
 
 /// Identifies the provider that owns `token`. Fails with [`Error::Unauthenticated`] if the token is unknown or the
 /// provider is no longer configured.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn authenticate(system: &System, token: &str) -> Result<Client, Error> {
     let found = connections::by_hash(&system.store.read().await?, &secret::fingerprint(token)).await?;
     let connection = found.ok_or(Error::Unauthenticated)?;

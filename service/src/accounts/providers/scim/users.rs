@@ -8,7 +8,7 @@ use governance::scim::User;
 use uuid::Uuid;
 
 /// Returns the matching users, oldest first.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Result<Vec<Resource<User>>, Error> {
     let found = users::find(&system.store.read().await?, client.connection.id, lookup).await?;
     Ok(found.into_iter().map(|user| user.resource).collect())
@@ -18,7 +18,7 @@ pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Resul
 ///
 /// Fails with [`Error::Conflict`] if another user has the name or address, and with [`Error::Invalid`] if the last
 /// owner would be deactivated.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn create(system: &System, client: &Client, user: &User) -> Result<Resource<User>, Error> {
     let change = ScimTransaction::begin(system, client).await?;
     let active = user.active.unwrap_or(true);
@@ -27,7 +27,7 @@ pub async fn create(system: &System, client: &Client, user: &User) -> Result<Res
 }
 
 /// Updates a user. `edit` receives the current attributes and returns the new ones. Validates like [`create`].
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn update(
     system: &System,
     client: &Client,
@@ -44,7 +44,7 @@ pub async fn update(
 
 /// Deletes a user. Its member is deactivated, but kept for the history. Fails with [`Error::Invalid`] for the last
 /// owner.
-#[tracing::instrument(skip_all)]
+#[operation]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
     let change = ScimTransaction::begin(system, client).await?;
     let mut user = StoredScimUser { active: false, ..load(&change, id).await? };

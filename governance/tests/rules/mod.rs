@@ -1,5 +1,4 @@
 //! Tests of the rules in docs/rules.md, with one test per rule.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod actions;
 mod analysis;

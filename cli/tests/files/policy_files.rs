@@ -1,12 +1,9 @@
 //! Tests of `countersign policy list|actions|export|plan|apply` against a stub server. Tests against a real server are
 //! in `server/tests/rest/policy_files.rs`.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
-mod stub;
-
+use crate::stub::{policy_command, run_against_stub, stderr_text, stdout_text};
 use std::fs;
 use std::path::PathBuf;
-use stub::{policy_command, run_against_stub, stderr_text, stdout_text};
 
 const POLICY_YAML: &str = "\
 policies:

@@ -1,4 +1,6 @@
 //! The sea-orm entities: one file per table, without logic.
+//!
+//! They're a crate of their own, so that their derives compile in parallel, and not again when `service` changes.
 
 pub mod account_links;
 pub mod account_mails;

@@ -1,5 +1,4 @@
 //! Tests of the reader of payloads. `tests/payloads` has the output of real tools.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod diffs;
 mod documents;

@@ -1,8 +1,6 @@
 //! REST API tests, which check status and body through the in-process router. They run on SQLite, or on PostgreSQL if
 //! `TEST_DATABASE_URL` is set.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
-
 mod api;
 mod audit;
 mod audit_chain;
@@ -41,5 +39,3 @@ mod strictness;
 mod superseding;
 mod targets;
 mod tokens;
-#[path = "../../../service/tests/support/mod.rs"]
-mod world;

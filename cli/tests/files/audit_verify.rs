@@ -1,5 +1,4 @@
 //! Tests of `countersign audit verify`, run as a process.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 use governance::audit::{
     Checkpoint, ExportStream, Format, Hash, Header, Line, Seal, SealedEntry, SigningKey, Writer, link,

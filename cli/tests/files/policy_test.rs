@@ -1,5 +1,4 @@
 //! Tests of `countersign policy test`, run as a process.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 use std::fs;
 use std::io::Write;

@@ -40,7 +40,7 @@ pub struct Model {
     pub erased_people: i64,
     /// The retention period for payloads. 0 keeps them forever.
     pub payload_months: i32,
-    /// A random value that database triggers replace whenever data cached by [`crate::store::facts`] changes.
+    /// A random value that database triggers replace whenever data cached by `service::store::facts` changes.
     pub facts_version: Uuid,
 }
 

@@ -3,7 +3,6 @@
 //!
 //! `PROPTEST_CASES` sets the number of cases. A failure prints a minimal case. Add that case to `tests/rules` as a
 //! regression test.
-#![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod analysis;
 mod audience;

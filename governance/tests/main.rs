@@ -1,0 +1,10 @@
+//! The tests share one program, because each program compiles its own copy of generic code.
+#![allow(clippy::unwrap_used, reason = "tests may panic")]
+
+#[cfg(feature = "cases")]
+mod cases;
+mod imports;
+mod properties;
+#[cfg(feature = "difference")]
+mod reader;
+mod rules;

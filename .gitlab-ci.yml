@@ -4,7 +4,6 @@ test:
   variables:
     # GitLab caches only what lies in the checkout.
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
-    CARGO_INCREMENTAL: "0"
   cache:
     key:
       files: [script/lib/tools.sh]

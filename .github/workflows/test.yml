@@ -12,9 +12,6 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    env:
-      # Saves disk space. No later build would use it.
-      CARGO_INCREMENTAL: 0
     steps:
       - uses: actions/checkout@v5
       - uses: actions/cache@v4

@@ -54,7 +54,7 @@ release() {
   rm "$started"
 }
 
-# The functions below serve from source. They use neither cargo-leptos nor LTO, because each adds minutes to the build.
+# The functions below serve and test from source. They use neither cargo-leptos nor LTO, because each adds minutes to the build.
 
 # build_first_server: builds an unoptimized server into $FIRST. It reads its site from a folder.
 build_first_server() {
@@ -64,25 +64,30 @@ build_first_server() {
 # start_site: creates the temporary folder $BUILD, with the public files and the styles in $BUILD/site. Each start has its own folder,
 # because another one can build meanwhile.
 start_site() {
-  ensure_tailwind
   BUILD="$(mktemp -d "$CACHE/site.XXXXXX")"
   trap 'rm -rf "$BUILD"' EXIT
   touch "$BUILD/started"
+  add_styles
+}
+
+# add_styles: puts the public files and the styles into $BUILD/site.
+add_styles() {
+  ensure_tailwind
   mkdir -p "$BUILD/site/pkg"
   cp -r "$ROOT/public/." "$BUILD/site/"
   step "Building the styles" in_root node_modules/.bin/tailwindcss --minify --input style/tailwind.css --output "$BUILD/site/pkg/countersign.css"
 }
 
-# add_wasm: builds the wasm into $BUILD/site.
+# add_wasm [PROFILE]: builds the wasm into $BUILD/site.
 add_wasm() {
-  local target=wasm32-unknown-unknown
+  local target=wasm32-unknown-unknown profile="${1:-wasm-serve}"
   ensure_wasm_bindgen
   ensure_wasm_split
-  step "Building the wasm" in_root cargo rustc --profile wasm-serve --package frontend --lib --target "$target" \
+  step "Building the wasm" in_root cargo rustc --profile "$profile" --package frontend --lib --target "$target" \
     --target-dir "$CARGO_TARGET_DIR/front" -- -C link-arg=--emit-relocs
   # As `cargo leptos build --split` does: each lazy island gets its own file.
   mkdir "$BUILD/wasm"
-  step "Splitting the wasm" wasm-split-cli --out-name countersign "$CARGO_TARGET_DIR/front/$target/wasm-serve/frontend.wasm" "$BUILD/wasm"
+  step "Splitting the wasm" wasm-split-cli --out-name countersign "$CARGO_TARGET_DIR/front/$target/$profile/frontend.wasm" "$BUILD/wasm"
   mv "$BUILD/wasm/countersign.wasm" "$BUILD/unbound.wasm"
   step "Binding the wasm" wasm-bindgen --target web --no-typescript --remove-name-section --remove-producers-section \
     --keep-lld-exports --no-demangle --out-name countersign --out-dir "$BUILD/wasm" "$BUILD/unbound.wasm"

@@ -75,6 +75,8 @@ progress() {
   done
 }
 
+can_install_packages() { command -v apt-get >/dev/null && as_root true; }
+
 # debian_packages PACKAGE…: installs what is missing, or says what to install.
 debian_packages() {
   local missing=() p
@@ -82,7 +84,7 @@ debian_packages() {
     dpkg-query -W -f='${Status}' "$p" 2>/dev/null | grep -q 'ok installed' || missing+=("$p")
   done
   [ ${#missing[@]} = 0 ] && return 0
-  if ! command -v apt-get >/dev/null || ! as_root true; then
+  if ! can_install_packages; then
     fail "The tests need: ${missing[*]}. Please install them (on Debian: sudo apt-get install ${missing[*]}) and run this again."
   fi
   step "Updating the package lists" as_root apt-get update

@@ -21,8 +21,14 @@ cargo_install() {
 }
 
 ensure_rust() {
-  command -v cargo >/dev/null || fail "Rust is missing. Install it from https://rustup.rs and run this again."
-  command -v npm >/dev/null || fail "Node.js is missing. Install Node 20 or newer and run this again."
+  local missing
+  missing="$(
+    command -v cargo >/dev/null || say "Rust is missing. Install it with: curl --proto '=https' -sSf https://sh.rustup.rs | sh"
+    command -v cc >/dev/null || say "A C compiler is missing. On Debian, install it with: sudo apt-get install build-essential"
+    command -v npm >/dev/null && node -e 'process.exit(Number(parseInt(process.versions.node) < 20))' ||
+      say "Node.js 20 or newer, or its npm, is missing. Install both from https://nodejs.org/en/download"
+  )"
+  [ -z "$missing" ] || fail "$missing"
   if [ ! -d "$(cd "$ROOT" && rustc --print sysroot)/lib/rustlib/wasm32-unknown-unknown/lib" ]; then
     command -v rustup >/dev/null || fail "The wasm32-unknown-unknown target is missing, and there is no rustup to add it with."
     (cd "$ROOT" && step "Adding the wasm32 target" rustup target add wasm32-unknown-unknown)
@@ -31,12 +37,14 @@ ensure_rust() {
 }
 
 # Checkouts share one target folder, and cargo compares only file times, so it could reuse crates that another checkout built. Deleting
-# the fingerprint of `words` rebuilds all our crates, because they all depend on it.
+# the fingerprints of these crates rebuilds all of ours, because the others depend on them.
 invalidate_other_checkout() {
-  local mark="$CARGO_TARGET_DIR/checkout"
+  local crate mark="$CARGO_TARGET_DIR/checkout"
   [ "$(cat "$mark" 2>/dev/null)" != "$ROOT" ] || return 0
   mkdir -p "$CARGO_TARGET_DIR"
-  find "$CARGO_TARGET_DIR" -maxdepth 6 -path '*/.fingerprint/words-*' -name 'dep-*' -delete
+  for crate in words entities service-macros; do
+    find "$CARGO_TARGET_DIR" -maxdepth 6 -path "*/.fingerprint/$crate-*" -name 'dep-*' -delete
+  done
   printf '%s' "$ROOT" >"$mark"
 }
 
@@ -67,10 +75,12 @@ ensure_wasm_split() {
 
 ensure_cargo_leptos() { ensure_tool cargo-leptos cargo-leptos "$CARGO_LEPTOS_VERSION" 0 --locked --features no_downloads; }
 
+has_python() { python3 -c 'import ensurepip' 2>/dev/null; }
+
 # python_tool NAME FOLDER PACKAGE…: installs packages from PyPI into a virtual environment, once.
 python_tool() {
   [ ! -e "$2/installed" ] || return 0
-  command -v python3 >/dev/null && python3 -c 'import ensurepip' 2>/dev/null || debian_packages python3 python3-venv
+  has_python || debian_packages python3 python3-venv
   python3 -m venv --clear "$2"
   step "Installing $1" "$2/bin/pip" install --quiet "${@:3}"
   touch "$2/installed"
@@ -79,20 +89,22 @@ python_tool() {
 # install_slack_validators: sets SLACK_PYTHON to a Python that has Slack's SDK.
 install_slack_validators() {
   local folder="$CACHE/tools/slack-sdk-3.53.0"
-  python_tool "Slack's SDK" "$folder" slack-sdk==3.53.0 jsonschema==4.26.0
+  python_tool "Slack's SDK" "$folder" slack-sdk==3.53.0
   SLACK_PYTHON="$folder/bin/python"
 }
 
 # The linters come as binaries if possible, because each takes minutes to compile.
 install_typos() {
-  (python_tool typos "$TYPOS" "typos==$TYPOS_VERSION") && return
+  { has_python || can_install_packages; } && (python_tool typos "$TYPOS" "typos==$TYPOS_VERSION") && return
   TOOLS="$TYPOS" step "Compiling typos" cargo_install 1 typos-cli --locked --version "=$TYPOS_VERSION"
 }
+
+conda_client() { command -v micromamba || command -v mamba || command -v conda; }
 
 # conda_tool NAME FOLDER PACKAGE…: installs packages from conda-forge. Returns 1 if that fails or there's no conda client.
 conda_tool() {
   local conda
-  conda="$(command -v micromamba || command -v mamba || command -v conda)" || return 1
+  conda="$(conda_client)" || return 1
   (step "Installing $1" "$conda" create --yes --prefix "$2" --override-channels --channel conda-forge "${@:3}")
 }
 

@@ -200,10 +200,6 @@ pub mod policy_approvers {
     #[deprecated = "use `ApprovalReach`"] pub use crate::policy::approvers::ApprovalReach as Reach;
 }
 
-pub mod policy_binding {
-    #[deprecated = "moved to `resources`"] pub use crate::resources::{Place, Scope};
-}
-
 pub mod policy_change {
     #[deprecated = "moved to `changes`"] pub use crate::changes::{Applied, Obstacle, Step};
 }

@@ -25,12 +25,8 @@ has_playwright_chromium() {
   (cd "$ROOT/end2end" && node -e 'require("@playwright/test").chromium.launch().then((browser) => browser.close())') >/dev/null 2>&1
 }
 
-# compile_browser_script NAME FOLDER: compiles end2end/NAME.ts into FOLDER, because Node 20 can't run TypeScript. Needs build.sh.
+# compile_browser_script NAME FOLDER: compiles end2end/NAME.ts into FOLDER, and finds its browser. Needs build.sh.
 compile_browser_script() {
-  command -v npm >/dev/null || fail "Node.js is missing. Install Node 20 or newer and run this again."
-  npm_packages end2end ci
+  compile_script "end2end/$1.ts" "$2"
   find_chromium || fail "Chromium is missing. Set CHROMIUM to its path, or install it with: $INSTALL_CHROMIUM"
-  step "Compiling $1.ts" in_root end2end/node_modules/.bin/tsc "end2end/$1.ts" --noCheck --target es2023 --module commonjs --outDir "$2"
-  # Override any package.json in a folder above.
-  echo '{ "type": "commonjs" }' >"$2/package.json"
 }

@@ -6,6 +6,7 @@ use crate::names;
 use serde::{Deserialize, Serialize};
 
 pub use crate::mode::Mode;
+pub use crate::resources::{Place, Scope};
 
 /// A template attached to one resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,5 +69,3 @@ impl PolicySet {
         names::find(self.policies.iter(), text, |policy| [policy.template.name.as_str()])
     }
 }
-
-pub use crate::deprecated::policy_binding::*;

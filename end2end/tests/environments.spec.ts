@@ -20,7 +20,7 @@ async function createProjects(rest: Rest): Promise<string> {
 
 const picker = (page: Page, legend: string) => choices(page, legend).getByRole("combobox");
 
-test("among 60 projects, an admin finds 12 gaps and closes them in 5 clicks, and no form lists all projects @also-without-script", async ({ rest, owner, join, visit, axe, hydrated }) => {
+test("among 60 projects, an admin finds 12 gaps and closes them in 5 clicks, and no form lists all projects @also-without-script", async ({ rest, owner, join, visit, axe }) => {
   test.slow();
   await join({ name: "Bo" });
   const policy = await createProjects(rest);
@@ -52,13 +52,14 @@ test("among 60 projects, an admin finds 12 gaps and closes them in 5 clicks, and
   await owner.getByRole("checkbox", { name: "Select app-3 / staging" }).check();
   await owner.getByRole("button", { name: "Bind a policy…" }).click();
   await expect(owner.getByRole("heading", { level: 1 })).toHaveText("Bind a policy to 3 targets");
-  if (hydrated) {
-    await owner.goBack();
-    await expect(owner.getByRole("checkbox", { name: "Select app-3 / staging" })).toBeChecked();
-    await owner.goForward();
-  }
+  await owner.goBack();
+  await expect(owner.getByRole("checkbox", { name: "Select app-3 / staging" })).toBeChecked();
+  await owner.goForward();
   await owner.getByRole("link", { name: "Cancel" }).click();
   await expect(owner.getByRole("checkbox", { name: "Select app-1 / staging" })).toBeChecked();
+  // A command on a cluster can't target these environments.
+  await visit(owner, owner.url().replace("release.deploy", "command.execute"));
+  await expect(main(owner)).not.toContainText("more selected");
 
   await visit(owner, `/approval-policies/${policy}`);
   await picker(owner, "Environments").fill("app-1/staging, app-2/stagin,");

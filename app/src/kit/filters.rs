@@ -9,7 +9,7 @@ use super::{Button, Count, Glyph, Icon, SearchInput, classes, non_empty};
 /// [`FilterForm`](super::FilterForm), changes apply immediately.
 ///
 /// Autocomplete is off, so that after back navigation the browser shows the server's values instead of restoring its
-/// own.
+/// own. It stays on for a form with an `id`, whose outside fields hold a selection.
 #[component]
 pub fn Filters(
     /// The accessible name, such as "Filter requests".
@@ -40,7 +40,7 @@ pub fn Filters(
         .into_any(),
     };
     view! {
-        <form method="get" id=id class=classes(&["filters", class]) role="search" aria-label=label autocomplete="off">
+        <form method="get" id=id class=classes(&["filters", class]) role="search" aria-label=label autocomplete=id.is_none().then_some("off")>
             {non_empty(search).map(|label| view! { <SearchInput label value=searched /> })}
             {fields}
         </form>

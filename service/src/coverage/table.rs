@@ -5,6 +5,8 @@ use crate::{Caller, Error, System};
 use governance::names::search_key;
 use governance::wire::coverage::CoverageItem;
 use governance::{Action, Target};
+use std::collections::BTreeSet;
+use uuid::Uuid;
 
 const PROJECTS_PER_PAGE: usize = 50;
 
@@ -22,6 +24,8 @@ pub struct CoverageTable {
     pub has_next_page: bool,
     /// The number of production targets that have a gap for `action`, whatever the search.
     pub production_gaps: usize,
+    /// The IDs of the environments and clusters on all pages, whatever the search.
+    pub target_ids: BTreeSet<Uuid>,
 }
 
 /// `search` is a part of a target's name. Pages count from 0.
@@ -46,11 +50,14 @@ pub async fn table(
     let mut pages = projects.chunks(PROJECTS_PER_PAGE).skip(page);
     let shown = pages.next().unwrap_or_default().concat();
     let has_next_page = pages.next().is_some();
-    let clusters = for_clusters.iter().filter(|(target, _)| target.project.is_none()).filter(is_found);
+    let clusters = for_clusters.iter().filter(|(target, _)| target.project.is_none());
+    let target_ids =
+        all.iter().chain(clusters.clone()).filter_map(|(_, item)| Some(item.target.resource?.id)).collect();
     Ok(CoverageTable {
         action,
         cluster_action,
-        clusters: clusters.map(|(_, item)| item.clone()).collect(),
+        target_ids,
+        clusters: clusters.filter(is_found).map(|(_, item)| item.clone()).collect(),
         projects: projects.len(),
         has_next_page,
         production_gaps: all.iter().filter(|(_, item)| item.production && item.has_gap()).count(),

@@ -65,16 +65,22 @@ async fn load() -> Result<PageData, AppError> {
 
 fn render(PageData { table, cluster_labels, search, page, selected, waiting, moment }: PageData) -> impl IntoView {
     let CoverageTable {
-        action, environments, cluster_action, clusters, projects, has_next_page, production_gaps, ..
+        action,
+        environments,
+        cluster_action,
+        clusters,
+        projects,
+        has_next_page,
+        production_gaps,
+        target_ids,
+        ..
     } = table;
-    let choices =
-        actions::choices(|own| own.targets.iter().any(|kind| matches!(kind, Scope::Environment | Scope::Cluster)));
     let known = actions::known();
-    let without_risk = |choice: Choice| match known.find(&choice.value) {
-        Ok(action) => Choice { label: known.name(action).to_string(), ..choice },
-        Err(_) => choice,
-    };
-    let choices = choices.into_iter().map(without_risk).collect();
+    let choices =
+        known.all().filter(|own| own.targets.iter().any(|kind| matches!(kind, Scope::Environment | Scope::Cluster)));
+    let choices = choices
+        .map(|own| Choice::new(own.action.key(), own.name.to_string()).group(actions::group_heading(own)))
+        .collect();
     let (selected, is_searching) = (selected.as_ref(), !search.is_empty());
     let page_button = |number: usize, label: &'static str| {
         view! { <button class="btn btn-secondary btn-sm" form=FORM_ID formaction="/environments" name="page" value=number.to_string()>{label}</button> }
@@ -90,7 +96,7 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
         }
     });
     let shown = environments.iter().chain(&clusters).filter_map(|item| Some(item.target.resource?.id)).collect();
-    let bar = selected.map(|selected| selection_bar(action, selected - &shown));
+    let bar = selected.map(|selected| selection_bar(action, selected - &shown, &target_ids));
     let gaps = gap_notice(action, if is_searching { 0 } else { production_gaps }, selected.is_some());
     let projects = match (environments.is_empty(), search.is_empty()) {
         (false, _) => project_rows(&environments, selected, moment),
@@ -115,7 +121,7 @@ fn render(PageData { table, cluster_labels, search, page, selected, waiting, mom
             {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
             <FilterForm parts="coverage">
                 <Filters label=t!(coverage.filters_label) search=t!(coverage.search) searched=search id=FORM_ID>
-                    <Select name="action" label=t!(coverage.action) choices selected=action.key() />
+                    <Select name="action" label=t!(coverage.action) choices selected=action.key() attr:autocomplete="off" />
                 </Filters>
             </FilterForm>
             <div id="coverage" class="stack">{gaps} <Card flush=true>{projects}</Card> {pages} {clusters} {bar}</div>
@@ -132,11 +138,12 @@ fn gap_notice(action: Action, count: usize, can_bind: bool) -> Option<impl IntoV
     (count > 0).then(|| view! { <Notice tone=Tone::Warn title>{close}</Notice> })
 }
 
-/// Renders the bar that CSS shows while any target is selected. `elsewhere` are those that this page doesn't list.
-fn selection_bar(action: Action, elsewhere: BTreeSet<Uuid>) -> AnyView {
-    let note = (!elsewhere.is_empty()).then(
-        || view! { <p class="coverage-elsewhere">{t!(coverage.selected_elsewhere, count = elsewhere.len())}</p> },
-    );
+/// Renders the bar that CSS shows while any target is selected. `elsewhere` are those that this page doesn't list. Those
+/// that the action can't target stay in the form, for the next action, and aren't counted.
+fn selection_bar(action: Action, elsewhere: BTreeSet<Uuid>, target_ids: &BTreeSet<Uuid>) -> AnyView {
+    let count = elsewhere.intersection(target_ids).count();
+    let note =
+        (count > 0).then(|| view! { <p class="coverage-elsewhere">{t!(coverage.selected_elsewhere, count)}</p> });
     let field = |id: Uuid| view! { <input type="hidden" name="target" value=id.to_string() form=FORM_ID /> };
     view! {
         <div class="coverage-bar">

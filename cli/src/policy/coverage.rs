@@ -1,6 +1,6 @@
 //! `countersign policy coverage`: shows which targets need someone else's approval.
 
-use crate::client::{Client, ServerArgs};
+use crate::client::{Client, ServerArgs, present_params};
 use crate::output::{BOLD, GREEN, OutputFormat, RED, YELLOW, write_json};
 use crate::{Streams, exit, value_or_status};
 use governance::analysis::ApprovalNeed;
@@ -38,14 +38,9 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let query = [
-        ("action", Some(args.action.as_str())),
-        ("project", args.project.as_deref()),
-        ("environment", args.environment.as_deref()),
-        ("cluster", args.cluster.as_deref()),
-        ("production", args.production.then_some("true")),
-    ];
-    let query: Vec<_> = query.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
+    let filters = [("project", &args.project), ("environment", &args.environment), ("cluster", &args.cluster)];
+    let production = args.production.then_some(("production", "true"));
+    let query = Vec::from_iter(present_params(filters).chain([("action", args.action.as_str())]).chain(production));
     let result = Client::new(&args.server).and_then(|client| client.get::<CoverageView>("/coverage", &query));
     let view = match value_or_status(result, streams)? {
         Ok(view) => view,

@@ -1,10 +1,10 @@
 //! Lists the protection of one action on each of its targets.
 
 use super::{begin_read, cache, find_action, with_deployments};
+use crate::requests::filter::matching_environments;
 use crate::{Caller, Error, System};
-use governance::ids::EnvironmentId;
+use governance::Target;
 use governance::wire::coverage::CoverageView;
-use governance::{Directory, Place, Target};
 use std::collections::BTreeSet;
 
 /// Absent fields match everything.
@@ -34,7 +34,10 @@ pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> 
     };
     let project = filter.project.as_deref().map(find_project).transpose()?.map(|project| project.id);
     let cluster = filter.cluster.as_deref().map(find_cluster).transpose()?.map(|cluster| cluster.id);
-    let environments = filter.environment.as_deref().map(|text| (text, environments_named(text, directory)));
+    let environments = filter
+        .environment
+        .as_deref()
+        .map(|text| (text, BTreeSet::from_iter(matching_environments(text, directory).map(|one| one.id))));
     if let Some((text, named)) = &environments
         && !named
             .iter()
@@ -53,9 +56,4 @@ pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> 
         .iter()
         .filter(|(target, item)| is_wanted(target) && filter.production.is_none_or(|is| is == item.production));
     Ok(CoverageView::new(action, with_deployments(&tx, &Vec::from_iter(found)).await?))
-}
-
-fn environments_named(text: &str, directory: &Directory) -> BTreeSet<EnvironmentId> {
-    let named = directory.environments().filter(|one| directory.is_named(Place::Environment(one.id), text));
-    named.chain(directory.find_environment_path(text)).map(|environment| environment.id).collect()
 }

@@ -196,7 +196,7 @@ impl RequestListFilter {
     }
 }
 
-pub(super) fn matching_environments<'a>(
+pub(crate) fn matching_environments<'a>(
     text: &'a str,
     directory: &'a Directory,
 ) -> impl Iterator<Item = &'a Environment> {

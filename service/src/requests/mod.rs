@@ -13,7 +13,7 @@ mod counts;
 mod discussions;
 pub(crate) mod execute;
 pub mod export;
-mod filter;
+pub(crate) mod filter;
 mod gate;
 pub mod gated;
 mod large_payload;

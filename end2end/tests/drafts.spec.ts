@@ -85,3 +85,26 @@ test("sending one form keeps what is typed into another", async ({ rest, owner, 
   await expect(owner.getByRole("heading", { level: 1 })).toContainText("second edition");
   await expect(field(owner, "URL")).toHaveValue("not a link");
 });
+
+test("without JavaScript, edits keep other forms from being sent, and return with Back @also-without-script", async ({ rest, owner, join, visit, hydrated }) => {
+  await visit(owner, "/settings/organization");
+  const otherButton = main(owner).locator("form button").last();
+  await field(owner, "Name").fill("Acme, second edition");
+  await field(owner, "Name").blur();
+  await expect(otherButton).toHaveCSS("pointer-events", hydrated ? "auto" : "none");
+  if (hydrated) return;
+  await expect(owner.locator(".unsaved-note")).toBeVisible();
+  await owner.locator(".unsaved-note a").click();
+  await expect(field(owner, "Name")).not.toHaveValue("Acme, second edition");
+  await expect(otherButton).toHaveCSS("pointer-events", "auto");
+
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  const bo = await join({ name: "Bo" });
+  const { id } = await rest.post("/requests", { ...deployRequest(), payload });
+  await visit(bo, `/approvals/${id}`);
+  await field(bo, "Comment").fill("Is the migration in?");
+  await bo.getByRole("link", { name: "Side by side" }).click();
+  await bo.goBack();
+  await expect(field(bo, "Comment")).toHaveValue("Is the migration in?");
+});

@@ -72,6 +72,7 @@ pub fn Frame(
                 <FlashArea flash />
                 {children()}
             </main>
+            <noscript><p class="unsaved-note">{t!(controls.unsaved)} " " <a href="">{t!(controls.discard_edits)}</a></p></noscript>
             <LiveUpdates from=live />
             <SubmitOnceScript />
             <Script name="drafts.js" text=include_str!("../../../../public/drafts.js") />

@@ -8,9 +8,9 @@ use crate::facts::Facts;
 use crate::finding::Finding;
 use crate::ids::MemberId;
 use crate::options::RequestOptions;
-use crate::policy::{Mode, PolicyMatch, UnknownTrigger, resolve_with_period};
+use crate::policy::{Mode, PolicyMatch, UnknownTrigger, can_ever_apply, resolve_with_period};
 use crate::refusal::Violation;
-use crate::resources::Target;
+use crate::resources::{BoundSchedule, Target};
 use crate::sessions::Session;
 use crate::start::{Coverage, longest_cool_off};
 use serde::{Deserialize, Serialize};
@@ -86,6 +86,30 @@ pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason
     let (assessment, options) = (Assessment::NO_PAYLOAD, &RequestOptions::default());
     Proposed { by, actions: &[action], targets: &[*target], assessment, reason: Some(reason), options }
         .decide(facts, at)
+}
+
+/// The actions that a cluster's gate reads changes as, in the order in which they name a request that holds several.
+pub const CLUSTER_ACTIONS: &[Action] = &[
+    Action::CommandExecute,
+    Action::ResourceDelete,
+    Action::ClusterRollback,
+    Action::ClusterSync,
+    Action::ManifestApply,
+    Action::TokenIssue,
+    Action::ClusterRestart,
+    Action::ClusterScale,
+];
+
+/// Whether a policy, a schedule or a freeze can stop some change at this target of a cluster, now or at another time.
+pub fn is_guarded(facts: &Facts, target: &Target) -> bool {
+    let directory = &facts.directory;
+    let closes = |bound: &BoundSchedule| {
+        bound.mode_at(&[*target], directory) == Some(Mode::Enforce)
+            && CLUSTER_ACTIONS.iter().any(|action| bound.covers(*action, *target, directory))
+    };
+    directory.freeze(target).is_some()
+        || directory.schedules().iter().any(closes)
+        || can_ever_apply(&facts.policies, CLUSTER_ACTIONS, target, directory)
 }
 
 /// A request that isn't opened yet, with everything that the gate decides on.

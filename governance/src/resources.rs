@@ -7,7 +7,7 @@ mod place;
 mod schedules;
 
 pub use crate::scope::Scope;
-pub use cluster_gate::{GateMode, GateSettings};
+pub use cluster_gate::{GATE_TOLERANCES, GateMode, GateSettings};
 pub(crate) use lookup::MAX_SUGGESTED_BYTES;
 pub use place::Place;
 pub use schedules::{BoundSchedule, ScheduleBinding};

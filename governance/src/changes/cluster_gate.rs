@@ -7,7 +7,7 @@ use crate::facts::Facts;
 use crate::ids::ClusterId;
 use crate::payload::Digest;
 use crate::policy::describe::FieldChange;
-use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
+use crate::resources::{Directory, GATE_TOLERANCES, GateMode, GateSettings, Place, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PolicyWorkingCopy<'_> {
@@ -36,7 +36,8 @@ impl PolicyWorkingCopy<'_> {
 /// Returns the targets that the gate protects before or after the change. A new gate that only observes affects none.
 pub(super) fn affected_targets(id: ClusterId, settings: &GateSettings, directory: &Directory) -> BTreeSet<Target> {
     let is_new = directory.gate(id).is_none();
-    if is_new && *settings == (GateSettings { mode: GateMode::Observe, ..GateSettings::default() }) {
+    let observing = GateSettings { mode: GateMode::Observe, ..GateSettings::default() };
+    if is_new && settings.clone().with_tolerances() == observing.with_tolerances() {
         return BTreeSet::new();
     }
     let after = directory.clone().with_gate(id, settings.clone()).gate_targets(id);
@@ -66,7 +67,7 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
         trusted_groups,
         exempt_namespaces,
         argocd_namespace,
-        free_paths,
+        free_paths: _,
         require_token,
     } = settings;
     let plain = |label: String, text: &str| (label, (text.to_owned(), text.to_owned()));
@@ -74,7 +75,8 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
     let each = |names: &BTreeSet<String>, label: fn(&str) -> String| {
         names.iter().map(|name| plain(label(name), t!(cluster_gate.yes))).collect()
     };
-    let groups: [Vec<(String, (String, String))>; 10] = [
+    let tolerances = GATE_TOLERANCES.iter().filter(|_| settings.has_tolerances());
+    let groups: [Vec<(String, (String, String))>; 11] = [
         one(t!(cluster_gate.mode), mode.word()),
         Vec::from_iter(namespaces.iter().map(|(name, id)| {
             (t!(cluster_gate.namespace, name), (id.to_string(), Place::Environment(*id).name(&facts.directory)))
@@ -87,8 +89,9 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
         each(trusted_groups, |name| t!(cluster_gate.trusted_group, name)),
         each(exempt_namespaces, |name| t!(cluster_gate.exempt_namespace, name)),
         one(t!(cluster_gate.argocd_namespace), argocd_namespace),
-        each(free_paths, |name| t!(cluster_gate.free_path, name)),
+        each(&settings.entered_paths(), |name| t!(cluster_gate.free_path, name)),
         one(t!(cluster_gate.require_token), if *require_token { t!(cluster_gate.yes) } else { "" }),
+        Vec::from_iter(tolerances.map(|label| plain((*label).to_owned(), t!(cluster_gate.yes)))),
     ];
     let numbered = groups.into_iter().enumerate();
     numbered.flat_map(|(at, group)| group.into_iter().map(move |(label, value)| ((at, label), value))).collect()
@@ -96,12 +99,17 @@ fn entries(settings: &GateSettings, facts: &Facts) -> BTreeMap<(usize, String), 
 
 /// Returns whether something could pass under `after` that needs approval under `before`.
 pub(crate) fn is_weaker(before: &GateSettings, after: &GateSettings) -> bool {
-    after.mode < before.mode
-        || before.namespaces.iter().any(|(name, id)| after.namespaces.get(name) != Some(id))
+    if before.mode == after.mode { is_looser(before, after) } else { after.mode < before.mode }
+}
+
+/// Returns whether `after` would let more pass than `before` in the same mode.
+pub(crate) fn is_looser(before: &GateSettings, after: &GateSettings) -> bool {
+    before.namespaces.iter().any(|(name, id)| after.namespaces.get(name) != Some(id))
         || !after.trusted_users.is_subset(&before.trusted_users)
         || !after.trusted_groups.is_subset(&before.trusted_groups)
         || !after.exempt_namespaces.is_subset(&before.exempt_namespaces)
-        || !after.free_paths.is_subset(&before.free_paths)
+        || !after.entered_paths().is_subset(&before.free_paths)
+        || (before.mode != GateMode::Off && after.has_tolerances() && !before.has_tolerances())
         || (after.argocd_namespace != before.argocd_namespace && !after.argocd_namespace.is_empty())
         || (before.require_token && !after.require_token)
 }

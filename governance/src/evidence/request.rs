@@ -86,7 +86,7 @@ impl Opening {
             action: request.action,
             other_actions: request.actions().split_off(1),
             requester: request.requester,
-            target: request.target_name.clone(),
+            target: request.logged_target(),
             projects,
             environments: environment_names(request, directory),
             clusters,

@@ -37,7 +37,7 @@ pub use quorum::Quorum;
 pub use reminders::{Escalation, Reminders};
 pub use requirements::PromotionRule;
 pub use resolve::{PolicyMatch, Resolution, resolve, resolve_assessed};
-pub(crate) use resolve::{resolve_actions, resolve_with_period};
+pub(crate) use resolve::{can_ever_apply, resolve_actions, resolve_with_period};
 pub use template::{Policy, Template};
 pub use ticket::TicketRule;
 pub use week::Week;

@@ -135,6 +135,17 @@ pub fn resolve_assessed(
     resolution
 }
 
+/// Whether an enforced policy applies to one of the actions on the target, at some time or for some change.
+pub(crate) fn can_ever_apply(set: &PolicySet, actions: &[Action], target: &Target, directory: &Directory) -> bool {
+    let places: Vec<Place> = Place::for_target(target, directory).collect();
+    let (environment, labels) = (directory.environment_name(target), directory.labels_at(target));
+    let bound = set.bindings.iter().filter(|binding| binding.mode == Mode::Enforce && places.contains(&binding.place));
+    bound.filter_map(|binding| set.policy(binding.policy)).any(|Policy { template, .. }| {
+        actions.iter().any(|action| template.protects(*action))
+            && template.conditions.matches_attributes(environment, || &labels)
+    })
+}
+
 /// Like [`resolve_assessed`], for a change that holds several actions. It must satisfy the policies of all of them.
 pub(crate) fn resolve_actions(
     set: &PolicySet,

@@ -9,6 +9,7 @@
 //! Every operation is a method that takes the current request, the facts and the time, and returns an [`Outcome`] or a
 //! [`Refusal`](crate::Refusal). Nothing else changes a request.
 
+mod access;
 mod approvers;
 mod bulk_review;
 mod bypass;
@@ -34,6 +35,7 @@ mod supersede;
 mod wait;
 
 pub use crate::state::{Basis, ReviewChannel, State, StateName, Verdict};
+pub use access::{ACCESS_MEDIA_TYPE, Access, MAX_ACCESS_MINUTES};
 pub use bulk_review::{BulkReviewKey, BulkReviewMismatch, MAX_BULK_REVIEW_REQUESTS, check_bulk_review};
 pub use bypass::BypassRecord;
 pub use chat::{ChatContext, ChatObstacle, ChatRefusal};
@@ -177,7 +179,7 @@ pub const STALE_AFTER: TimeDelta = TimeDelta::days(1);
 impl Request {
     /// Returns the subject of the request's events, such as "#42 release.deploy to api / production".
     pub fn subject(&self) -> String {
-        format!("#{} {}", self.number, self.action.describe_with_target(&self.target_name))
+        format!("#{} {}", self.number, self.action.describe_with_target(&self.logged_target()))
     }
 
     /// Returns the time at which the request entered the state that it has at `now`.
@@ -231,6 +233,11 @@ impl Request {
     /// Returns the targets to match policies against: `touches`, or `target` if that is empty.
     fn targets(&self) -> Vec<Target> {
         targets(self.target, &self.touches)
+    }
+
+    /// Whether the request's policies were resolved for this target.
+    pub fn has_target(&self, target: &Target) -> bool {
+        self.target == *target || self.touches.contains(target)
     }
 
     /// Returns the request's action, followed by the further ones of a command at a cluster's gate.

@@ -100,8 +100,8 @@ impl Request {
         }
         .decide(facts, now);
         let unknown = match admission {
-            Some(_) => decision.unattended_violations(input.requester, facts),
-            None => input.trigger_violations(&decision, facts),
+            Some(_) if input.token.is_none() => decision.unattended_violations(input.requester, facts),
+            _ => input.trigger_violations(&decision, facts),
         };
         if !unknown.is_empty() {
             return Err(Refusal::Violations(decision.violations.into_iter().chain(unknown).collect()));

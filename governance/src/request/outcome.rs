@@ -2,6 +2,7 @@
 
 use super::{Request, ReviewChannel, State};
 use crate::Timestamp;
+use crate::action::Definition;
 use crate::event::{Actor, Event, Happening};
 use crate::execution::GiveUpReason;
 use crate::ids::{ClaimId, MemberId};
@@ -22,6 +23,14 @@ pub struct Outcome {
 impl Outcome {
     pub fn new(request: Request, actor: Actor, at: Timestamp, happening: Happening) -> Self {
         Self { request, events: Vec::new(), claimed_digest: None }.and(actor, at, happening)
+    }
+
+    /// Gives a new request its own definition, on which the subject of its events depends.
+    pub(super) fn with_definition(mut self, definition: Definition) -> Self {
+        self.request.definition = definition.into();
+        let subject = self.request.subject();
+        self.events.iter_mut().for_each(|event| event.subject.clone_from(&subject));
+        self
     }
 
     /// Starts the run of a request.

@@ -120,14 +120,22 @@ impl Request {
         if !newer.supersedes(&self, now) {
             return None;
         }
-        let actor = newer.opener();
-        let superseded = Happening::RequestSuperseded { by: newer.number };
-        if facts.settings.superseding == Superseding::Mark {
-            self.superseded_by = Some((newer.id, newer.number));
-            return Some(Outcome::new(self, actor, now, superseded));
+        if facts.settings.superseding == Superseding::Cancel {
+            return self.cancel_for(newer, now);
+        }
+        self.superseded_by = Some((newer.id, newer.number));
+        Some(Outcome::new(self, newer.opener(), now, Happening::RequestSuperseded { by: newer.number }))
+    }
+
+    /// Cancels the request in the name of the requester of `newer`, which replaces it. Returns `None` unless it's
+    /// pending or approved.
+    pub fn cancel_for(mut self, newer: &Self, now: Timestamp) -> Option<Outcome> {
+        if !matches!(self.state_at(now), StateName::Pending | StateName::Approved) {
+            return None;
         }
         self.state = State::Cancelled { at: now, by: newer.requester };
-        let comment = t!(requests.superseded_comment, number = newer.number);
-        Some(Outcome::new(self, actor, now, superseded).and(actor, now, Happening::RequestCancelled { comment }))
+        let (actor, comment) = (newer.opener(), t!(requests.superseded_comment, number = newer.number));
+        let superseded = Outcome::new(self, actor, now, Happening::RequestSuperseded { by: newer.number });
+        Some(superseded.and(actor, now, Happening::RequestCancelled { comment }))
     }
 }

@@ -13,6 +13,44 @@ const CONTROLLER_USERS: [&str; 3] = ["system:apiserver", "system:kube-controller
 const CONTROLLER_GROUPS: [&str; 2] = ["system:nodes", "system:serviceaccounts:kube-system"];
 const ARGOCD_CONTROLLER: &str = "argocd-application-controller";
 
+/// The control planes of EKS, AKS and GKE, and the components that any provider runs outside the cluster.
+const PROVIDER_USERS: [&str; 18] = [
+    "eks:*",
+    "aksService",
+    "hcpService",
+    "system:gke-*",
+    "system:addon-manager",
+    "system:cloud-controller-manager",
+    "system:cluster-autoscaler",
+    "system:clustermetrics",
+    "system:gcp-controller-manager",
+    "system:kubestore-collector",
+    "system:l7-lb-controller",
+    "system:maintenance-controller",
+    "system:managed-certificate-controller",
+    "system:node-problem-detector",
+    "system:pdcsi-controller",
+    "system:snapshot-controller",
+    "system:vpa-admission-controller",
+    "system:vpa-recommender",
+];
+
+/// The entry of `free_paths` that turns the tolerances on. The settings and their change are released, so neither can
+/// get a field. No one can enter this text as a path, and releases that don't know it ignore it.
+const TOLERANCES_ENTRY: &str = "(tolerances 1)";
+
+/// The tolerances in words, as approvers of a gate's change read them.
+pub const GATE_TOLERANCES: &[&str] = &[
+    t!(cluster_gate.tolerates_machinery),
+    t!(cluster_gate.tolerates_status),
+    t!(cluster_gate.tolerates_outage),
+    t!(cluster_gate.tolerates_argocd),
+    t!(cluster_gate.tolerates_rollback),
+    t!(cluster_gate.tolerates_additions),
+    t!(cluster_gate.tolerates_generated),
+    t!(cluster_gate.tolerates_access),
+];
+
 /// The effect of a cluster's gate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -85,10 +123,31 @@ impl GateSettings {
         Digest::compute(serde_json::to_string(self).unwrap_or_default())
     }
 
+    /// Whether [`GATE_TOLERANCES`] hold. A gate that an earlier release turned on lacks them until a change adds them.
+    pub fn has_tolerances(&self) -> bool {
+        self.free_paths.contains(TOLERANCES_ENTRY)
+    }
+
+    #[must_use]
+    pub fn with_tolerances(mut self) -> Self {
+        self.free_paths.insert(TOLERANCES_ENTRY.to_owned());
+        self
+    }
+
+    /// Returns the free paths that an admin has entered.
+    pub(crate) fn entered_paths(&self) -> BTreeSet<String> {
+        self.free_paths.iter().filter(|path| *path != TOLERANCES_ENTRY).cloned().collect()
+    }
+
+    fn provider_users(&self) -> &'static [&'static str] {
+        if self.has_tolerances() { &PROVIDER_USERS } else { &[] }
+    }
+
     /// Returns the users that pass unasked: the controllers of Kubernetes and Argo CD, and the listed ones.
     pub fn all_trusted_users(&self) -> Vec<String> {
         let argocd = (!self.argocd_namespace.is_empty()).then(|| self.argocd_account(ARGOCD_CONTROLLER));
-        CONTROLLER_USERS.map(str::to_owned).into_iter().chain(argocd).chain(self.trusted_users.clone()).collect()
+        let built_in = CONTROLLER_USERS.iter().chain(self.provider_users()).map(|user| (*user).to_owned());
+        built_in.chain(argocd).chain(self.trusted_users.clone()).collect()
     }
 
     pub fn all_trusted_groups(&self) -> Vec<String> {
@@ -107,6 +166,7 @@ impl GateSettings {
         let is_argocd = !self.argocd_namespace.is_empty() && user == self.argocd_account(ARGOCD_CONTROLLER);
         is_argocd
             || CONTROLLER_USERS.contains(&user)
+            || self.provider_users().iter().any(|pattern| matches_glob(pattern, user))
             || is_listed(&self.trusted_users, user)
             || groups
                 .iter()

@@ -86,15 +86,18 @@ impl ClusterGateBody {
             trusted_groups: list(&settings.trusted_groups),
             exempt_namespaces: list(&settings.exempt_namespaces),
             argocd_namespace: Some(settings.argocd_namespace.clone()),
-            free_paths: list(&settings.free_paths),
+            free_paths: list(&settings.entered_paths()),
             require_token: Some(settings.require_token),
         }
     }
 
-    /// Returns the settings of the cluster's gate after this change, or every invalid field.
+    /// Returns the settings of the cluster's gate after this change, or every invalid field. A gate keeps its
+    /// tolerances, and gets them when it's turned on.
     pub fn apply_to(&self, cluster: ClusterId, facts: &Facts) -> Result<GateSettings, FieldErrors> {
         let mut settings = facts.directory.gate(cluster).cloned().unwrap_or_default();
         let errors = &mut FieldErrors::default();
+        let is_turned_on = settings.mode == GateMode::Off && self.mode.is_some_and(|mode| mode != GateMode::Off);
+        let has_tolerances = settings.has_tolerances() || is_turned_on;
         settings.mode = self.mode.unwrap_or(settings.mode);
         settings.require_token = self.require_token.unwrap_or(settings.require_token);
         if let Some(pairs) = &self.namespaces {
@@ -134,7 +137,7 @@ impl ClusterGateBody {
         for name in settings.namespaces.keys().filter(|name| settings.exempt_namespaces.contains(*name)) {
             errors.add("namespaces", t!(cluster_gate.namespace_is_exempt, name));
         }
-        std::mem::take(errors).or(settings)
+        std::mem::take(errors).or(if has_tolerances { settings.with_tolerances() } else { settings })
     }
 }
 
@@ -237,12 +240,12 @@ pub struct ClusterGateView {
     pub last_seen_at: Option<Timestamp>,
     /// Whether that call came through a configuration for other settings or an earlier key. If so, connect again.
     pub outdated: bool,
-    /// The Kubernetes users who would have been asked or were unknown in the last 30 days, most recent first. Empty
-    /// unless you have `policies.manage`.
+    /// The Kubernetes users of the last 30 days who would have been asked, were unknown, or would be stopped by an
+    /// outage. The most recent come first. Empty unless you have `policies.manage`.
     pub users: Vec<ObservedUser>,
 }
 
-/// A Kubernetes user whose changes a policy protects.
+/// A Kubernetes user who has made a change where something is protected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -252,7 +255,7 @@ pub struct ObservedUser {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub member: Option<Ref>,
     pub trusted: bool,
-    /// The number of protected changes.
+    /// The number of protected changes. If it's 0, only an outage would stop the user.
     pub changes: u64,
     /// A description such as "Scale Deployment shop/checkout".
     pub last_change: String,
@@ -289,4 +292,37 @@ pub struct ConnectionView {
     /// The bearer token for the API server's admission configuration. Present only with `requireToken`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
+}
+
+/// A change that passed under a request whose payload doesn't show it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct PassedChange {
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
+    pub at: Timestamp,
+    /// A description such as "Scale Deployment shop/checkout: spec.replicas".
+    pub text: String,
+}
+
+/// `GET /requests/{id}/passed`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PassedChanges {
+    /// The oldest first.
+    pub items: Vec<PassedChange>,
+    /// The time at which running access ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub access_ends_at: Option<Timestamp>,
+    /// Whether you can end that access now.
+    pub can_end_access: bool,
+}
+
+impl PassedChanges {
+    pub fn new(items: impl IntoIterator<Item = (Timestamp, String)>) -> Self {
+        Self { items: items.into_iter().map(|(at, text)| PassedChange { at, text }).collect(), ..Self::default() }
+    }
 }

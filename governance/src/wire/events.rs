@@ -102,6 +102,9 @@ impl EventView {
     pub fn readable_subject(&self, actions: &Actions) -> String {
         let in_words = || {
             let (number, action, target) = evidence::parse_subject(&self.subject).filter(|_| self.request.is_some())?;
+            if target.contains(&format!(" ({} ", t!(access.mark))) {
+                return Some(t!(access.subject, number, target));
+            }
             let definition = actions.definition(action).filter(|_| action != Action::BreakGlassInitiate)?;
             Some(format!("#{number} {} {target}", definition.verb))
         };

@@ -1,0 +1,190 @@
+//! Approved access: a request that allows any change of some actions on a cluster, for a limited time
+//! (docs/kubernetes.md). It's for tools that can't repeat themselves.
+
+use super::{Admission, Outcome, Request, RequestInput, State};
+use crate::Timestamp;
+use crate::action::{Action, Definition, Risk};
+use crate::change_summary::{ChangeCounts, ChangeSummary, PayloadFormat};
+use crate::danger::{Dangers, Doubt};
+use crate::event::{Actor, Happening};
+use crate::facts::Facts;
+use crate::fields::FieldErrors;
+use crate::gate::CLUSTER_ACTIONS;
+use crate::ids::{ClusterId, MemberId};
+use crate::list::join_with_conjunction;
+use crate::options::RequestOptions;
+use crate::payload::Payload;
+use crate::people::Permission;
+use crate::policy::approvers::eligible;
+use crate::refusal::Refusal;
+use crate::resources::{Directory, GateMode, GateSettings, Place, Target};
+use crate::visible::one_line;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// A request whose payload has this media type asks for access.
+pub const ACCESS_MEDIA_TYPE: &str = "application/vnd.countersign.access+json";
+pub const MAX_ACCESS_MINUTES: u32 = 60;
+
+const MAX_TEXT_BYTES: usize = 1_000;
+
+/// The payload of a request for access.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Access {
+    pub actions: BTreeSet<Action>,
+    /// Counts from the claim.
+    pub minutes: u32,
+}
+
+impl Access {
+    /// Reports errors on the fields `access.actions` and `access.minutes`.
+    pub fn new(actions: impl IntoIterator<Item = Action>, minutes: u32) -> Result<Self, FieldErrors> {
+        let (actions, mut errors) = (BTreeSet::from_iter(actions), FieldErrors::default());
+        if actions.is_empty() {
+            errors.add("access.actions", t!(access.actions_missing));
+        } else if actions.iter().any(|action| !CLUSTER_ACTIONS.contains(action)) {
+            let known = Vec::from_iter(CLUSTER_ACTIONS.iter().map(Action::key)).join(", ");
+            errors.add("access.actions", t!(access.actions_invalid, known));
+        }
+        if !(1..=MAX_ACCESS_MINUTES).contains(&minutes) {
+            errors.add("access.minutes", t!(access.minutes_invalid, max = MAX_ACCESS_MINUTES));
+        }
+        errors.or(Self { actions, minutes })
+    }
+
+    /// Returns `None` unless the payload has [`ACCESS_MEDIA_TYPE`].
+    pub fn from_payload(payload: &Payload) -> Option<Result<Self, FieldErrors>> {
+        let Payload::Text { media_type, text, before } = payload else { return None };
+        let read = || {
+            let is_plain = text.len() <= MAX_TEXT_BYTES && before.is_none();
+            let parsed = is_plain.then(|| serde_json::from_str::<Self>(text).ok()).flatten();
+            let Self { actions, minutes } =
+                parsed.ok_or_else(|| FieldErrors::one("payload.text", t!(access.unreadable)))?;
+            Self::new(actions, minutes)
+        };
+        (media_type == ACCESS_MEDIA_TYPE).then(read)
+    }
+
+    /// Returns the text of the payload.
+    pub fn text(&self) -> String {
+        serde_json::to_string_pretty(self).unwrap_or_default()
+    }
+
+    /// Returns the action that names the request.
+    pub fn main_action(&self) -> Action {
+        CLUSTER_ACTIONS.iter().copied().find(|action| self.actions.contains(action)).unwrap_or(Action::TokenIssue)
+    }
+
+    /// Returns the target with the cluster whose gate grants the access. An environment needs to name it only if several
+    /// gates map namespaces to it.
+    pub fn locate(target: Target, directory: &Directory) -> Result<Target, FieldErrors> {
+        let refuse = |message: String| Err(FieldErrors::one("target", message));
+        if target.environment.is_none() && (target.cluster.is_none() || target.project.is_some()) {
+            return refuse(t!(access.needs_target).to_owned());
+        }
+        let reaches = |(id, gate): &(ClusterId, &GateSettings)| {
+            gate.mode != GateMode::Off
+                && target.cluster.is_none_or(|named| named == *id)
+                && target.environment.is_none_or(|wanted| gate.namespaces.values().any(|mapped| *mapped == wanted))
+        };
+        let gates = directory.clusters().filter_map(|cluster| Some((cluster.id, directory.gate(cluster.id)?)));
+        match Vec::from_iter(gates.filter(reaches))[..] {
+            [(id, gate)] if gate.has_tolerances() => Ok(Target { cluster: Some(id), ..target }),
+            [(id, _)] => refuse(t!(access.needs_tolerances, cluster = Place::Cluster(id).name(directory))),
+            [] => refuse(t!(access.no_gate, target = one_line(&directory.name(&target), 200))),
+            _ => refuse(t!(access.several_gates).to_owned()),
+        }
+    }
+
+    /// Says what the access allows. Its changes are unknown, so every `changes` condition holds.
+    pub fn summary(&self, directory: &Directory) -> ChangeSummary {
+        let names = Vec::from_iter(self.actions.iter().map(|action| directory.actions().name(*action).to_string()));
+        let actions = join_with_conjunction(&names, t!(dangers.and));
+        ChangeSummary {
+            format: PayloadFormat::Values,
+            headline: t!(access.headline, count = self.minutes, actions),
+            counts: ChangeCounts::default(),
+            dangers: Dangers::NONE,
+            doubt: Some(Doubt::Unreadable),
+            notes: vec![t!(access.note).to_owned()],
+            lines: Vec::new(),
+            more: 0,
+        }
+    }
+
+    /// Opens the request, whose target is from [`Self::locate`]. It needs the policies of the actions and of
+    /// `token.issue`, and on a whole cluster those of all its environments.
+    pub fn open(
+        &self,
+        mut input: RequestInput,
+        options: RequestOptions,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Outcome, Refusal> {
+        if let Target { cluster: Some(cluster), environment: None, .. } = input.target {
+            input.touches = Some(facts.directory.gate_targets(cluster)).filter(|all| all.len() > 1).unwrap_or_default();
+        }
+        let others = self.actions.iter().copied().chain([Action::TokenIssue]).filter(|other| *other != input.action);
+        let admission = Admission { other_actions: BTreeSet::from_iter(others).into_iter().collect() };
+        let assessment = self.summary(&facts.directory).assessment();
+        let outcome = Request::open_with_options(input, options, Some(admission), assessment, facts, now)?;
+        // Every list and message takes a request's headline from its definition.
+        let mut definition = Definition::clone(&outcome.request.definition);
+        (definition.name, definition.verb) = (t!(access.name).into(), t!(access.verb, count = self.minutes).into());
+        let keys = Vec::from_iter(self.actions.iter().map(Action::key)).join(", ");
+        definition.description = t!(access.description, count = self.minutes, actions = keys).into();
+        (definition.risk, definition.replaces_older) = (Risk::Critical, false);
+        Ok(outcome.with_definition(definition))
+    }
+}
+
+impl Request {
+    /// Whether the request is for [`Access`]. The other requests of a gate have their action's own definition.
+    pub fn is_access(&self) -> bool {
+        self.admission.is_some() && Definition::for_built_in(self.action).is_some_and(|own| *own != *self.definition)
+    }
+
+    /// Returns the target's name for the audit log. That of access also says what it allows.
+    pub(crate) fn logged_target(&self) -> String {
+        match self.is_access() {
+            true => format!("{} ({})", self.target_name, self.definition.description),
+            false => self.target_name.clone(),
+        }
+    }
+
+    /// Whether this access is running, and the member can end it: its requester, an approver or a manager.
+    pub fn can_end_access(&self, member: MemberId, facts: &Facts) -> bool {
+        let names = |policy| eligible(policy, self.requesters(), &facts.roster).any(|(one, _)| one.id == member);
+        let has_approved = || self.reviews.iter().any(|review| review.by == member);
+        self.is_access()
+            && matches!(self.state, State::Executing { .. })
+            && (self.check_can_manage(member, facts).is_ok()
+                || has_approved()
+                || self.enforced().any(|matched| names(&matched.policy)))
+    }
+
+    /// Ends running access before its time. If someone else stops it, the request has failed.
+    pub fn end_access(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
+        let member = by.member_id().filter(|_| self.is_access()).ok_or(Refusal::RequestNotFound)?;
+        let State::Executing { claim, .. } = self.state else { return Err(Refusal::Closed(self.state_at(now))) };
+        if !self.can_end_access(member, facts) {
+            return Err(Refusal::MayNot(Permission::RequestsManage));
+        }
+        let is_own = self.is_requested_by(member);
+        let detail = if is_own { t!(access.ended) } else { t!(access.stopped) }.to_owned();
+        let happening;
+        (self.state, happening) = match is_own {
+            true => (
+                State::Succeeded { at: now, claim, detail: detail.clone() },
+                Happening::RequestSucceeded { detail, executor: None },
+            ),
+            false => (
+                State::Failed { at: now, claim, detail: detail.clone() },
+                Happening::RequestFailed { detail, executor: None, given_up: None },
+            ),
+        };
+        Ok(Outcome::new(self, by, now, happening))
+    }
+}

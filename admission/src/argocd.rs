@@ -1,8 +1,8 @@
 //! Argo CD's Applications. A sync starts when `operation` is set, and ends when the controller removes it.
 
-use crate::change::{Change, Classified, Obstacle, Sync, Tool};
+use crate::change::{Change, Classified, Obstacle, Sync, Tool, object_key};
 use crate::create::describe_new_object;
-use crate::json::{get, get_mut, items, remove, remove_if_empty, set, text};
+use crate::json::{digest, get, get_mut, items, remove, remove_if_empty, set, text};
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::update;
@@ -12,23 +12,34 @@ use serde_json::Value;
 
 const OPERATION_STATE: &[&str] = &["status", "operationState"];
 const REFRESH_ANNOTATIONS: [&str; 2] = ["argocd.argoproj.io/refresh", "argocd.argoproj.io/hydrate"];
+const NOTIFIED_ANNOTATION: &str = "notified.notifications.argoproj.io";
+const AUTOMATED: &[&str] = &["spec", "syncPolicy", "automated"];
+const LAST_SYNCED: &[&str] = &["status", "operationState", "syncResult", "resources"];
 const STARTED_AT: &[&str] = &["status", "operationState", "startedAt"];
 const PHASE: &[&str] = &["status", "operationState", "phase"];
 
 /// The Kubernetes users of Argo CD. Anyone else can write what they like into an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ArgoCdAccounts {
-    pub server: String,
-    pub controller: String,
+    namespace: String,
+    server: String,
+    controller: String,
+    set_controller: String,
 }
 
 impl ArgoCdAccounts {
     /// Returns the accounts of a standard installation in the gate's namespace for Argo CD.
     pub fn for_gate(settings: &GateSettings) -> Self {
         Self {
+            namespace: settings.argocd_namespace.clone(),
+            set_controller: settings.argocd_account("argocd-applicationset-controller"),
             server: settings.argocd_account("argocd-server"),
             controller: settings.argocd_account("argocd-application-controller"),
         }
+    }
+
+    pub(crate) fn is_controller(&self, review: &Review) -> bool {
+        review.user() == self.controller
     }
 }
 
@@ -39,12 +50,12 @@ pub(crate) fn classify(
     accounts: &ArgoCdAccounts,
     key: &SecretKey,
 ) -> Option<Classified> {
-    if !change.is("argoproj.io", "applications") || !matches!(review.operation, Operation::Create | Operation::Update) {
+    if !change.is_application() || !matches!(review.operation, Operation::Create | Operation::Update) {
         return None;
     }
-    let mut change = change.clone();
+    let (mut change, has_tolerances) = (change.clone(), change.has_tolerances);
     for application in [&mut change.old, &mut change.new] {
-        for annotation in REFRESH_ANNOTATIONS {
+        for annotation in REFRESH_ANNOTATIONS.into_iter().chain(has_tolerances.then_some(NOTIFIED_ANNOTATION)) {
             remove(application, &["metadata", "annotations", annotation]);
         }
         remove_if_empty(application, &["metadata", "annotations"]);
@@ -54,7 +65,7 @@ pub(crate) fn classify(
     if let Some(finished) = find_end(review, &change, accounts) {
         return Some(finished);
     }
-    let is_controller = review.user() == accounts.controller;
+    let is_controller = accounts.is_controller(review);
     let starts = starts_sync(&change);
     let (whole_old, whole_new) = (change.old.clone(), change.new.clone());
     if starts {
@@ -71,22 +82,82 @@ pub(crate) fn classify(
         // Stopping a sync needs no approval.
         set(&mut change.old, PHASE, "Terminating".into());
     }
+    if has_tolerances && stops_automatic_sync(&change) {
+        for application in [&mut change.old, &mut change.new] {
+            remove(application, AUTOMATED);
+            remove_if_empty(application, &AUTOMATED[..2]);
+        }
+    }
     let rest = match review.operation {
         Operation::Create => describe_new_object(review, change),
         _ => update::describe(change),
     };
     let change = Change { old: whole_old, new: whole_new, ..rest };
-    if !starts || (is_controller && change.actions.is_empty() && is_self_heal(&change, &operation)) {
+    if has_tolerances && !starts && review.user() == accounts.set_controller && waits_for_sync(&change) {
+        return Some(Classified::Exempt);
+    }
+    let is_dry_run = has_tolerances && operation["sync"]["dryRun"] == true;
+    if !starts || (change.actions.is_empty() && (is_dry_run || (is_controller && is_self_heal(&change, &operation)))) {
         return Some(change.finish());
     }
     let started_by = operation["initiatedBy"]["username"].as_str().filter(|_| review.user() == accounts.server);
-    Some(describe_sync(change, operation.clone(), started_by))
+    Some(describe_sync(change, operation.clone(), started_by, is_controller))
+}
+
+/// Returns `None` unless the controller makes an object a hook. Argo CD lists no hook before it has run, so the sync
+/// didn't count its namespace.
+pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdAccounts) -> Option<Classified> {
+    let events = |object: &Value| {
+        let lists =
+            ["argocd.argoproj.io/hook", "helm.sh/hook"].map(|key| object["metadata"]["annotations"][key].as_str());
+        lists.into_iter().flatten().next().map(str::to_lowercase)
+    };
+    let is_asked = change.has_tolerances && !review.dry_run && accounts.is_controller(review) && !starts_sync(change);
+    let events = events(&change.new).filter(|_| is_asked && events(&change.old).is_none())?;
+    if events.split(',').all(|event| event.trim().ends_with("delete")) {
+        let described = match review.operation {
+            Operation::Create => describe_new_object(review, change.clone()),
+            _ => update::describe(change.clone()),
+        };
+        return Some(Change { tool: Some(Tool::DeletionHook), ..described }.finish());
+    }
+    let name = match text(&change.new, &["metadata", "annotations", "argocd.argoproj.io/tracking-id"]).split_once(':') {
+        Some((name, _)) => name,
+        None => text(&change.new, &["metadata", "labels", "app.kubernetes.io/instance"]),
+    };
+    let (namespace, name) = name.split_once('_').unwrap_or((&accounts.namespace, name));
+    let tool = Some(Tool::SyncHook { application: object_key("argoproj.io", "applications", namespace, name) });
+    Some(Change { tool, ..change.clone() }.with_action(Action::ClusterSync))
+}
+
+fn stops_automatic_sync(change: &Change) -> bool {
+    let is_on = |application: &Value| {
+        let automated = get(application, AUTOMATED);
+        automated.is_object() && automated["enabled"] != false
+    };
+    is_on(&change.old) && !is_on(&change.new)
+}
+
+/// Whether an edit takes effect only through a sync that the gate is asked about. Healing would follow a new destination or
+/// sync policy, and apply what Argo CD was told to ignore.
+fn waits_for_sync(change: &Change) -> bool {
+    let keeps = |path: &[&str]| get(&change.old, path) == get(&change.new, path);
+    match change.operation {
+        Operation::Create => {
+            items(&change.new, &["status", "history"]).is_empty() && !has_result(&change.new["status"]["sync"])
+        }
+        _ => {
+            ["destination", "ignoreDifferences", "syncPolicy"].into_iter().all(|key| keeps(&["spec", key]))
+                && keeps(&["status"])
+                && change.actions.iter().eq([&Action::ManifestApply])
+        }
+    }
 }
 
 /// Returns the end of a sync, if the controller removes an Application's operation.
 pub(crate) fn find_end(review: &Review, change: &Change, accounts: &ArgoCdAccounts) -> Option<Classified> {
     let is_removed = change.new["operation"].is_null() && !change.old["operation"].is_null();
-    (is_removed && review.user() == accounts.controller).then(|| Classified::Finished {
+    (is_removed && accounts.is_controller(review)).then(|| Classified::Finished {
         object: change.object.clone(),
         succeeded: text(&change.new, PHASE) == "Succeeded",
     })
@@ -96,7 +167,7 @@ pub(crate) fn starts_sync(change: &Change) -> bool {
     !change.new["operation"].is_null() && change.new["operation"] != change.old["operation"]
 }
 
-fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&str>) -> Classified {
+fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&str>, is_automatic: bool) -> Classified {
     let spec = change.new["spec"].clone();
     change.obstacle = if !operation["sync"]["manifests"].is_null() {
         Some(Obstacle::LocalManifests)
@@ -104,14 +175,23 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
         (operation["retry"]["refresh"] == true || !is_pinned(&operation["sync"], &spec))
             .then_some(Obstacle::UnpinnedRevision)
     };
-    change.tool = Some(Tool::ArgoCd(Sync { started_by: started_by.map(str::to_owned) }));
+    let (started_by, revision) = (started_by.map(str::to_owned), Some(digest(revisions(&operation["sync"]).into())));
+    let was_compared = was_compared(&change);
+    let was_denied = revisions(&change.old["status"]["sync"]) == revisions(&operation["sync"])
+        && items(&change.old, &["status", "conditions"]).iter().any(|condition| condition["type"] == "SyncError");
+    let is_premature = is_automatic && !was_compared && !was_denied;
+    change.tool = Some(Tool::ArgoCd(Sync { started_by, revision, was_compared, is_automatic, is_premature }));
     // Nothing marks a rollback, but it returns to an earlier entry of the history.
     let history = items(&change.old, &["status", "history"]);
     let position = history.iter().rposition(repeats(&operation["sync"], &spec));
     let action =
         if position.is_some_and(|at| at + 1 < history.len()) { Action::ClusterRollback } else { Action::ClusterSync };
-    // The start of the last sync makes an approval good for one more.
-    set(&mut change.before, STARTED_AT, get(&change.old, STARTED_AT).clone());
+    // The last sync makes an approval good for one more. A dry run has a start, too, but no entry in the history.
+    let last = match change.has_tolerances {
+        true => history.last().map_or(Value::Null, |entry| entry["deployedAt"].clone()),
+        false => get(&change.old, STARTED_AT).clone(),
+    };
+    set(&mut change.before, if change.has_tolerances { &["status", "lastDeployedAt"] } else { STARTED_AT }, last);
     remove(&mut operation, &["initiatedBy"]);
     set(&mut change.after, &["operation"], operation);
     set(&mut change.after, &["spec"], spec);
@@ -133,9 +213,14 @@ pub(crate) fn further_namespaces(change: &Change) -> Option<Vec<&str>> {
     }
     // Other edits take effect through a later sync.
     let reaches_objects = starts_sync(change) || change.operation == Operation::Delete;
-    let objects = items(old, &["resources"]).iter().filter(|_| reaches_objects);
+    let objects = items(old, &["resources"]).iter().chain(last_hooks(change)).filter(|_| reaches_objects);
     let key = |object: &Value| if object["kind"] == "Namespace" { "name" } else { "namespace" };
     Some(objects.map(|object| text(object, &[key(object)])).collect())
+}
+
+/// Returns the hooks that the last sync ran, or tried to.
+pub(crate) fn last_hooks(change: &Change) -> impl Iterator<Item = &Value> {
+    items(&change.old, LAST_SYNCED).iter().filter(|object| !text(object, &["hookType"]).is_empty())
 }
 
 fn has_result(comparison: &Value) -> bool {
@@ -143,7 +228,7 @@ fn has_result(comparison: &Value) -> bool {
 }
 
 /// Whether the status lists the objects of exactly the revisions and sources that the sync applies.
-fn was_compared(change: &Change) -> bool {
+pub(crate) fn was_compared(change: &Change) -> bool {
     let (compared, sync, spec) = (&change.old["status"]["sync"], &change.new["operation"]["sync"], &change.new["spec"]);
     has_result(compared)
         && is_pinned(sync, spec)
@@ -153,11 +238,21 @@ fn was_compared(change: &Change) -> bool {
         && compared["comparedTo"]["destination"] == spec["destination"]
 }
 
-/// Whether the controller only restores the revision that it last synced.
+/// Whether the controller only restores the revision that it last synced, or one at which the Application was in sync.
+/// Without a count of attempts that is a whole sync, which would run hooks that the comparison leaves out. It
+/// would apply ignored fields, too.
 fn is_self_heal(change: &Change, operation: &Value) -> bool {
     let last = items(&change.old, &["status", "history"]).last();
     let attempts = operation["sync"]["autoHealAttemptsCount"].as_u64().unwrap_or_default();
-    attempts > 0 && last.is_some_and(repeats(&operation["sync"], &change.new["spec"]))
+    let compared = &change.old["status"]["sync"];
+    let was_in_sync = last.is_some()
+        && compared["status"] == "Synced"
+        && was_compared(change)
+        && compared["comparedTo"]["ignoreDifferences"] == change.new["spec"]["ignoreDifferences"]
+        && (items(&change.new, &["spec", "ignoreDifferences"]).is_empty()
+            || items(operation, &["sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into()));
+    (attempts > 0 && last.is_some_and(repeats(&operation["sync"], &change.new["spec"])))
+        || (change.has_tolerances && was_in_sync && (attempts > 0 || last_hooks(change).next().is_none()))
 }
 
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.
@@ -166,7 +261,7 @@ fn repeats<'a>(sync: &'a Value, spec: &'a Value) -> impl Fn(&Value) -> bool + 'a
     move |entry| synced == revisions(entry) && sources == one_or_many(entry, "source", "sources")
 }
 
-fn sources<'a>(sync: &'a Value, spec: &'a Value) -> &'a [Value] {
+pub(crate) fn sources<'a>(sync: &'a Value, spec: &'a Value) -> &'a [Value] {
     match one_or_many(sync, "source", "sources") {
         [] => one_or_many(spec, "source", "sources"),
         own => own,
@@ -174,11 +269,11 @@ fn sources<'a>(sync: &'a Value, spec: &'a Value) -> &'a [Value] {
 }
 
 /// Returns the revision of each source of a sync or of an entry of the history.
-fn revisions(sync: &Value) -> Vec<&str> {
+pub(crate) fn revisions(sync: &Value) -> Vec<&str> {
     one_or_many(sync, "revision", "revisions").iter().map(|revision| revision.as_str().unwrap_or_default()).collect()
 }
 
-fn one_or_many<'a>(parent: &'a Value, one: &str, many: &str) -> &'a [Value] {
+pub(crate) fn one_or_many<'a>(parent: &'a Value, one: &str, many: &str) -> &'a [Value] {
     match (items(parent, &[many]), parent.get(one)) {
         ([], Some(one)) => std::slice::from_ref(one),
         (many, _) => many,

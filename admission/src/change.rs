@@ -1,5 +1,6 @@
 //! What a review would do to a cluster.
 
+use crate::json::digest;
 use crate::release::Release;
 use crate::review::{Operation, Review};
 use governance::{Action, Digest};
@@ -49,9 +50,13 @@ pub struct Change {
     /// Why no approval can cover the change. It still passes if nothing protects it.
     pub obstacle: Option<Obstacle>,
     pub tool: Option<Tool>,
+    /// Whether the gate's tolerances apply to the change.
+    pub(crate) has_tolerances: bool,
     /// The whole cleaned objects with their generated values, for comparing with a manifest.
     pub(crate) old: Value,
     pub(crate) new: Value,
+    /// The `uid` that a new object gets. It differs between tries.
+    pub(crate) new_uid: String,
 }
 
 /// How often an approved change can pass. One command can send several reviews.
@@ -112,8 +117,12 @@ impl Obstacle {
 impl ObjectRef {
     /// Identifies the object across the calls of one command, during which it can be created.
     pub fn key(&self) -> Digest {
-        Digest::compute(json!([self.group, self.resource, self.namespace, self.name]).to_string())
+        object_key(&self.group, &self.resource, &self.namespace, &self.name)
     }
+}
+
+pub(crate) fn object_key(group: &str, resource: &str, namespace: &str, name: &str) -> Digest {
+    Digest::compute(json!([group, resource, namespace, name]).to_string())
 }
 
 /// A tool whose one change leads to further calls.
@@ -121,6 +130,12 @@ impl ObjectRef {
 pub enum Tool {
     Helm(Release),
     ArgoCd(Sync),
+    /// Argo CD's controller writes a hook of the Application with this [key](ObjectRef::key).
+    SyncHook {
+        application: Digest,
+    },
+    /// The controller writes a hook for an Application's deletion. No sync covers it, so it needs its own approval.
+    DeletionHook,
     /// `kubectl debug` attaches to this container next.
     Debug {
         pod: String,
@@ -128,10 +143,17 @@ pub enum Tool {
     },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sync {
     /// The person who started it in Argo CD. `None` unless Argo CD's server names one.
     pub started_by: Option<String>,
+    /// A digest of the revisions that it applies.
+    pub revision: Option<Digest>,
+    /// Whether Argo CD has listed the objects of these revisions.
+    pub was_compared: bool,
+    pub is_automatic: bool,
+    /// Whether it's the first try of an automatic sync, which the controller sends before it stores that list.
+    pub is_premature: bool,
 }
 
 impl Change {
@@ -157,16 +179,15 @@ impl Change {
             is_dry_run: review.dry_run,
             obstacle: None,
             tool: None,
+            has_tolerances: false,
             old,
             new,
+            new_uid: review.object["metadata"]["uid"].as_str().unwrap_or_default().to_owned(),
         }
     }
 
     pub fn digest(&self) -> Digest {
-        let mut covered = json!([self.operation, self.object, self.before, self.after]);
-        // Not canonical JSON, which rounds large integers.
-        covered.sort_all_objects();
-        Digest::compute(covered.to_string())
+        digest(json!([self.operation, self.object, self.before, self.after]))
     }
 
     /// Returns the key of the attach that `kubectl debug` sends after this change.
@@ -181,6 +202,10 @@ impl Change {
         let is_attach = self.is("", "pods") && subresource == "attach";
         let container = self.after["container"].as_str().filter(|_| is_attach);
         [self.digest()].into_iter().chain(container.map(|container| attach_key(namespace, name, container))).collect()
+    }
+
+    pub fn is_application(&self) -> bool {
+        self.is("argoproj.io", "applications")
     }
 
     pub(crate) fn is(&self, group: &str, resource: &str) -> bool {

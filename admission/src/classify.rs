@@ -7,6 +7,7 @@ use crate::create::describe_new_object;
 use crate::json::remove;
 use crate::memory::Allowance;
 use crate::review::{Operation, Review};
+use crate::routine::is_routine;
 use crate::secrets::SecretKey;
 use crate::{helm, update};
 use governance::Action;
@@ -18,14 +19,19 @@ pub struct Context<'a> {
     pub secret_key: &'a SecretKey,
     pub argocd: &'a ArgoCdAccounts,
     pub allowance: &'a Allowance,
+    pub has_tolerances: bool,
 }
 
 pub fn classify(review: &Review, context: Context<'_>) -> Classified {
-    if is_exempt(review) {
+    if is_exempt(review) || (context.has_tolerances && is_routine(review)) {
         return Classified::Exempt;
     }
-    let key = context.secret_key;
-    let change = Change::start(review, clean(&review.old_object, key), clean(&review.object, key));
+    let (key, has_tolerances) = (context.secret_key, context.has_tolerances);
+    let change =
+        Change { has_tolerances, ..Change::start(review, clean(&review.old_object, key), clean(&review.object, key)) };
+    if let Some(hook) = argocd::classify_hook(review, &change, context.argocd) {
+        return hook;
+    }
     if let Some(classified) = helm::classify(review, &change, key, context.allowance)
         .or_else(|| argocd::classify(review, &change, context.argocd, key))
     {
@@ -46,12 +52,23 @@ pub fn classify(review: &Review, context: Context<'_>) -> Classified {
 }
 
 /// Classifies a review from [`Review::parse_outline`]. The change has every action that its content could give it.
-pub fn classify_unread(review: &Review, accounts: &ArgoCdAccounts, obstacle: Obstacle) -> Classified {
+pub fn classify_unread(
+    review: &Review,
+    accounts: &ArgoCdAccounts,
+    has_tolerances: bool,
+    obstacle: Obstacle,
+) -> Classified {
     if is_exempt(review) {
         return Classified::Exempt;
     }
     let mut change = Change::start(review, review.old_object.clone(), review.object.clone());
     change.obstacle = Some(obstacle);
+    // Of the controller's other writes, the cluster sends only hooks.
+    let is_write = matches!(review.operation, Operation::Create | Operation::Update);
+    if has_tolerances && is_write && accounts.is_controller(review) && !change.is_application() {
+        return Change { tool: Some(Tool::SyncHook { application: change.object.key() }), ..change }
+            .with_action(Action::ClusterSync);
+    }
     match review.operation {
         Operation::Delete => return change.with_action(Action::ResourceDelete),
         Operation::Connect => return Change { is_dry_run: false, ..change }.with_action(Action::CommandExecute),
@@ -70,7 +87,7 @@ pub fn classify_unread(review: &Review, accounts: &ArgoCdAccounts, obstacle: Obs
             }
             if argocd::starts_sync(&change) {
                 change.actions.extend([Action::ClusterSync, Action::ClusterRollback]);
-                change.tool = Some(Tool::ArgoCd(Sync { started_by: None }));
+                change.tool = Some(Tool::ArgoCd(Sync::default()));
             }
         }
         _ => {}

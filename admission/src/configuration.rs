@@ -1,18 +1,21 @@
 //! Writes the ValidatingWebhookConfiguration that makes a cluster ask its gate.
 
+use crate::routine::IS_ROUTINE;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use governance::gate::is_guarded;
+use governance::ids::ClusterId;
 use governance::resources::{GateMode, GateSettings};
-use governance::{Digest, FieldErrors};
+use governance::{Digest, Facts, FieldErrors};
 use serde_json::{Value, json};
 use url::Url;
 
 /// The path of all gates, below the server's URL. A key and a revision follow.
 pub const PATH: &str = "/api/admission";
 
-const ENFORCING_TIMEOUT_SECONDS: u8 = 10;
-/// A gate that only observes must not use up a caller's own time limit if it hangs.
-const OBSERVING_TIMEOUT_SECONDS: u8 = 2;
+const TIMEOUT_SECONDS: u8 = 10;
+/// A gate that has nothing to deny must not use up a caller's own time limit if it hangs.
+const SHORT_TIMEOUT_SECONDS: u8 = 2;
 
 const MAX_CERTIFICATE_BYTES: usize = 256 << 10;
 const CERTIFICATE_START: &str = "-----BEGIN CERTIFICATE-----";
@@ -27,6 +30,36 @@ const CHANGES_OPERATION: &str = "has(object.operation) \
     : (oldObject != null && has(oldObject.operation))";
 
 const HEALS: &str = "has(object.operation.sync) && has(object.operation.sync.autoHealAttemptsCount)";
+
+/// After a dry run of a new commit, the controller takes that commit for synced, and heals towards it.
+const REPEATS_LAST_SYNC: &str = "oldObject != null && size(oldObject.?status.?history.orValue([])) > 0 \
+    && [oldObject.status.history[size(oldObject.status.history) - 1]].all(last, \
+    last.?revision == object.operation.sync.?revision && last.?revisions == object.operation.sync.?revisions \
+    && (has(object.spec.sources) ? last.?sources == object.spec.?sources : last.?source == object.spec.?source))";
+
+/// After a commit that changed none of its objects, Argo CD heals an Application with an ordinary sync.
+const RESTORES: &str = "oldObject != null && oldObject.?status.?sync.?status == optional.of('Synced') \
+    && oldObject.status.sync.?revision == object.operation.?sync.?revision \
+    && oldObject.status.sync.?revisions == object.operation.?sync.?revisions \
+    && size(oldObject.status.?history.orValue([])) > 0 \
+    && (size(object.spec.?ignoreDifferences.orValue([])) == 0 \
+    || 'RespectIgnoreDifferences=true' in object.operation.?sync.?syncOptions.orValue([])) \
+    && [has(object.spec.sources) ? 'sources' : 'source', 'destination', 'ignoreDifferences'].all(key, \
+    oldObject.status.sync.?comparedTo[?key] == object.spec[?key])";
+
+/// An Application reaches other namespaces and clusters.
+const IS_APPLICATION: &str = "request.resource.group == 'argoproj.io' && request.resource.resource == 'applications'";
+
+/// Helm's last updates of a release's Secrets. If they fail, the release stays pending and blocks the next one.
+const ENDS_RELEASE: &str = "request.operation == 'UPDATE' && request.resource.group == '' \
+    && request.resource.resource == 'secrets' && request.name.startsWith('sh.helm.release.v1.') \
+    && (oldObject.metadata.?labels.?status.orValue('').startsWith('pending-') \
+    ? object.metadata.?labels.?status.orValue('') in ['deployed', 'failed'] \
+    : oldObject.metadata.?labels.?status.orValue('') in ['deployed', 'failed'] \
+    && object.metadata.?labels.?status.orValue('') == 'superseded')";
+
+/// The length of the part of a revision that stands for the settings. The rest stands for the guarded namespaces.
+const SETTINGS_REVISION_CHARS: usize = 8;
 
 /// The place at which a cluster's API server reaches Countersign.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,14 +89,75 @@ impl Endpoint {
             parsed.map(|url| url.as_str().trim_end_matches('/').trim_end_matches(PATH).to_owned()).unwrap_or_default();
         errors.or(Self { url, ca_certificate: pem })
     }
+}
 
-    /// Returns the configuration as YAML. `key` is the part of the URL that identifies the gate.
-    pub fn configuration(&self, settings: &GateSettings, key: &str, revision: &str) -> String {
-        let mut client = json!({ "url": format!("{}{PATH}/{key}/{revision}", self.url) });
-        if !self.ca_certificate.is_empty() {
-            client["caBundle"] = STANDARD.encode(format!("{}\n", self.ca_certificate)).into();
+/// Whether the text has a certificate, and each is complete.
+fn has_certificates(pem: &str) -> bool {
+    let is_complete = |block: &str| {
+        let body = block.split_once("-----END CERTIFICATE-----").map(|(body, _)| body.replace('\n', ""));
+        body.and_then(|body| STANDARD.decode(body).ok()).is_some_and(|bytes| bytes.starts_with(&[0x30]))
+    };
+    pem.contains(CERTIFICATE_START) && pem.split(CERTIFICATE_START).skip(1).all(is_complete)
+}
+
+/// The webhooks for a gate's settings, and for what is protected in its cluster.
+#[derive(Clone, Debug)]
+pub struct Configuration<'a> {
+    settings: &'a GateSettings,
+    /// A CEL expression for the calls that fail closed. `None` if all webhooks of the gate fail in the same way.
+    is_guarded: Option<String>,
+}
+
+/// The reason why a cluster must be connected again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outdated {
+    /// The settings or the key have changed.
+    Settings,
+    /// Other namespaces are protected now, so an outage would stop the wrong changes.
+    Guarded,
+}
+
+impl<'a> Configuration<'a> {
+    pub fn new(settings: &'a GateSettings, cluster: ClusterId, facts: &Facts) -> Self {
+        let describe = || {
+            let is_guarded = |namespace: &str| is_guarded(facts, &facts.directory.namespace_target(cluster, namespace));
+            let elsewhere = is_guarded("");
+            let others = Vec::from_iter(settings.namespaces.keys().filter(|name| is_guarded(name) != elsewhere));
+            let negation = if elsewhere { "!" } else { "" };
+            format!(
+                "({IS_APPLICATION}) || {negation}(has(request.namespace) && request.namespace in {})",
+                json!(others)
+            )
+        };
+        Self { settings, is_guarded: (settings.has_tolerances() && settings.mode == GateMode::Enforce).then(describe) }
+    }
+
+    /// Returns a short hash of all that the configuration takes from Countersign. The cluster sends it with each call,
+    /// so the gate can tell when the configuration is outdated.
+    pub fn revision(&self, key: &str) -> String {
+        let short = |value: Value| {
+            let digest = Digest::compute(value.to_string()).to_string();
+            digest[digest.len() - SETTINGS_REVISION_CHARS..].to_owned()
+        };
+        let anywhere = self.is_guarded.as_ref().map(|_| "true");
+        let settings = short(json!([webhooks(self.settings, anywhere), self.settings.require_token, key]));
+        settings + &self.is_guarded.as_ref().map(|guarded| short(json!(guarded))).unwrap_or_default()
+    }
+
+    /// Says whether a call with this revision came through another configuration.
+    pub fn compare(&self, key: &str, revision: &str) -> Option<Outdated> {
+        let own = self.revision(key);
+        let has_settings = revision.starts_with(&own[..SETTINGS_REVISION_CHARS]);
+        (revision != own).then_some(if has_settings { Outdated::Guarded } else { Outdated::Settings })
+    }
+
+    /// Returns the configuration as YAML. `url_key` is the part of the URL that identifies the gate.
+    pub fn to_yaml(&self, endpoint: &Endpoint, key: &str, url_key: &str) -> String {
+        let mut client = json!({ "url": format!("{}{PATH}/{url_key}/{}", endpoint.url, self.revision(key)) });
+        if !endpoint.ca_certificate.is_empty() {
+            client["caBundle"] = STANDARD.encode(format!("{}\n", endpoint.ca_certificate)).into();
         }
-        let mut webhooks = webhooks(settings);
+        let mut webhooks = webhooks(self.settings, self.is_guarded.as_deref());
         for webhook in &mut webhooks {
             webhook["clientConfig"] = client.clone();
         }
@@ -78,34 +172,45 @@ impl Endpoint {
     }
 }
 
-/// Whether the text has a certificate, and each is complete.
-fn has_certificates(pem: &str) -> bool {
-    let is_complete = |block: &str| {
-        let body = block.split_once("-----END CERTIFICATE-----").map(|(body, _)| body.replace('\n', ""));
-        body.and_then(|body| STANDARD.decode(body).ok()).is_some_and(|bytes| bytes.starts_with(&[0x30]))
-    };
-    pem.contains(CERTIFICATE_START) && pem.split(CERTIFICATE_START).skip(1).all(is_complete)
+/// What the API server does if the gate doesn't answer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Failure {
+    Deny,
+    /// Lets the change pass after the whole time-out, so that a slow answer still counts.
+    Pass,
+    PassSoon,
 }
 
-/// Returns a short hash of all that the configuration takes from the gate. The cluster sends it with each call, so
-/// the gate can tell when the configuration is outdated.
-pub fn revision(settings: &GateSettings, key: &str) -> String {
-    let digest = Digest::compute(json!([webhooks(settings), settings.require_token, key]).to_string()).to_string();
-    digest[digest.len() - 8..].to_owned()
-}
-
-fn webhooks(settings: &GateSettings) -> Vec<Value> {
+fn webhooks(settings: &GateSettings, is_guarded: Option<&str>) -> Vec<Value> {
     let is_trusted = format!(
         "{} || (has(request.userInfo.groups) && request.userInfo.groups.exists(name, {}))",
         is_listed("request.userInfo.username", settings.all_trusted_users()),
         is_listed("name", settings.all_trusted_groups()),
     );
-    let enforces = settings.mode == GateMode::Enforce;
+    let is_controller =
+        format!("request.userInfo.username == {}", json!(settings.argocd_account("argocd-application-controller")));
+    let (has_argocd, has_tolerances) = (!settings.argocd_namespace.is_empty(), settings.has_tolerances());
+    let mut untrusted = vec![("not-trusted", format!("!({is_trusted})")), ("is-change", IS_CHANGE.to_owned())];
+    if has_tolerances && has_argocd {
+        let (is_hook, was_hook) = (is_hook("object"), is_hook("oldObject"));
+        untrusted[0].1 = format!("!({is_trusted}) || ({is_controller} && {is_hook} && !{was_hook})");
+    }
+    untrusted.extend(has_tolerances.then(|| ("not-routine", format!("!({IS_ROUTINE})"))));
     // `*` alone would miss scale, exec and tokens.
     let everything = json!({ "apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*/*"], "operations": ["*"] });
-    let untrusted = [("not-trusted", format!("!({is_trusted})")), ("is-change", IS_CHANGE.to_owned())];
-    let mut webhooks = vec![webhook("changes", &everything, &untrusted, enforces, settings)];
-    if !settings.argocd_namespace.is_empty() {
+    let for_untrusted = |name, condition: Option<String>, failure| {
+        let conditions = Vec::from_iter(untrusted.iter().cloned().chain(condition.map(|condition| (name, condition))));
+        webhook(name, &everything, &conditions, failure, settings)
+    };
+    let mut webhooks = match is_guarded {
+        None => vec![for_untrusted("changes", None, Failure::Deny)],
+        Some(is_guarded) => vec![
+            for_untrusted("changes", Some(format!("({is_guarded}) && !({ENDS_RELEASE})")), Failure::Deny),
+            for_untrusted("release-ends", Some(format!("({is_guarded}) && {ENDS_RELEASE}")), Failure::Pass),
+            for_untrusted("unprotected", Some(format!("!({is_guarded})")), Failure::PassSoon),
+        ],
+    };
+    if has_argocd {
         // The controller's other writes are trusted, but it starts automatic syncs and reports the end of all.
         let applications = json!({
             "apiGroups": ["argoproj.io"],
@@ -113,22 +218,24 @@ fn webhooks(settings: &GateSettings) -> Vec<Value> {
             "resources": ["applications"],
             "operations": ["CREATE", "UPDATE"],
         });
-        let controller = json!(settings.argocd_account("argocd-application-controller"));
-        let is_upkeep = format!("request.userInfo.username == {controller} && (!has(object.operation) || ({HEALS}))");
+        let heals =
+            if has_tolerances { format!("({HEALS} && {REPEATS_LAST_SYNC}) || ({RESTORES})") } else { HEALS.to_owned() };
+        let is_upkeep = format!("{is_controller} && (!has(object.operation) || ({heals}))");
         let conditions = |name, expression: String| {
             [("trusted", is_trusted.clone()), ("changes-operation", CHANGES_OPERATION.to_owned()), (name, expression)]
         };
-        webhooks.push(webhook(
-            "syncs",
-            &applications,
-            &conditions("not-upkeep", format!("!({is_upkeep})")),
-            enforces,
-            settings,
-        ));
+        let syncs = conditions("not-upkeep", format!("!({is_upkeep})"));
+        webhooks.push(webhook("syncs", &applications, &syncs, Failure::Deny, settings));
         // Ending a sync and self-healing must work while Countersign is down.
-        webhooks.push(webhook("upkeep", &applications, &conditions("upkeep", is_upkeep), false, settings));
+        webhooks.push(webhook("upkeep", &applications, &conditions("upkeep", is_upkeep), Failure::Pass, settings));
     }
     webhooks
+}
+
+/// Returns a CEL expression that tests whether an object is a hook of Argo CD.
+fn is_hook(object: &str) -> String {
+    let annotations = format!("{object}.?metadata.?annotations.orValue({{}})");
+    format!("({object} != null && ['argocd.argoproj.io/hook', 'helm.sh/hook'].exists(key, key in {annotations}))")
 }
 
 /// Returns a CEL expression that tests whether `subject` is one of the names, or matches one of the patterns.
@@ -152,18 +259,19 @@ fn webhook(
     name: &str,
     rule: &Value,
     conditions: &[(&str, String)],
-    fails_closed: bool,
+    failure: Failure,
     settings: &GateSettings,
 ) -> Value {
+    let failure = if settings.mode == GateMode::Enforce { failure } else { Failure::PassSoon };
     let conditions = conditions.iter().map(|(name, expression)| json!({ "name": name, "expression": expression }));
     let exempt =
         json!({ "key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": settings.exempt_namespaces });
     json!({
         "name": format!("{name}.gate.countersign"),
         "admissionReviewVersions": ["v1"],
-        "failurePolicy": if fails_closed { "Fail" } else { "Ignore" },
+        "failurePolicy": if failure == Failure::Deny { "Fail" } else { "Ignore" },
         "sideEffects": "NoneOnDryRun",
-        "timeoutSeconds": if settings.mode == GateMode::Enforce { ENFORCING_TIMEOUT_SECONDS } else { OBSERVING_TIMEOUT_SECONDS },
+        "timeoutSeconds": if failure == Failure::PassSoon { SHORT_TIMEOUT_SECONDS } else { TIMEOUT_SECONDS },
         "rules": [rule],
         "matchConditions": Vec::from_iter(conditions),
         "namespaceSelector": { "matchExpressions": Vec::from_iter((!settings.exempt_namespaces.is_empty()).then_some(exempt)) },

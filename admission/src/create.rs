@@ -1,7 +1,7 @@
 //! Describes the creation of an object.
 
 use crate::change::{Change, Reuse, Tool};
-use crate::json::{get, items, set, text};
+use crate::json::{MASK, get, items, set, text};
 use crate::review::Review;
 use crate::{generated, update};
 use governance::Action;
@@ -15,7 +15,11 @@ pub(crate) fn describe_new_object(review: &Review, mut change: Change) -> Change
         let container = items(&change.new, &["spec", "containers"]).first().map_or("", |first| text(first, &["name"]));
         change.tool = Some(Tool::Debug { pod: change.object.name.clone(), container: container.to_owned() });
     }
-    if let Some(name) = debugger.or_else(|| generated::mask_generated_name(&change.new)) {
+    let with_uuid = generated::name_uuid(&change).map(str::to_owned).map(|uuid| {
+        generated::mask_uuid(&mut change.after, &uuid);
+        change.object.name.replace(&uuid, MASK)
+    });
+    if let Some(name) = debugger.or_else(|| generated::mask_generated_name(&change.new)).or(with_uuid) {
         set(&mut change.after, &["metadata", "name"], name.as_str().into());
         (change.object.name, change.reuse) = (name, Reuse::Once);
     }

@@ -1,7 +1,7 @@
 //! Writes changes as the YAML that approvers read: the old and the new version of each object.
 
 use crate::change::{Change, Tool};
-use crate::json::{get, remove, set, text};
+use crate::json::{differing_paths, get, items, remove, set, text};
 use crate::manifest::Manifest;
 use crate::release::Release;
 use crate::review::Operation;
@@ -50,6 +50,22 @@ impl Change {
         one_line(&title, MAX_TITLE_CHARS)
     }
 
+    /// Describes the change for a list of those that passed: its title, and its command or changed fields.
+    pub fn passed_text(&self) -> String {
+        let details = match self.operation {
+            Operation::Connect => {
+                Vec::from_iter(items(&self.after, &["command"]).iter().filter_map(Value::as_str)).join(" ")
+            }
+            Operation::Update if self.release().is_none() => differing_paths(&self.before, &self.after).join(", "),
+            _ => String::new(),
+        };
+        if details.is_empty() {
+            self.title()
+        } else {
+            t!(titles.passed, title = self.title(), details = one_line(&details, 500))
+        }
+    }
+
     fn release_title(&self, release: &Release) -> String {
         let name = one_line(&format!("{}/{}", release.namespace, release.name), MAX_TITLE_CHARS);
         match release.revision {
@@ -61,7 +77,7 @@ impl Change {
     }
 
     /// Returns the kind of the object itself. The review of a subresource has a kind such as `Scale`.
-    fn object_kind(&self) -> &str {
+    pub(crate) fn object_kind(&self) -> &str {
         match self.object.resource.as_str() {
             _ if self.object.subresource.is_empty() => &self.kind,
             "pods" => "Pod",
@@ -148,7 +164,9 @@ impl Release {
             (t!(titles.helm_hook), &self.hooks, current.map_or(&none, |current| &current.hooks)),
         ];
         for (comment, new, old) in parts {
-            for (old, new) in old.pair_with(new) {
+            for (position, (old, new)) in old.pair_with(new).into_iter().enumerate() {
+                let changed_since = self.undone.get(&position).filter(|_| comment.is_empty());
+                let old = changed_since.or(old).filter(|old| !old.is_null());
                 let (old, new) = render(comment, old.cloned(), new.cloned());
                 before.push_str(&old);
                 after.push_str(&new);

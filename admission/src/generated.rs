@@ -2,11 +2,11 @@
 //! masked, because a mask lets any value of that form pass.
 
 use crate::change::Change;
-use crate::json::{get_mut, items, items_mut, text};
-use serde_json::Value;
+use crate::json::{MASK, get, get_mut, items, items_mut, mask, text};
+use chrono::DateTime;
+use serde_json::{Map, Value};
 use std::collections::HashSet;
 
-pub(crate) const MASK: &str = "*";
 pub(crate) const TOKEN_VOLUME_PREFIX: &str = "kube-api-access-";
 
 const SUFFIX_ALPHABET: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
@@ -42,13 +42,53 @@ pub(crate) fn mask_values(change: &Change, uid: &str) -> Value {
     } else if change.is("batch", "jobs") && old.is_null() {
         mask_job(&mut new, uid);
     }
+    if change.has_tolerances {
+        mask_tool_values(change, &mut new);
+    }
     new
 }
 
-fn mask(value: Option<&mut Value>) {
-    if let Some(value) = value {
-        *value = MASK.into();
+/// Masks the time of `flux reconcile`, and the container of `kubectl debug --copy-to`.
+fn mask_tool_values(change: &Change, new: &mut Value) {
+    for key in ["reconcile.fluxcd.io/requestedAt", "reconcile.fluxcd.io/forceAt", "reconcile.fluxcd.io/resetAt"] {
+        let path = ["metadata", "annotations", key];
+        let is_new_time =
+            get(new, &path) != get(&change.old, &path) && DateTime::parse_from_rfc3339(text(new, &path)).is_ok();
+        mask(get_mut(new, &path).filter(|_| is_new_time));
     }
+    if change.is("", "pods") && change.old.is_null() {
+        for container in items_mut(new, &["spec", "containers"]) {
+            if let Some(masked) = mask_name(text(container, &["name"]), "debugger-") {
+                container["name"] = masked.into();
+            }
+        }
+    }
+}
+
+/// Returns the UUID at the end of a new pod's name, as CI runners give them.
+pub(crate) fn name_uuid(change: &Change) -> Option<&str> {
+    let name = text(&change.new, &["metadata", "name"]);
+    let uuid = name.get(name.len().checked_sub(36)?..).filter(|_| change.has_tolerances && change.is("", "pods"))?;
+    let is_hex = |part: &str| part.bytes().all(|digit| digit.is_ascii_hexdigit());
+    (uuid.split('-').map(str::len).eq([8, 4, 4, 4, 12]) && uuid.split('-').all(is_hex)).then_some(uuid)
+}
+
+/// Masks a pod's UUID in its metadata and in its containers' names.
+pub(crate) fn mask_uuid(pod: &mut Value, uuid: &str) {
+    let replace = |value: &mut Value| {
+        if let Value::String(text) = value {
+            *text = text.replace(uuid, MASK);
+        }
+    };
+    get_mut(pod, &["metadata", "labels"])
+        .and_then(Value::as_object_mut)
+        .into_iter()
+        .flat_map(Map::values_mut)
+        .for_each(replace);
+    items_mut(pod, &["spec", "containers"])
+        .iter_mut()
+        .filter_map(|container| container.get_mut("name"))
+        .for_each(replace);
 }
 
 fn mask_service(old: &Value, new: &mut Value) {

@@ -3,10 +3,11 @@
 
 use crate::change::{Change, Classified, Obstacle, Tool};
 use crate::create::describe_new_object;
+use crate::hotfix::Hotfix;
 use crate::json::text;
 use crate::manifest::{Manifest, ManifestError};
 use crate::memory::{Allowance, parsed_bytes};
-use crate::release::{Release, superseded};
+use crate::release::{Release, ReleaseHistory, superseded};
 use crate::review::{Operation, RELEASE_PREFIX, Review};
 use crate::secrets::SecretKey;
 use base64::Engine;
@@ -15,6 +16,7 @@ use flate2::read::GzDecoder;
 use governance::Action;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::io::Read;
 
 pub(crate) fn is_release(change: &Change) -> bool {
@@ -73,6 +75,19 @@ fn outcome(old_status: &str, status: &str) -> Option<bool> {
 }
 
 impl Change {
+    /// Completes a release with what the gate knows of earlier ones: its new Secrets, and the changes that it undoes.
+    #[must_use]
+    pub fn with_history(mut self, history: &ReleaseHistory, hotfixes: &BTreeMap<String, Hotfix>) -> Self {
+        if let Some(Tool::Helm(release)) = &mut self.tool {
+            if self.has_tolerances {
+                release.generated = release.find_generated(history);
+            }
+            release.undone = release.find_undone(history, hotfixes);
+            self.after["release"] = json!(release.masked());
+        }
+        self
+    }
+
     /// Returns whether an unread release succeeded, if its labels say that it ends. Anyone can write those.
     pub fn claimed_outcome(&self) -> Option<bool> {
         let status = |secret| text(secret, &["metadata", "labels", "status"]);
@@ -139,5 +154,5 @@ fn read_release(secret: &Value, key: &SecretKey, allowance: &Allowance) -> Optio
     };
     let objects = parse(&manifest, max_bytes)?;
     let hooks = parse(&hooks.join("---\n"), max_bytes.saturating_sub(4 * objects.bytes()))?;
-    Some((Release { name, namespace, revision, objects, hooks, is_uninstall: false }, info.status))
+    Some((Release { name, namespace, revision, objects, hooks, ..Release::default() }, info.status))
 }

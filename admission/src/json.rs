@@ -1,7 +1,8 @@
 //! Access to JSON objects of unknown shape. Nothing here panics on another shape.
 
+use governance::Digest;
 use serde_json::{Map, Value};
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 pub(crate) fn get<'a>(value: &'a Value, path: &[&str]) -> &'a Value {
     path.iter().fold(value, |value, key| &value[key])
@@ -71,4 +72,41 @@ pub(crate) fn difference(old: &Value, new: &Value) -> Option<(Value, Value)> {
         }
     }
     (!before.is_empty() || !after.is_empty()).then(|| (before.into(), after.into()))
+}
+
+/// Hashes a value whatever the order of its keys. Canonical JSON would round large integers.
+pub(crate) fn digest(mut value: Value) -> Digest {
+    value.sort_all_objects();
+    Digest::compute(value.to_string())
+}
+
+/// Returns the paths at which two values differ. Positions in lists aren't part of a path.
+pub(crate) fn differing_paths(one: &Value, other: &Value) -> Vec<String> {
+    let below = |key: &str, path: String| if path.is_empty() { key.to_owned() } else { format!("{key}.{path}") };
+    match (one, other) {
+        _ if one == other => Vec::new(),
+        (Value::Object(_) | Value::Null, Value::Object(_) | Value::Null) => {
+            let keys: BTreeSet<&String> =
+                [one, other].into_iter().filter_map(Value::as_object).flat_map(Map::keys).collect();
+            let paths = |key: &String| {
+                Vec::from_iter(differing_paths(&one[key], &other[key]).into_iter().map(|path| below(key, path)))
+            };
+            Some(Vec::from_iter(keys.into_iter().flat_map(paths)))
+                .filter(|paths| !paths.is_empty())
+                .unwrap_or_else(|| vec![String::new()])
+        }
+        (Value::Array(one), Value::Array(other)) if one.len() == other.len() => {
+            one.iter().zip(other).flat_map(|(one, other)| differing_paths(one, other)).collect()
+        }
+        _ => vec![String::new()],
+    }
+}
+
+/// Stands for a generated value.
+pub(crate) const MASK: &str = "*";
+
+pub(crate) fn mask(value: Option<&mut Value>) {
+    if let Some(value) = value {
+        *value = MASK.into();
+    }
 }

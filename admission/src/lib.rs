@@ -5,7 +5,7 @@
 //! [`Release`] covers the changes that apply exactly its objects.
 //!
 //! A [`Proposal`] is what a request asks for: the actions, targets and difference of one or more changes. [`Usage`] says
-//! how often an approved change passes. [`Endpoint`] writes the configuration that makes Kubernetes ask.
+//! how often an approved change passes. A [`Configuration`] makes Kubernetes ask.
 //!
 //! No value of a Secret gets past [`classify`]: a [`SecretKey`] replaces each with a keyed hash.
 //!
@@ -26,6 +26,7 @@ mod create;
 mod documents;
 mod generated;
 mod helm;
+mod hotfix;
 mod json;
 mod manifest;
 mod memory;
@@ -33,16 +34,20 @@ mod outline;
 mod proposal;
 mod release;
 mod review;
+mod routine;
 mod secrets;
+mod sync_notes;
+mod undo;
 mod update;
 mod usage;
 
 pub use argocd::ArgoCdAccounts;
 pub use change::{Change, Classified, ObjectRef, Obstacle, Reuse, Sync, Tool};
 pub use classify::{Context, classify, classify_unread};
-pub use configuration::{Endpoint, PATH, revision};
+pub use configuration::{Configuration, Endpoint, Outdated, PATH};
 pub use coverage::Coverage;
-pub use manifest::{Manifest, ManifestError};
+pub use hotfix::Hotfix;
+pub use manifest::{Difference, Manifest, ManifestError};
 pub use memory::{Allowance, parsed_bytes, review_bytes, yaml_bytes};
 pub use proposal::Proposal;
 pub use release::{Release, ReleaseHistory};

@@ -1,9 +1,10 @@
 //! The Kubernetes objects of approved YAML.
 
 use crate::clean::clean;
-use crate::json::{items, text};
+use crate::json::{differing_paths, items, text};
 use crate::memory::{parsed_bytes, yaml_bytes};
 use crate::secrets::SecretKey;
+use governance::visible::one_line;
 use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -25,6 +26,25 @@ pub enum ManifestError {
     Syntax(usize),
     #[error("document {0} isn't a Kubernetes object")]
     NotAnObject(usize),
+}
+
+/// The place at which a try differs from what was approved.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Difference {
+    /// A name such as "Deployment checkout".
+    pub object: String,
+    /// `None` if the object is there only once, or differs only in what it was before.
+    pub path: Option<String>,
+}
+
+impl Difference {
+    pub(crate) fn new(object: &Value, path: Option<String>) -> Self {
+        Self { object: label(object), path: path.map(|path| one_line(&path, 200)) }
+    }
+}
+
+pub(crate) fn label(object: &Value) -> String {
+    one_line(&format!("{} {}", text(object, &["kind"]), text(object, &["metadata", "name"])), 200)
 }
 
 impl Manifest {
@@ -65,6 +85,25 @@ impl Manifest {
 
     pub(crate) fn objects(&self) -> &[Value] {
         &self.0
+    }
+
+    pub(crate) fn objects_mut(&mut self) -> &mut [Value] {
+        &mut self.0
+    }
+
+    pub(crate) fn first_difference(&self, other: &Self) -> Option<Difference> {
+        self.pair_with(other).into_iter().find_map(|pair| match pair {
+            (Some(one), Some(other)) => {
+                Some(Difference::new(other, Some(differing_paths(one, other).into_iter().next()?)))
+            }
+            (one, other) => Some(Difference::new(one.or(other)?, None)),
+        })
+    }
+
+    /// Returns where the first object of `tried` differs from the one of its name here, or `None` if there is none.
+    pub fn difference_from(&self, tried: &Self) -> Option<Difference> {
+        let (approved, tried) = *self.pair_with(tried).first()?;
+        Some(Difference::new(tried?, differing_paths(approved?, tried?).into_iter().next()))
     }
 
     /// Pairs the objects of this manifest with their versions in `newer`, in its order. Dropped objects come last.

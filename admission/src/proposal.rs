@@ -3,30 +3,24 @@
 use crate::change::{Change, Obstacle, Tool};
 use crate::documents::Documents;
 use crate::json::text;
+use crate::manifest::label;
 use crate::release::{Release, ReleaseHistory};
 use crate::review::Operation;
+use crate::sync_notes::sync_notes;
 use crate::{argocd, helm};
 use governance::change_summary::ChangeSummary;
 use governance::danger::{Danger, Doubt};
 use governance::difference::read_changes;
+use governance::gate::CLUSTER_ACTIONS;
 use governance::ids::ClusterId;
+use governance::visible::one_line;
 use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use governance::{Action, Directory, Payload, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// The actions in the order in which they name a request that holds several.
-const PRECEDENCE: [Action; 8] = [
-    Action::CommandExecute,
-    Action::ResourceDelete,
-    Action::ClusterRollback,
-    Action::ClusterSync,
-    Action::ManifestApply,
-    Action::TokenIssue,
-    Action::ClusterRestart,
-    Action::ClusterScale,
-];
+const MAX_NOTES: usize = 20;
 
 /// Argo CD's names for the cluster that it runs in.
 const OWN_CLUSTER: [&str; 2] = ["https://kubernetes.default.svc", "in-cluster"];
@@ -57,6 +51,9 @@ pub struct Proposal {
     edits_nothing: bool,
     /// Whether something is deleted that the documents show as an update.
     deletes: bool,
+    /// Sentences for approvers about what the documents don't show.
+    #[serde(default)]
+    notes: Vec<String>,
 }
 
 impl Change {
@@ -65,7 +62,12 @@ impl Change {
     pub fn targets(&self, cluster: ClusterId, directory: &Directory) -> (BTreeSet<Target>, Option<Obstacle>) {
         let at = |namespace: &str| directory.namespace_target(cluster, namespace);
         let mut targets = BTreeSet::from([at(&self.object.namespace)]);
-        targets.extend(self.release().into_iter().flat_map(Release::namespaces).map(at));
+        targets.extend(
+            self.release()
+                .into_iter()
+                .flat_map(|release| release.all_objects().map(|object| release.namespace_of(object)))
+                .map(at),
+        );
         let unread = self.obstacle.filter(|obstacle| obstacle.is_unread());
         if unread.is_some() && helm::is_release(self) && self.operation != Operation::Delete {
             // Its objects can be in any namespace.
@@ -75,10 +77,11 @@ impl Change {
             targets.clear();
         }
         // The trusted controller carries an Application's changes to its destination, and its deletion too.
-        let applications = [&self.old, &self.new].into_iter().filter(|_| self.is("argoproj.io", "applications"));
+        let applications = [&self.old, &self.new].into_iter().filter(|_| self.is_application());
+        let further = argocd::further_namespaces(self);
         for application in applications.filter(|application| !application.is_null()) {
-            let (destination, further) = (&application["spec"]["destination"], argocd::further_namespaces(self));
-            let Some(destination) = find_destination(destination, further, cluster, directory) else {
+            let destination = &application["spec"]["destination"];
+            let Some(destination) = find_destination(destination, further.as_deref(), cluster, directory) else {
                 let all = directory.clusters().flat_map(|any| directory.gate_targets(any.id));
                 return (all.collect(), unread.or(Some(Obstacle::UnknownDestination)));
             };
@@ -93,6 +96,8 @@ impl Change {
             Some(Tool::Helm(_)) => {
                 &[Action::ManifestApply, Action::ClusterScale, Action::ClusterRestart, Action::ResourceDelete]
             }
+            // The gate asks about its hooks as a sync, also in a rollback.
+            Some(Tool::ArgoCd(_)) if self.has_tolerances => &[Action::ClusterSync],
             _ => &[],
         };
         let issues_token = self.release().is_some_and(Release::issues_token).then_some(Action::TokenIssue);
@@ -111,7 +116,7 @@ impl Change {
 /// unknown, or the cluster has no gate that maps them, that's every environment there.
 fn find_destination(
     destination: &Value,
-    further: Option<Vec<&str>>,
+    further: Option<&[&str]>,
     own: ClusterId,
     directory: &Directory,
 ) -> Option<BTreeSet<Target>> {
@@ -120,24 +125,38 @@ fn find_destination(
     let cluster = if OWN_CLUSTER.contains(&name) { own } else { directory.find_cluster(name)?.id };
     let at = |namespace| directory.namespace_target(cluster, namespace);
     Some(match directory.gate(cluster).and(further) {
-        Some(further) => further.into_iter().chain([text(destination, &["namespace"])]).map(at).collect(),
+        Some(further) => further.iter().copied().chain([text(destination, &["namespace"])]).map(at).collect(),
         None => directory.gate_targets(cluster),
     })
 }
 
 impl Release {
-    fn all_objects(&self) -> impl Iterator<Item = &Value> {
+    pub(crate) fn all_objects(&self) -> impl Iterator<Item = &Value> {
         self.objects.objects().iter().chain(self.hooks.objects())
     }
 
-    /// Returns the namespace of each object, or an empty one for an object of the whole cluster.
-    fn namespaces(&self) -> impl Iterator<Item = &str> {
-        self.all_objects().map(|object| match (text(object, &["kind"]), text(object, &["metadata", "namespace"])) {
+    /// Returns an object's namespace, or an empty one for an object of the whole cluster.
+    pub(crate) fn namespace_of<'a>(&'a self, object: &'a Value) -> &'a str {
+        match (text(object, &["kind"]), text(object, &["metadata", "namespace"])) {
             ("Namespace", _) => text(object, &["metadata", "name"]),
             (kind, _) if kind.starts_with("Cluster") || CLUSTER_WIDE_KINDS.contains(&kind) => "",
             (_, "") => &self.namespace,
             (_, namespace) => namespace,
-        })
+        }
+    }
+
+    fn notes(&self, title: &str, history: &ReleaseHistory, has_tolerances: bool) -> Vec<String> {
+        let list = |names: Vec<String>| (!names.is_empty()).then(|| one_line(&names.join(", "), 1000));
+        let undone = list(self.undone.keys().filter_map(|at| self.objects.objects().get(*at)).map(label).collect());
+        let accounts = list(self.hook_users().into_iter().filter(|_| has_tolerances).collect());
+        let notes = [
+            Some(undone.map_or_else(|| format!("{title}."), |objects| t!(titles.undoes, title, objects))),
+            (history.has_failed_since() && history.replaced_by(self).is_some())
+                .then(|| t!(titles.failed_since).to_owned()),
+            accounts.map(|accounts| t!(titles.hook_accounts, accounts)),
+            list(self.generated.iter().cloned().collect()).map(|names| t!(titles.generated, names)),
+        ];
+        notes.into_iter().flatten().collect()
     }
 
     fn issues_token(&self) -> bool {
@@ -150,7 +169,8 @@ impl Release {
             return Vec::new();
         }
         let replicas = |object: &Value| object["spec"]["replicas"].as_u64();
-        let (scales, deletes) = match history.replaced_by(self) {
+        // A failed release can have left any of its objects and numbers.
+        let (scales, deletes) = match history.replaced_by(self).filter(|_| !history.has_failed_since()) {
             _ if self.revision == 1 => (false, false),
             None => (self.objects.objects().iter().any(|object| replicas(object).is_some()), true),
             Some(current) => {
@@ -162,6 +182,10 @@ impl Release {
                 (scales, pairs.iter().any(|(_, new)| new.is_none()))
             }
         };
+        let scales_back = |(at, current): (&usize, &Value)| {
+            !current.is_null() && self.objects.objects().get(*at).is_some_and(|new| replicas(new) != replicas(current))
+        };
+        let scales = scales || self.undone.iter().any(scales_back);
         // The caller says that it's a rollback, so believe it only for a release that was deployed.
         let applies = !history.has_deployed(self);
         let actions = [
@@ -195,15 +219,24 @@ impl Proposal {
         let edits_nothing = change.operation == Operation::Connect
             || change.object.subresource == "token"
             || (matches!(change.tool, Some(Tool::ArgoCd(_))) && change.actions.len() == 1);
-        Self { actions, targets, titles: vec![title], documents, is_opaque, edits_nothing, deletes }
+        let notes = match &change.tool {
+            Some(Tool::ArgoCd(sync)) if sync.revision.is_some() => sync_notes(change),
+            Some(Tool::Helm(release)) => release.notes(&title, history, change.has_tolerances),
+            _ => Vec::new(),
+        };
+        Self { actions, targets, titles: vec![title], documents, is_opaque, edits_nothing, deletes, notes }
     }
 
     /// Joins the changes of one command. Returns `None` if there are none.
     pub fn join(all: impl IntoIterator<Item = Self>) -> Option<Self> {
         all.into_iter().reduce(|mut all, next| {
+            // A release's further actions are only possible, so they don't name the request.
+            let main = ordered(all.actions.first().into_iter().chain(next.actions.first()).copied()).first().copied();
             all.actions = ordered(all.actions.into_iter().chain(next.actions));
+            all.actions.sort_by_key(|action| Some(*action) != main);
             all.targets.extend(next.targets);
             all.titles.extend(next.titles);
+            all.notes.extend(next.notes);
             all.documents.after.push_str(&next.documents.after);
             all.documents.before = all.documents.before.zip(next.documents.before).map(|(all, next)| all + &next);
             all.is_opaque |= next.is_opaque;
@@ -252,11 +285,12 @@ impl Proposal {
             summary.doubt = Some(Doubt::Unreadable);
             summary.notes.insert(0, t!(titles.opaque).to_owned());
         }
+        summary.notes.splice(..0, self.notes.iter().take(MAX_NOTES).cloned());
         summary
     }
 }
 
 fn ordered(actions: impl Iterator<Item = Action>) -> Vec<Action> {
     let actions: BTreeSet<Action> = actions.collect();
-    PRECEDENCE.into_iter().filter(|action| actions.contains(action)).collect()
+    CLUSTER_ACTIONS.iter().copied().filter(|action| actions.contains(action)).collect()
 }

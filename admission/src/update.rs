@@ -1,8 +1,8 @@
 //! Finds the actions in an update. The review holds the old and the new object, but not the command or its patch.
 
 use crate::change::{Change, Reuse, Tool};
-use crate::generated::{self, MASK};
-use crate::json::{difference, get, has_other_item, items, items_mut, remove, remove_if_empty, set, text};
+use crate::generated;
+use crate::json::{MASK, difference, get, has_other_item, items, items_mut, remove, remove_if_empty, set, text};
 use chrono::DateTime;
 use governance::Action;
 use serde_json::Value;

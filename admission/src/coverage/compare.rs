@@ -1,11 +1,14 @@
 //! Compares the object in a review with one in a manifest. It's not enough that the object contains the manifest,
 //! because anyone could add `hostNetwork`.
 
-use super::{defaults, scalars};
+use super::{additions, defaults, scalars};
 use crate::change::Change;
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::{BTreeSet, HashMap, HashSet};
+
+/// Checking an addition for dangers takes time, so one object can have only this many.
+const MAX_TOLERATED: usize = 2000;
 
 pub(super) struct Comparison<'a> {
     change: &'a Change,
@@ -14,6 +17,8 @@ pub(super) struct Comparison<'a> {
     is_built_in: bool,
     /// The longest path that didn't conform, as a hint for the user.
     mismatch: RefCell<Path<'a>>,
+    /// The paths that were tolerated. `None` if none can be.
+    added: Option<RefCell<Vec<String>>>,
 }
 
 /// The keys that lead to a value. Positions in lists aren't part of it.
@@ -23,13 +28,37 @@ impl<'a> Comparison<'a> {
     pub(super) fn new(change: &'a Change, free_paths: &'a BTreeSet<String>) -> Self {
         let group = &change.object.group;
         let is_built_in = !group.contains('.') || group.ends_with(".k8s.io");
-        Self { change, free_paths, is_built_in, mismatch: RefCell::default() }
+        Self { change, free_paths, is_built_in, mismatch: RefCell::default(), added: None }
     }
 
-    /// Returns the path of a field at which the change differs from `wanted`, or `None` if it conforms.
-    pub(super) fn find_difference(self, wanted: &'a Value) -> Option<String> {
-        let conforms = self.conforms(&mut Vec::new(), &self.change.new, wanted, Some(&self.change.old));
-        (!conforms).then(|| self.mismatch.take().join("."))
+    /// Tolerates harmless additions, if the gate does.
+    pub(super) fn tolerating(self) -> Self {
+        Self { added: self.change.has_tolerances.then(RefCell::default), ..self }
+    }
+
+    /// Returns the tolerated paths if the change conforms to `wanted`, or else the path of a field that differs.
+    pub(super) fn run(self, wanted: &'a Value) -> Result<Vec<String>, String> {
+        match self.conforms(&mut Vec::new(), &self.change.new, wanted, Some(&self.change.old)) {
+            true => Ok(self.added.unwrap_or_default().take()),
+            false => Err(self.mismatch.take().join(".")),
+        }
+    }
+
+    /// Runs a comparison whose failure isn't final, and then forgets what it tolerated.
+    fn attempt(&self, conforms: impl FnOnce() -> bool) -> bool {
+        let known = self.added.as_ref().map_or(0, |added| added.borrow().len());
+        let has_conformed = conforms();
+        if let Some(added) = self.added.as_ref().filter(|_| !has_conformed) {
+            added.borrow_mut().truncate(known);
+        }
+        has_conformed
+    }
+
+    fn tolerate(&self, path: &[&str], is_harmless: impl FnOnce() -> bool) -> bool {
+        let Some(added) = &self.added else { return false };
+        let is_tolerated = added.borrow().len() < MAX_TOLERATED && is_harmless();
+        added.borrow_mut().extend(is_tolerated.then(|| path.join(".")));
+        is_tolerated
     }
 
     fn conforms(&self, path: &mut Path<'a>, new: &'a Value, wanted: &'a Value, old: Option<&Value>) -> bool {
@@ -57,7 +86,10 @@ impl<'a> Comparison<'a> {
                 || match (new.get(key), wanted) {
                     (Some(value), Some(wanted)) => self.conforms(path, value, wanted, old),
                     (Some(value), None) => self.can_be_added(path, value, new, old),
-                    (None, wanted) => wanted.is_none_or(|wanted| defaults::is_omitted(path, wanted)),
+                    (None, wanted) => {
+                        wanted.is_none_or(|wanted| defaults::is_omitted(path, wanted))
+                            || self.tolerate(path, || self.is_built_in && defaults::is_misplaced(path))
+                    }
                 };
             if !conforms && !self.mismatch.borrow().starts_with(path) {
                 self.mismatch.replace(path.clone());
@@ -85,11 +117,18 @@ impl<'a> Comparison<'a> {
             return true;
         }
         // An empty object has a meaning of its own: as a selector, it selects everything.
-        match new {
+        let has_known_parts = self.attempt(|| match new {
+            Value::Object(fields) if self.is_risky_parent(path) => {
+                let strict = Comparison::new(self.change, self.free_paths);
+                !fields.is_empty() && strict.fields_conform(path, fields, None, old)
+            }
             Value::Object(fields) => !fields.is_empty() && self.fields_conform(path, fields, None, old),
             Value::Array(items) => self.items_conform(path, items, &[], old),
             _ => false,
-        }
+        });
+        let scales = old.is_some() && matches!(path[..], ["spec", "replicas"]);
+        has_known_parts
+            || self.tolerate(path, || !scales && additions::is_harmless(&self.change.object.group, path, new))
     }
 
     /// Whether the list has the manifest's items in their order, and others only if they're unchanged or defaults.
@@ -107,7 +146,7 @@ impl<'a> Comparison<'a> {
                     Some(name) => old_by_name.get(name).copied(),
                     None => old.get(index),
                 };
-                self.conforms(&mut path.clone(), item, next, earlier)
+                self.attempt(|| self.conforms(&mut path.clone(), item, next, earlier))
             };
             remaining.next_if(is_next).is_some()
                 || kept.contains(item)
@@ -115,6 +154,11 @@ impl<'a> Comparison<'a> {
                 || (self.is_built_in && defaults::is_default_item(path, item))
         });
         all_acceptable && remaining.next().is_none()
+    }
+
+    /// Whether nothing can be tolerated below an added object, such as `image` with its harmless key `tag`.
+    fn is_risky_parent(&self, path: &[&str]) -> bool {
+        additions::is_custom(&self.change.object.group) && path.last().is_some_and(|key| additions::is_risky(key))
     }
 
     fn is_free(&self, path: &[&str]) -> bool {

@@ -124,3 +124,21 @@ pub(super) fn is_omitted(path: &[&str], wanted: &Value) -> bool {
         _ => (wanted == false || wanted == 0) && is_listed(),
     }
 }
+
+/// Whether the API server drops this field, because it belongs to a container's security context and stands in the
+/// pod's, or the other way round.
+pub(super) fn is_misplaced(path: &[&str]) -> bool {
+    match path {
+        [.., "spec" | "containers" | "initContainers", "securityContext", "enabled"] => true,
+        [.., "spec", "securityContext", key] => {
+            matches!(
+                *key,
+                "readOnlyRootFilesystem" | "allowPrivilegeEscalation" | "capabilities" | "privileged" | "procMount"
+            )
+        }
+        [.., "containers" | "initContainers", "securityContext", key] => {
+            matches!(*key, "fsGroup" | "fsGroupChangePolicy" | "supplementalGroups" | "sysctls")
+        }
+        _ => false,
+    }
+}

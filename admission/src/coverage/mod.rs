@@ -1,9 +1,12 @@
 //! Checks whether a change applies exactly one object of an approved manifest or Helm release.
 
+mod additions;
 mod compare;
 mod defaults;
 mod release;
 mod scalars;
+
+pub(crate) use scalars::are_same;
 
 use crate::change::Change;
 use crate::generated::mask_generated_name;
@@ -39,9 +42,9 @@ impl Manifest {
         let is_write = matches!(change.operation, Operation::Create | Operation::Update);
         let mut coverage = Coverage::Unlisted;
         for (position, wanted) in self.find(change, namespace).filter(|_| is_write) {
-            match Comparison::new(change, free_paths).find_difference(wanted) {
-                None => return Coverage::Covered(position),
-                Some(path) => coverage = Coverage::Differs(path),
+            match Comparison::new(change, free_paths).run(wanted) {
+                Ok(_) => return Coverage::Covered(position),
+                Err(path) => coverage = Coverage::Differs(path),
             }
         }
         coverage

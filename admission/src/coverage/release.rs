@@ -1,6 +1,6 @@
 //! The changes that an approved Helm release covers.
 
-use super::Coverage;
+use super::compare::Comparison;
 use crate::change::Change;
 use crate::json::text;
 use crate::manifest::Manifest;
@@ -28,12 +28,19 @@ impl Release {
 
     /// Returns the path at which a change differs from the release's object of the same name.
     pub fn difference(&self, change: &Change, free_paths: &BTreeSet<String>) -> Option<String> {
-        [&self.objects, &self.hooks].into_iter().find_map(|manifest| {
-            match manifest.coverage(change, &self.namespace, free_paths) {
-                Coverage::Differs(path) => Some(path),
-                Coverage::Covered(_) | Coverage::Unlisted => None,
-            }
-        })
+        let manifests = [&self.objects, &self.hooks].into_iter().filter(|_| change.operation != Operation::Delete);
+        manifests.filter_map(|manifest| self.compare(manifest, change, free_paths)).find_map(Result::err)
+    }
+
+    /// Returns the result of [`Comparison::run`], or `None` if the manifest doesn't list the object.
+    fn compare(
+        &self,
+        manifest: &Manifest,
+        change: &Change,
+        free_paths: &BTreeSet<String>,
+    ) -> Option<Result<Vec<String>, String>> {
+        let listed = manifest.find(change, &self.namespace);
+        listed.map(|(_, wanted)| Comparison::new(change, free_paths).tolerating().run(wanted)).reduce(Result::or)
     }
 
     /// Returns the keys under which a change that the release covers is used up. A hook can run before and after the
@@ -44,7 +51,8 @@ impl Release {
             true => 2,
             false => 1,
         };
-        let key = |run: u8| Digest::compute(json!([change.operation, change.object.key(), run]).to_string());
+        let release = (self.revision, self.is_uninstall);
+        let key = |run: u8| Digest::compute(json!([release, change.operation, change.object.key(), run]).to_string());
         (0..count).map(key).collect()
     }
 
@@ -58,7 +66,7 @@ impl Release {
     }
 
     /// Whether the change retires a Secret of this release: it marks one as superseded, or an uninstall deletes one.
-    fn retires_record(&self, change: &Change) -> bool {
+    pub fn retires_record(&self, change: &Change) -> bool {
         let revision = change.object.name.strip_prefix(&format!("{RELEASE_PREFIX}{}.v", self.name));
         let is_own = revision.is_some_and(|revision| revision.parse::<u64>().is_ok());
         let retires = match change.operation {
@@ -70,8 +78,15 @@ impl Release {
 
     /// Returns whether Helm makes this change to carry out the release. See [`Manifest::covers`] for `free_paths`.
     pub fn covers(&self, change: &Change, free_paths: &BTreeSet<String>) -> bool {
+        self.tolerated_paths(change, free_paths).is_some()
+    }
+
+    /// Returns the paths that the cluster has added or dropped, or `None` unless the release covers the change.
+    pub fn tolerated_paths(&self, change: &Change, free_paths: &BTreeSet<String>) -> Option<Vec<String>> {
         if self.retires_record(change) {
-            return true;
+            return Some(Vec::new());
+        } else if self.is_unknown_way_back() {
+            return None;
         }
         let owner = |key| text(&change.old, &["metadata", "annotations", key]);
         let is_owned = owner("meta.helm.sh/release-name") == self.name
@@ -79,9 +94,12 @@ impl Release {
         if change.operation != Operation::Delete {
             // Approvers see an object of another owner as added, although it would be replaced.
             let is_new = change.operation == Operation::Create;
-            let covers = |manifest: &Manifest| manifest.covers(change, &self.namespace, free_paths);
-            return ((is_new || self.is_stored_hook(change)) && covers(&self.hooks))
-                || ((is_new || is_owned) && !self.is_uninstall && covers(&self.objects));
+            let manifests = [
+                (is_new || self.is_stored_hook(change), &self.hooks),
+                ((is_new || is_owned) && !self.is_uninstall, &self.objects),
+            ];
+            let mut usable = manifests.into_iter().filter(|(is_usable, _)| *is_usable);
+            return usable.find_map(|(_, manifest)| self.compare(manifest, change, free_paths)?.ok());
         }
         let is_listed = self.objects.lists(change, &self.namespace);
         // Helm leaves these alone. ReplicaSets inherit the annotations of their Deployment.
@@ -89,6 +107,6 @@ impl Release {
             owner("helm.sh/resource-policy") == "keep" || !change.old["metadata"]["ownerReferences"].is_null();
         // An upgrade deletes only the objects that it drops.
         let is_removed = is_owned && is_listed == self.is_uninstall;
-        self.is_stored_hook(change) || (is_removed && !is_kept)
+        (self.is_stored_hook(change) || (is_removed && !is_kept)).then(Vec::new)
     }
 }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-pub(super) fn are_same(path: &[&str], new: &Value, wanted: &Value) -> bool {
+pub(crate) fn are_same(path: &[&str], new: &Value, wanted: &Value) -> bool {
     match (new, wanted) {
         _ if new == wanted => true,
         _ if is_quantity(path) => nanos(new).is_some_and(|amount| nanos(wanted) == Some(amount)),

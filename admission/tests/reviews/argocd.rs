@@ -1,5 +1,5 @@
-use crate::{actions, capture, change, edited};
-use admission::{Obstacle, Sync, Tool};
+use crate::{actions, capture, change, classify_with, edited};
+use admission::{Classified, Obstacle, Proposal, Tool};
 use serde_json::{Value, json};
 
 const SYNC: &str = "argocd-sync.try1-denied";
@@ -26,10 +26,14 @@ fn operations_have_their_actions() {
 
 #[test]
 fn only_argo_cd_is_believed() {
-    let sync = |started_by: Option<&str>| Some(Tool::ArgoCd(Sync { started_by: started_by.map(str::to_owned) }));
-    assert_eq!(change(&capture(SYNC)).tool, sync(Some("ana@example.com")));
-    assert_eq!(change(&capture("argocd-sync-by-kubectl")).tool, sync(None));
-    assert_eq!(change(&capture("argocd-auto-sync")).tool, sync(None));
+    let started_by = |name| match change(&capture(name)).tool {
+        Some(Tool::ArgoCd(sync)) => sync.started_by,
+        other => panic!("not a sync: {other:?}"),
+    };
+    assert_eq!(
+        [SYNC, "argocd-sync-by-kubectl", "argocd-auto-sync"].map(started_by),
+        [Some("ana@example.com".into()), None, None]
+    );
     assert_eq!(actions(&as_ana("argocd-self-heal")), "cluster.sync");
     assert_eq!(actions(&as_ana("argocd-sync-finished")), "manifest.apply");
     let newer = edited("argocd-self-heal", |request| {
@@ -95,10 +99,22 @@ fn digest_covers_the_operation_and_the_specification() {
 fn approved_sync_can_neither_bring_a_state_nor_run_again() {
     let approved = change(&capture(SYNC)).digest();
     let state = json!({ "phase": "Running", "startedAt": "2026-12-26T05:00:00Z" });
-    for side in ["object", "oldObject"] {
-        let other = edited(SYNC, |request| request[side]["status"]["operationState"] = state.clone());
-        assert_ne!(change(&other).digest(), approved, "{side}");
-    }
+    let with_state = |side: &str| edited(SYNC, |request| request[side]["status"]["operationState"] = state.clone());
+    assert_ne!(change(&with_state("object")).digest(), approved);
+    let synced_since = edited(SYNC, |request| {
+        for side in ["object", "oldObject"] {
+            let entry = json!({ "id": 9, "revision": "f".repeat(40), "deployedAt": "2026-12-26T05:00:09Z" });
+            request[side]["status"]["history"].as_array_mut().unwrap().push(entry);
+        }
+    });
+    assert_ne!(change(&synced_since).digest(), approved);
+    // Under tolerances, a dry run in between leaves the approval valid.
+    assert_eq!(change(&with_state("oldObject")).digest(), approved);
+    let strict = |review: &Value| match classify_with(review, false) {
+        Classified::Change(change) => change.digest(),
+        other => panic!("not a change: {other:?}"),
+    };
+    assert_ne!(strict(&with_state("oldObject")), strict(&capture(SYNC)));
 }
 
 #[test]
@@ -106,4 +122,40 @@ fn earlier_revision_of_another_source_is_no_rollback() {
     let other =
         edited("argocd-rollback", |request| request["object"]["operation"]["sync"]["source"]["path"] = "x".into());
     assert_eq!(actions(&other), "cluster.sync");
+}
+
+#[test]
+fn real_reviews_have_their_actions() {
+    for (name, expected) in [
+        ("sync", "cluster.sync"),
+        ("sync-finished", "succeeded"),
+        ("auto-retry", "cluster.sync"),
+        ("rollback", "cluster.rollback"),
+        ("heal", "exempt"),
+        ("heal-after-commit-again", "cluster.sync"),
+        ("heal-after-dry-run", "cluster.sync"),
+        ("refresh", "exempt"),
+        ("terminate", "exempt"),
+        ("auto-on", "manifest.apply"),
+        ("appset-delete", "resource.delete"),
+        ("hook-create", "cluster.sync"),
+    ] {
+        assert_eq!(actions(&capture(&format!("argocd-real-{name}"))), expected, "{name}");
+    }
+}
+
+#[test]
+fn link_compares_the_commits_and_holds_no_password() {
+    for (repository, link) in [
+        ("https://me:secret@git.example.com:8443/a/shop.git/", Some("https://git.example.com:8443/a/shop/compare/")),
+        ("git@github.com:a/shop.git", Some("https://github.com/a/shop/compare/")),
+        ("ssh://git@gitlab.example.com:2222/a/shop.git", Some("https://gitlab.example.com/a/shop/-/compare/")),
+        ("file:///shop", None),
+    ] {
+        let review = capture("argocd-real-sync").to_string().replace("https://git.example.com/shop.git", repository);
+        let change = change(&serde_json::from_str(&review).unwrap());
+        let notes = Proposal::new(&change, Default::default(), &Default::default()).summary().notes;
+        let found = notes[0].split_once("Compare: ").map(|(_, url)| url.split_at(url.len() - 83).0);
+        assert_eq!(found, link, "{notes:?}");
+    }
 }

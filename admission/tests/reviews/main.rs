@@ -10,6 +10,7 @@ mod memory;
 mod proposals;
 mod protocol;
 mod secrets;
+mod tolerances;
 
 use admission::{Allowance, ArgoCdAccounts, Change, Classified, Context, Review, SecretKey};
 use governance::resources::GateSettings;
@@ -46,6 +47,10 @@ fn edited(name: &str, edit: impl FnOnce(&mut Value)) -> Value {
 }
 
 fn classify(review: &Value) -> Classified {
+    classify_with(review, true)
+}
+
+fn classify_with(review: &Value, has_tolerances: bool) -> Classified {
     let review = Review::parse(review.to_string().as_bytes()).unwrap();
     admission::classify(
         &review,
@@ -53,6 +58,7 @@ fn classify(review: &Value) -> Classified {
             secret_key: &KEY,
             argocd: &ArgoCdAccounts::for_gate(&GateSettings::default()),
             allowance: &Allowance::new(MAX_BYTES),
+            has_tolerances,
         },
     )
 }

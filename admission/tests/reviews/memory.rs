@@ -5,7 +5,7 @@ use serde_json::Value;
 
 fn classify_outline(review: &Value) -> Classified {
     let outline = Review::parse_outline(review.to_string().as_bytes()).unwrap();
-    classify_unread(&outline, &ArgoCdAccounts::for_gate(&Default::default()), Obstacle::Busy)
+    classify_unread(&outline, &ArgoCdAccounts::for_gate(&Default::default()), true, Obstacle::Busy)
 }
 
 #[test]
@@ -35,7 +35,8 @@ fn unread_application_with_the_same_operation_starts_no_sync() {
 
 #[test]
 fn outline_has_every_action_of_the_whole_review_and_is_no_more_of_a_dry_run() {
-    for name in names("") {
+    // Of the controller's objects, a cluster sends only hooks.
+    for name in names("").into_iter().filter(|name| name != "argocd-real-object-create") {
         let review = capture(&name);
         let Classified::Change(whole) = classify(&review) else { continue };
         let Classified::Change(unread) = classify_outline(&review) else { panic!("{name}") };
@@ -52,7 +53,7 @@ fn outline_has_every_action_of_the_whole_review_and_is_no_more_of_a_dry_run() {
 fn falls_short(review: &Value, bytes: usize) -> bool {
     let (allowance, argocd) = (&Allowance::new(bytes), &ArgoCdAccounts::for_gate(&Default::default()));
     let review = Review::parse(review.to_string().as_bytes()).unwrap();
-    admission::classify(&review, Context { secret_key: &KEY, argocd, allowance });
+    admission::classify(&review, Context { secret_key: &KEY, argocd, allowance, has_tolerances: true });
     allowance.fell_short()
 }
 

@@ -15,7 +15,7 @@ fn every_change_is_a_readable_payload_without_hashes() {
         let (payload, summary) = (proposal.payload(), proposal.summary());
         assert!(!format!("{payload:?}").contains("hidden:"), "{name}");
         assert!(!summary.lines.is_empty() || summary.headline == change.title(), "{name}");
-        let is_opaque = summary.notes.first().is_some_and(|note| note.contains("a command, a token or a sync"));
+        let is_opaque = summary.notes.iter().any(|note| note.contains("a command, a token or a sync"));
         assert!(is_opaque || summary.doubt != Some(Doubt::Unreadable), "{name}: {:?}", summary.notes);
     }
 }

@@ -1,0 +1,81 @@
+//! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
+
+use crate::argocd::{last_hooks, one_or_many, revisions, sources, was_compared};
+use crate::change::Change;
+use crate::json::{items, text};
+use governance::visible::one_line;
+use serde_json::Value;
+use url::Url;
+
+const MAX_SOURCES: usize = 10;
+const MAX_LISTED_OBJECTS: usize = 20;
+
+pub(crate) fn sync_notes(change: &Change) -> Vec<String> {
+    let sync = &change.new["operation"]["sync"];
+    let last = items(&change.old, &["status", "history"]).last().unwrap_or(&Value::Null);
+    let (earlier, earlier_sources) = (revisions(last), one_or_many(last, "source", "sources"));
+    let describe = |(index, (source, to)): (usize, (&Value, &str))| {
+        let is_same_repository = earlier_sources.get(index).is_some_and(|old| old["repoURL"] == source["repoURL"]);
+        let Some(from) = earlier.get(index) else { return t!(titles.first_sync, to = shorten(to)) };
+        let link = compare_url(source, from, to).filter(|_| is_same_repository && *from != to);
+        let revisions = t!(titles.revisions, from = shorten(from), to = shorten(to));
+        link.map_or(revisions.clone(), |link| t!(titles.compare, revisions, link))
+    };
+    let pairs = sources(sync, &change.new["spec"]).iter().zip(revisions(sync)).take(MAX_SOURCES);
+    let hooks = list(last_hooks(change)).map(|objects| t!(titles.last_hooks, objects));
+    pairs.enumerate().map(describe).chain([describe_objects(change)]).chain(hooks).collect()
+}
+
+fn describe_objects(change: &Change) -> String {
+    if !was_compared(change) {
+        return t!(titles.not_compared).to_owned();
+    }
+    let all = items(&change.old, &["status", "resources"]).iter().filter(|object| object["status"] == "OutOfSync");
+    list(all).map_or_else(|| t!(titles.in_sync).to_owned(), |objects| t!(titles.out_of_sync, objects))
+}
+
+/// Names the objects of an Application's status. Returns `None` if there are none.
+fn list<'a>(mut objects: impl Iterator<Item = &'a Value>) -> Option<String> {
+    let name = |object: &Value| {
+        let path = [text(object, &["namespace"]), text(object, &["name"])].join("/");
+        let name = one_line(&format!("{} {}", text(object, &["kind"]), path.trim_start_matches('/')), 200);
+        if object["requiresPruning"] == true { t!(titles.removed_object, name) } else { name }
+    };
+    let first = Vec::from_iter(objects.by_ref().take(MAX_LISTED_OBJECTS).map(name)).join(", ");
+    match objects.count() {
+        0 => Some(first).filter(|first| !first.is_empty()),
+        count => Some(t!(titles.and_more, first, count)),
+    }
+}
+
+fn is_commit(revision: &str) -> bool {
+    matches!(revision.len(), 40 | 64) && revision.bytes().all(|digit| digit.is_ascii_hexdigit())
+}
+
+fn shorten(revision: &str) -> String {
+    if is_commit(revision) { revision[..8].to_owned() } else { one_line(revision, 80) }
+}
+
+/// Returns the page that compares two commits. A host that isn't known is taken for one like GitHub or Gitea.
+fn compare_url(source: &Value, from: &str, to: &str) -> Option<String> {
+    let repository = text(source, &["repoURL"]);
+    let url = match repository.strip_prefix("git@") {
+        Some(rest) => Url::parse(&format!("ssh://{}", rest.replacen(':', "/", 1))),
+        None => Url::parse(repository),
+    };
+    let url = url.ok().filter(|_| is_commit(from) && is_commit(to) && repository.len() <= 500)?;
+    let (host, path) = (url.host_str()?, url.path().trim_end_matches('/').trim_end_matches(".git"));
+    // Built from its parts, because the URL can hold a password.
+    let origin = match url.scheme() {
+        "http" | "https" => url.origin().ascii_serialization(),
+        "ssh" => format!("https://{host}"),
+        _ => return None,
+    };
+    Some(match host {
+        "bitbucket.org" => format!("{origin}{path}/branches/compare/{to}%0D{from}"),
+        "dev.azure.com" => format!("{origin}{path}/branchCompare?baseVersion=GC{from}&targetVersion=GC{to}"),
+        "ssh.dev.azure.com" => return None,
+        _ if host.contains("gitlab") => format!("{origin}{path}/-/compare/{from}...{to}"),
+        _ => format!("{origin}{path}/compare/{from}...{to}"),
+    })
+}

@@ -73,6 +73,7 @@ mod m0054_evidence;
 mod m0055_queue;
 mod m0056_restores;
 mod m0057_deployments;
+mod m0058_gate_records;
 mod postgres_options;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
@@ -141,6 +142,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0055_queue::Migration),
             Box::new(m0056_restores::Migration),
             Box::new(m0057_deployments::Migration),
+            Box::new(m0058_gate_records::Migration),
         ]
     }
 }

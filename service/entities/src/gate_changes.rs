@@ -24,6 +24,8 @@ pub struct Model {
     pub proposal: Option<String>,
     /// The Helm release as JSON.
     pub release: Option<String>,
+    /// A digest of the revisions that an Argo CD sync applies.
+    pub revision: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -1,4 +1,4 @@
-//! The Helm releases of one name that were deployed through a gate.
+//! The Helm releases of one name that were deployed through a gate, or the later changes of one of their objects.
 
 use sea_orm::entity::prelude::*;
 

@@ -30,6 +30,7 @@ pub mod expiry_warnings;
 pub mod factors;
 pub mod gate_changes;
 pub mod gate_permits;
+pub mod gate_records;
 pub mod gate_releases;
 pub mod gate_users;
 pub mod idempotency_keys;

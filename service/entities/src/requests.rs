@@ -10,7 +10,7 @@ pub struct Model {
     pub organization_id: Uuid,
     pub number: i64,
     pub action: String,
-    /// The action's definition when the request was opened, as JSON. `None` for built-in actions.
+    /// The action's definition when the request was opened, as JSON. `None` for built-in actions, except for access.
     pub action_definition: Option<String>,
     /// The action's category, used by the inbox's type filter.
     pub kind: String,

@@ -104,6 +104,7 @@ tables! {
     cluster_gates,
     gate_permits,
     gate_changes,
+    gate_records,
     gate_releases,
     gate_users,
     schedule_versions,

@@ -262,13 +262,13 @@ pub async fn insert(
     facts: &Facts,
 ) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
-    let is_custom_action = Definition::for_built_in(request.action).is_none();
+    let has_own_definition = Definition::for_built_in(request.action).is_none() || request.is_access();
     let row = requests::ActiveModel {
         id: Set(request.id.0),
         organization_id: Set(organization.0),
         number: Set(i64::try_from(request.number).or_internal()?),
         action: Set(request.action.key().to_owned()),
-        action_definition: Set(is_custom_action.then(|| json::serialize(&*request.definition)).transpose()?),
+        action_definition: Set(has_own_definition.then(|| json::serialize(&*request.definition)).transpose()?),
         kind: Set(request.definition.kind.word().to_owned()),
         risk_rank: Set(risk_rank(request.definition.risk)),
         project_id: Set(request.target.project.map(|id| id.0)),

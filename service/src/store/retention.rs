@@ -74,6 +74,7 @@ pub async fn purge_payloads(tx: &Tx, ids: &[RequestId], after_months: u32, now: 
         .filter(change_summaries::Column::RequestId.is_in(ids()))
         .exec(&**tx)
         .await?;
+    super::cluster_gates::records::delete(tx, &Vec::from_iter(ids().map(RequestId))).await?;
     let after_months = i32::try_from(after_months).or_internal()?;
     let rows = ids().map(|request_id| removed_payloads::Model { request_id, at: now, after_months });
     let keep_existing = OnConflict::column(removed_payloads::Column::RequestId).do_nothing().to_owned();

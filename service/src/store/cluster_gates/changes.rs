@@ -1,6 +1,6 @@
 //! Stores the changes that permits list. Their proposals and releases can be large, so they're loaded separately.
 
-use super::permits::{Permit, Stage};
+use super::permits::{ACCESS_HOLDER, Permit, Stage};
 use crate::Error;
 use crate::store::entities::gate_changes::{Column as C, Entity, Model};
 use crate::store::entities::gate_permits::{self as permits, Column as P};
@@ -25,13 +25,23 @@ pub struct ListedChange {
     pub succeeded: Option<bool>,
     pub used_at: Option<Timestamp>,
     pub namespace: Option<String>,
+    pub revision: Option<String>,
 }
 
 impl ListedChange {
     /// Creates an unused change that isn't in the payload.
     pub fn new(key: Digest, reuse: Reuse) -> Self {
         let key = key.to_string();
-        Self { key, position: None, reuse, reported_by: None, succeeded: None, used_at: None, namespace: None }
+        Self {
+            key,
+            position: None,
+            reuse,
+            reported_by: None,
+            succeeded: None,
+            used_at: None,
+            namespace: None,
+            revision: None,
+        }
     }
 }
 
@@ -42,7 +52,7 @@ pub async fn insert(
     proposal: Option<&Proposal>,
     release: Option<&Release>,
 ) -> Result<(), Error> {
-    let ListedChange { key, position, reuse, reported_by, succeeded, used_at, namespace } = change.clone();
+    let ListedChange { key, position, reuse, reported_by, succeeded, used_at, namespace, revision } = change.clone();
     let row = Model {
         permit_id: permit.0,
         key,
@@ -52,6 +62,7 @@ pub async fn insert(
         succeeded,
         used_at,
         namespace,
+        revision,
         proposal: proposal.map(json::serialize).transpose()?,
         release: release.map(json::serialize).transpose()?,
     };
@@ -68,10 +79,17 @@ pub async fn update(tx: &Tx, permit: RequestId, change: &ListedChange) -> Result
     Ok(())
 }
 
+/// Stores the release as it runs, with the generated values of that try.
+pub async fn update_release(tx: &Tx, permit: RequestId, key: &str, release: &Release) -> Result<(), Error> {
+    let update = Entity::update_many().col_expr(C::Release, Expr::value(json::serialize(release)?));
+    update.filter(C::PermitId.eq(permit.0)).filter(C::Key.eq(key)).exec(&**tx).await?;
+    Ok(())
+}
+
 /// Selects changes with their permits, the newest permit first.
 fn select(filters: impl IntoIterator<Item = Expr>) -> SelectStatement {
     let changes = permits::Entity::belongs_to(Entity).from(P::Id).to(C::PermitId);
-    let columns = [C::Key, C::Position, C::Reuse, C::ReportedBy, C::Succeeded, C::UsedAt, C::Namespace];
+    let columns = [C::Key, C::Position, C::Reuse, C::ReportedBy, C::Succeeded, C::UsedAt, C::Namespace, C::Revision];
     let query = permits::Entity::find().columns(columns).join(JoinType::InnerJoin, changes.into());
     filters.into_iter().fold(query, QueryFilter::filter).order_by_desc(P::Id).into_query()
 }
@@ -86,6 +104,7 @@ fn from_rows(rows: &[QueryResult]) -> Result<Vec<(Permit, ListedChange)>, Error>
             succeeded: row.try_get_by("succeeded")?,
             used_at: row.try_get_by("used_at")?,
             namespace: row.try_get_by("namespace")?,
+            revision: row.try_get_by("revision")?,
         };
         Ok((Permit::from_row(permits::Model::from_query_result(row, "")?)?, change))
     };
@@ -102,10 +121,33 @@ pub async fn find_by_key(tx: &Tx, like: &Permit, key: Digest) -> Result<Vec<(Per
     from_rows(&QUERY.rows(tx, values).await?)
 }
 
-/// Finds the unfinished Helm releases in the permits that have the same cluster, holder and member as `like`.
+/// Finds the Helm releases that haven't succeeded, in the permits that serve the same holder and member as `like`.
 pub async fn find_releases(tx: &Tx, like: &Permit) -> Result<Vec<(Permit, ListedChange)>, Error> {
-    let own = [P::ClusterId.eq(like.cluster.0), P::Holder.eq(&like.holder), P::MemberId.eq(like.member.0)];
-    from_rows(&tx.query_all(&select(own.into_iter().chain([C::Release.is_not_null(), C::Succeeded.is_null()]))).await?)
+    let filters = [
+        P::ClusterId.eq(like.cluster.0),
+        P::Holder.is_in([like.holder.as_str(), ACCESS_HOLDER]),
+        P::MemberId.eq(like.member.0),
+        C::Release.is_not_null(),
+        C::Succeeded.is_null().or(C::Succeeded.eq(false)),
+    ];
+    from_rows(&tx.query_all(&select(filters)).await?)
+}
+
+/// Finds the Helm releases that are running in a cluster.
+pub async fn find_running_releases(tx: &Tx, cluster: ClusterId) -> Result<Vec<(Permit, ListedChange)>, Error> {
+    let is_running = [P::Stage.eq(Stage::Claimed.word()), C::UsedAt.is_not_null(), C::Succeeded.is_null()];
+    let filters = [P::ClusterId.eq(cluster.0), C::Release.is_not_null()].into_iter().chain(is_running);
+    from_rows(&tx.query_all(&select(filters)).await?)
+}
+
+/// Finds an Application's syncs that haven't started, in drafts and requests.
+pub async fn find_waiting_syncs(
+    tx: &Tx,
+    cluster: ClusterId,
+    object: &str,
+) -> Result<Vec<(Permit, ListedChange)>, Error> {
+    let filters = [P::ClusterId.eq(cluster.0), C::ReportedBy.eq(object), C::Release.is_null(), C::UsedAt.is_null()];
+    from_rows(&tx.query_all(&select(filters)).await?)
 }
 
 /// Finds the changes that have passed, and wait for this object to report their end.

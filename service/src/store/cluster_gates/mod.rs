@@ -2,6 +2,7 @@
 
 pub mod changes;
 pub mod permits;
+pub mod records;
 pub mod releases;
 pub mod users;
 
@@ -107,6 +108,11 @@ pub async fn save(tx: &Tx, organization: OrganizationId, id: ClusterId, settings
 pub async fn find(tx: &Tx, organization: OrganizationId, id: ClusterId) -> Result<Option<GateRow>, Error> {
     let row = Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0)).one(&**tx).await?;
     row.map(|row| from_row(tx, row)).transpose()
+}
+
+pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<GateRow>, Error> {
+    let rows = Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await?;
+    rows.into_iter().map(|row| from_row(tx, row)).collect()
 }
 
 /// Finds a gate by its current or previous key, even if that has expired.

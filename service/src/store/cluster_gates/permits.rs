@@ -14,6 +14,9 @@ use sea_orm::{
 use serde::Deserialize;
 use uuid::Uuid;
 
+/// The holder of a permit for approved access, which serves every Kubernetes user of its member.
+pub const ACCESS_HOLDER: &str = "access";
+
 /// The stages of a permit, and what happens when each is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -62,6 +65,10 @@ pub struct Permit {
 }
 
 impl Permit {
+    pub fn is_access(&self) -> bool {
+        self.holder == ACCESS_HOLDER
+    }
+
     pub(super) fn from_row(row: Model) -> Result<Self, Error> {
         Ok(Self {
             id: RequestId(row.id),
@@ -114,11 +121,43 @@ pub async fn find(tx: &Tx, organization: OrganizationId, id: RequestId) -> Resul
     row.map(Permit::from_row).transpose()
 }
 
-/// Returns the holder's permits that break-glass granted, and that are still within their time.
-pub async fn find_bypassing(tx: &Tx, cluster: ClusterId, holder: &str, now: Timestamp) -> Result<Vec<Permit>, Error> {
-    let query = Entity::find().filter(C::ClusterId.eq(cluster.0)).filter(C::Holder.eq(holder));
-    let query = query.filter(C::IsBreakGlass.eq(true)).filter(C::DueAt.gt(now));
-    query.all(&**tx).await?.into_iter().map(Permit::from_row).collect()
+/// Returns the permits for `like` that can end before their time: those of break-glass, and those for access.
+pub async fn find_revocable(tx: &Tx, like: &Permit, now: Timestamp) -> Result<Vec<Permit>, Error> {
+    let bypasses = C::Holder.eq(&like.holder).and(C::IsBreakGlass.eq(true));
+    let is_access = C::Holder.eq(ACCESS_HOLDER).and(C::MemberId.eq(like.member.0));
+    let query = Entity::find().filter(C::ClusterId.eq(like.cluster.0)).filter(bypasses.or(is_access));
+    query.filter(C::DueAt.gt(now)).all(&**tx).await?.into_iter().map(Permit::from_row).collect()
+}
+
+/// Returns the ID and number of the holder's newest requests that are approved or running.
+pub async fn find_approved(tx: &Tx, like: &Permit, limit: u64) -> Result<Vec<(RequestId, i64)>, Error> {
+    use requests::Column as R;
+    let request = Entity::belongs_to(requests::Entity).from(C::Id).to(R::Id);
+    let query = Entity::find().select_only().column(C::Id).column(R::Number).join(JoinType::InnerJoin, request.into());
+    let query = query.filter(C::ClusterId.eq(like.cluster.0)).filter(C::Holder.eq(&like.holder));
+    let query = query.filter(C::Stage.ne(Stage::Run.word()));
+    let query = query.filter(R::State.is_in([StateName::Approved.word(), StateName::Executing.word()]));
+    let rows: Vec<(Uuid, i64)> = query.order_by_desc(R::Number).limit(limit).into_tuple().all(&**tx).await?;
+    Ok(rows.into_iter().map(|(id, number)| (RequestId(id), number)).collect())
+}
+
+/// Returns the member's newest request for access to the cluster that was opened after `since`.
+pub async fn find_last_access(tx: &Tx, like: &Permit, since: Timestamp) -> Result<Option<RequestId>, Error> {
+    use requests::Column as R;
+    let id: Option<Uuid> = requests::Entity::find()
+        .select_only()
+        .column(R::Id)
+        .filter(R::OrganizationId.eq(like.organization.0))
+        .filter(R::PlaceClusterId.eq(like.cluster.0))
+        .filter(R::OpenedAt.gt(since))
+        .filter(R::RequesterId.eq(like.member.0).or(R::OpenedById.eq(like.member.0)))
+        .filter(R::Admission.is_not_null())
+        .filter(R::ActionDefinition.is_not_null())
+        .order_by_desc(R::OpenedAt)
+        .into_tuple()
+        .one(&**tx)
+        .await?;
+    Ok(id.map(RequestId))
 }
 
 /// Returns the draft that the holder's next denied change joins.

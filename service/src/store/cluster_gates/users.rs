@@ -1,4 +1,4 @@
-//! Stores the Kubernetes users whom a gate would have asked, or didn't know.
+//! Stores the Kubernetes users whom a gate would have asked, didn't know, or would stop in an outage.
 
 use super::GateRow;
 use crate::Error;
@@ -12,10 +12,21 @@ use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, IntoActiveModel, QueryFilter,
 /// Anyone with the gate's key can invent users, so only the most recent ones are kept.
 const MAX_USERS: usize = 200;
 
-/// Counts a protected change of a user. The organization must be locked.
-pub async fn record(tx: &Tx, gate: &GateRow, name: &str, change: &str, now: Timestamp) -> Result<(), Error> {
+pub async fn find(tx: &Tx, gate: &GateRow, name: &str) -> Result<Option<Model>, Error> {
+    Ok(Entity::find_by_id((gate.cluster_id, name.to_owned())).one(&**tx).await?)
+}
+
+/// Records a change of a user, and counts it if it's protected. The organization must be locked.
+pub async fn record(
+    tx: &Tx,
+    gate: &GateRow,
+    name: &str,
+    change: &str,
+    is_protected: bool,
+    now: Timestamp,
+) -> Result<(), Error> {
     let update = Entity::update_many()
-        .col_expr(C::Changes, Expr::col(C::Changes).add(1))
+        .col_expr(C::Changes, Expr::col(C::Changes).add(i64::from(is_protected)))
         .col_expr(C::LastChange, Expr::value(change))
         .col_expr(C::LastSeenAt, Expr::value(now))
         .filter(C::ClusterId.eq(gate.cluster_id))
@@ -29,7 +40,7 @@ pub async fn record(tx: &Tx, gate: &GateRow, name: &str, change: &str, now: Time
         cluster_id: gate.cluster_id,
         name: name.to_owned(),
         organization_id: gate.organization_id,
-        changes: 1,
+        changes: is_protected.into(),
         last_change: change.to_owned(),
         last_seen_at: now,
     };

@@ -21,6 +21,18 @@ pub async fn change(
     edit(system, caller, id, reason, |_, facts| Ok(body.apply_to(id, facts)?)).await
 }
 
+/// Like [`change`], and also turns on the tolerances of a gate that lacks them.
+#[operation]
+pub async fn change_with_tolerances(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    body: &ClusterGateBody,
+    reason: &str,
+) -> Result<Gated, Error> {
+    edit(system, caller, id, reason, |_, facts| Ok(body.apply_to(id, facts)?.with_tolerances())).await
+}
+
 /// Adds a trusted Kubernetes user.
 #[operation]
 pub async fn trust_user(

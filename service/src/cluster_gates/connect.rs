@@ -3,15 +3,15 @@
 use super::change::edit;
 use crate::store::{cluster_gates, facts};
 use crate::{Caller, Error, System};
-use admission::Endpoint;
+use admission::{Configuration, Endpoint};
 use governance::Permission;
 use governance::ids::ClusterId;
 use governance::resources::{GateMode, GateSettings};
 use governance::wire::cluster_gates::{ConnectionBody, ConnectionView};
 use governance::wire::policies::Gated;
 
-/// Makes the gate observe or enforce, and returns its configuration unless that needs approval first. It never weakens
-/// the mode. Needs `policies.manage`.
+/// Makes the gate observe or enforce with its tolerances, and returns its configuration unless that needs approval
+/// first. It never weakens the mode. Needs `policies.manage`.
 #[operation]
 pub async fn connect(
     system: &System,
@@ -22,7 +22,7 @@ pub async fn connect(
     let at_least = if body.enforce { GateMode::Enforce } else { GateMode::Observe };
     let change = edit(system, caller, id, &body.reason, |current, _| {
         endpoint(system, &body.gate_url, &body.ca_certificate)?;
-        Ok(GateSettings { mode: current.mode.max(at_least), ..current.clone() })
+        Ok(GateSettings { mode: current.mode.max(at_least), ..current.clone() }.with_tolerances())
     })
     .await?;
     if let Gated::Pending { .. } = change {
@@ -44,15 +44,15 @@ pub async fn configuration(
 ) -> Result<ConnectionView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
     let row = cluster_gates::find(&tx, caller.organization, id).await?;
-    let (settings, row) = directory.gate(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
+    let (settings, row) = facts.directory.gate(id).zip(row).ok_or(Error::NotFound(t!(cluster_gate.noun)))?;
     let url_key = if settings.require_token { id.to_string() } else { row.key.clone() };
-    let revision = admission::revision(settings, &row.key);
+    let endpoint = endpoint(system, gate_url, ca_certificate)?;
     Ok(ConnectionView {
         change: Gated::Done { request: None },
         mode: settings.mode,
-        configuration: Some(endpoint(system, gate_url, ca_certificate)?.configuration(settings, &url_key, &revision)),
+        configuration: Some(Configuration::new(settings, id, &facts).to_yaml(&endpoint, &row.key, &url_key)),
         token: settings.require_token.then_some(row.key),
     })
 }

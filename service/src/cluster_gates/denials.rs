@@ -1,10 +1,14 @@
 //! The messages that kubectl shows. A link comes last and on its own line, because `apply` prints its patch first.
 
 use crate::System;
-use admission::Answer;
+use admission::{Answer, Difference, Obstacle};
+use chrono::TimeDelta;
 use governance::evaluation::GroupedNeed;
+use governance::event::{EventKind, to_plain_text};
 use governance::gate::GateDecision;
-use governance::ids::{ClusterId, RequestId};
+use governance::ids::{ClusterId, MemberId, RequestId};
+use governance::request::Verdict;
+use governance::time::length_in_words;
 use governance::visible::one_line;
 use governance::wire::requests::request_url;
 use governance::{Facts, Request, Violation};
@@ -61,8 +65,9 @@ pub(super) fn join_violations(violations: &[Violation]) -> String {
     one_line(&messages.collect::<Vec<_>>().join("; "), 1000)
 }
 
-pub(super) fn frozen(freezes: &[Violation]) -> Answer {
-    Answer::Deny { message: t!(cluster_gate.frozen, freezes = join_violations(freezes)) }
+pub(super) fn frozen(freezes: &[Violation], hint: &str) -> Answer {
+    let message = format!("{} {hint}", t!(cluster_gate.frozen, freezes = join_violations(freezes)));
+    Answer::Deny { message: message.trim_end().to_owned() }
 }
 
 pub(super) fn unknown_user(system: &System, cluster: ClusterId, user: &str) -> Answer {
@@ -70,16 +75,45 @@ pub(super) fn unknown_user(system: &System, cluster: ClusterId, user: &str) -> A
     Answer::Deny { message: format!("{message}\n{}/settings/clusters/{cluster}/gate", system.base_url()) }
 }
 
+/// Says who rejected a request and why, and when the change can be requested again.
+pub(super) fn rejected(system: &System, request: &Request, facts: &Facts, wait: TimeDelta) -> Answer {
+    let review = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
+    let (number, name) = (request.number, review.map_or("", |review| facts.roster.member_name(review.by)));
+    let comment =
+        one_line(&to_plain_text(Some(EventKind::RequestReviewed), review.map_or("", |review| &review.comment)), 500);
+    let verdict = match comment.is_empty() {
+        true => t!(cluster_gate.rejected, name, number),
+        false => t!(cluster_gate.rejected_because, name, number, comment),
+    };
+    with_link(system, request.id, &t!(cluster_gate.request_again, verdict, wait = length_in_words(wait)))
+}
+
+/// Says where a change differs from the approved request with this number.
+pub(super) fn differs(number: impl std::fmt::Display, Difference { object, path }: Difference) -> String {
+    match path {
+        Some(path) => t!(cluster_gate.differs_at, object, number, path),
+        None => t!(cluster_gate.differs, object, number),
+    }
+}
+
 /// Says what would have happened to a change that passes, because it's a dry run or is only observed.
-pub(super) fn warning(decision: &GateDecision, facts: &Facts, is_known: bool, user: &str, is_dry_run: bool) -> String {
-    let effect = match &decision.violations[..] {
-        [] if decision.matched.is_empty() && !decision.observed_closures.is_empty() => {
+pub(super) fn describe_effect(
+    decision: &GateDecision,
+    facts: &Facts,
+    requester: Option<MemberId>,
+    user: &str,
+    obstacle: Option<Obstacle>,
+) -> String {
+    let unattended = requester.map(|member| decision.unattended_violations(member, facts)).unwrap_or_default();
+    match (&decision.violations[..], obstacle) {
+        ([], _) if decision.matched.is_empty() && !decision.observed_closures.is_empty() => {
             t!(cluster_gate.would_deny, freezes = join_violations(&decision.observed_closures))
         }
-        [] if decision.bypass.is_some() => t!(cluster_gate.would_bypass).to_owned(),
-        [] if !is_known => t!(cluster_gate.would_refuse_user, user = one_line(user, 100)),
-        [] => t!(cluster_gate.would_need, needs = needs(decision, facts)),
-        freezes => t!(cluster_gate.would_deny, freezes = join_violations(freezes)),
-    };
-    if is_dry_run { t!(cluster_gate.dry_run_warning, effect) } else { t!(cluster_gate.observe_warning, effect) }
+        ([], _) if decision.bypass.is_some() => t!(cluster_gate.would_bypass).to_owned(),
+        ([], Some(obstacle)) => t!(cluster_gate.would_refuse, reason = obstacle.message().trim_end_matches('.')),
+        ([], None) if requester.is_none() => t!(cluster_gate.would_refuse_user, user = one_line(user, 100)),
+        ([], None) if !unattended.is_empty() => t!(cluster_gate.would_deny, freezes = join_violations(&unattended)),
+        ([], None) => t!(cluster_gate.would_need, needs = needs(decision, facts)),
+        (freezes, _) => t!(cluster_gate.would_deny, freezes = join_violations(freezes)),
+    }
 }

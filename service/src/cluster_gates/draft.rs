@@ -2,6 +2,7 @@
 //! denial, so a command has ended when its user is quiet.
 
 use super::enforce::Enforcement;
+use super::syncs;
 use crate::requests::open::{NewRequest, open_in_transaction};
 use crate::store::Tx;
 use crate::store::cluster_gates::changes::{self, ListedChange};
@@ -14,7 +15,7 @@ use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::options::RequestOptions;
 use governance::payload::BoundInputs;
 use governance::request::Admission;
-use governance::{Facts, Permission, Refusal};
+use governance::{Action, Facts, Permission, Refusal};
 use std::collections::BTreeSet;
 
 const QUIET_TIME: TimeDelta = TimeDelta::seconds(3);
@@ -24,6 +25,8 @@ pub(super) const RECHECK_INTERVAL: TimeDelta = TimeDelta::minutes(5);
 const MAX_CHANGES: i32 = 2000;
 /// The limit on one member's drafts and pending requests at a gate. Anyone with its key can send reviews in their name.
 const MAX_WAITING: u64 = 50;
+/// The same before a sync. Each Application has one request at most, and all automatic syncs share a member.
+const MAX_WAITING_SYNCS: u64 = 1000;
 
 /// Returns the member for whom the gate acts.
 pub(super) fn as_caller(organization: OrganizationId, member: MemberId, facts: &Facts) -> Caller {
@@ -31,17 +34,24 @@ pub(super) fn as_caller(organization: OrganizationId, member: MemberId, facts: &
     Caller { organization, member, name, token: None, on_page: false, confirmed: None }
 }
 
-/// Returns the draft that the change joins. A second version of a release or a sync starts its own, as only one can run.
+/// Returns the draft that the change joins. A sync has its own, and so has a second version of a release, as only one
+/// can run.
 pub(super) async fn find_gathering(step: &Enforcement<'_>) -> Result<Option<Permit>, Error> {
     let found = permits::find_gathering(step.tx, step.blank.cluster, &step.blank.holder, step.now).await?;
-    let Some(draft) = found.filter(|draft| draft.member == step.asked.member) else { return Ok(None) };
-    let Some(object) = reporter(&step.asked.change) else { return Ok(Some(draft)) };
-    let listed = changes::list(step.tx, draft.id).await?;
-    Ok(listed.iter().all(|change| change.reported_by.as_ref() != Some(&object)).then_some(draft))
+    let is_sync = syncs::revision(&step.asked.change).is_some();
+    let Some(draft) = found.filter(|draft| draft.member == step.asked.member && !is_sync) else { return Ok(None) };
+    let object = reporter(&step.asked.change);
+    // A sync is alone in its draft, so a larger one needn't be read for it.
+    if object.is_none() && draft.count > 1 {
+        return Ok(Some(draft));
+    }
+    let excludes =
+        |change: &ListedChange| change.revision.is_some() || (object.is_some() && change.reported_by == object);
+    Ok((!changes::list(step.tx, draft.id).await?.iter().any(excludes)).then_some(draft))
 }
 
 /// Returns the key of the object that will report the end of a Helm release or an Argo CD sync.
-fn reporter(change: &Change) -> Option<String> {
+pub(super) fn reporter(change: &Change) -> Option<String> {
     matches!(change.tool, Some(Tool::Helm(_) | Tool::ArgoCd(_))).then(|| change.object.key().to_string())
 }
 
@@ -50,12 +60,13 @@ pub(super) async fn refuse_addition(
     step: &Enforcement<'_>,
     gathering: Option<&Permit>,
 ) -> Result<Option<String>, Error> {
+    let max = if syncs::revision(&step.asked.change).is_some() { MAX_WAITING_SYNCS } else { MAX_WAITING };
     Ok(match gathering {
         Some(draft) if draft.count >= MAX_CHANGES || !step.asked.proposal.fits_after(draft.size) => {
             Some(t!(cluster_gate.draft_full, max = MAX_CHANGES))
         }
-        None if permits::count_waiting(step.tx, step.blank.cluster, step.blank.member).await? >= MAX_WAITING => {
-            Some(t!(cluster_gate.too_many_waiting, max = MAX_WAITING))
+        None if permits::count_waiting(step.tx, step.blank.cluster, step.blank.member).await? >= max => {
+            Some(t!(cluster_gate.too_many_waiting, max))
         }
         _ => None,
     })
@@ -67,11 +78,13 @@ pub(super) async fn add(step: &Enforcement<'_>, draft: Permit) -> Result<(Permit
     let listed = ListedChange {
         position: Some(draft.count),
         reported_by: reporter(change),
+        revision: syncs::revision(change),
         ..ListedChange::new(change.digest(), change.reuse)
     };
     let draft =
         Permit { size: draft.size + proposal.size(), count: draft.count + 1, due_at: step.now + QUIET_TIME, ..draft };
     if draft.count == 1 {
+        syncs::discard_drafts(step).await?;
         permits::insert(step.tx, &draft).await?;
     } else {
         permits::update(step.tx, &draft).await?;
@@ -138,7 +151,13 @@ pub(super) async fn open(
         triggered_by: None,
         admission: Some((draft.id, Admission { other_actions: others.to_vec() })),
     };
-    open_in_transaction(tx, system, &as_caller(draft.organization, draft.member, facts), new, facts.clone()).await?;
+    let caller = as_caller(draft.organization, draft.member, facts);
+    let opened = open_in_transaction(tx, system, &caller, new, facts.clone()).await?;
+    if draft.count == 1
+        && proposal.actions.iter().any(|action| matches!(action, Action::ClusterSync | Action::ClusterRollback))
+    {
+        syncs::replace_older(tx, &draft, &opened.request, facts, system.now()).await?;
+    }
     changes::clear_proposals(tx, draft.id).await?;
     let permit = Permit { stage: Stage::Requested, due_at: system.now() + RECHECK_INTERVAL, ..draft };
     permits::update(tx, &permit).await?;

@@ -1,22 +1,22 @@
 //! Lets a protected change pass if an approval or break-glass covers it, and otherwise adds it to a draft. All of it is
 //! one transaction under the organization's lock, so two calls can't use one approval.
 
-use super::manifests::{self, RunVerdict};
+use super::manifests::{self, ListedRelease, RunVerdict};
 use super::review::{allow, ask_policies};
-use super::{GateCaller, denials, draft, permit};
+use super::{GateCaller, access, denials, draft, permit, syncs, way_back};
 use crate::memory::Reservation;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{Permit, Stage};
+use crate::store::cluster_gates::releases;
 use crate::store::requests::{self, LoadedRequest};
 use crate::store::{Tx, facts};
 use crate::{Error, System};
-use admission::{Answer, Change, Proposal, Usage};
+use admission::{Answer, Change, Proposal, ReleaseHistory, Usage};
 use chrono::TimeDelta;
 use governance::change_summary::ChangeSummary;
 use governance::event::Actor;
 use governance::gate::{Gate, GateDecision};
 use governance::ids::MemberId;
-use governance::time::length_in_words;
 use governance::{Facts, Permission, StateName, Timestamp, Violation};
 
 /// The time after a rejection in which the same change opens no request. Argo CD retries a denied sync by itself.
@@ -25,6 +25,8 @@ pub(super) const REJECTION_PAUSE: TimeDelta = TimeDelta::minutes(5);
 /// A change that a policy or a freeze protects, from a known user.
 pub(super) struct ProtectedChange {
     pub change: Change,
+    /// The history of the change's Helm release.
+    pub history: ReleaseHistory,
     pub proposal: Proposal,
     pub summary: ChangeSummary,
     pub member: MemberId,
@@ -64,33 +66,43 @@ pub(super) async fn enforce(system: &System, gate: &GateCaller, asked: &Protecte
         count: 0,
         due_at: now,
     };
-    // A change that a session covers passes with or without an earlier permit.
-    if decision.bypass.is_none() {
-        permit::end_after_break_glass(&tx, &blank, &facts, now).await?;
-    }
-    let answer = Enforcement { tx: &tx, system, gate, facts: &facts, asked, decision, blank, now }.decide().await?;
+    let accesses = permit::end_revoked(&tx, &blank, decision.bypass.is_some(), &facts, now).await?;
+    let step = Enforcement { tx: &tx, system, gate, facts: &facts, asked, decision, blank, now };
+    let answer = step.decide(&accesses).await?;
     tx.commit().await?;
     Ok(answer)
 }
 
 impl Enforcement<'_> {
-    async fn decide(&self) -> Result<Answer, Error> {
+    async fn decide(&self, accesses: &[Permit]) -> Result<Answer, Error> {
         let mut listed = Vec::new();
         for key in self.asked.change.keys() {
             listed.extend(changes::find_by_key(self.tx, &self.blank, key).await?);
         }
-        if let Some((permit, change)) = self.find_claimed(&listed, &[Usage::Unused, Usage::Repeatable]) {
-            self.pass(permit.clone(), change.clone(), None).await?;
-            return Ok(allow());
-        }
-        let releases = manifests::find_releases(self).await?;
-        if manifests::passes_in_release(self, &releases).await? {
-            return Ok(allow());
-        }
-        let hint = match manifests::try_runs(self).await? {
-            RunVerdict::Passes => return Ok(allow()),
-            RunVerdict::Denied { hint } => manifests::release_hint(self, &releases).unwrap_or(hint),
+        let answer = match self.find_claimed(&listed, &[Usage::Unused, Usage::Repeatable]) {
+            Some((permit, change)) => self.pass(permit.clone(), change.clone(), None).await.map(|()| allow())?,
+            None => {
+                let releases = manifests::find_releases(self).await?;
+                if manifests::passes_in_release(self, &releases).await? || way_back::passes(self, &releases).await? {
+                    return Ok(allow());
+                }
+                self.decide_unpermitted(&listed, &releases, accesses).await?
+            }
         };
+        if let Answer::Allow { .. } = answer {
+            releases::record_hotfix(self.tx, &self.gate.row, &self.asked.change).await?;
+        }
+        Ok(answer)
+    }
+
+    /// Decides a change that no claimed request of the gate covers.
+    async fn decide_unpermitted(
+        &self,
+        listed: &[(Permit, ListedChange)],
+        releases: &[ListedRelease],
+        accesses: &[Permit],
+    ) -> Result<Answer, Error> {
+        let RunVerdict::Denied { hint: run_hint } = manifests::try_runs(self).await? else { return Ok(allow()) };
         let mut requested = Vec::new();
         for (permit, change) in listed.iter().filter(|(permit, _)| permit.stage == Stage::Requested) {
             let loaded = requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?;
@@ -102,6 +114,10 @@ impl Enforcement<'_> {
             requested.push(loaded);
         }
 
+        let RunVerdict::Denied { hint: access_hint } = access::try_accesses(self, accesses).await? else {
+            return Ok(allow());
+        };
+
         if let Some(denial) = self.refuse_request() {
             // A release that needs no approval only goes without its permit.
             return Ok(if self.decision.gate == Gate::Allowed { allow() } else { denial });
@@ -109,7 +125,7 @@ impl Enforcement<'_> {
         if self.decision.gate != Gate::Pending {
             return self.pass_without_approval().await;
         }
-        if let Some((permit, _)) = self.find_claimed(&listed, &[Usage::JustUsed]) {
+        if let Some((permit, _)) = self.find_claimed(listed, &[Usage::JustUsed]) {
             return Ok(denials::with_link(self.system, permit.id, t!(cluster_gate.already_used)));
         }
         // `helm uninstall` goes on to delete the objects after its release was denied.
@@ -123,7 +139,8 @@ impl Enforcement<'_> {
             let message = denials::draft(&self.decision, self.facts, permit.stage == Stage::Blocked);
             return Ok(denials::with_link(self.system, permit.id, &message));
         }
-        self.deny_with_request(requested, hint).await
+        let hints = [manifests::release_hint(self, releases), Some(run_hint), Some(access_hint)];
+        self.deny_with_request(requested, releases, hints.into_iter().flatten().find(|hint| !hint.is_empty())).await
     }
 
     /// Whether a freeze by hand holds that the permit's request didn't bypass. A schedule that closes lets a running
@@ -155,7 +172,7 @@ impl Enforcement<'_> {
         let name = self.facts.roster.member_name(member);
         let unattended = self.decision.unattended_violations(member, self.facts);
         let message = if !self.decision.violations.is_empty() {
-            return Some(denials::frozen(&self.decision.violations));
+            return Some(denials::frozen(&self.decision.violations, syncs::refresh_hint(&self.asked.change)));
         } else if !self.facts.roster.has_permission(member, Permission::RequestsOpen) {
             t!(cluster_gate.cannot_request, name)
         } else if let Some(violation) = unattended.first() {
@@ -199,6 +216,9 @@ impl Enforcement<'_> {
             return Ok(());
         }
         changes::update(self.tx, permit.id, &ListedChange { used_at: Some(self.now), ..change }).await?;
+        if let Some(release) = self.asked.change.release() {
+            changes::update_release(self.tx, permit.id, &self.asked.change.digest().to_string(), release).await?;
+        }
         if let Some(attach) = self.asked.change.follow_up() {
             changes::insert(self.tx, permit.id, &ListedChange::new(attach, admission::Reuse::Once), None, None).await?;
         }
@@ -207,7 +227,12 @@ impl Enforcement<'_> {
 
     /// Denies with the link of the request that holds the change, or else of the draft that it joins. `requested` has
     /// the open requests that list the change and can't be claimed.
-    async fn deny_with_request(&self, requested: Vec<LoadedRequest>, mut hint: String) -> Result<Answer, Error> {
+    async fn deny_with_request(
+        &self,
+        requested: Vec<LoadedRequest>,
+        releases: &[ListedRelease],
+        mut hint: Option<String>,
+    ) -> Result<Answer, Error> {
         let in_state = |state| requested.iter().find(|loaded| loaded.request.state_at(self.now) == state);
         if let Some(LoadedRequest { request, .. }) = in_state(StateName::Pending) {
             return Ok(denials::pending(self.system, request, self.facts));
@@ -215,8 +240,7 @@ impl Enforcement<'_> {
         if let Some(LoadedRequest { request, .. }) = in_state(StateName::Rejected) {
             let wait = request.state_since(self.now) + REJECTION_PAUSE - self.now;
             if wait > TimeDelta::zero() {
-                let message = t!(cluster_gate.rejected, number = request.number, wait = length_in_words(wait));
-                return Ok(denials::with_link(self.system, request.id, &message));
+                return Ok(denials::rejected(self.system, request, self.facts, wait));
             }
         }
         if let Some(LoadedRequest { request, .. }) = in_state(StateName::Approved) {
@@ -230,6 +254,9 @@ impl Enforcement<'_> {
                 return Ok(denials::with_link(self.system, request.id, &message));
             }
         }
+        if let Some(denial) = syncs::find_twin(self).await? {
+            return Ok(denial);
+        }
         let gathering = draft::find_gathering(self).await?;
         // A command's first change records the refused claim for all of them.
         if let Some(approved) = in_state(StateName::Approved).filter(|_| gathering.is_none()) {
@@ -240,12 +267,20 @@ impl Enforcement<'_> {
                     return Ok(denials::pending(self.system, &refused.request, self.facts));
                 }
                 let violations = denials::join_violations(&violations);
-                hint = t!(cluster_gate.cannot_claim, number = approved.request.number, violations);
+                hint = Some(t!(cluster_gate.cannot_claim, number = approved.request.number, violations));
             }
         }
         if let Some(message) = draft::refuse_addition(self, gathering.as_ref()).await? {
             return Ok(Answer::Deny { message });
         }
+        if hint.is_none() {
+            hint = manifests::approval_hint(self, releases).await?;
+        }
+        // A command's first denial is enough for this one.
+        if hint.is_none() && gathering.is_none() {
+            hint = access::idle_hint(self).await?;
+        }
+        let hint = hint.unwrap_or_else(|| syncs::refresh_hint(&self.asked.change).to_owned());
         let (permit, _) = draft::add(self, gathering.unwrap_or_else(|| self.blank.clone())).await?;
         let message = format!("{hint} {}", denials::draft(&self.decision, self.facts, false));
         Ok(denials::with_link(self.system, permit.id, message.trim_start()))

@@ -16,7 +16,7 @@ pub(super) async fn awaits_report(
 ) -> Result<bool, Error> {
     let waiting =
         changes::find_unreported(&system.store.read_autocommit().await?, gate.cluster(), object.key()).await?;
-    Ok(waiting.iter().any(|(permit, _)| permit.holder == holder))
+    Ok(waiting.iter().any(|(permit, _)| permit.holder == holder || permit.is_access()))
 }
 
 /// Ends the permitted changes that wait for `object`. `holder` identifies the user who sent the report.
@@ -34,10 +34,12 @@ pub(super) async fn record_report(
     let tx = system.store.write_in(gate.organization()).await?;
     let facts = facts::load_and_pin_for_change(&tx, gate.organization()).await?;
     for (permit, change) in changes::find_unreported(&tx, gate.cluster(), object.key()).await? {
-        let release = manifests::load_release(&tx, system, permit.id, &change.key).await?;
+        let release = manifests::load_release(&tx, system, permit.id, &change).await?;
         // Only the holder's word makes a release the one that the next is compared with.
-        if let Some(release) = release.filter(|_| succeeded && permit.holder == holder) {
-            releases::record(&tx, &gate.row, &release).await?;
+        match release.filter(|_| permit.holder == holder || permit.is_access()) {
+            Some(release) if succeeded => releases::record(&tx, &gate.row, &release).await?,
+            Some(release) => releases::record_failure(&tx, &gate.row, &release).await?,
+            None => {}
         }
         changes::update(&tx, permit.id, &ListedChange { succeeded: Some(succeeded), ..change }).await?;
         permit::settle(&tx, permit, None, &facts, system.now()).await?;

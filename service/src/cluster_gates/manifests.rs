@@ -5,9 +5,12 @@
 
 use super::enforce::Enforcement;
 use super::review::ask_policies;
+use super::{denials, draft, way_back};
 use crate::blocking::blocking;
+use crate::memory::MAX_UNCOUNTED_BYTES;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
+use crate::store::cluster_gates::{records, releases};
 use crate::store::{Tx, requests};
 use crate::{Error, System};
 use admission::{Coverage, Manifest, Release, TOOL_PERMIT_TTL, Usage};
@@ -16,31 +19,40 @@ use governance::gate::GateDecision;
 use governance::ids::RequestId;
 use governance::visible::one_line;
 use governance::{Digest, Request, Target};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The limit on the running requests of one member that a change is compared with.
 const MAX_RUNS: u64 = 20;
+/// The same for the approved requests that a denial compares it with.
+const MAX_APPROVED: u64 = 3;
 
 pub(super) struct ListedRelease {
     pub permit: Permit,
+    pub listed: ListedChange,
     pub release: Arc<Release>,
     /// Whether the release covers the change that is being decided.
     pub covers: bool,
     pub is_running: bool,
+    /// Whether it has failed, and can still go back.
+    pub has_failed: bool,
+    /// The paths at which the change differs from it harmlessly.
+    tolerated: Vec<String>,
 }
 
 pub(super) async fn load_release(
     tx: &Tx,
     system: &System,
     permit: RequestId,
-    key: &str,
+    listed: &ListedChange,
 ) -> Result<Option<Arc<Release>>, Error> {
     let parse = async {
-        let Some(text) = changes::release(tx, permit, key).await? else { return Ok(None) };
+        let Some(text) = changes::release(tx, permit, &listed.key).await? else { return Ok(None) };
         blocking(move || Some((serde_json::from_str(&text).ok()?, admission::parsed_bytes(text.as_bytes())))).await
     };
-    system.store.caches.releases.get(format!("{permit} {key}"), parse).await
+    // A release's generated values change when it passes.
+    system.store.caches.releases.get(format!("{permit} {} {:?}", listed.key, listed.used_at), parse).await
 }
 
 /// Returns the objects of a request's payload. `None` if it isn't a manifest, or is too large.
@@ -64,26 +76,74 @@ async fn load_manifest(step: &Enforcement<'_>, id: RequestId) -> Result<Option<A
 pub(super) async fn find_releases(step: &Enforcement<'_>) -> Result<Vec<ListedRelease>, Error> {
     let mut found = Vec::new();
     for (permit, listed) in changes::find_releases(step.tx, &step.blank).await? {
-        if let Some(release) = load_release(step.tx, step.system, permit.id, &listed.key).await? {
-            let covers = release.covers(&step.asked.change, &step.gate.settings.free_paths);
-            let is_running = listed.used_at.is_some() && step.is_live(&permit);
-            found.push(ListedRelease { permit, release, covers, is_running });
+        let is_live = listed.used_at.is_some() && step.is_live(&permit);
+        let (is_running, has_failed) = (is_live && listed.succeeded.is_none(), is_live && listed.succeeded.is_some());
+        if let Some(release) = load_release(step.tx, step.system, permit.id, &listed).await? {
+            let tolerated = release.tolerated_paths(&step.asked.change, &step.gate.settings.free_paths);
+            let (covers, tolerated) = (tolerated.is_some(), tolerated.unwrap_or_default());
+            found.push(ListedRelease { permit, listed, release, covers, is_running, has_failed, tolerated });
         }
     }
     Ok(found)
 }
 
+/// Lists the change under a permit whose payload lacks it, as a release or a sync that has started and will report its
+/// end. Returns `false` if one with this identity has started already.
+pub(super) async fn start_tool(
+    step: &Enforcement<'_>,
+    permit: RequestId,
+    identity: Digest,
+    release: Option<&Release>,
+) -> Result<bool, Error> {
+    let change = &step.asked.change;
+    let key = Digest::compute(format!("started {identity}"));
+    let is_new = changes::find(step.tx, permit, key).await?.is_none();
+    if is_new {
+        let (used_at, reported_by) = (Some(step.now), draft::reporter(change));
+        let listed = ListedChange { used_at, reported_by, ..ListedChange::new(key, change.reuse) };
+        changes::insert(step.tx, permit, &listed, None, release).await?;
+    }
+    Ok(is_new)
+}
+
 /// Says where the change differs from a release that Helm is deploying.
 pub(super) fn release_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Option<String> {
-    let mut running = releases.iter().filter(|found| found.is_running);
-    let path =
-        running.find_map(|found| found.release.difference(&step.asked.change, &step.gate.settings.free_paths))?;
-    Some(t!(cluster_gate.release_differs, path = one_line(&path, 200)))
+    let (change, mut running) = (&step.asked.change, releases.iter().filter(|found| found.is_running));
+    let path = running.find_map(|found| found.release.difference(change, &step.gate.settings.free_paths))?;
+    let object = one_line(&format!("{} {}", change.kind, change.object.name), 200);
+    Some(t!(cluster_gate.release_differs, object, path = one_line(&path, 200)))
+}
+
+/// Says where the change differs from an approved request of its user for the same release or object.
+pub(super) async fn approval_hint(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<Option<String>, Error> {
+    for (id, number) in permits::find_approved(step.tx, &step.blank, MAX_APPROVED).await? {
+        let difference = if let Some(tried) = step.asked.change.release() {
+            let mut approved = releases.iter().filter(|found| found.permit.id == id);
+            approved.find_map(|found| found.release.difference_from(tried))
+        } else if releases.iter().any(|found| found.permit.id == id) {
+            None
+        } else {
+            let (text, key) = (step.asked.proposal.payload().text(), step.gate.secret_key()?);
+            let tried = Manifest::parse(&text, &key, MAX_UNCOUNTED_BYTES).ok();
+            // A hint isn't worth a denial for lack of memory.
+            let approved = match load_manifest(step, id).await {
+                Err(Error::Busy) => None,
+                loaded => loaded?,
+            };
+            approved.zip(tried).and_then(|(approved, tried)| approved.difference_from(&tried))
+        };
+        if let Some(difference) = difference {
+            return Ok(Some(denials::differs(number, difference)));
+        }
+    }
+    Ok(None)
 }
 
 pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[ListedRelease]) -> Result<bool, Error> {
     let (change, targets) = (&step.asked.change, &step.asked.proposal.targets);
-    for ListedRelease { permit, release, .. } in releases.iter().filter(|found| found.covers && found.is_running) {
+    for ListedRelease { permit, release, tolerated, .. } in
+        releases.iter().filter(|found| found.covers && found.is_running)
+    {
         let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
         let Some(actions) = release.required_actions(change, &request.actions()) else { continue };
         // The approvers saw the dangers of the whole release. The object's own include what differs from Helm's records.
@@ -92,20 +152,35 @@ pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[Listed
             continue;
         }
         let keys = release.usage_keys(change);
-        if keys.is_empty() {
-            return Ok(true);
-        }
+        let mut passes = keys.is_empty();
         for key in keys {
-            if use_object(step, permit.id, key).await? {
-                return Ok(true);
-            }
+            passes = passes || use_object(step, permit.id, key).await?;
         }
+        if !passes {
+            continue;
+        }
+        releases::forget_hotfix(step.tx, &step.gate.row, change).await?;
+        if !release.is_way_back && !release.retires_record(change) {
+            way_back::prepare(step.tx, permit.id, change).await?;
+        }
+        let paths =
+            one_line(&Vec::from_iter(BTreeSet::from_iter(tolerated.iter().map(String::as_str))).join(", "), 1000);
+        let text = match paths.is_empty() {
+            true => permit.is_access().then(|| change.passed_text()),
+            false => Some(t!(cluster_gate.passed_with_additions, change = change.title(), paths)),
+        };
+        if let Some(text) = text
+            && !records::append(step.tx, permit.id, text, step.now).await?
+        {
+            continue;
+        }
+        return Ok(true);
     }
     Ok(false)
 }
 
 /// Returns the name of a policy that a change needs, and that the request didn't have to satisfy.
-fn missing_policy<'a>(request: &Request, needed: &'a GateDecision) -> Option<&'a str> {
+pub(super) fn missing_policy<'a>(request: &Request, needed: &'a GateDecision) -> Option<&'a str> {
     let mut needed = needed.enforced().map(|matched| &matched.policy);
     let missing = needed.find(|policy| request.enforced().all(|had| had.policy.id != policy.id));
     missing.map(|policy| policy.template.name.as_str())
@@ -173,7 +248,7 @@ fn reaches(step: &Enforcement<'_>, request: &Request, manifest: &Manifest) -> bo
 }
 
 /// Records the use of a manifest's object. Returns `false` if it's spent, or was applied to another namespace.
-async fn use_object(step: &Enforcement<'_>, permit: RequestId, key: Digest) -> Result<bool, Error> {
+pub(super) async fn use_object(step: &Enforcement<'_>, permit: RequestId, key: Digest) -> Result<bool, Error> {
     let change = &step.asked.change;
     let namespace = Some(one_line(&change.object.namespace, 253));
     if let Some(used) = changes::find(step.tx, permit, key).await? {

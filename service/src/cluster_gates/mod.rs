@@ -8,11 +8,14 @@
 //! |---|---|
 //! | find the gate, and whether anything protects the change | `authenticate`, `review` |
 //! | let a protected change pass, or deny it | `enforce`, with `permit` for listed changes and `manifests` for the others |
-//! | turn denied changes into a request | `draft`, `upkeep`, `submit_draft` |
+//! | pass what an approval includes | `way_back` after a failed Helm release, `hooks`, and `access` |
+//! | turn denied changes into a request | `draft`, `syncs`, `upkeep`, `submit_draft` |
 //! | end a permit | `permit`, `finish`, `upkeep` |
 //!
 //! The crate `admission` reads the reviews. No review is stored or logged.
 
+pub(crate) mod access;
+mod access_targets;
 mod authenticate;
 mod change;
 mod connect;
@@ -21,23 +24,31 @@ mod discard_draft;
 mod draft;
 mod enforce;
 mod finish;
+mod hooks;
 mod manifests;
+mod passed;
 mod permit;
 mod read;
 mod review;
 mod rotate_key;
 mod show;
 mod show_draft;
+mod states;
 mod submit_draft;
+mod syncs;
 pub mod upkeep;
+mod way_back;
 
+pub use access_targets::{AccessTarget, access_targets};
 pub use admission::{MAX_REVIEW_BYTES, PATH};
 pub use authenticate::{GateCaller, authenticate};
-pub use change::{change, map_user, trust_user};
+pub use change::{change, change_with_tolerances, map_user, trust_user};
 pub use connect::{configuration, connect};
 pub use discard_draft::discard_draft;
+pub use passed::passed;
 pub use review::review;
 pub use rotate_key::rotate_key;
 pub use show::show;
 pub use show_draft::{DraftView, show_draft};
+pub use states::{GateState, states};
 pub use submit_draft::submit_draft;

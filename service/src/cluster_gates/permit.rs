@@ -7,7 +7,7 @@ use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::requests::{self, LoadedRequest};
 use admission::{PERMIT_TTL, TOOL_PERMIT_TTL};
 use governance::event::Actor;
-use governance::{Facts, Request, State, Timestamp};
+use governance::{Facts, Request, State, StateName, Timestamp};
 
 /// Starts the permit of a request that was just claimed.
 pub(super) async fn start(tx: &Tx, permit: Permit, request: &Request, now: Timestamp) -> Result<Permit, Error> {
@@ -27,7 +27,7 @@ pub(super) async fn settle(
     facts: &Facts,
     now: Timestamp,
 ) -> Result<(), Error> {
-    if changes::has_unfinished(tx, permit.id).await? {
+    if permit.is_access() || changes::has_unfinished(tx, permit.id).await? {
         return Ok(());
     }
     let all = changes::list(tx, permit.id).await?;
@@ -35,18 +35,43 @@ pub(super) async fn settle(
     let repeatable = all.iter().filter(|change| change.succeeded.is_none() && change.namespace.is_none());
     let ends =
         repeatable.map(|change| change.used_at.and_then(|at| change.reuse.spent_at(at)).unwrap_or(permit.due_at));
-    permits::update(tx, &Permit { due_at: ends.max().unwrap_or(now).min(permit.due_at), ..permit }).await
+    // A failed release gets time to start going back, and then as long as a release has.
+    let mut reported = all.iter().filter(|change| change.reported_by.is_some());
+    let due_at = if reported.clone().any(|change| change.position.is_none() && change.succeeded.is_none()) {
+        now + TOOL_PERMIT_TTL
+    } else if reported.clone().all(|change| change.position.is_some())
+        && reported.any(|change| change.succeeded == Some(false))
+    {
+        now + PERMIT_TTL
+    } else {
+        ends.max().unwrap_or(now).min(permit.due_at)
+    };
+    permits::update(tx, &Permit { due_at, ..permit }).await
 }
 
-/// Ends those of the holder's permits whose break-glass session is over.
-pub(super) async fn end_after_break_glass(tx: &Tx, blank: &Permit, facts: &Facts, now: Timestamp) -> Result<(), Error> {
-    for permit in permits::find_bypassing(tx, blank.cluster, &blank.holder, now).await? {
-        let session = requests::read(tx, permit.organization, permit.id, now).await?.session;
-        if session.and_then(|id| facts.sessions.find_usable(id, &facts.roster, now)).is_none() {
+/// Ends those of the user's permits whose access or break-glass session is over, and returns the running accesses. If a
+/// session covers the change, it passes with or without an earlier permit.
+pub(super) async fn end_revoked(
+    tx: &Tx,
+    blank: &Permit,
+    is_bypassed: bool,
+    facts: &Facts,
+    now: Timestamp,
+) -> Result<Vec<Permit>, Error> {
+    let mut accesses = Vec::new();
+    for permit in
+        permits::find_revocable(tx, blank, now).await?.into_iter().filter(|one| one.is_access() || !is_bypassed)
+    {
+        let request = requests::read(tx, permit.organization, permit.id, now).await?;
+        let lost_session =
+            request.session.is_some_and(|id| facts.sessions.find_usable(id, &facts.roster, now).is_none());
+        if lost_session || (permit.is_access() && request.state_at(now) != StateName::Executing) {
             end(tx, &permit, facts, now).await?;
+        } else if permit.is_access() {
+            accesses.push(permit);
         }
     }
-    Ok(())
+    Ok(accesses)
 }
 
 /// Reports the result of a permit whose time is over, and deletes it.
@@ -74,6 +99,7 @@ async fn report(
     let detail = t!(cluster_gate.let_through, passed = passed.clone().count(), total = permit.count);
     // `None` sorts before `Some(false)`, and that before `Some(true)`.
     let result = match passed.filter(|change| change.reported_by.is_some()).map(|change| change.succeeded).min() {
+        None if permit.is_access() => Ok(t!(cluster_gate.access_over).to_owned()),
         None => Ok(detail),
         Some(Some(true)) => Ok(t!(cluster_gate.tool_succeeded, detail)),
         Some(Some(false)) => Err(t!(cluster_gate.tool_failed, detail)),

@@ -34,10 +34,13 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
         }
         let Ok(memory) = budget.reserve(bytes, deadline - Instant::now()).await else { break Obstacle::Busy };
         let (body, secret_key, argocd) = (body.clone(), gate.secret_key()?, ArgoCdAccounts::for_gate(&gate.settings));
+        let has_tolerances = gate.settings.has_tolerances();
         let read = move || {
             let (review, allowance) = (Review::parse(&body).map_err(invalid)?, Allowance::new(bytes));
-            let classified =
-                classify(&review, Context { secret_key: &secret_key, argocd: &argocd, allowance: &allowance });
+            let classified = classify(
+                &review,
+                Context { secret_key: &secret_key, argocd: &argocd, allowance: &allowance, has_tolerances },
+            );
             Ok::<_, Error>((review, classified, allowance.fell_short()))
         };
         let (review, classified, fell_short) =
@@ -48,7 +51,8 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
         bytes = budget.next_try(bytes);
     };
     let review = blocking(move || Review::parse_outline(&body)).await?.map_err(invalid)?;
-    let classified = classify_unread(&review, &ArgoCdAccounts::for_gate(&gate.settings), obstacle);
+    let classified =
+        classify_unread(&review, &ArgoCdAccounts::for_gate(&gate.settings), gate.settings.has_tolerances(), obstacle);
     Ok(ReadReview { classified, review, memory: Reservation::default() })
 }
 

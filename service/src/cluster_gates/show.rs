@@ -4,6 +4,7 @@ use crate::store::cluster_gates::{self, GateRow, users};
 use crate::store::entities::gate_users;
 use crate::store::facts;
 use crate::{Caller, Error, System};
+use admission::Configuration;
 use governance::Permission;
 use governance::ids::ClusterId;
 use governance::wire::Ref;
@@ -29,7 +30,8 @@ pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<Clu
         last_change: user.last_change,
         last_seen_at: user.last_seen_at,
     };
-    let is_outdated = |row: &GateRow| row.last_revision != admission::revision(&settings, &row.key);
+    let is_outdated =
+        |row: &GateRow| Configuration::new(&settings, id, &facts).compare(&row.key, &row.last_revision).is_some();
     Ok(ClusterGateView {
         settings: ClusterGateBody::from_settings(&settings, &facts),
         last_seen_at: row.as_ref().and_then(|row| row.last_seen_at),

@@ -35,7 +35,11 @@ pub async fn claim(
         if let Some(claimed) = find_created(&tx, caller, key).await? {
             return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }
-        if loaded.request.admission.is_some() {
+        if loaded.request.is_access() {
+            if !loaded.request.is_requested_by(caller.member) {
+                return Err(Error::Conflict(t!(cluster_gate.access_not_own).to_owned()));
+            }
+        } else if loaded.request.admission.is_some() {
             return Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()));
         }
         if let Some(execution) = executions::find_if_hinted(&tx, id, &loaded.hints).await? {
@@ -59,6 +63,9 @@ pub async fn claim(
             let request = loaded.request.clone();
             let decision = request.claim(&facts, caller.actor(), claim_id, presented.digest, system.now())?;
             let recorded = requests::record(&tx, &loaded, &decision.outcome, &facts).await?;
+            if decision.answer.is_ok() && recorded.request.is_access() {
+                crate::cluster_gates::access::start(&tx, caller, &recorded.request, system.now()).await?;
+            }
             waits::update(&tx, recorded, &facts, system.now()).await?;
             decision.answer.map(|_| ()).map_err(|refusal| presented.add_advice(refusal).into())
         };

@@ -14,7 +14,7 @@ use governance::change_summary::ChangeSummary;
 use governance::ids::RequestId;
 use governance::options::{OptionsBody, RequestOptions};
 use governance::payload::{self, BoundInputs, Payload};
-use governance::request::{Admission, Request, RequestInput};
+use governance::request::{Access, Admission, Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, check_text};
 use governance::{Action, Executor, Facts, FieldErrors, Permission};
@@ -152,7 +152,16 @@ async fn validate(
     let mut errors = FieldErrors::default();
     let mut collect_errors = |result: Result<(), FieldErrors>| errors.0.extend(result.err().unwrap_or_default().0);
     let action = facts.directory.actions().find(&body.action);
-    let target = body.target.resolve(&facts.directory);
+    let mut target = body.target.resolve(&facts.directory);
+    if let Some(access) = payload.iter().flatten().find_map(Access::from_payload) {
+        let lacks_action = access.iter().zip(&action).any(|(access, action)| !access.actions.contains(action));
+        collect_errors(if lacks_action {
+            Err(FieldErrors::one("action", t!(cluster_gate.access_lacks_named_action)))
+        } else {
+            access.map(drop)
+        });
+        target = target.and_then(|target| Access::locate(target, &facts.directory));
+    }
     let mut checked_options = RequestOptions::default();
     match (&action, &target) {
         (Ok(action), Ok(target)) => {
@@ -216,7 +225,9 @@ async fn check_bound_inputs(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &
     }
     new.bound.check()?;
     let executors = executors::list(tx, caller.organization).await?;
-    let has_executor = executors::find_for_action(&executors, new.action, &new.target, &facts.directory).is_some();
+    let is_access = new.payload.as_ref().and_then(Access::from_payload).is_some();
+    let has_executor =
+        !is_access && executors::find_for_action(&executors, new.action, &new.target, &facts.directory).is_some();
     if has_executor || new.action.executor() == Executor::Countersign {
         return Err(Error::field("bound", t!(requests.bound_needs_caller)));
     }
@@ -251,10 +262,14 @@ pub(crate) async fn open_in_transaction(
         digest: new.bound.digest_with(payload::digest(new.payload.as_ref())),
         resubmission_of: new.resubmission_of,
     };
-    // A payload says nothing about an action that Countersign runs itself.
-    let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
-    let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
-    let outcome = Request::open_with_options(input, new.options, admission, assessment, &facts, system.now())?;
+    let (outcome, summary) = if let Some(Ok(access)) = new.payload.as_ref().and_then(Access::from_payload) {
+        (access.open(input, new.options, &facts, system.now())?, Some(access.summary(&facts.directory)))
+    } else {
+        // A payload says nothing about an action that Countersign runs itself.
+        let summary = new.summary.filter(|_| new.action.executor() != Executor::Countersign);
+        let assessment = summary.as_ref().map_or_else(|| input.default_assessment(), ChangeSummary::assessment);
+        (Request::open_with_options(input, new.options, admission, assessment, &facts, system.now())?, summary)
+    };
     let recorded =
         requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), summary.as_ref(), &facts).await?;
     bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;

@@ -28,7 +28,9 @@ pub async fn report(system: &System, caller: &Caller, id: RequestId, body: Resul
     apply_transition(system, caller, id, |request, facts| {
         request.check_can_manage(caller.member, facts)?;
         match executor {
-            _ if request.admission.is_some() => Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned())),
+            _ if request.admission.is_some() && !request.is_access() => {
+                Err(Error::Conflict(t!(cluster_gate.runs_on_cluster).to_owned()))
+            }
             Some(executor_name) if !facts.roster.has_permission(caller.member, Permission::RequestsManage) => {
                 Err(Refusal::ExecutorInCharge(executor_name).into())
             }

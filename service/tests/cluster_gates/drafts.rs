@@ -170,7 +170,7 @@ async fn rejected_change_can_be_requested_again_after_a_pause() {
     let gate = protected_gate().await;
     let id = gate.ask(&capture("scale.try1-denied")).await.id;
     gate.decide(&gate.cast.bo, id, Verdict::Reject).await.unwrap();
-    assert_eq!(gate.replay("scale.try2-allowed").await.expect_denied("was rejected").link(), id);
+    assert_eq!(gate.replay("scale.try2-allowed").await.expect_denied("Bo rejected").link(), id);
     gate.wait(300).await;
     assert!(!gate.stored().await.contains("\"requested\""), "the permit is deleted");
     assert_ne!(gate.replay("scale.try2-allowed").await.link(), id);

@@ -1,9 +1,13 @@
 //! The gates of clusters, with the reviews of a real API server (admission/tests/captures).
 
+mod access;
 mod drafts;
+mod gitops;
+mod helm;
 mod memory;
 mod permits;
 mod settings;
+mod tolerances;
 mod tools;
 mod users;
 
@@ -199,6 +203,25 @@ impl GateFixture {
         format!("{}: {}", request.state.word(), request.claim.map(|claim| claim.detail).unwrap_or_default())
     }
 
+    /// Returns the changes that passed under a request besides its payload.
+    pub async fn passed(&self, id: RequestId) -> Vec<String> {
+        let passed = cluster_gates::passed(self.system(), &self.cast.di, id).await.unwrap();
+        passed.items.into_iter().map(|item| item.text).collect()
+    }
+
+    /// Stores the settings as a release without tolerances did.
+    pub async fn remove_tolerances(&self) {
+        let (organization, tx) =
+            (self.cast.di.organization, self.system().store.write_as(&self.cast.di).await.unwrap());
+        let facts = service::store::facts::load_for_change(&tx, organization).await.unwrap();
+        let mut settings = facts.directory.gate(self.cast.eu_1).unwrap().clone();
+        settings.free_paths.clear();
+        service::store::cluster_gates::save(&tx, organization, self.cast.eu_1, &settings).await.unwrap();
+        tx.commit().await.unwrap();
+        // An event makes every process load the facts again.
+        cluster_gates::rotate_key(self.system(), &self.cast.di, self.cast.eu_1).await.unwrap();
+    }
+
     /// Starts a session for Di, the owner.
     pub async fn break_glass(&self, actions: &[&str]) {
         let mut body = crate::break_glass::one_hour_session();
@@ -219,6 +242,6 @@ impl GateFixture {
         macro_rules! rows {
             ($($table:ident)*) => { [$(format!("{:?}", $table::Entity::find().all(&*tx).await.unwrap())),*].concat() };
         }
-        rows!(gate_permits gate_changes gate_releases gate_users requests payloads change_summaries events)
+        rows!(gate_permits gate_changes gate_records gate_releases gate_users requests payloads change_summaries events)
     }
 }

@@ -218,13 +218,11 @@ async fn argo_cd_sync_is_requested_by_the_person_who_started_it() {
     let by_cy = edited("argocd-sync.try2-allowed", |request| {
         request["object"]["operation"]["initiatedBy"]["username"] = "cy@example.com".into();
     });
-    let other = gate.get_approved(&by_cy).await;
-    gate.send(&by_cy).await.expect_allowed();
-    gate.replay("argocd-sync-finished").await.expect_allowed();
-    assert_eq!(gate.request(other.id).await.state, StateName::Succeeded);
-    // Syncs of one environment can be of different applications, so none replaces another.
+    gate.send(&by_cy).await.expect_denied("Ana has request");
     gate.replay("argocd-sync.try2-allowed").await.expect_allowed();
     assert_eq!(gate.request(request.id).await.state, StateName::Executing);
+    gate.replay("argocd-sync-finished").await.expect_allowed();
+    assert_eq!(gate.request(request.id).await.state, StateName::Succeeded);
     assert_eq!(gate.ask(&capture("argocd-rollback")).await.action, Action::ClusterRollback);
 }
 
@@ -234,7 +232,8 @@ async fn argo_cd_controller_heals_but_starts_no_sync_unasked() {
     let first = gate.replay("argocd-sync.try1-denied").await.link();
     assert_ne!(gate.replay("argocd-rollback").await.link(), first, "only one of them can run");
     gate.replay("argocd-self-heal").await.expect_allowed();
-    gate.replay("argocd-auto-sync").await.expect_denied("argocd-application-controller");
+    let automatic = edited("argocd-auto-sync", |request| add_comparison(request, &["shop"]));
+    gate.send(&automatic).await.expect_denied("argocd-application-controller");
     let edit = |edit: fn(&mut Value)| edited("argocd-sync.try1-denied", edit);
     gate.send(&edit(|request| request["object"]["operation"]["sync"]["revision"] = "main".into()))
         .await

@@ -1,0 +1,77 @@
+//! Changes that the hooks of an approved Helm release or Argo CD sync make. Neither comes from the request's user.
+
+use super::review::allow;
+use super::{GateCaller, access, manifests};
+use crate::store::cluster_gates::{changes, records};
+use crate::store::{facts, requests};
+use crate::{Error, System};
+use admission::{Answer, Change, Proposal};
+use governance::gate::GateDecision;
+use governance::{Digest, StateName, Target};
+use std::collections::BTreeSet;
+
+/// Lets a hook into a protected target only if the Application's running sync was approved for that target.
+pub(super) async fn decide_sync_hook(
+    system: &System,
+    gate: &GateCaller,
+    application: Digest,
+    change: &Change,
+    targets: &BTreeSet<Target>,
+) -> Result<Answer, Error> {
+    let (tx, now) = (system.store.read().await?, system.now());
+    for (permit, _) in changes::find_unreported(&tx, gate.cluster(), application).await? {
+        let request = requests::read(&tx, permit.organization, permit.id, now).await?;
+        let is_running = now < permit.due_at && request.state_at(now) == StateName::Executing;
+        if is_running && targets.iter().all(|target| request.has_target(target)) {
+            return Ok(allow());
+        }
+    }
+    let unread = change.obstacle.map(|obstacle| obstacle.message().to_owned());
+    Ok(Answer::Deny { message: unread.unwrap_or_else(|| t!(cluster_gate.hook_elsewhere, change = change.title())) })
+}
+
+/// Lets a change pass, and records it, if a hook of a running release makes it. The release's request must have had the
+/// change's targets and policies.
+pub(super) async fn passes_as_release_hook(
+    system: &System,
+    gate: &GateCaller,
+    user: &str,
+    change: &Change,
+    proposal: &Proposal,
+    decision: &GateDecision,
+) -> Result<bool, Error> {
+    let is_possible =
+        gate.settings.has_tolerances() && user.starts_with("system:serviceaccount:") && change.tool.is_none();
+    if !is_possible
+        || changes::find_running_releases(&system.store.read_autocommit().await?, gate.cluster()).await?.is_empty()
+    {
+        return Ok(false);
+    }
+    let (tx, now) = (system.store.write_in(gate.organization()).await?, system.now());
+    let facts = facts::load_for_change(&tx, gate.organization()).await?;
+    for (permit, listed) in changes::find_running_releases(&tx, gate.cluster()).await? {
+        let release = manifests::load_release(&tx, system, permit.id, &listed).await?;
+        if now >= permit.due_at || !release.is_some_and(|release| release.hook_users().contains(user)) {
+            continue;
+        }
+        let request = requests::read(&tx, permit.organization, permit.id, now).await?;
+        let is_unfrozen = match request.session {
+            Some(session) => facts.sessions.find_usable(session, &facts.roster, now).is_some(),
+            None => decision.violations.iter().all(|violation| violation.schedule.is_some()),
+        };
+        let mut is_within_access = true;
+        if permit.is_access() {
+            let named = access::load(&tx, permit.id).await?.actions;
+            is_within_access = request.state_at(now) == StateName::Executing && change.actions.is_subset(&named);
+        }
+        let is_covered = is_unfrozen
+            && is_within_access
+            && proposal.targets.iter().all(|target| request.has_target(target))
+            && manifests::missing_policy(&request, decision).is_none();
+        let text = t!(cluster_gate.passed_as_hook, change = change.passed_text(), user);
+        if is_covered && records::append(&tx, permit.id, text, now).await? {
+            return tx.commit().await.map(|()| true);
+        }
+    }
+    Ok(false)
+}

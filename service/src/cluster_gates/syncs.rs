@@ -1,0 +1,86 @@
+//! Keeps one open request for each Application of Argo CD.
+
+use super::enforce::Enforcement;
+use super::{denials, draft};
+use crate::Error;
+use crate::store::cluster_gates::changes::{self, ListedChange};
+use crate::store::cluster_gates::permits::{self, Permit, Stage};
+use crate::store::{Tx, requests};
+use admission::{Answer, Change, Tool};
+use governance::{Facts, Request, StateName, Timestamp};
+
+/// Returns the digest of the revisions, if the change is a sync.
+pub(super) fn revision(change: &Change) -> Option<String> {
+    let Some(Tool::ArgoCd(sync)) = &change.tool else { return None };
+    sync.revision.map(|revision| revision.to_string())
+}
+
+/// Returns a sentence for a denial, or an empty one.
+pub(super) fn refresh_hint(change: &Change) -> &'static str {
+    let is_sync = change.actions.contains(&governance::Action::ClusterSync);
+    match &change.tool {
+        Some(Tool::ArgoCd(sync)) if is_sync && !sync.was_compared => t!(cluster_gate.not_compared),
+        _ => "",
+    }
+}
+
+/// Returns the syncs of the same Application that wait, if the change is a sync.
+async fn find_waiting(step: &Enforcement<'_>) -> Result<Vec<(Permit, ListedChange)>, Error> {
+    match revision(&step.asked.change).and(draft::reporter(&step.asked.change)) {
+        Some(application) => changes::find_waiting_syncs(step.tx, step.blank.cluster, &application).await,
+        None => Ok(Vec::new()),
+    }
+}
+
+/// Denies with the link of someone else's open request for the same revisions. Replacing that would lose its approvals,
+/// and the controller would replace this one in turn.
+pub(super) async fn find_twin(step: &Enforcement<'_>) -> Result<Option<Answer>, Error> {
+    let is_automatic = matches!(&step.asked.change.tool, Some(Tool::ArgoCd(sync)) if sync.is_automatic);
+    for (permit, listed) in find_waiting(step).await? {
+        if permit.holder == step.blank.holder || listed.revision != revision(&step.asked.change) {
+            continue;
+        }
+        let name = step.facts.roster.member_name(permit.member);
+        if permit.stage.is_draft() && is_automatic {
+            return Ok(Some(denials::with_link(step.system, permit.id, &t!(cluster_gate.sync_is_drafted, name))));
+        } else if permit.stage != Stage::Requested {
+            continue;
+        }
+        let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
+        if matches!(request.state_at(step.now), StateName::Pending | StateName::Approved) {
+            let message = t!(cluster_gate.sync_is_requested, name, number = request.number);
+            return Ok(Some(denials::with_link(step.system, permit.id, &message)));
+        }
+    }
+    Ok(None)
+}
+
+/// Deletes the same user's earlier drafts for the Application.
+pub(super) async fn discard_drafts(step: &Enforcement<'_>) -> Result<(), Error> {
+    let is_own_draft = |(permit, _): &(Permit, _)| permit.stage.is_draft() && permit.holder == step.blank.holder;
+    for (permit, _) in find_waiting(step).await?.into_iter().filter(is_own_draft) {
+        permits::delete(step.tx, permit.id).await?;
+    }
+    Ok(())
+}
+
+/// Cancels the earlier requests of the Application that the request of `draft` syncs.
+pub(super) async fn replace_older(
+    tx: &Tx,
+    draft: &Permit,
+    newer: &Request,
+    facts: &Facts,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let own = changes::list(tx, draft.id).await?.pop().filter(|own| own.revision.is_some());
+    let Some(application) = own.and_then(|own| own.reported_by) else { return Ok(()) };
+    for (permit, _) in changes::find_waiting_syncs(tx, draft.cluster, &application).await? {
+        if permit.stage == Stage::Requested && permit.id != draft.id {
+            let older = requests::load_for_update(tx, permit.organization, permit.id, now).await?;
+            if let Some(outcome) = older.request.clone().cancel_for(newer, now) {
+                requests::record(tx, &older, &outcome, facts).await?;
+            }
+        }
+    }
+    Ok(())
+}

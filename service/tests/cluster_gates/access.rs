@@ -1,0 +1,147 @@
+//! Approved access for a limited time.
+
+use super::{CLUSTER_ACTIONS, GateFixture, captures, edited, open_gate, sent_by};
+use crate::support::{error_text, field_error};
+use governance::ids::RequestId;
+use governance::request::{ACCESS_MEDIA_TYPE, Verdict};
+use governance::wire::requests::{ClaimBody, RequestView};
+use serde_json::{Value, json};
+use service::{Caller, Error, requests};
+
+const SCALE: &str = "scale.try1-denied";
+const PATCH: &str = "patch.try1-denied";
+
+/// Returns a gate whose namespace `default` is production, where every cluster action needs one approval.
+async fn production_gate() -> GateFixture {
+    let gate = open_gate().await;
+    gate.change(json!({ "namespaces": { "default": "api/production" } })).await.unwrap();
+    gate.protect("Cluster", &CLUSTER_ACTIONS, json!({})).await;
+    gate
+}
+
+fn production() -> Value {
+    json!({ "environment": "api/production" })
+}
+
+impl GateFixture {
+    async fn request_access(&self, target: Value, actions: &[&str], minutes: u32) -> Result<RequestView, Error> {
+        let text = json!({ "actions": actions, "minutes": minutes }).to_string();
+        let body = json!({ "action": actions[0], "target": target, "payload": { "mediaType": ACCESS_MEDIA_TYPE, "text": text } });
+        Ok(requests::open(self.system(), &self.cast.ana, serde_json::from_value(body).unwrap(), None).await?.request)
+    }
+
+    async fn claim(&self, by: &Caller, request: &RequestView) -> Result<(), Error> {
+        requests::claim(self.system(), by, request.id, ClaimBody::new(request.payload.digest), None).await.map(drop)
+    }
+
+    async fn start_access(&self, actions: &[&str]) -> RequestId {
+        let request = self.request_access(production(), actions, 30).await.unwrap();
+        self.decide(&self.cast.bo, request.id, Verdict::Approve).await.unwrap();
+        self.claim(&self.cast.ana, &request).await.unwrap();
+        request.id
+    }
+}
+
+#[tokio::test]
+async fn access_passes_its_actions_for_its_member_target_and_time() {
+    let gate = production_gate().await;
+    let request = gate.request_access(production(), &["cluster.scale", "command.execute"], 30).await.unwrap();
+    assert_eq!(
+        format!("{} {}", request.verb, request.target.name),
+        "Allow 30 minutes of access to api / production on eu-1"
+    );
+    assert_eq!(
+        request.payload.summary.as_ref().unwrap().headline,
+        "Allows any such change for 30 minutes: Cluster Scale and Command Execution"
+    );
+    gate.decide(&gate.cast.bo, request.id, Verdict::Approve).await.unwrap();
+    gate.replay(SCALE).await.expect_denied("you haven't started it");
+    assert!(error_text(gate.claim(&gate.cast.di, &request).await).contains("only the requester"));
+    gate.wait(600).await;
+    gate.claim(&gate.cast.ana, &request).await.unwrap();
+
+    gate.replay(SCALE).await.expect_allowed();
+    gate.replay("exec.try2-allowed").await.expect_allowed();
+    gate.replay(PATCH).await.expect_denied("doesn't include manifest.apply");
+    gate.replay("create-token.try1-denied").await.expect_denied("doesn't include token.issue");
+    gate.send(&sent_by(SCALE, "cy@example.com")).await.expect_denied("needs 1 approval");
+    gate.send(&edited(SCALE, |request| request["namespace"] = "kube-system".into()))
+        .await
+        .expect_denied("doesn't cover eu-1");
+    gate.wait(1799).await;
+    gate.replay("scale-to-zero.try1-denied").await.expect_allowed();
+    gate.wait(1).await;
+    gate.replay("scale-to-zero.try1-denied").await.expect_denied("needs 1 approval");
+    assert_eq!(gate.result(request.id).await, "succeeded: The time for this access is over.");
+    let passed = gate.passed(request.id).await;
+    assert!(
+        passed.len() == 3 && passed[0].ends_with(": spec.replicas") && passed[1].starts_with("Run a command"),
+        "{passed:?}"
+    );
+}
+
+#[tokio::test]
+async fn access_needs_the_policies_of_tokens_of_every_danger_and_of_all_environments() {
+    let gate = open_gate().await;
+    gate.protect("Tokens", &["token.issue"], json!({})).await;
+    gate.protect("Commands", &["command.execute"], json!({})).await;
+    let dangers = json!({ "scope": "environment", "conditions": { "changes": ["exposure"] } });
+    gate.protect("Dangers", &["manifest.apply"], dangers).await;
+    let request = gate.request_access(json!({ "cluster": "eu-1" }), &["manifest.apply"], 60).await.unwrap();
+    assert_eq!(Vec::from_iter(request.policies.iter().map(|policy| policy.name.as_str())), ["Dangers", "Tokens"]);
+}
+
+#[tokio::test]
+async fn freeze_new_policy_and_approver_each_stop_access() {
+    let gate = production_gate().await;
+    let (system, cast) = (gate.system(), &gate.cast);
+    let id = gate.start_access(&["cluster.scale", "manifest.apply"]).await;
+    gate.protect("Later", &["manifest.apply"], json!({})).await;
+    gate.replay(PATCH).await.expect_denied("wasn't approved under the policy \"Later\"");
+    requests::gated::freeze(system, &cast.di, cast.production, "").await.unwrap();
+    gate.replay(SCALE).await.expect_denied("frozen");
+    requests::gated::unfreeze(system, &cast.di, cast.production, "").await.unwrap();
+    gate.replay(SCALE).await.expect_allowed();
+
+    requests::end_access(system, &cast.bo, id).await.unwrap();
+    gate.wait(3).await;
+    gate.replay(SCALE).await.expect_denied("has ended");
+    assert_eq!(gate.result(id).await, "failed: The access was stopped before its time.");
+    let log = gate.world.audit_lines(&cast.di).await;
+    let log = log.iter().find(|line| line.starts_with("Ana requested approval")).unwrap();
+    assert!(log.contains("api / production on eu-1 (access for 30 minutes: cluster.scale, manifest.apply)"), "{log}");
+    assert!(requests::end_access(system, &cast.bo, id).await.is_err());
+}
+
+#[tokio::test]
+async fn helm_release_runs_under_access_and_is_known_afterwards() {
+    let gate = production_gate().await;
+    let id = gate.start_access(&["manifest.apply"]).await;
+    for (name, review) in captures("helm4-install.try2") {
+        assert!(gate.send(&review).await.allowed, "{name}");
+    }
+    assert!(gate.passed(id).await.len() > 13);
+    let upgrade = gate.replay("helm4-upgrade.try1-denied").await;
+    upgrade.expect_denied("doesn't include resource.delete");
+    gate.wait(3).await;
+    assert!(gate.texts(upgrade.link()).await.0.is_some());
+}
+
+#[tokio::test]
+async fn invalid_access_names_the_field_and_the_fix() {
+    let gate = production_gate().await;
+    for (target, action, minutes, field, message) in [
+        (production(), "manifest.apply", 61, "access.minutes", "from 1 to 60"),
+        (production(), "release.deploy", 5, "access.actions", "one or more of command.execute"),
+        (json!({ "environment": "api/staging" }), "manifest.apply", 5, "target", "map a namespace"),
+        (json!({}), "manifest.apply", 5, "target", "an environment or a cluster"),
+    ] {
+        let error = field_error(gate.request_access(target, &[action], minutes).await, field);
+        assert!(error.contains(message), "{error}");
+    }
+    gate.remove_tolerances().await;
+    assert!(
+        field_error(gate.request_access(production(), &["manifest.apply"], 5).await, "target")
+            .contains("connect the cluster again")
+    );
+}

@@ -1,0 +1,129 @@
+//! Syncs, with the reviews that a running Argo CD caused.
+
+use super::{CLUSTER_ACTIONS, GateFixture, capture, edited, open_gate};
+use governance::StateName;
+use governance::request::Verdict;
+use serde_json::{Value, json};
+
+const CONTROLLER: &str = "system:serviceaccount:argocd:argocd-application-controller";
+
+fn real(name: &str) -> Value {
+    capture(&format!("argocd-real-{name}"))
+}
+
+/// Returns a gate that protects only this namespace. Argo CD's controller acts as Cy.
+async fn gate_for(namespace: &str) -> GateFixture {
+    let gate = open_gate().await;
+    let users = json!({ "ana": "ana@example.com", CONTROLLER: "cy@example.com" });
+    gate.change(json!({ "namespaces": { namespace: "api/production" }, "users": users })).await.unwrap();
+    gate.protect("Production", &CLUSTER_ACTIONS, json!({ "scope": "environment" })).await;
+    gate
+}
+
+#[tokio::test]
+async fn request_shows_both_commits_and_what_is_out_of_sync() {
+    let (gate, sync) = (gate_for("shop").await, real("sync"));
+    let from = sync["request"]["oldObject"]["status"]["history"][0]["revision"].as_str().unwrap();
+    let to = sync["request"]["object"]["operation"]["sync"]["revision"].as_str().unwrap();
+    let request = gate.get_approved(&sync).await;
+    let commits =
+        format!("From {} to {}. Compare: https://git.example.com/shop/compare/{from}...{to}", &from[..8], &to[..8]);
+    assert_eq!(request.payload.summary.unwrap().notes[..2], [&commits, "Out of sync: Deployment shop/checkout."]);
+    gate.send(&sync).await.expect_allowed();
+    gate.send(&real("sync-finished")).await.expect_allowed();
+    assert_eq!(gate.request(request.id).await.state, StateName::Succeeded);
+}
+
+#[tokio::test]
+async fn healing_and_bookkeeping_pass_in_a_freeze_and_syncs_do_not() {
+    let gate = gate_for("shop").await;
+    service::requests::gated::freeze(gate.system(), &gate.cast.di, gate.cast.production, "").await.unwrap();
+    for name in
+        ["heal", "heal-after-commit", "dry-run", "auto-off", "notified", "refresh", "object-create", "hook-sync"]
+    {
+        assert!(gate.send(&real(name)).await.allowed, "{name}");
+    }
+    for name in ["sync", "stray-sync", "rollback", "auto-retry", "heal-after-dry-run"] {
+        gate.send(&real(name)).await.expect_denied("production is frozen");
+    }
+    gate.send(&real("sync-unrefreshed")).await.expect_denied("Refresh the Application");
+}
+
+#[tokio::test]
+async fn application_has_one_open_request_which_a_newer_commit_replaces() {
+    let gate = gate_for("shop").await;
+    gate.send(&real("auto-first-try")).await.expect_denied("Argo CD tries again");
+    gate.send(&real("auto-next-commit")).await.expect_denied("Argo CD tries again");
+    let older = gate.ask(&real("auto-retry")).await;
+    let with = |edit: fn(&mut Value)| edited("argocd-real-auto-retry", edit);
+    let other_application = gate.send(&with(|request| request["name"] = "cart".into())).await.link();
+    let by_hand = with(|request| {
+        request["userInfo"] = json!({ "username": "ana@example.com" });
+    });
+    assert_eq!(gate.send(&by_hand).await.expect_denied("Cy has request").link(), older.id);
+
+    let revision = real("auto-retry")["request"]["object"]["operation"]["sync"]["revision"].to_string();
+    let next_commit = real("auto-retry").to_string().replace(&revision, &json!("e".repeat(40)).to_string());
+    let next_commit: Value = serde_json::from_str(&next_commit).unwrap();
+    let newer = gate.ask(&next_commit).await;
+    assert_eq!(gate.request(older.id).await.state, StateName::Cancelled);
+    assert_eq!(gate.request(other_application).await.state, StateName::Pending);
+    gate.decide(&gate.cast.bo, newer.id, Verdict::Approve).await.unwrap();
+    gate.send(&next_commit).await.expect_allowed();
+}
+
+#[tokio::test]
+async fn hook_reaches_a_protected_namespace_only_in_a_sync_that_counted_it() {
+    let gate = gate_for("hooked").await;
+    gate.send(&real("hook-sync")).await.expect_allowed();
+    gate.send(&real("hook-create")).await.expect_denied("Sync again to request that");
+
+    let again = edited("argocd-real-hook-sync-again", |request| {
+        for object in ["object", "oldObject"] {
+            request[object]["status"]["resources"] = json!([]);
+        }
+    });
+    gate.get_approved(&again).await;
+    gate.send(&real("hook-create")).await.expect_denied("Sync again");
+    gate.send(&again).await.expect_allowed();
+    gate.send(&real("hook-create")).await.expect_allowed();
+    let of_another = edited("argocd-real-hook-create", |request| {
+        request["object"]["metadata"]["annotations"]["argocd.argoproj.io/tracking-id"] =
+            "other:/ConfigMap:hooked/migrate".into();
+    });
+    gate.send(&of_another).await.expect_denied("Sync again");
+}
+
+#[tokio::test]
+async fn hook_of_a_deletion_can_be_approved() {
+    let gate = gate_for("hooked").await;
+    let hook = edited("argocd-real-hook-create", |request| {
+        request["object"]["metadata"]["annotations"]["argocd.argoproj.io/hook"] = "PostDelete".into();
+    });
+    gate.get_approved(&hook).await;
+    gate.send(&hook).await.expect_allowed();
+}
+
+#[tokio::test]
+async fn controller_leaves_the_draft_of_a_person_alone() {
+    let gate = gate_for("shop").await;
+    gate.protect("Reasons", &["cluster.sync"], json!({ "conditions": { "requireReason": true } })).await;
+    let by_hand =
+        edited("argocd-real-auto-retry", |request| request["userInfo"] = json!({ "username": "ana@example.com" }));
+    let draft = gate.send(&by_hand).await.link();
+    gate.wait(3).await;
+    assert_eq!(gate.send(&real("auto-retry")).await.link(), draft);
+}
+
+#[tokio::test]
+async fn unprotected_rollback_gets_a_permit_for_its_hooks() {
+    let gate = open_gate().await;
+    gate.change(json!({ "users": { "ana": "ana@example.com" } })).await.unwrap();
+    gate.protect("Syncs", &["cluster.sync"], json!({})).await;
+    gate.send(&real("rollback")).await.expect_allowed();
+    let hook = edited("argocd-real-hook-create", |request| {
+        request["object"]["metadata"]["annotations"]["argocd.argoproj.io/tracking-id"] =
+            "shop:/ConfigMap:hooked/migrate".into();
+    });
+    gate.send(&hook).await.expect_allowed();
+}

@@ -7,6 +7,7 @@ use clap::{Arg, Command};
 const RARE_OPTIONS: &[&str] = &[
     "allow-older",
     "ask-again",
+    "allow",
     "before",
     "bind-command",
     "date",

@@ -14,6 +14,7 @@ use governance::payload::BoundInputs;
 use governance::wire::requests::{NewRequestBody, TargetBody};
 use governance::{Action, Executor};
 use std::ffi::OsStr;
+use std::time::Duration;
 
 #[derive(clap::Args)]
 #[command(next_help_heading = t!(help.new_request_heading))]
@@ -21,6 +22,12 @@ pub struct RequestArgs {
     #[arg(help = t!(help.new_request_action))]
     #[arg(long, value_name = "ACTION", value_parser = ActionParser, hide_possible_values = true)]
     action: Action,
+    #[arg(help = t!(help.new_request_access))]
+    #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME", conflicts_with = "payload")]
+    access: Option<Duration>,
+    #[arg(help = t!(help.new_request_allow))]
+    #[arg(long, value_name = "ACTIONS", value_parser = ActionParser, value_delimiter = ',', requires = "access", hide_possible_values = true)]
+    allow: Vec<Action>,
     #[arg(help = t!(help.new_request_project))]
     #[arg(long, value_name = "PROJECT")]
     project: Option<String>,
@@ -78,7 +85,10 @@ impl RequestArgs {
     /// Reads the payload and the bound files. `command` is the command line to bind, or empty.
     pub fn read_inputs(&self, command: Vec<String>) -> Result<RequestInputs, CliFailure> {
         // Read the payload first, because a command that pipes it in can still be writing the bound files.
-        let payload = PayloadInput::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?;
+        let payload = match self.access {
+            Some(length) => PayloadInput::for_access(self.allow.iter().copied().chain([self.action]), length)?,
+            None => PayloadInput::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?,
+        };
         let files = self.bind.iter().map(|path| bound::digest_path(path)).collect::<Result<_, _>>()?;
         Ok(RequestInputs { payload, bound: BoundInputs { files, command } })
     }

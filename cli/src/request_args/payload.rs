@@ -3,9 +3,12 @@
 //! A byte order mark is stripped from JSON. Other text keeps it, because the digest covers the bytes that COMMAND gets.
 
 use crate::client::CliFailure;
+use governance::Action;
 use governance::payload::{Digest, ExactJson, JsonError, digest, digest_to_compare};
+use governance::request::{ACCESS_MEDIA_TYPE, Access};
 use governance::wire::requests::PayloadBody;
 use std::io::Read;
+use std::time::Duration;
 
 const JSON_MEDIA_TYPE: &str = "application/json";
 
@@ -64,10 +67,24 @@ impl PayloadInput {
         Ok(Self { body: Some(body), file: Some(file.to_owned()), media_type, piped_text: text })
     }
 
+    /// Builds the payload of a request for access. Only whole minutes count.
+    pub fn for_access(actions: impl Iterator<Item = Action>, length: Duration) -> Result<Self, CliFailure> {
+        let minutes = u32::try_from(length.as_secs() / 60).unwrap_or(u32::MAX);
+        let access = Access::new(actions, minutes).map_err(|errors| {
+            let flag = |field: &str| if field == "access.minutes" { "--access" } else { "--action, --allow" };
+            let lines = errors.0.iter().map(|error| format!("{}: {}", flag(&error.field), error.message));
+            CliFailure::InvalidInput(lines.collect::<Vec<_>>().join("; "))
+        })?;
+        let media_type = ACCESS_MEDIA_TYPE.to_owned();
+        let body =
+            PayloadBody { media_type: Some(media_type.clone()), text: Some(access.text()), ..PayloadBody::default() };
+        Ok(Self { body: Some(body), file: None, media_type, piped_text: None })
+    }
+
     /// Returns the payload's current digest, for a claim. An unchanged payload gets the `approved` digest, even if an
     /// older server rounded large numbers when it computed that digest.
     pub fn current_digest(&self, approved: Digest) -> Result<Digest, CliFailure> {
-        let (Some(sent), Some(file)) = (&self.body, &self.file) else { return Ok(digest(None)) };
+        let (Some(sent), Some(file)) = (&self.body, &self.file) else { return self.original_digest() };
         let sent = validate(sent)?;
         let current = match self.piped_text {
             Some(_) => sent.digest(),

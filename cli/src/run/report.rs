@@ -40,8 +40,21 @@ impl RunContext<'_> {
                 self.progress.log(&t!(run.reported, colour, result = word, detail = result.detail));
                 self.request = Some(request);
             }
-            Err(failure) => self.warn_not_reported(&failure, result),
+            Err(failure) => match self.find_ended_access(id) {
+                Some(request) => {
+                    self.progress.log(&t!(run.access_had_ended, detail = result.detail));
+                    self.request = Some(request);
+                }
+                None => self.warn_not_reported(&failure, result),
+            },
         }
+    }
+
+    /// Returns the request if it's for access that ended before COMMAND did.
+    fn find_ended_access(&self, id: RequestId) -> Option<RequestView> {
+        self.request.as_ref()?.admission.as_ref()?;
+        let latest = self.client.get::<RequestView>(&format!("/requests/{id}"), &[]).ok()?;
+        latest.state.is_final().then_some(latest)
     }
 
     fn warn_not_reported(&mut self, failure: &CliFailure, result: &CommandResult) {
@@ -67,6 +80,13 @@ fn accept_if_already_reported(
     };
     let is_same_result = |claim: &ClaimState| claim.claim_id == sent.claim_id && claim.state == expected_state;
     match client.get::<RequestView>(&format!("/requests/{id}"), &[]) {
+        // Access also gets a result when it ends.
+        Ok(latest)
+            if latest.admission.is_some()
+                && latest.claim.as_ref().is_some_and(|claim| claim.detail != sent.detail.trim()) =>
+        {
+            Err(failure)
+        }
         Ok(latest) if latest.claim.as_ref().is_some_and(is_same_result) => Ok(latest),
         _ => Err(failure),
     }

@@ -64,7 +64,7 @@ async fn change_gate(
 
 /// Connect a cluster
 ///
-/// Turns the gate on, and returns the configuration to apply to the cluster. You can repeat the call: the gate's key
+/// Turns the gate on with its tolerances, and returns the configuration to apply to the cluster. You can repeat the call: the gate's key
 /// stays the same. The body is optional. Needs `policies.manage`.
 #[utoipa::path(post, path = "/clusters/{id}/gate/connection", tag = "Clusters", request_body = ConnectionBody,
     responses((status = 200, description = "The configuration, or the request that waits", body = ConnectionView)))]

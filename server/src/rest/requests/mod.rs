@@ -1,5 +1,6 @@
 //! REST endpoints under `/requests`, to open, view, review and run requests.
 
+mod access;
 mod bypass;
 mod execution;
 mod export;
@@ -23,6 +24,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .merge(gate::routes())
         .merge(reviews::routes())
         .merge(execution::routes())
+        .merge(access::routes())
         .merge(bypass::routes())
         .merge(reevaluation::routes())
         .merge(nudges::routes())

@@ -29,6 +29,9 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// In a pipeline, `triggeredBy` names the person who started the job, who then counts as the requester. Policies can
 /// block requests if that person is unknown, and do so for service accounts by default.
 ///
+/// To request access to a cluster, send the text `{"actions": ["manifest.apply"], "minutes": 30}` with the media type
+/// `application/vnd.countersign.access+json` as the payload. The claim starts it.
+///
 /// An empty name in `target` counts as omitted, but is rejected if omitting it would skip a policy or a freeze.
 #[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader), responses(
     (status = 201, description = "The request", body = RequestView),

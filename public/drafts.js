@@ -151,8 +151,10 @@ document.addEventListener("input", ({ target }) => {
   if (form?.dataset.draft) withStorage(() => saveDraft(form));
 });
 
-document.addEventListener("submit", ({ target: form, submitter }) => {
-  if (!(form instanceof HTMLFormElement) || (submitter?.getAttribute("formmethod") ?? form.getAttribute("method")) !== "post") return;
+document.addEventListener("submit", ({ target: form, submitter, defaultPrevented }) => {
+  if (!(form instanceof HTMLFormElement)) return;
+  // A filter that a script has handled loads no page.
+  if (defaultPrevented && (submitter?.getAttribute("formmethod") ?? form.getAttribute("method")) !== "post") return;
   withStorage(() => {
     if (form.getAttribute("action")?.endsWith("/logout")) {
       for (const key of draftKeys()) localStorage.removeItem(key);

@@ -18,7 +18,7 @@ use crate::pages::manual::{ManualPage, ManualTextPage};
 use crate::pages::notifications::{AlertsPage, NotificationsPage};
 use crate::pages::policies::{EditPolicyPage, NewPolicyPage, PoliciesPage, PolicyPage, ReplayPage, VersionsPage};
 use crate::pages::problem::NotFound;
-use crate::pages::requests::NewRequestPage;
+use crate::pages::requests::{AccessPage, NewRequestPage};
 use crate::pages::resources::ResourcePage;
 use crate::pages::restore::RestorePage;
 use crate::pages::schedules::{
@@ -57,6 +57,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/insights/requests") view=DecidedPage/>
                 <Route path=path!("/notifications") view=NotificationsPage/>
                 <Route path=path!("/notifications/alerts") view=AlertsPage/>
+                <Route path=path!("/requests/access") view=AccessPage/>
                 <Route path=path!("/requests/new") view=NewRequestPage/>
                 <Route path=path!("/approval-policies") view=PoliciesPage/>
                 <Route path=path!("/approval-policies/new") view=NewPolicyPage/>

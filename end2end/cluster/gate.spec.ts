@@ -135,10 +135,10 @@ test("a new gate observes, and a file of twelve objects is then one approval", a
 });
 
 /** Runs a script through `countersign run` with Ana's token, lets Ben approve, and returns the output. */
-async function runWithPayload(gate: Gate, payload: string, script: string): Promise<string> {
+async function runApproved(gate: Gate, request: string, script: string): Promise<string> {
   const token = (await gate.ana.post("/tokens", { name: "ci", scopes: ["requests.open", "requests.read", "requests.claim"] })).secret;
   writeFileSync(clusterFile("deploy.sh"), script);
-  const flags = `--action release.deploy --project api --environment production --payload '${payload}'`;
+  const flags = `${request} --project api --environment production`;
   const running = shell(`countersign run ${flags} -- sh deploy.sh`, { COUNTERSIGN_URL: gate.rest.url, COUNTERSIGN_TOKEN: token });
   const pending = async () => (await gate.rest.get("/requests?status=pending")).items;
   await expect.poll(pending).toHaveLength(1);
@@ -151,7 +151,7 @@ async function runWithPayload(gate: Gate, payload: string, script: string): Prom
 test("countersign run covers exactly its payload", async ({ gate }) => {
   await gate.connect();
   const apply = `kubectl --context ana --namespace ${gate.namespace} apply -f`;
-  const output = await runWithPayload(gate, SHOP, `sed s/shop:1/evil:1/ '${SHOP}' | ${apply} - || true\n${apply} '${SHOP}'`);
+  const output = await runApproved(gate, `--action release.deploy --payload '${SHOP}'`, `sed s/shop:1/evil:1/ '${SHOP}' | ${apply} - || true\n${apply} '${SHOP}'`);
   expect(output.match(/differs from the payload.*?\. /g)).toEqual([expect.stringContaining("at spec.template.spec.containers.image.")]);
   expect(await gate.asAdmin(`kubectl get -f '${SHOP}' --output name | wc -l; kubectl get deploy/shop --output wide`)).toMatch(/^12\n[^]*shop:1/);
 });
@@ -161,7 +161,7 @@ test("countersign run knows the defaults of rarer kinds", async ({ gate }) => {
   const policy = { ...ONE_APPROVAL, scope: "organization", actions: ["manifest.apply", "release.deploy"] };
   await createBoundPolicy(gate.rest, policy, { organization: true });
   await gate.connect();
-  await runWithPayload(gate, DEFAULTS, `kubectl --context ana --namespace ${gate.namespace} apply -f '${DEFAULTS}'`);
+  await runApproved(gate, `--action release.deploy --payload '${DEFAULTS}'`, `kubectl --context ana --namespace ${gate.namespace} apply -f '${DEFAULTS}'`);
 });
 
 test("a Helm install, upgrade, rollback and uninstall each take one approval", async ({ gate }) => {
@@ -191,6 +191,77 @@ test("a Helm install, upgrade, rollback and uninstall each take one approval", a
   expect(await gate.asAdmin("kubectl get deploy,secrets --output name")).toBe("");
 });
 
+test("a chart with a generated password and a default takes one approval, and goes back when it fails", async ({ gate }) => {
+  await succeeds("mkdir -p atomic/templates; printf 'apiVersion: v2\\nname: shop\\nversion: 1.0.0\\n' >atomic/Chart.yaml");
+  const schema = { type: "object", properties: { spec: { type: "object", properties: { port: { type: "string" }, interval: { type: "string", default: "30s" } } } } };
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: schema } }];
+  const spec = { group: "example.com", scope: "Namespaced", names: { kind: "Monitor", plural: "monitors" }, versions };
+  const definition = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: { name: "monitors.example.com" }, spec };
+  await succeeds(`echo '${JSON.stringify(definition)}' | kubectl apply -f -; timeout 30 sh -c 'until kubectl get monitors; do sleep 0.2; done'`);
+  const pods = "selector: { matchLabels: { app: shop } }, template: { metadata: { labels: { app: shop } }, spec: { containers: [{ name: shop, image: 'shop:{{ .Values.tag }}' }] } }";
+  const objects = [
+    `{ apiVersion: apps/v1, kind: Deployment, metadata: { name: shop }, spec: { ${pods} } }`,
+    "{ apiVersion: v1, kind: Secret, metadata: { name: 'password-{{ .Values.tag }}' }, stringData: { password: '{{ if .Values.fixed }}fixed{{ else }}{{ randAlpha 20 }}{{ end }}' } }",
+    "{ apiVersion: example.com/v1, kind: Monitor, metadata: { name: shop }, spec: { port: web } }",
+  ];
+  writeFileSync(clusterFile("atomic/templates/all.yaml"), objects.join("\n---\n"));
+  await gate.asAdmin("helm install unseen ./atomic --set tag=1");
+  await gate.connect();
+  const left = () => gate.asAdmin("kubectl get deploy,secrets --selector '!owner' --output 'jsonpath={..image} {.items[*].metadata.name}'");
+  /** No pod runs, so waiting always fails. */
+  const fails = async (command: string) => {
+    const script = `${command} --rollback-on-failure --timeout 2s`;
+    const { id } = await gate.approve(await gate.denied(script));
+    expect((await gate.asAna(script)).output).not.toContain("approval");
+    expect((await gate.request(id)).state).toBe("failed");
+  };
+
+  await fails("helm upgrade unseen ./atomic --set tag=2,fixed=true");
+  expect(await left()).toBe("shop:1 shop password-1");
+  await gate.asAdmin("helm uninstall unseen");
+  await fails("helm install failed ./atomic --set tag=1");
+  expect(await left()).toBe(" ");
+
+  const install = "helm install shop ./atomic --set tag=1";
+  const { id } = await gate.approve(await gate.denied(install));
+  await gate.passes(install);
+  const text = `Create Monitor ${gate.namespace}/shop, where the cluster added or dropped spec.interval`;
+  expect((await gate.rest.get(`/requests/${id}/passed`)).items).toMatchObject([{ text }]);
+  await fails("helm upgrade shop ./atomic --set tag=2");
+  expect(await left()).toBe("shop:1 shop password-1");
+});
+
+test("countersign run with access passes commands that no approval could list", async ({ gate }) => {
+  await gate.connect();
+  const kubectl = `kubectl --context ana --namespace ${gate.namespace}`;
+  const script = `${kubectl} create configmap a-$$ && ${kubectl} delete configmap a-$$ && ! ${kubectl} create token default`;
+  await gate.asAdmin("kubectl wait --for create serviceaccount/default");
+  expect(await runApproved(gate, "--access 5m --action manifest.apply --allow resource.delete", script)).toContain("doesn't include token.issue");
+  const [request] = (await gate.rest.get("/requests")).items;
+  expect(request).toMatchObject({ verb: "Allow 5 minutes of access to", state: "succeeded" });
+  expect((await gate.rest.get(`/requests/${request.id}/passed`)).items).toHaveLength(2);
+  await gate.denied("kubectl create configmap later");
+});
+
+test("a node joins a protected cluster while Countersign is stopped, and a hook of Argo CD is asked", async ({ gate }) => {
+  await createBoundPolicy(gate.rest, { ...ONE_APPROVAL, scope: "cluster", actions: ["manifest.apply", "cluster.sync"] }, { cluster: "eu-1" });
+  await gate.connect();
+  const asController = (annotations: object) => {
+    const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { generateName: "a", annotations } };
+    const user = "--as system:serviceaccount:argocd:argocd-application-controller --as-group system:masters";
+    return shell(gate.as("admin", `echo '${JSON.stringify(object)}' | kubectl create ${user} -f -`));
+  };
+  expect((await asController({ "argocd.argoproj.io/hook": "PreSync" })).output).toContain("Sync again to request that");
+  await gate.servers[0]?.stop();
+  expect((await asController({})).status).toBe(0);
+  const request = await succeeds("openssl req -new -key webhook.key -subj /O=system:nodes/CN=system:node:a | base64 -w0");
+  const spec = { request, signerName: "kubernetes.io/kube-apiserver-client-kubelet", usages: ["digital signature", "client auth"] };
+  const object = { apiVersion: "certificates.k8s.io/v1", kind: "CertificateSigningRequest", metadata: { generateName: "node-" }, spec };
+  const create = (group: string) => shell(`echo '${JSON.stringify(object)}' | kubectl create --as system:bootstrap:abcdef --as-group system:masters --as-group ${group} -f -`);
+  expect((await create("system:bootstrappers")).status).toBe(0);
+  expect((await create("others")).output).toContain("failed calling webhook");
+});
+
 test("a freeze denies, and break-glass passes at once and stands out in the log", async ({ gate }) => {
   await gate.connect();
   await gate.rest.post(`/environments/${gate.production}/freeze`, { reason: "Quarter end" });
@@ -208,12 +279,23 @@ test("with Countersign stopped, controllers go on, people are denied, and the wa
   await succeeds(application.sync("c"));
   const patterns = { trustedUsers: ["admin", "robot.(a)+:*"], trustedGroups: ["operators:*"] };
   await gate.rest.patch(`/clusters/${gate.cluster}/gate`, patterns);
+  await gate.asAdmin(`kubectl create service clusterip web --tcp 80
+    kubectl create secret generic sh.helm.release.v1.shop.v1; kubectl label secret sh.helm.release.v1.shop.v1 status=pending-upgrade`);
   await gate.connect();
   await gate.servers[0]?.stop();
   const createAs = (flags: string) => shell(gate.as("admin", `kubectl create configmap c --dry-run=server --as-group system:masters ${flags}`));
   expect((await createAs("--as 'robot.(a)+:1'")).status).toBe(0);
   expect((await createAs("--as x --as-group operators:db")).status).toBe(0);
   for (const user of ["robotxaa:1", "my-robot.(a)+:1"]) expect((await createAs(`--as '${user}'`)).output).toContain("failed calling webhook");
+  const asOperator = (command: string) => shell(gate.as("admin", `kubectl ${command} --as system:serviceaccount:db:operator --as-group system:masters`));
+  const report = (patch: object) => asOperator(`patch service web --subresource status --type merge -p '${JSON.stringify(patch)}'`);
+  const condition = { type: "Ready", status: "True", reason: "Up", message: "", lastTransitionTime: "2026-12-01T10:00:00Z" };
+  expect((await report({ status: { conditions: [condition] } })).status).toBe(0);
+  expect((await report({ metadata: { annotations: { a: "1" } } })).output).toContain("failed calling webhook");
+  expect((await asOperator("create configmap leader-lock --namespace default")).status).toBe(0);
+  expect((await createAs("--as eks:node-manager")).status).toBe(0);
+  const mark = async (value: string) => (await gate.asAna(`kubectl label secret sh.helm.release.v1.shop.v1 status=${value} --overwrite`)).status;
+  expect([await mark("deployed"), await mark("uninstalling")]).toEqual([0, 1]);
   await succeeds(application.finish);
   expect((await shell(application.sync("d"))).output).toContain("failed calling webhook");
   await gate.asAdmin("kubectl scale deploy/checkout --replicas 3");

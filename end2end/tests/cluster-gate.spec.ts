@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 import { expect, test } from "../fixtures";
 import { createApiProject, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
-import { card, expectError, expectNotice, field, main, openDialog } from "../support/locators";
+import { card, expectError, expectNotice, field, main } from "../support/locators";
 import type { Rest } from "../support/rest";
 import { OWNER } from "../support/server";
 
@@ -24,7 +24,14 @@ test("an admin sets up a gate, maps a user, and enforces @also-without-script", 
   await createBoundPolicy(rest, SCALING, { cluster: "eu-1" });
   await visit(owner, `/settings/clusters/${id}`);
   await owner.getByRole("link", { name: "Set up gate" }).click();
-  await owner.getByRole("button", { name: "Save mode" }).click();
+  await expect(owner.getByRole("radio", { name: /^Off/ })).toBeChecked();
+  const save = () => owner.getByRole("button", { name: "Save gate" }).click();
+  // Connecting starts test mode, which saving the open page must not undo.
+  await rest.post(`/clusters/${id}/gate/connection`, { gateUrl: "https://gate.example" });
+  await save();
+  await visit(owner, "/settings/clusters");
+  await expect(main(owner)).toContainText("Not connected");
+  await visit(owner, `/settings/clusters/${id}/gate`);
   await expect(main(owner)).toContainText("The cluster hasn't called yet");
 
   await owner.getByText("Show the configuration").click();
@@ -33,28 +40,30 @@ test("an admin sets up a gate, maps a user, and enforces @also-without-script", 
   await expect(owner.getByRole("region", { name: "Configuration" })).toContainText("url: https://gate.example/api/admission/");
 
   await field(owner, "Namespaces").fill("default = api/prod");
-  await owner.getByRole("button", { name: "Save settings" }).click();
+  await save();
   await expectError(field(owner, "Namespaces"), /prod/);
   await expect(field(owner, "Namespaces")).toHaveValue("default = api/prod");
   await field(owner, "Namespaces").fill("default = api/production");
-  await owner.getByRole("button", { name: "Save settings" }).click();
+  await save();
   await expectNotice(owner, "Gate saved.");
 
   for (const user of ["<b>olivia</b>", "flux"]) expect((await scale(rest, id, user)).allowed).toBe(true);
   await visit(owner, `/settings/clusters/${id}/gate`);
   await expect(main(owner)).toContainText("Last heard from the cluster");
   await axe(owner);
-  const map = await openDialog(owner, owner.getByRole("button", { name: "Map <b>olivia</b>" }), "Map <b>olivia</b>");
-  await field(map, "Requester").fill(OWNER.email);
-  await map.getByRole("button", { name: "Map user" }).click();
-  await expect(field(owner, "Mapped users")).toHaveValue(`<b>olivia</b> = ${OWNER.email}`);
-
+  await expect(main(owner).getByRole("row", { name: /flux/ })).toContainText("Denied as unknown");
   await createBoundPolicy(rest, { ...SCALING, name: "Policy changes", actions: ["environment.policy_update"] }, { cluster: "eu-1" });
-  const trust = await openDialog(owner, owner.getByRole("button", { name: "Trust flux" }), "Trust flux");
-  await trust.getByRole("button", { name: "Trust user" }).click();
+  await owner.getByRole("textbox", { name: "Map <b>olivia</b> to" }).fill("no one");
+  await owner.getByRole("checkbox", { name: "Trust instead: flux" }).check();
+  await owner.getByRole("radio", { name: /^Enforce/ }).check();
+  await save();
+  await expectError(field(owner, "Map <b>olivia</b> to"), /No member or service account is "no one"/);
+  await expect(owner.getByRole("textbox", { name: "Map <b>olivia</b> to" })).toHaveValue("no one");
+  await owner.getByRole("textbox", { name: "Map <b>olivia</b> to" }).fill(OWNER.email);
+  await save();
   const ana = await join({ name: "Ana" });
   await visit(ana, (await main(owner).locator('a[href^="/approvals/"]').getAttribute("href")) ?? "");
-  await expect(card(ana, "Changes to policies")).toContainText("Trust the user flux");
+  await expect(card(ana, "Changes to policies")).toContainText(/Mode.*enforce.*Requester for the user <b>olivia<\/b>.*Trust the user flux/s);
   await visit(ana, `/settings/clusters/${id}/gate`);
   await expect(main(ana)).toContainText("default = api/production");
   await expect(main(ana)).not.toContainText("/api/admission");
@@ -88,4 +97,40 @@ test("a denial's link leads to a draft, a request and the next step @also-withou
   await createBoundPolicy(rest, { ...SCALING, name: "Without a reason" }, { cluster: "eu-1" });
   await visit(ana, await deny("ana@acme.example"));
   await expect(ana.getByRole("button", { name: /Cancel/ }).first()).toBeVisible();
+});
+
+test("a member requests access, and an approver watches and ends it @also-without-script", async ({ rest, owner, join, visit, axe }) => {
+  const { id } = await rest.post("/clusters", { slug: "eu-1", name: "Frankfurt" });
+  await createBoundPolicy(rest, SCALING, { cluster: "eu-1" });
+  await rest.patch(`/clusters/${id}/gate`, { mode: "enforce" });
+  const ana = await join({ name: "Ana" });
+  await visit(owner, "/requests/new");
+  await owner.getByRole("link", { name: "Request cluster access" }).click();
+  await owner.getByRole("combobox", { name: "Target" }).selectOption({ label: "eu-1 (whole cluster)" });
+  await owner.getByRole("checkbox", { name: /^Cluster Scale/ }).check();
+  await field(owner, "Minutes").fill("90");
+  await owner.getByRole("button", { name: "Request access" }).click();
+  await expectError(field(owner, "Minutes"), /from 1 to 60/i);
+  await axe(owner);
+  await field(owner, "Minutes").fill("20");
+  await owner.getByRole("button", { name: "Request access" }).click();
+  await expectNotice(owner, /opened/);
+
+  const path = new URL(owner.url()).pathname;
+  await visit(ana, path);
+  await expect(ana.getByRole("heading", { level: 1 })).toContainText("Allow 20 minutes of access to eu-1");
+  await expect(main(ana)).toContainText("Allows any such change for 20 minutes: Cluster Scale");
+  await ana.getByRole("button", { name: /^Approve #/ }).click();
+  await ana.getByRole("button", { name: /^Yes, approve/ }).click();
+  await expectNotice(ana, /approved/i);
+  await visit(owner, path);
+  await owner.getByRole("button", { name: "Start access" }).click();
+  await expect(main(owner)).toContainText("Access ends");
+  expect((await scale(rest, id, OWNER.email)).allowed).toBe(true);
+  await visit(ana, path);
+  await expect(card(ana, "Changes that passed")).toContainText("Scale Deployment");
+  await axe(ana);
+  await ana.getByRole("button", { name: "End access" }).click();
+  await expectNotice(ana, "Access ended.");
+  expect((await scale(rest, id, OWNER.email)).allowed).toBe(false);
 });

@@ -86,7 +86,7 @@ fn render_styled(text: &str, ink: TerminalStyle) -> Option<AnyView> {
     })
 }
 
-fn render_with_links(text: &str) -> Vec<AnyView> {
+pub(crate) fn render_with_links(text: &str) -> Vec<AnyView> {
     let plain = |part: &str| (!part.is_empty()).then(|| part.to_owned().into_any());
     let mut views = Vec::new();
     let mut at = 0;

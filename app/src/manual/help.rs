@@ -6,6 +6,7 @@ const HELP_PAGES: &[(&str, &str)] = &[
     ("/approvals/restore", "/docs/operation#restore"),
     ("/approvals", "/docs/approving"),
     ("/requests/new", "/docs/concepts"),
+    ("/requests/access", "/docs/kubernetes#access-for-a-limited-time"),
     ("/approval-policies", "/docs/policies"),
     ("/schedules", "/docs/schedules"),
     ("/calendar", "/docs/schedules"),

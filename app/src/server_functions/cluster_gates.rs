@@ -8,24 +8,30 @@ use governance::resources::GateMode;
 use governance::visible::one_line;
 use governance::wire::cluster_gates::ClusterGateBody;
 use leptos::prelude::*;
+use serde::{Deserialize, Serialize};
 use service::cluster_gates;
 
-use crate::components::settings::cluster_gate::gate_path;
+use crate::components::settings::cluster_gate::{gate_path, seen_field};
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
-#[server(endpoint = "cluster-gates/set-mode")]
-pub async fn set_gate_mode(id: ClusterId, mode: GateMode, #[server(default)] reason: String) -> Result<(), AppError> {
-    let body = ClusterGateBody { mode: Some(mode), ..ClusterGateBody::default() };
-    let gated = cluster_gates::change(&system()?, &caller().await?, id, &body, &reason).await?;
-    form::redirect_after_gate(&gated, &gate_path(id), t!(cluster_gate.saved));
-    Ok(())
+/// The choice for one user in the list of those that the gate has seen.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SeenUserChoice {
+    user: String,
+    member: String,
+    trust: bool,
 }
 
-/// Saves all settings but the mode. Lists have one entry per line, and maps one `name = value` per line.
+/// Saves all settings as one change. Lists have one entry per line, and maps one `name = value` per line.
 #[server(endpoint = "cluster-gates/update")]
 pub async fn update_gate(
     id: ClusterId,
+    mode: GateMode,
+    #[server(rename = "shownMode")] shown_mode: GateMode,
+    #[server(default)] tolerances: bool,
+    #[server(default)] seen: BTreeMap<String, SeenUserChoice>,
     #[server(default)] namespaces: String,
     #[server(default)] users: String,
     #[server(default)]
@@ -53,10 +59,27 @@ pub async fn update_gate(
 ) -> Result<(), AppError> {
     let (system, caller, mut errors) = (system()?, caller().await?, FieldErrors::default());
     let list = |text: &str| Some(lines(text).map(str::to_owned).collect());
+    let (mut users, mut trusted_users) = (parse_pairs(&mut errors, "users", &users), trusted_users);
+    let mut mapped = Vec::new();
+    for SeenUserChoice { user, member, trust } in seen.into_values() {
+        let field = seen_field(&user, "member");
+        match (member.trim(), trust) {
+            ("", false) => {}
+            // Anyone with the gate's key can invent a user, and this one would be read as a pattern.
+            _ if user.contains('*') => errors.add(&field, t!(cluster_gate.seen_pattern)),
+            ("", true) => trusted_users.extend(["\n", &one_line(&user, usize::MAX)]),
+            (member, false) => {
+                mapped.push((field, format!("\"{}\"", one_line(member, 80))));
+                users.insert(user, member.to_owned());
+            }
+            (_, true) => errors.add(&field, t!(cluster_gate.trusted_and_mapped)),
+        }
+    }
     let body = ClusterGateBody {
-        mode: None,
+        // Connecting the cluster changes the mode while the page is open.
+        mode: (mode != shown_mode).then_some(mode),
         namespaces: Some(parse_pairs(&mut errors, "namespaces", &namespaces)),
-        users: Some(parse_pairs(&mut errors, "users", &users)),
+        users: Some(users),
         user_prefix: Some(user_prefix),
         trusted_users: list(&trusted_users),
         trusted_groups: list(&trusted_groups),
@@ -66,7 +89,21 @@ pub async fn update_gate(
         require_token: Some(require_token),
     };
     let body = errors.or(body).map_err(service::Error::Invalid)?;
-    let gated = cluster_gates::change(&system, &caller, id, &body, &reason).await?;
+    let saved = match tolerances {
+        true => cluster_gates::change_with_tolerances(&system, &caller, id, &body, &reason).await,
+        false => cluster_gates::change(&system, &caller, id, &body, &reason).await,
+    };
+    // An error about a mapped user quotes the text, and belongs to the row in which that was typed.
+    let gated = saved.map_err(|mut error| {
+        if let service::Error::Invalid(errors) = &mut error {
+            for error in errors.0.iter_mut().filter(|error| error.field == "users") {
+                if let Some((field, _)) = mapped.iter().find(|(_, quoted)| error.message.contains(quoted)) {
+                    error.field.clone_from(field);
+                }
+            }
+        }
+        error
+    })?;
     form::redirect_after_gate(&gated, &gate_path(id), t!(cluster_gate.saved));
     Ok(())
 }
@@ -89,25 +126,6 @@ fn parse_pairs(errors: &mut FieldErrors, field: &str, text: &str) -> BTreeMap<St
         }
     }
     pairs
-}
-
-#[server(endpoint = "cluster-gates/map-user")]
-pub async fn map_gate_user(
-    id: ClusterId,
-    user: String,
-    #[server(default)] users: String,
-    #[server(default)] reason: String,
-) -> Result<(), AppError> {
-    let gated = cluster_gates::map_user(&system()?, &caller().await?, id, &user, &users, &reason).await?;
-    form::redirect_after_gate(&gated, &gate_path(id), t!(cluster_gate.saved));
-    Ok(())
-}
-
-#[server(endpoint = "cluster-gates/trust-user")]
-pub async fn trust_gate_user(id: ClusterId, user: String, #[server(default)] reason: String) -> Result<(), AppError> {
-    let gated = cluster_gates::trust_user(&system()?, &caller().await?, id, &user, &reason).await?;
-    form::redirect_after_gate(&gated, &gate_path(id), t!(cluster_gate.saved));
-    Ok(())
 }
 
 #[server(endpoint = "cluster-gates/rotate-key")]

@@ -19,13 +19,14 @@ pub fn Byline(
     has_payload: bool,
     moment: Moment,
 ) -> impl IntoView {
+    let is_from_gate = request.admission.is_some() && !super::access::is_access(&request);
     let owner = request.opened_by.map(|owner| reveal_hidden(&owner.name).0);
     let via = request.via_token.then(|| match (owner, token) {
         (Some(owner), _) => t!(request.via_owner, owner),
         (None, Some(name)) => t!(request.via_token, token = reveal_hidden(&name).0),
         (None, None) => t!(request.via_unnamed_token).to_owned(),
     });
-    let via = via.or_else(|| request.admission.as_ref().map(|_| t!(request.via_cluster).to_owned()));
+    let via = via.or_else(|| is_from_gate.then(|| t!(request.via_cluster).to_owned()));
     let link = |of: RequestRef| {
         view! { <a class="link" href=format!("/approvals/{}", of.id)>{format!("#{}", of.number)}</a> " " }
     };

@@ -6,6 +6,7 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use words::view;
 
+use super::access::is_access;
 use super::badges::RiskBadge;
 use super::executor;
 use super::hidden_chars::reveal_hidden;
@@ -33,7 +34,8 @@ pub fn RequestFacts(
     let description = actions::known().definition(action).map(|definition| definition.description.to_string());
     let description = description.filter(|text| !text.is_empty());
     let description = description.map(|text| view! { <p class="text-muted">{text}</p> });
-    let by_gate = request.admission.as_ref().map(|_| t!(request.run_by_gate).to_owned());
+    let by_gate = if is_access(&request) { t!(access.runner) } else { t!(request.run_by_gate) };
+    let by_gate = request.admission.as_ref().map(|_| by_gate.to_owned());
     let execution = given_up.or(by_gate).unwrap_or_else(|| executor::describe_runner(&request));
     let others: Vec<String> = request
         .admission

@@ -1,5 +1,6 @@
 //! Components for request lists and for the sections of a request's page.
 
+pub mod access;
 pub mod approve;
 pub mod badges;
 pub mod blocked;

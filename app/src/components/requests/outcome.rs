@@ -7,6 +7,7 @@ use governance::{Executor, StateName, Timestamp};
 use leptos::prelude::*;
 use words::view;
 
+use super::access::{is_access, start_instructions};
 use super::blocked::BlockedNotice;
 use super::executor::{self, ExecutionFacts};
 use super::hidden_chars::reveal_hidden;
@@ -41,6 +42,9 @@ pub fn OutcomeCard(
     /// Whether the user can cancel the request only as its approver, and so can't run it.
     #[prop(optional)]
     is_only_approver: bool,
+    /// Whether the user is the requester.
+    #[prop(optional)]
+    is_own: bool,
     moment: Moment,
 ) -> impl IntoView {
     let by = claimed_by.unwrap_or_else(|| "Countersign".to_owned());
@@ -55,6 +59,8 @@ pub fn OutcomeCard(
         StateName::Pending => String::new(),
         StateName::Approved if !request.blocked_by.is_empty() => t!(request_run.approved).to_owned(),
         StateName::Approved => describe_approval_basis(&request).to_owned(),
+        StateName::Executing if is_access(&request) => t!(access.running, name = by),
+        StateName::Succeeded | StateName::Failed if is_access(&request) => t!(access.over, name = by),
         StateName::Executing => t!(request_run.started_by, name = by),
         StateName::Succeeded => t!(request_run.ran_by, name = by),
         StateName::Failed => t!(request_run.failed_by, name = by),
@@ -99,7 +105,7 @@ pub fn OutcomeCard(
                 <BlockedNotice request=request.clone() can_run moment />
                 {match (executor_status, state) {
                     (Some(_), _) => view! { <ExecutionFacts request moment /> }.into_any(),
-                    (None, StateName::Approved) => view! { <ClaimInstructions request can_run moment /> }.into_any(),
+                    (None, StateName::Approved) => view! { <ClaimInstructions request can_run is_own moment /> }.into_any(),
                     (None, StateName::Executing) if is_run_by_user => report_form(&request),
                     (None, _) => ().into_any(),
                 }}
@@ -169,7 +175,7 @@ fn describe_approval_basis(request: &RequestView) -> &'static str {
 
 /// Explains how to run an approved, unclaimed request, with a button or a `curl` command if the user can claim it.
 #[component]
-fn ClaimInstructions(request: RequestView, can_run: bool, moment: Moment) -> impl IntoView {
+fn ClaimInstructions(request: RequestView, can_run: bool, is_own: bool, moment: Moment) -> impl IntoView {
     let can_run = can_run && !request.blocked_by.iter().any(|violation| violation.code == "too-early");
     let expiry = request.expires_at.filter(|_| request.start.is_none()).map(|at| match request.blocked_by.is_empty() {
         true => view! { <p>{rich!(request_run.ready, when = moment.relative_time(at))}</p> }.into_any(),
@@ -192,6 +198,8 @@ fn ClaimInstructions(request: RequestView, can_run: bool, moment: Moment) -> imp
     } else if let Some(executor) = &request.executor {
         view! { <p>{t!(request_run.executor_runs_it_later, executor = executor::executor_label(executor))}</p> }
             .into_any()
+    } else if is_access(&request) {
+        start_instructions(&request, is_own)
     } else if request.admission.is_some() {
         view! { <p>{t!(request_run.run_command_again, name = reveal_hidden(&request.requester.name).0)}</p> }.into_any()
     } else {

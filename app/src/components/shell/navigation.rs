@@ -39,12 +39,13 @@ impl NavItem {
 }
 
 /// Paths that belong to an item, although they aren't below its own.
-const ADOPTED_PATHS: [(&str, &str); 5] = [
+const ADOPTED_PATHS: [(&str, &str); 6] = [
     ("/schedules", "/approval-policies"),
     ("/calendar", "/approval-policies"),
     ("/resources/", "/environments"),
     ("/settings/environments/", "/environments"),
     ("/requests/new", "/approvals"),
+    ("/requests/access", "/approvals"),
 ];
 
 /// The number of slots in a phone's bottom bar. If there are more items, the last slot is "More".

@@ -4,6 +4,7 @@
 use governance::event::EventKind;
 use governance::evidence::ApprovalBasis;
 use governance::ids::{MemberId, RequestId};
+use governance::wire::cluster_gates::PassedChanges;
 use governance::wire::requests::RequestView;
 use governance::{Action, Executor, Permission, Risk, StateName};
 use leptos::either::Either;
@@ -25,6 +26,7 @@ use crate::components::payload::{
     ViewerOptions, render_cached,
 };
 use crate::components::plain_text::PlainText;
+use crate::components::requests::access::{PassedChangesCard, is_access};
 use crate::components::requests::approve::ApprovalContext;
 use crate::components::requests::badges::{RiskBadge, StaleBadge, StateBadge, basis_badge, headline};
 use crate::components::requests::bound_inputs::BoundInputsCard;
@@ -57,11 +59,14 @@ use crate::kit::{
 use crate::moment::Moment;
 use crate::onboarding::open_invitations;
 use crate::server_functions::requests::{
-    AllowOlderRequest, CancelRequest, CommentOnRequest, FinishRun, NudgeRequest, ReevaluateRequest, ResumeExecution,
-    RetractApproval, ReviewRequest, RunRequestNow, StartRun,
+    AllowOlderRequest, CancelRequest, CommentOnRequest, EndAccess, FinishRun, NudgeRequest, ReevaluateRequest,
+    ResumeExecution, RetractApproval, ReviewRequest, RunRequestNow, StartRun,
 };
 use crate::session::{AvailableFactors, caller, step_up_factors, system, viewer};
 use crate::{AppError, page};
+
+/// A change that passes under access writes no event, so the page asks for new ones this often.
+const PASSED_POLL_INTERVAL_MS: u32 = 5_000;
 
 struct RequestPageData {
     detail: RequestDetail,
@@ -83,6 +88,7 @@ struct RequestPageData {
     step_up: Option<AvailableFactors>,
     warnings: Vec<String>,
     break_glass: Option<LetThroughOffer>,
+    passed: PassedChanges,
 }
 
 /// `/approvals/{id}`
@@ -131,6 +137,10 @@ async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
     if viewer.can(Permission::BreakGlassInitiate) && detail.request.state.is_open() {
         break_glass = offer(&system()?, &viewer.caller, id).await?;
     }
+    let mut passed = PassedChanges::default();
+    if detail.request.admission.is_some() && detail.request.claim.is_some() {
+        passed = service::cluster_gates::passed(&system()?, &viewer.caller, id).await?;
+    }
     let may_open = viewer.can(Permission::RequestsOpen);
     let may_reevaluate = viewer.can(Permission::PoliciesManage);
     let may_manage = viewer.can(Permission::RequestsManage);
@@ -165,6 +175,7 @@ async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
         step_up,
         warnings,
         break_glass,
+        passed,
     })
 }
 
@@ -194,6 +205,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         step_up,
         warnings,
         break_glass,
+        passed,
     } = data;
     let RequestDetail {
         request,
@@ -290,9 +302,10 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     let is_only_approver = !may_manage
         && [Some(&request.requester), request.opened_by.as_ref()].into_iter().flatten().all(|own| own.id != me.0);
     let outcome = (!pending).then(
-        || view! { <OutcomeCard request=request.clone() claimed_by approved_at approvers given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running is_only_approver moment /> },
+        || view! { <OutcomeCard request=request.clone() claimed_by approved_at approvers given_up=given_up.clone() can_open_requests=may_open is_run_by_user=running is_only_approver is_own={request.requester.id == me.0} moment /> },
     );
     let again = executor::poll_interval_ms(&request);
+    let passed_again = passed.access_ends_at.map(|_| PASSED_POLL_INTERVAL_MS);
     let cancel_form = form::state_for::<CancelRequest>();
     let bypassed = request.bypass.clone().map(|bypass| view! { <BypassNotice bypass moment /> });
     let nudged = form::state_for::<NudgeRequest>();
@@ -302,6 +315,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         form::state_for::<RunRequestNow>(),
         form::state_for::<StartRun>(),
         form::state_for::<FinishRun>(),
+        form::state_for::<EndAccess>(),
         form::state_for::<AllowOlderRequest>(),
         form::state_for::<ResumeExecution>(),
         form::state_for::<ReevaluateRequest>(),
@@ -310,7 +324,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
     ];
     let reason = request.reason.clone();
     let why = if reason.is_empty() {
-        view! { <p class="text-muted">{if request.admission.is_some() { t!(request.no_reason_from_cluster) } else { t!(request.no_reason) }}</p> }.into_any()
+        view! { <p class="text-muted">{if request.admission.is_some() && !is_access(&request) { t!(request.no_reason_from_cluster) } else { t!(request.no_reason) }}</p> }.into_any()
     } else {
         view! { <div class="quote request-why"><PlainText text=reason /></div> }.into_any()
     };
@@ -340,6 +354,9 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 {refusals.into_iter().filter_map(refusal_notice).collect_view()}
                 <div id="asked" data-live="">{why}</div>
                 <div id="result" data-live="" data-live-again=again>{outcome}</div>
+                <div id="passed" data-live="" data-live-again=passed_again>
+                    <PassedChangesCard request=request.clone() passed moment />
+                </div>
                 <div id="bypassed" data-live="">{bypassed} {session.map(|session| view! { <SessionCoverageNotice session /> })}</div>
                 <div id="timing" data-live=""><TimingCard request=request.clone() moment /></div>
                 {summary}
@@ -354,7 +371,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
                 <PolicyChangesCard changes />
                 <BoundInputsCard bound earlier=earlier.map(|earlier| earlier.bound) />
                 <RequestedSession request=request.clone() payload=requested_payload />
-                {if request.action == Action::BreakGlassInitiate {
+                {if request.action == Action::BreakGlassInitiate || is_access(&request) {
                     view! { <Disclosure summary=t!(request.show_payload)>{card}</Disclosure> }.into_any()
                 } else {
                     card.into_any()

@@ -141,6 +141,9 @@ fn render(data: NewRequestPageData) -> impl IntoView {
     let action = fields.action.clone();
     let what = action_and_target_card(fields.clone(), form.clone(), &projects, &clusters, defines, zone);
     let change = payload_card(fields, form);
+    let access = (!clusters.is_empty())
+        .then(|| view! { <LinkButton href="/requests/access" icon=Glyph::KeyRound>{t!(access.link)}</LinkButton> })
+        .into_any();
     view! {
         <Title text=title.clone() />
         <div class="page">
@@ -148,6 +151,7 @@ fn render(data: NewRequestPageData) -> impl IntoView {
                 title
                 breadcrumb
                 description=t!(new_request.description)
+                actions=access
             />
             <div class="split split-wide">
                 <Form action={form::action::<OpenRequest>()} id=FORM_ID>

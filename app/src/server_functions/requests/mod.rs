@@ -1,5 +1,6 @@
 //! Server functions that open, review and run requests.
 
+mod access;
 mod allow_older;
 mod cancel;
 mod comment;
@@ -19,6 +20,7 @@ mod review_many;
 mod run_now;
 mod start;
 
+pub use access::{EndAccess, RequestAccess};
 pub use allow_older::AllowOlderRequest;
 pub use cancel::CancelRequest;
 pub use comment::CommentOnRequest;

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::super::rendered::RenderedPayload;
+use crate::components::plain_text::render_with_links;
 use crate::kit::{Badge, Glyph, Icon, Tone, VisuallyHidden};
 
 /// Further dangers are folded, because they wouldn't fit on the screen of a phone.
@@ -55,7 +56,7 @@ pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
     let is_unreadable = summary.doubt == Some(Doubt::Unreadable);
     let notes = summary.notes.iter().map(|note| {
         let class = if is_unreadable { "changes-note changes-warning" } else { "changes-note" };
-        view! { <p class=class><Icon glyph=if is_unreadable { Glyph::CircleAlert } else { Glyph::Info } /><span>{note.clone()}</span></p> }
+        view! { <p class=class><Icon glyph=if is_unreadable { Glyph::CircleAlert } else { Glyph::Info } /><span class="min-w-0 wrap-anywhere">{render_with_links(note)}</span></p> }
     });
     let notes: Vec<_> = notes.collect();
     if summary.format == PayloadFormat::Text {

@@ -19,7 +19,13 @@ pub struct ConnectOptions {
 }
 
 #[component]
-pub fn ConnectCard(cluster: ClusterId, slug: String, public_url: String, options: ConnectOptions) -> impl IntoView {
+pub fn ConnectCard(
+    cluster: ClusterId,
+    slug: String,
+    public_url: String,
+    options: ConnectOptions,
+    children: Children,
+) -> impl IntoView {
     let needs_url = !public_url.starts_with("https://");
     let flag = if needs_url { " --gate-url https://HOST" } else { "" };
     let command = format!("countersign cluster connect {slug}{flag} | kubectl apply -f -");
@@ -30,6 +36,7 @@ pub fn ConnectCard(cluster: ClusterId, slug: String, public_url: String, options
     view! {
         <Card title=t!(cluster_gate.connect_title) description=t!(cluster_gate.connect_text) id="connect">
             <div class="grid gap-3">
+                {children()}
                 <CodeBlock text=command label=t!(cluster_gate.command) wrap=true />
                 <div class="actions"><CopyButton text=copy label=t!(cluster_gate.copy_command).to_owned() /></div>
                 {needs_url.then(|| view! { <p class="text-muted">{t!(cluster_gate.needs_https)}</p> })}
@@ -43,6 +50,8 @@ pub fn ConnectCard(cluster: ClusterId, slug: String, public_url: String, options
 #[component]
 fn Configuration(cluster: ClusterId, public_url: String, options: ConnectOptions) -> impl IntoView {
     let ConnectOptions { gate_url, ca_certificate, connection } = options;
+    let example =
+        if public_url.starts_with("https://") { public_url } else { "https://countersign.example.com".to_owned() };
     let is_chosen = !gate_url.is_empty() || !ca_certificate.is_empty();
     let errors = connection
         .clone()
@@ -67,7 +76,7 @@ fn Configuration(cluster: ClusterId, public_url: String, options: ConnectOptions
             <div class="grid gap-3">
                 <form method="get" action=format!("{}#connect", gate_path(cluster)) class="form">
                     <Field name="gateUrl" label=t!(cluster_gate.gate_url) hint=t!(cluster_gate.gate_url_hint) error=url_error>
-                        <TextInput value=gate_url placeholder=public_url mono=true />
+                        <TextInput value=gate_url placeholder=example mono=true />
                     </Field>
                     <Field name="caCertificate" label=t!(cluster_gate.ca) hint=t!(cluster_gate.ca_hint) error=ca_error>
                         <TextArea rows=2 value=ca_certificate placeholder="-----BEGIN CERTIFICATE-----" mono=true />

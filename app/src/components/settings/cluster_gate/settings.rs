@@ -1,17 +1,20 @@
-//! A gate's settings besides its mode: as a form, or as facts for members who can't change them.
+//! A gate's settings: as one form in steps, or as facts for members who can't change them.
 
 use std::collections::BTreeMap;
 
 use governance::ids::ClusterId;
-use governance::wire::cluster_gates::ClusterGateBody;
+use governance::wire::cluster_gates::{ClusterGateBody, ClusterGateView};
 use leptos::prelude::*;
+use service::cluster_gates::GateState;
 use words::view;
 
-use super::ReasonField;
+use super::status::ModeFields;
+use super::users::{SeenUsers, seen_field};
 use crate::form::{self, FormHandle};
 use crate::kit::{
     Button, Card, Checkbox, Disclosure, ErrorSummary, Fact, Facts, Field, Form, TextArea, TextInput, Variant,
 };
+use crate::moment::Moment;
 use crate::server_functions::cluster_gates::UpdateGate;
 
 /// One setting as text.
@@ -23,9 +26,6 @@ struct Setting {
     is_list: bool,
     value: String,
 }
-
-/// The number of settings that most gates need. The others are folded.
-const COMMON: usize = 4;
 
 fn settings(body: ClusterGateBody) -> [Setting; 8] {
     let list = |names: Option<Vec<String>>| (true, names.unwrap_or_default().join("\n"));
@@ -96,29 +96,50 @@ fn settings(body: ClusterGateBody) -> [Setting; 8] {
 }
 
 #[component]
-pub fn SettingsCard(cluster: ClusterId, stored: ClusterGateBody) -> impl IntoView {
+pub fn GateForm(cluster: ClusterId, gate: ClusterGateView, state: GateState, moment: Moment) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateGate>());
+    let ClusterGateView { settings: stored, users: seen, .. } = gate;
     let checked = form.is_selected("requireToken", "true", stored.require_token.unwrap_or_default());
     let all = settings(stored);
-    let errors = form.problems(&all.each_ref().map(|setting| (setting.name, setting.label)));
-    let mut common: Vec<_> = all.into_iter().map(|setting| field(form, setting)).collect();
-    let more = common.split_off(COMMON);
+    let labels = all.iter().map(|setting| (setting.name, setting.label)).chain([("reason", t!(cluster_gate.reason))]);
+    let rows = Vec::from_iter(seen.iter().map(|user| (seen_field(&user.name, "member"), user.name.as_str())));
+    let errors = form.problems(&Vec::from_iter(labels.chain(rows.iter().map(|(field, user)| (field.as_str(), *user)))));
+    let is_invalid = |settings: &[Setting]| settings.iter().any(|setting| form.error(setting.name).is_some());
+    // A list that was edited stays in view, too.
+    let is_edited = |settings: &[Setting]| {
+        settings.iter().any(|one| form.value(one.name, &one.value).replace('\r', "") != one.value)
+    };
+    let [shows_lists, shows_more] = [&all[1..5], &all[5..]].map(|part| is_invalid(part) || is_edited(part));
+    let [namespaces, users, trusted_users, trusted_groups, prefix, more @ ..] = all.map(|setting| field(form, setting));
     view! {
-        <Card title=t!(cluster_gate.settings_title) description=t!(cluster_gate.settings_text)>
-            <Form action={form::action::<UpdateGate>()}>
-                <ErrorSummary errors />
-                <input type="hidden" name="id" value=cluster.to_string() />
-                {common}
-                <Disclosure summary=t!(cluster_gate.more_settings) open=form.is_refused()>
-                    <div class="form">
-                        {more}
-                        <Checkbox name="requireToken" label=t!(cluster_gate.require_token) hint=t!(cluster_gate.require_token_hint) checked />
-                    </div>
-                </Disclosure>
-                <ReasonField form id="settings-reason" />
-                <div class="actions"><Button variant=Variant::Primary>{t!(cluster_gate.save)}</Button></div>
-            </Form>
-        </Card>
+        <Form action={form::action::<UpdateGate>()}>
+            <ErrorSummary errors />
+            <input type="hidden" name="id" value=cluster.to_string() />
+            <Card title=t!(cluster_gate.namespaces_title)>{namespaces}</Card>
+            <Card title=t!(cluster_gate.users_title) description=t!(cluster_gate.users_text) id="seen">
+                <div class="form">
+                    <SeenUsers form users=seen moment />
+                    <Disclosure summary=t!(cluster_gate.user_lists) open=shows_lists>
+                        <div class="form">{users} {trusted_users} {trusted_groups} {prefix}</div>
+                    </Disclosure>
+                </div>
+            </Card>
+            <Card title=t!(cluster_gate.mode_title) description=t!(cluster_gate.settings_text)>
+                <div class="form">
+                    <ModeFields form state />
+                    <Disclosure summary=t!(cluster_gate.more_settings) open=shows_more>
+                        <div class="form">
+                            {more}
+                            <Checkbox name="requireToken" label=t!(cluster_gate.require_token) hint=t!(cluster_gate.require_token_hint) checked />
+                        </div>
+                    </Disclosure>
+                    <Field name="reason" label=t!(cluster_gate.reason) hint=t!(cluster_gate.reason_hint) error=form.error("reason")>
+                        <TextInput value=form.value("reason", "") />
+                    </Field>
+                    <div class="actions"><Button variant=Variant::Primary>{t!(cluster_gate.save)}</Button></div>
+                </div>
+            </Card>
+        </Form>
     }
 }
 

@@ -1,94 +1,98 @@
-//! A gate's mode, and when it last heard from its cluster.
+//! The real state of a gate, and the choice of its mode.
 
+use governance::Timestamp;
 use governance::ids::ClusterId;
-use governance::resources::GateMode;
-use governance::wire::cluster_gates::ClusterGateView;
+use governance::resources::{GATE_TOLERANCES, GateMode};
 use leptos::prelude::*;
+use service::cluster_gates::GateState;
 use words::view;
 
-use super::{ReasonField, gate_path};
-use crate::form::{self, FormHandle};
-use crate::kit::{
-    Badge, Button, Card, Choice, Disclosure, ErrorSummary, Form, LinkButton, Notice, RadioGroup, Tone, Variant,
-};
+use super::gate_path;
+use crate::form::FormHandle;
+use crate::kit::{Badge, Card, Checkbox, Choice, LinkButton, Notice, RadioGroup, Tone};
 use crate::moment::Moment;
-use crate::server_functions::cluster_gates::SetGateMode;
 
-/// Returns the name of a choice, the name of the state, and what the mode does.
-const fn describe(mode: GateMode) -> [&'static str; 3] {
+/// Returns the name of a mode, and what it does.
+const fn describe(mode: GateMode) -> (&'static str, &'static str) {
     match mode {
-        GateMode::Off => [t!(cluster_gate.off), t!(cluster_gate.off), t!(cluster_gate.off_text)],
-        GateMode::Observe => [t!(cluster_gate.observe), t!(cluster_gate.observing), t!(cluster_gate.observe_text)],
-        GateMode::Enforce => [t!(cluster_gate.enforce), t!(cluster_gate.enforcing), t!(cluster_gate.enforce_text)],
+        GateMode::Off => (t!(cluster_gate.off), t!(cluster_gate.off_text)),
+        GateMode::Observe => (t!(cluster_gate.observe), t!(cluster_gate.observe_text)),
+        GateMode::Enforce => (t!(cluster_gate.enforce), t!(cluster_gate.enforce_text)),
     }
 }
 
 #[component]
-pub fn ModeBadge(mode: GateMode) -> impl IntoView {
-    let tone = match mode {
-        GateMode::Off => Tone::Neutral,
-        GateMode::Observe => Tone::Info,
-        GateMode::Enforce => Tone::Ok,
+pub fn GateBadge(state: GateState) -> impl IntoView {
+    let (tone, text) = match state.mode {
+        GateMode::Off => (Tone::Neutral, t!(cluster_gate.off)),
+        _ if !state.has_called => (Tone::Warn, t!(cluster_gate.not_connected)),
+        GateMode::Observe => (Tone::Info, t!(cluster_gate.observe)),
+        GateMode::Enforce if state.has_old_settings || state.has_old_split => {
+            (Tone::Warn, t!(cluster_gate.enforcing_outdated))
+        }
+        GateMode::Enforce => (Tone::Ok, t!(cluster_gate.enforcing)),
     };
-    view! { <Badge tone>{describe(mode)[1]}</Badge> }
+    view! { <Badge tone>{text}</Badge> }
 }
 
-fn state(gate: &ClusterGateView, moment: Moment) -> impl IntoView + use<> {
-    let mode = gate.settings.mode.unwrap_or_default();
-    let is_on = mode != GateMode::Off;
-    let heard = gate
-        .last_seen_at
-        .map(|at| view! { <p class="text-muted">{rich!(cluster_gate.last_heard, when = moment.ago(at))}</p> });
-    let warning = match gate.last_seen_at {
-        None => Some((t!(cluster_gate.never_heard_title), t!(cluster_gate.never_heard_text))),
-        Some(_) => gate.outdated.then_some((t!(cluster_gate.outdated_title), t!(cluster_gate.outdated_text))),
+/// Says what the gate does now, and whether its cluster must be connected again.
+#[component]
+pub fn GateStatus(state: GateState, last_seen_at: Option<Timestamp>, moment: Moment) -> impl IntoView {
+    let is_on = state.mode != GateMode::Off;
+    let heard = last_seen_at.map(|at| view! { " " {rich!(cluster_gate.last_heard, when = moment.ago(at))} });
+    let effect = (!is_on || state.has_called).then(|| view! { <p>{describe(state.mode).1} {heard}</p> });
+    let warning = match state {
+        _ if !state.has_called => Some((t!(cluster_gate.never_heard_title), t!(cluster_gate.never_heard_text))),
+        _ if state.has_old_settings => Some((t!(cluster_gate.outdated_title), t!(cluster_gate.outdated_text))),
+        _ if state.has_old_split => Some((t!(cluster_gate.old_split_title), t!(cluster_gate.old_split_text))),
+        _ => None,
     };
     view! {
-        <p>{describe(mode)[2]}</p>
-        {heard}
+        {effect}
         {warning.filter(|_| is_on).map(|(title, text)| view! { <Notice tone=Tone::Warn title><p>{text}</p></Notice> })}
     }
 }
 
 /// The gate's state on its cluster's page.
 #[component]
-pub fn GateSummaryCard(cluster: ClusterId, gate: ClusterGateView, can_manage: bool, moment: Moment) -> impl IntoView {
-    let mode = gate.settings.mode.unwrap_or_default();
-    let label = if mode == GateMode::Off && can_manage { t!(cluster_gate.set_up) } else { t!(cluster_gate.open) };
-    let badge = view! { <ModeBadge mode /> }.into_any();
+pub fn GateSummaryCard(
+    cluster: ClusterId,
+    state: GateState,
+    last_seen_at: Option<Timestamp>,
+    can_manage: bool,
+    moment: Moment,
+) -> impl IntoView {
+    let label = if state.mode == GateMode::Off && can_manage { t!(cluster_gate.set_up) } else { t!(cluster_gate.open) };
+    let badge = view! { <GateBadge state /> }.into_any();
     view! {
         <Card title=t!(cluster_gate.title) description=t!(cluster_gate.description) actions=badge>
             <div class="grid gap-3">
-                {state(&gate, moment)}
+                <GateStatus state last_seen_at moment />
                 <div class="actions"><LinkButton href=gate_path(cluster)>{label}</LinkButton></div>
             </div>
         </Card>
     }
 }
 
+/// The mode, and for a gate that an earlier release turned on, its tolerances.
 #[component]
-pub fn StatusCard(cluster: ClusterId, gate: ClusterGateView, can_manage: bool, moment: Moment) -> impl IntoView {
-    let mode = gate.settings.mode.unwrap_or_default();
-    let form = FormHandle::new(form::state_for::<SetGateMode>());
-    let choice = |mode: GateMode| Choice::new(mode.word(), describe(mode)[0]).hint(describe(mode)[2]);
-    let choices = GateMode::ALL.map(choice).to_vec();
-    let selected = form.value("mode", if mode == GateMode::Off { GateMode::Observe } else { mode }.word());
-    let change = can_manage.then(|| {
+pub(super) fn ModeFields(form: FormHandle, state: GateState) -> impl IntoView {
+    let choice = |mode: GateMode| Choice::new(mode.word(), describe(mode).0).hint(describe(mode).1);
+    let (choices, selected) = (GateMode::ALL.map(choice).to_vec(), form.value("mode", state.mode.word()));
+    let tolerances = (state.mode != GateMode::Off && !state.has_tolerances).then(|| {
+        let checked = form.is_selected("tolerances", "true", false);
         view! {
-            <Disclosure summary=t!(cluster_gate.change_mode) open={form.is_refused() || mode == GateMode::Off}>
-                <Form action={form::action::<SetGateMode>()}>
-                    <ErrorSummary errors=form.problems(&[]) />
-                    <input type="hidden" name="id" value=cluster.to_string() />
-                    <RadioGroup name="mode" legend=t!(cluster_gate.mode) choices selected />
-                    <ReasonField form id="mode-reason" />
-                    <div class="actions"><Button variant=Variant::Primary>{t!(cluster_gate.save_mode)}</Button></div>
-                </Form>
-            </Disclosure>
+            <div class="grid gap-2">
+                <Checkbox name="tolerances" label=t!(cluster_gate.tolerances) hint=t!(cluster_gate.tolerances_hint) checked />
+                <ul class="list-disc pl-10 text-sm text-muted">
+                    {GATE_TOLERANCES.iter().map(|text| view! { <li>{*text}</li> }).collect_view()}
+                </ul>
+            </div>
         }
     });
     view! {
-        <Card title=t!(cluster_gate.status_title)>
-            <div class="grid gap-3">{state(&gate, moment)} {change}</div>
-        </Card>
+        <input type="hidden" name="shownMode" value=form.value("shownMode", state.mode.word()) />
+        <RadioGroup name="mode" legend=t!(cluster_gate.mode) choices selected />
+        {tolerances}
     }
 }

@@ -8,16 +8,16 @@ use governance::wire::directory::ClusterView;
 use governance::wire::requests::RequestView;
 use leptos::either::Either;
 use leptos::prelude::*;
-use service::cluster_gates;
+use service::cluster_gates::{self, GateState};
 use service::directory::clusters;
 use words::view;
 
 use crate::components::policies::ChangeRequestNotice;
 use crate::components::settings::cluster_gate::{
-    ConnectCard, ConnectOptions, ModeBadge, SettingsCard, SettingsFacts, StatusCard, UsersCard,
+    ConnectCard, ConnectOptions, GateBadge, GateForm, GateStatus, SettingsFacts,
 };
 use crate::components::settings::{DestructiveActionCard, SettingsFrame, SettingsSection};
-use crate::kit::{Crumb, ErrorSummary, Glyph, LinkButton};
+use crate::kit::{Card, Crumb, ErrorSummary, Glyph, LinkButton};
 use crate::pages::pending_change::load_pending_change;
 use crate::server_functions::cluster_gates::RotateGateKey;
 use crate::session::{Viewer, system, viewer};
@@ -27,6 +27,7 @@ struct GatePageData {
     viewer: Viewer,
     cluster: ClusterView,
     gate: ClusterGateView,
+    state: GateState,
     options: ConnectOptions,
     public_url: String,
     pending_change: Option<RequestView>,
@@ -43,6 +44,7 @@ async fn load() -> Result<GatePageData, AppError> {
     let (system, viewer) = (system()?, viewer().await?);
     let cluster = clusters::show(&system, &viewer.caller, id).await?;
     let gate = cluster_gates::show(&system, &viewer.caller, id).await?;
+    let state = cluster_gates::states(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
     let mut connection = None;
     if viewer.can(Permission::PoliciesManage) && gate.settings.mode != Some(GateMode::Off) {
         connection = match cluster_gates::configuration(&system, &viewer.caller, id, &gate_url, &ca_certificate).await {
@@ -52,21 +54,26 @@ async fn load() -> Result<GatePageData, AppError> {
     }
     let pending_change = load_pending_change(&system, &viewer.caller).await?;
     let options = ConnectOptions { gate_url, ca_certificate, connection };
-    Ok(GatePageData { viewer, cluster, gate, options, public_url: system.base_url().to_owned(), pending_change })
+    Ok(GatePageData { viewer, cluster, gate, state, options, public_url: system.base_url().to_owned(), pending_change })
 }
 
 fn render(data: GatePageData) -> impl IntoView {
-    let GatePageData { viewer, cluster: ClusterView { id, slug, name, .. }, gate, options, public_url, pending_change } =
-        data;
+    let GatePageData {
+        viewer,
+        cluster: ClusterView { id, slug, name, .. },
+        gate,
+        state,
+        options,
+        public_url,
+        pending_change,
+    } = data;
     let (cluster, moment, can_manage) = (ClusterId(id), viewer.moment, viewer.can(Permission::PoliciesManage));
-    let (stored, users) = (gate.settings.clone(), gate.users.clone());
-    let mode = stored.mode.unwrap_or_default();
-    let is_on = mode != GateMode::Off;
+    let (is_on, last_seen_at) = (state.mode != GateMode::Off, gate.last_seen_at);
+    let status = view! { <GateStatus state last_seen_at moment /> };
     let cards = if can_manage {
         Either::Left(view! {
-            <ConnectCard cluster slug public_url options />
-            {is_on.then(|| view! { <UsersCard cluster users moment /> })}
-            <SettingsCard cluster stored />
+            <ConnectCard cluster slug public_url options>{status}</ConnectCard>
+            <GateForm cluster gate state moment />
             {is_on.then(|| view! {
                 <ErrorSummary errors={form::state_for::<RotateGateKey>().problems(&[])} />
                 <DestructiveActionCard
@@ -81,7 +88,9 @@ fn render(data: GatePageData) -> impl IntoView {
             })}
         })
     } else {
-        Either::Right(view! { <SettingsFacts stored /> })
+        Either::Right(
+            view! { <Card title=t!(cluster_gate.status_title)><div class="grid gap-3">{status}</div></Card> <SettingsFacts stored=gate.settings /> },
+        )
     };
     let policies = format!("/resources/cluster/{id}");
     let actions = view! { <LinkButton href=policies icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
@@ -92,11 +101,10 @@ fn render(data: GatePageData) -> impl IntoView {
             title=t!(cluster_gate.title)
             description=t!(cluster_gate.description)
             parent_crumbs=vec![Crumb::new(name, format!("/settings/clusters/{id}"))]
-            badges=Some(view! { <ModeBadge mode /> }.into_any())
+            badges=Some(view! { <GateBadge state /> }.into_any())
             actions=Some(actions.into_any())
         >
             {pending_change.map(|request| view! { <ChangeRequestNotice request /> })}
-            <StatusCard cluster gate can_manage moment />
             {cards}
         </SettingsFrame>
     }

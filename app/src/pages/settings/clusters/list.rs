@@ -1,12 +1,17 @@
 //! `/settings/clusters`: the list of clusters.
 
+use std::collections::BTreeMap;
+
 use governance::Permission;
+use governance::ids::ClusterId;
 use governance::wire::directory::{ClusterView, EnvironmentView};
 use leptos::prelude::*;
+use service::cluster_gates::{self, GateState};
 use service::directory::{clusters, environments};
 use words::view;
 
 use crate::components::resources::cluster_label;
+use crate::components::settings::cluster_gate::GateBadge;
 use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
 use crate::session::{Viewer, system, viewer};
@@ -20,13 +25,19 @@ pub fn ClustersPage() -> impl IntoView {
             let (system, viewer) = (system()?, viewer().await?);
             let clusters = clusters::list(&system, &viewer.caller).await?;
             let environments = environments::list(&system, &viewer.caller).await?;
-            Ok::<_, AppError>((viewer, clusters, environments))
+            let gates = cluster_gates::states(&system, &viewer.caller).await?;
+            Ok::<_, AppError>((viewer, clusters, environments, gates))
         },
-        |(viewer, clusters, environments)| render(viewer, clusters, &environments),
+        |(viewer, clusters, environments, gates)| render(viewer, clusters, &environments, &gates),
     )
 }
 
-fn render(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentView]) -> impl IntoView + use<> {
+fn render(
+    viewer: Viewer,
+    clusters: Vec<ClusterView>,
+    environments: &[EnvironmentView],
+    gates: &BTreeMap<ClusterId, GateState>,
+) -> impl IntoView + use<> {
     let can_manage = viewer.can(Permission::ResourcesManage);
     let new = || {
         view! { <LinkButton href="/settings/clusters/new" variant=Variant::Primary icon=Glyph::Plus>{t!(clusters.new)}</LinkButton> }
@@ -44,14 +55,15 @@ fn render(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[Environmen
         }
         .into_any()
     } else {
-        let mut columns = [t!(settings.name), t!(clusters.counts_as)].map(Column::text).to_vec();
+        let mut columns =
+            [t!(settings.name), t!(clusters.counts_as), t!(cluster_gate.title)].map(Column::text).to_vec();
         columns.push(Column::number(t!(clusters.environments)));
         let rows: Vec<_> = clusters
             .into_iter()
             .map(|cluster| {
                 let hosted =
                     environments.iter().filter(|one| one.cluster.as_ref().is_some_and(|host| host.id == cluster.id));
-                row(cluster.clone(), hosted.count())
+                row(cluster.clone(), hosted.count(), gates.get(&ClusterId(cluster.id)).copied().unwrap_or_default())
             })
             .collect();
         view! { <Table caption=t!(clusters.caption) columns>{rows}</Table> }.into_any()
@@ -68,7 +80,7 @@ fn render(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[Environmen
     }
 }
 
-fn row(cluster: ClusterView, environment_count: usize) -> impl IntoView {
+fn row(cluster: ClusterView, environment_count: usize, state: GateState) -> impl IntoView {
     let name = cluster_label(&cluster);
     let environment = match cluster.environment {
         Some(environment) => environment.into_any(),
@@ -78,6 +90,7 @@ fn row(cluster: ClusterView, environment_count: usize) -> impl IntoView {
         <Row>
             <Cell><a class="cell-title" href=format!("/settings/clusters/{}", cluster.id)>{name}</a></Cell>
             <Cell label=t!(clusters.counts_as)>{environment}</Cell>
+            <Cell label=t!(cluster_gate.title)><GateBadge state /></Cell>
             <Cell label=t!(clusters.environments) number=true>{environment_count}</Cell>
         </Row>
     }

@@ -7,6 +7,7 @@ use governance::wire::cluster_gates::ClusterGateView;
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Permission, Place};
 use leptos::prelude::*;
+use service::cluster_gates::{self, GateState};
 use service::directory::{clusters, environments};
 use words::view;
 
@@ -35,6 +36,7 @@ struct ClusterPageData {
     cluster: ClusterView,
     hosted: Vec<Ref>,
     gate: ClusterGateView,
+    state: GateState,
     executor_section: Option<ExecutionSectionData>,
 }
 
@@ -49,11 +51,14 @@ async fn load() -> Result<ClusterPageData, AppError> {
         .map(|environment| Ref::new(environment.id, format!("{} / {}", environment.project.name, environment.name)))
         .collect();
     let executor_section = load_executor(&system, &viewer, Place::Cluster(id)).await?;
-    let gate = service::cluster_gates::show(&system, &viewer.caller, id).await?;
-    Ok(ClusterPageData { viewer, cluster, hosted, gate, executor_section })
+    let gate = cluster_gates::show(&system, &viewer.caller, id).await?;
+    let state = cluster_gates::states(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
+    Ok(ClusterPageData { viewer, cluster, hosted, gate, state, executor_section })
 }
 
-fn render(ClusterPageData { viewer, cluster, hosted, gate, executor_section }: ClusterPageData) -> impl IntoView {
+fn render(
+    ClusterPageData { viewer, cluster, hosted, gate, state, executor_section }: ClusterPageData,
+) -> impl IntoView {
     let (id, can_manage_gate) = (ClusterId(cluster.id), viewer.can(Permission::PoliciesManage));
     let moment = viewer.moment;
     let title = cluster.name.clone();
@@ -83,7 +88,7 @@ fn render(ClusterPageData { viewer, cluster, hosted, gate, executor_section }: C
                     <Fact term=t!(clusters.environments)><LinkChips items=hosted base_path="/settings/environments" /></Fact>
                 </Facts>
             </Card>
-            <GateSummaryCard cluster=id gate can_manage=can_manage_gate moment />
+            <GateSummaryCard cluster=id state last_seen_at=gate.last_seen_at can_manage=can_manage_gate moment />
             {edit}
             {executor_section.map(|executor_section| view! { <ExecutionSection data=executor_section moment /> })}
             {delete}

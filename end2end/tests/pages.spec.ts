@@ -53,6 +53,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       `/approvals/bulk?${requests.map((id) => `request=${id}`).join("&")}`,
       "/approvals/restore",
       "/requests/new",
+      "/requests/access",
       `/requests/new?from=${requests[3]}`,
       "/notifications",
       "/notifications?unread=true",

@@ -86,7 +86,7 @@ test("sending one form keeps what is typed into another", async ({ rest, owner, 
   await expect(field(owner, "URL")).toHaveValue("not a link");
 });
 
-test("without JavaScript, edits keep other forms from being sent, and return with Back @also-without-script", async ({ rest, owner, join, visit, hydrated }) => {
+test("without JavaScript, edits keep other forms from being sent, and a comment follows the payload's links @also-without-script", async ({ rest, owner, join, visit, hydrated }) => {
   await visit(owner, "/settings/organization");
   const otherButton = main(owner).locator("form button").last();
   await field(owner, "Name").fill("Acme, second edition");
@@ -104,7 +104,20 @@ test("without JavaScript, edits keep other forms from being sent, and return wit
   const { id } = await rest.post("/requests", { ...deployRequest(), payload });
   await visit(bo, `/approvals/${id}`);
   await field(bo, "Comment").fill("Is the migration in?");
+  await expect(bo.getByRole("link", { name: "Approvals" }).first()).toHaveCSS("pointer-events", "none");
+  for (const [name, query] of [["Side by side", "diff=split"], ["Whole payload", "as=whole"]] as const) {
+    await bo.getByRole("button", { name }).click();
+    await expect(bo).toHaveURL(new RegExp(query));
+    await expect(field(bo, "Comment")).toHaveValue("Is the migration in?");
+  }
+  await bo.getByRole("button", { name: "Comment", exact: true }).click();
+  await expectNotice(bo, "Comment added.");
   await bo.getByRole("link", { name: "Side by side" }).click();
-  await bo.goBack();
-  await expect(field(bo, "Comment")).toHaveValue("Is the migration in?");
+  await expect(field(bo, "Comment")).toHaveValue("");
+
+  // A refused form's values count as edits.
+  await field(owner, "Name").fill("x".repeat(500));
+  await field(owner, "Name").press("Enter");
+  await expect(field(owner, "Name")).toHaveAttribute("aria-invalid", "true");
+  await expect(otherButton).toHaveCSS("pointer-events", "none");
 });

@@ -31,6 +31,9 @@ pub struct SessionFlash {
     pub farewell: Option<ProviderLogout>,
     #[serde(default)]
     pub reviewed: Option<BulkReviewResults>,
+    /// An unsent comment, which a link has carried along.
+    #[serde(default)]
+    pub draft: Option<String>,
     pub refusal: Option<RefusedForm>,
     /// Forms that the user submitted after their session had expired.
     #[serde(default)]
@@ -115,6 +118,12 @@ pub fn redirect_with_review_results(path: &str, reviewed: BulkReviewResults) {
     leptos_axum::redirect(path);
 }
 
+/// Redirects to `path` with an unsent comment, which the page reads with [`draft`].
+pub fn redirect_with_draft(path: &str, draft: String) {
+    FlashSlot::set(SessionFlash { draft: Some(draft), ..SessionFlash::default() });
+    leptos_axum::redirect(path);
+}
+
 /// Redirects to `page` after an action that can require approval. The page shows `notice` if the action ran, or links
 /// to the pending request (`?waits=…`).
 pub fn redirect_after_gate(outcome: &Gated, page: &str, notice: &str) {
@@ -137,6 +146,10 @@ pub fn provider_logout() -> Option<ProviderLogout> {
 /// Returns the results of the bulk review that was just submitted.
 pub fn bulk_review_results() -> Option<BulkReviewResults> {
     use_context::<SessionFlash>()?.reviewed
+}
+
+pub fn draft() -> Option<String> {
+    use_context::<SessionFlash>()?.draft
 }
 
 pub fn notice() -> Option<String> {

@@ -36,9 +36,9 @@ mod unsent;
 
 #[cfg(feature = "ssr")]
 pub use flash::{
-    BulkReviewResults, FlashSlot, ProviderLogout, RefusedForm, SessionFlash, bulk_review_results, notice, notice_link,
-    provider_logout, redirect_after_gate, redirect_with_linked_notice, redirect_with_notice,
-    redirect_with_review_results, redirect_with_secret, secret, state_for, state_for_row,
+    BulkReviewResults, FlashSlot, ProviderLogout, RefusedForm, SessionFlash, bulk_review_results, draft, notice,
+    notice_link, provider_logout, redirect_after_gate, redirect_with_draft, redirect_with_linked_notice,
+    redirect_with_notice, redirect_with_review_results, redirect_with_secret, secret, state_for, state_for_row,
 };
 pub use form_state::FormState;
 pub use handle::FormHandle;

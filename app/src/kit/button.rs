@@ -62,7 +62,7 @@ fn needs_enter_guard(variant: Variant, name: &str) -> bool {
 /// An invisible no-op submit button that precedes a protected button. Pressing Enter in a field activates the form's
 /// first submit button, which is then this one. Works with and without JavaScript.
 #[component]
-fn EnterGuard(form: String) -> impl IntoView {
+pub fn EnterGuard(form: String) -> impl IntoView {
     view! {
         <button
             type="submit"

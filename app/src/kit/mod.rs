@@ -54,7 +54,7 @@ pub mod visually_hidden;
 
 pub use avatar::{Avatar, Person};
 pub use badge::{Badge, Chip, Count};
-pub use button::{Button, LinkButton, Size, Variant};
+pub use button::{Button, EnterGuard, LinkButton, Size, Variant};
 pub use card::Card;
 pub use choice::{Checkbox, CheckboxGroup, Choice, ChoiceLayout, RadioGroup};
 pub use choice_pairs::CheckboxPairs;

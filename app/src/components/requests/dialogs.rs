@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::badges::headline;
+use super::draft::DRAFT_FORM_ID;
 use crate::components::markdown;
 use crate::form::{self, FormState, IdempotencyKeyInput};
 use crate::kit::{Button, Dialog, Field, Form, Glyph, TextArea, Variant};
@@ -48,11 +49,11 @@ pub fn CommentForm(
 ) -> impl IntoView {
     let error = form.error("comment").or_else(|| form.message());
     view! {
-        <Form action={form::action::<CommentOnRequest>()} attr:data-draft=request.id.to_string()>
+        <Form action={form::action::<CommentOnRequest>()} id=DRAFT_FORM_ID attr:data-draft=request.id.to_string()>
             <input type="hidden" name="request" value=request.id.to_string() />
             <IdempotencyKeyInput />
             <Field name="comment" id="new-comment" label=t!(request.comment_label) hint=markdown::SYNTAX_HINT error>
-                <TextArea rows=2 value=form.value("comment", &draft_comment) />
+                <TextArea rows=2 placeholder=t!(decision.comment_placeholder) value=form.value("comment", &draft_comment) />
             </Field>
             <div><Button icon=Glyph::MessageSquare>{t!(request.add_comment)}</Button></div>
         </Form>

@@ -13,6 +13,7 @@ pub mod comments;
 pub mod decision;
 pub mod details;
 pub mod dialogs;
+pub mod draft;
 pub mod executor;
 pub mod hidden_chars;
 pub mod inactive_pipeline;

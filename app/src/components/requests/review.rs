@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::approve::{ApprovalContext, ApprovalStatus, ApproveButton, Question, approve_button};
+use super::draft::{DRAFT_FORM_ID, carried_draft};
 use super::on_behalf_of::on_behalf_of_field;
 use super::reject::{InlineRejectFields, REJECT_DIALOG_ID, RejectDialog, RejectionSubject, is_rejecting};
 use super::superseded::ApproveOlderField;
@@ -59,6 +60,7 @@ pub fn ReviewForm(
     let fields = if is_rejecting(&form) {
         view! { {name} <InlineRejectFields subject=rejected form /> }.into_any()
     } else {
+        let text = if form.refused.is_some() { submitted_text(&form) } else { carried_draft() };
         view! {
             <div class="form decision-fields">
                 <ApprovalStatus is_last comments />
@@ -66,7 +68,7 @@ pub fn ReviewForm(
                 {name}
                 {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}
                 <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
-                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=submitted_text(&form) />
+                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=text />
                 </Field>
                 <div class="review-buttons">
                     <ApproveButton request context />
@@ -80,7 +82,7 @@ pub fn ReviewForm(
     };
     view! {
         <DecisionBar>
-            <Form action={form::action::<ReviewRequest>()} attr:data-draft=id.to_string()>
+            <Form action={form::action::<ReviewRequest>()} id=DRAFT_FORM_ID attr:data-draft=id.to_string()>
                 {problem}
                 <input type="hidden" name="request" value=id.to_string() />
                 {after.hidden_fields()}

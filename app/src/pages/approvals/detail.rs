@@ -37,6 +37,7 @@ use crate::components::requests::comments::{RecentComments, find_comments};
 use crate::components::requests::decision::DecisionCard;
 use crate::components::requests::details::RequestFacts;
 use crate::components::requests::dialogs::{CANCEL_DIALOG_ID, CancelDialog, CommentForm};
+use crate::components::requests::draft::{DraftEnterGuard, carried_draft};
 use crate::components::requests::executor;
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::components::requests::inactive_pipeline::InactivePipelineNotice;
@@ -287,7 +288,11 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         list_query: to_query_string(beside.list.sidebar_params()),
     };
     let review = form::state_for::<ReviewRequest>();
-    let unsaid = if request.can_approve.eligible { String::new() } else { submitted_text(&review) };
+    let unsaid = if request.can_approve.eligible || review.refused.is_none() {
+        carried_draft()
+    } else {
+        submitted_text(&review)
+    };
     // Show a review's error next to its form. Without a form, show it at the top, where live updates don't remove it.
     let can_decide = pending && request.can_approve.eligible;
     // If the user can review, the decision card shows the superseded notice instead.
@@ -346,6 +351,7 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         <div class=class data-request=id>
             {can_decide.then(|| view! { <a class="skip-link" href="#review">{t!(request.skip_to_decision)}</a> })}
             {pane}
+            <DraftEnterGuard />
             <div class="request">
                 <div id="request-head" class="request-head" data-live="">
                     <PageHeader title breadcrumb=vec![Crumb::new(t!(inbox.title), inbox_url)] badges=badges.into_any() actions />

@@ -8,6 +8,7 @@ use words::view;
 
 use crate::components::payload::{ChangeSummaryCard, LinkedSummary, PayloadViewer, RenderedPayload, ViewerOptions};
 use crate::components::requests::badges::headline_from_parts;
+use crate::components::requests::draft::{DRAFT_FORM_ID, carried_draft};
 use crate::components::requests::hidden_chars::reveal_hidden;
 use crate::form::{self, FormHandle};
 use crate::kit::{Badge, Button, Card, Crumb, ErrorSummary, Field, Form, Notice, PageHeader, TextArea, Tone, Variant};
@@ -97,15 +98,15 @@ pub(super) fn render(DraftPageData { draft, payload, moment }: DraftPageData) ->
 #[component]
 fn SubmitForm(id: RequestId, count: usize, needs_reason: bool) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<SubmitDraft>());
-    let value = form.value("reason", "");
+    let value = form.value("reason", &carried_draft());
     view! {
         <ErrorSummary errors={form::state_for::<DiscardDraft>().problems(&[])} />
-        <Form action={form::action::<SubmitDraft>()}>
+        <Form action={form::action::<SubmitDraft>()} id=DRAFT_FORM_ID attr:data-draft=id.to_string()>
             <ErrorSummary errors=form.problems(&[("reason", t!(draft.reason))]) />
             <input type="hidden" name="id" value=id.to_string() />
             <input type="hidden" name="count" value=count.to_string() />
             <Field name="reason" label=t!(draft.reason) required=needs_reason error=form.error("reason")>
-                <TextArea value />
+                <TextArea placeholder=t!(draft.reason_placeholder) value />
             </Field>
             <div class="actions">
                 <Button variant=Variant::Primary>{t!(draft.submit)}</Button>

@@ -12,7 +12,8 @@ use super::lines::FoldableLines;
 use super::notes::render_notices;
 use super::rows::DiffTable;
 use super::toolbar::{render_line_form, render_pagination, render_toolbar};
-use crate::kit::{Badge, Card, Code, EmptyState, Glyph, Tab, Tabs, non_empty};
+use super::viewer_link;
+use crate::kit::{Badge, Card, Code, EmptyState, Glyph, non_empty};
 
 /// Shows the payload as a diff if it has an earlier text or is a patch, and as plain content otherwise.
 #[component]
@@ -90,11 +91,10 @@ pub fn PayloadViewer(
     label: &'static str,
 ) -> impl IntoView {
     let view = rendered.options.view;
-    let tabs: Vec<Tab> = rendered
-        .layouts
-        .iter()
-        .map(|(name, view)| Tab::new(*name, rendered.options.with_layout(*view).href(), *view == rendered.options.view))
-        .collect();
+    let tab = |(name, layout): &(&'static str, PayloadLayout)| {
+        viewer_link(rendered.options.with_layout(*layout).href(), "tab", name, *layout == view)
+    };
+    let tabs: Vec<_> = rendered.layouts.iter().map(tab).collect();
     let notes = render_notices(&rendered);
     let (tools, links) = (render_toolbar(&rendered), render_pagination(&rendered));
     let line_form = render_line_form(&rendered);
@@ -118,7 +118,7 @@ pub fn PayloadViewer(
     };
     view! {
         {notes}
-        {(!tabs.is_empty()).then(|| view! { <Tabs label=t!(payload.views_label) tabs /> })}
+        {(!tabs.is_empty()).then(|| view! { <nav class="tabs" aria-label=t!(payload.views_label)>{tabs}</nav> })}
         {tools}
         {body}
         {links}

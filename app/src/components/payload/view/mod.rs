@@ -14,6 +14,7 @@ pub use summary::{ChangeSummaryCard, DangerBadge, LinkedSummary};
 use leptos::prelude::*;
 
 use super::segments::StyledSegment;
+use crate::components::requests::draft::KeepsDraft;
 use crate::kit::non_empty;
 
 fn render_segments(segments: Vec<StyledSegment>) -> Vec<AnyView> {
@@ -23,6 +24,15 @@ fn render_segments(segments: Vec<StyledSegment>) -> Vec<AnyView> {
         (class, true) => view! { <mark class=non_empty(class.to_owned())>{text}</mark> }.into_any(),
     };
     segments.into_iter().map(draw).collect()
+}
+
+/// Renders a link to another view of the payload.
+fn viewer_link(href: String, class: &'static str, label: &'static str, is_current: bool) -> impl IntoView {
+    view! {
+        <KeepsDraft href=href.clone() label>
+            <a class=class href=href aria-current=is_current.then_some("page")>{label}</a>
+        </KeepsDraft>
+    }
 }
 
 /// Renders a line number as a link to its line. It isn't a tab stop, because a page would have a thousand of them.

@@ -144,7 +144,7 @@ fn gap_row(columns: usize, count: usize, href: String) -> AnyView {
     let text = t!(payload.unchanged_lines, count, number = format_thousands(count));
     view! {
         <tr class="diff-gap">
-            <td colspan=columns.to_string()>{text} " " <a class="link" href=href>{t!(payload.show_all_lines)}</a></td>
+            <td colspan=columns.to_string()>{text} " " {super::viewer_link(href, "link", t!(payload.show_all_lines), false)}</td>
         </tr>
     }
     .into_any()

@@ -9,6 +9,7 @@ use words::view;
 
 use super::super::rendered::RenderedPayload;
 use crate::components::plain_text::render_with_links;
+use crate::components::requests::draft::KeepsDraft;
 use crate::kit::{Badge, Glyph, Icon, Tone, VisuallyHidden};
 
 /// Further dangers are folded, because they wouldn't fit on the screen of a phone.
@@ -98,7 +99,12 @@ fn line_list(lines: &[&SummaryLine]) -> Option<impl IntoView + use<>> {
         // The label "Destroy" serves as the verb of "Destroy aws_s3_bucket.reports".
         let after_label = line.text.strip_prefix(Danger::Destroy.title()).and_then(|rest| rest.strip_prefix(' '));
         let text = after_label.filter(|_| line.dangers == Danger::Destroy.into()).unwrap_or(&line.text).to_owned();
-        view! { <li><a href=line.line.clone()>{labels} <bdi>{text}</bdi></a></li> }
+        let link = view! { <a href=line.line.clone()>{labels} <bdi>{text}</bdi></a> };
+        match line.line.starts_with('#') {
+            true => view! { <li>{link}</li> }.into_any(),
+            false => view! { <li><KeepsDraft href=line.line.clone() label=line.text.clone()>{link}</KeepsDraft></li> }
+                .into_any(),
+        }
     };
     let items: Vec<_> = lines.iter().map(item).collect();
     (!items.is_empty()).then(|| view! { <ul>{items}</ul> })

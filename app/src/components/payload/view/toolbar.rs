@@ -5,6 +5,7 @@ use words::view;
 
 use super::super::rendered::{RenderedPayload, RenderedPayloadBody};
 use super::format_thousands;
+use crate::components::requests::draft::KeepsDraft;
 use crate::kit::{Button, Glyph, Icon, LinkButton, Size, TextInput, Variant};
 
 /// Texts up to this length fit on a screen, and get no "go to line" or "fold all" controls.
@@ -20,7 +21,7 @@ pub fn render_toolbar(rendered: &RenderedPayload) -> impl IntoView + use<> {
         _ => false,
     };
     let toggle = |href: String, text: &'static str| {
-        view! { <LinkButton href size=Size::Small variant=Variant::Ghost>{text}</LinkButton> }
+        view! { <KeepsDraft href=href.clone() label=text><LinkButton href size=Size::Small variant=Variant::Ghost>{text}</LinkButton></KeepsDraft> }
     };
     let mut toggled = options.clone();
     let fold = (folds && long).then(|| {
@@ -79,18 +80,25 @@ pub fn render_pagination(rendered: &RenderedPayload) -> impl IntoView + use<> {
         part = format_thousands(part),
         parts = format_thousands(parts)
     );
-    let to = |part: usize| options.with_part(part).href();
-    let back = (part > 1).then(|| {
+    let link = |part: usize, label: &'static str, before: Option<Glyph>, after: Option<Glyph>| {
+        let (href, icon) = (options.with_part(part).href(), |glyph| view! { <Icon glyph /> });
         view! {
-            <LinkButton href=to(1) size=Size::Small>{t!(payload.first_part)}</LinkButton>
-            <LinkButton href=to(part - 1) size=Size::Small icon=Glyph::ChevronLeft>{t!(payload.previous_part)}</LinkButton>
+            <KeepsDraft href=href.clone() label>
+                <LinkButton href size=Size::Small>{before.map(icon)} {label} {after.map(icon)}</LinkButton>
+            </KeepsDraft>
         }
+    };
+    let back = (part > 1).then(|| {
+        [
+            link(1, t!(payload.first_part), None, None),
+            link(part - 1, t!(payload.previous_part), Some(Glyph::ChevronLeft), None),
+        ]
     });
     let forward = (part < parts).then(|| {
-        view! {
-            <LinkButton href=to(part + 1) size=Size::Small>{t!(payload.next_part)} <Icon glyph=Glyph::ChevronRight /></LinkButton>
-            <LinkButton href=to(parts) size=Size::Small>{t!(payload.last_part)}</LinkButton>
-        }
+        [
+            link(part + 1, t!(payload.next_part), None, Some(Glyph::ChevronRight)),
+            link(parts, t!(payload.last_part), None, None),
+        ]
     });
     (parts > 1).then(|| {
         view! { <nav class="pagination reader-parts" aria-label=t!(payload.parts_label)><p>{summary}</p><div class="actions">{back} {forward}</div></nav> }

@@ -7,6 +7,7 @@ use crate::exit;
 use crate::output::{BOLD, YELLOW, sanitize};
 use crate::progress::{change_lines, start_notice, superseded_notice, token_not_covered_notice};
 use governance::StateName;
+use governance::request::ACCESS_MEDIA_TYPE;
 use governance::wire::requests::RequestView;
 
 impl RunContext<'_> {
@@ -56,6 +57,8 @@ impl RunContext<'_> {
 
     fn handle_opened(&mut self, request: RequestView) {
         let RequestView { number, url, action, target, finish, state, .. } = &request;
+        let is_access = request.payload.media_type.as_deref() == Some(ACCESS_MEDIA_TYPE);
+        let action = if is_access { t!(run.access) } else { action.key() };
         self.progress.log(&t!(run.opened, number, action, target = sanitize(&target.name), BOLD, url));
         change_lines(&request).iter().for_each(|line| self.progress.log(line));
         for policy in &request.policies {

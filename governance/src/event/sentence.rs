@@ -106,6 +106,7 @@ impl Happening {
             Self::ClaimRefused { violations, executor: Some(executor) } => {
                 return t!(events.sending_refused, place = executor, violations = join_violations(violations));
             }
+            Self::RequestSucceeded { .. } | Self::RequestFailed { .. } if self.ends_access() => t!(events.ended_access),
             Self::RequestSucceeded { .. } => t!(events.succeeded),
             Self::RequestFailed { executor: Some(executor), given_up: Some(why), .. } => {
                 return why.sentence(executor);
@@ -304,6 +305,15 @@ impl Happening {
             _ => return None,
         };
         (!text.is_empty()).then_some(text.as_str())
+    }
+
+    /// The events of results are released, so only their text says that someone ended access.
+    fn ends_access(&self) -> bool {
+        match self {
+            Self::RequestSucceeded { detail, executor: None } => detail == t!(access.ended),
+            Self::RequestFailed { detail, executor: None, .. } => detail == t!(access.stopped),
+            _ => false,
+        }
     }
 }
 

@@ -6,8 +6,8 @@ use crate::json::{digest, get, get_mut, items, remove, remove_if_empty, set, tex
 use crate::review::{Operation, Review};
 use crate::secrets::SecretKey;
 use crate::update;
-use governance::Action;
 use governance::resources::GateSettings;
+use governance::{Action, Digest};
 use serde_json::Value;
 
 const OPERATION_STATE: &[&str] = &["status", "operationState"];
@@ -16,6 +16,10 @@ const NOTIFIED_ANNOTATION: &str = "notified.notifications.argoproj.io";
 const AUTOMATED: &[&str] = &["spec", "syncPolicy", "automated"];
 const LAST_SYNCED: &[&str] = &["status", "operationState", "syncResult", "resources"];
 const STARTED_AT: &[&str] = &["status", "operationState", "startedAt"];
+pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
+/// The login that `argocd cluster add` creates in another cluster.
+pub(crate) const REMOTE_USER: &str = "system:serviceaccount:kube-system:argocd-manager";
+pub(crate) const FIELD_MANAGER: &str = "argocd-controller";
 const PHASE: &[&str] = &["status", "operationState", "phase"];
 
 /// The Kubernetes users of Argo CD. Anyone else can write what they like into an operation.
@@ -25,6 +29,7 @@ pub struct ArgoCdAccounts {
     server: String,
     controller: String,
     set_controller: String,
+    can_be_remote: bool,
 }
 
 impl ArgoCdAccounts {
@@ -35,7 +40,24 @@ impl ArgoCdAccounts {
             set_controller: settings.argocd_account("argocd-applicationset-controller"),
             server: settings.argocd_account("argocd-server"),
             controller: settings.argocd_account("argocd-application-controller"),
+            can_be_remote: false,
         }
+    }
+
+    /// Says that the review's user is trusted, and so can be the Argo CD of another cluster.
+    #[must_use]
+    pub fn with_remote(self, can_be_remote: bool) -> Self {
+        Self { can_be_remote, ..self }
+    }
+
+    /// Returns the key of the Application that a hook names.
+    pub fn application_key(&self, name: &str) -> Digest {
+        let (namespace, name) = name.split_once('_').unwrap_or((&self.namespace, name));
+        object_key("argoproj.io", "applications", namespace, name)
+    }
+
+    pub(crate) fn can_write_hooks(&self, review: &Review) -> bool {
+        self.can_be_remote || self.is_controller(review)
     }
 
     pub(crate) fn is_controller(&self, review: &Review) -> bool {
@@ -88,10 +110,7 @@ pub(crate) fn classify(
             remove_if_empty(application, &AUTOMATED[..2]);
         }
     }
-    let rest = match review.operation {
-        Operation::Create => describe_new_object(review, change),
-        _ => update::describe(change),
-    };
+    let rest = describe_write(review, change);
     let change = Change { old: whole_old, new: whole_new, ..rest };
     if has_tolerances && !starts && review.user() == accounts.set_controller && waits_for_sync(&change) {
         return Some(Classified::Exempt);
@@ -104,7 +123,7 @@ pub(crate) fn classify(
     Some(describe_sync(change, operation.clone(), started_by, is_controller))
 }
 
-/// Returns `None` unless the controller makes an object a hook. Argo CD lists no hook before it has run, so the sync
+/// Returns `None` unless Argo CD makes an object a hook. It lists no hook before it has run, so the sync
 /// didn't count its namespace.
 pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdAccounts) -> Option<Classified> {
     let events = |object: &Value| {
@@ -112,22 +131,32 @@ pub(crate) fn classify_hook(review: &Review, change: &Change, accounts: &ArgoCdA
             ["argocd.argoproj.io/hook", "helm.sh/hook"].map(|key| object["metadata"]["annotations"][key].as_str());
         lists.into_iter().flatten().next().map(str::to_lowercase)
     };
-    let is_asked = change.has_tolerances && !review.dry_run && accounts.is_controller(review) && !starts_sync(change);
-    let events = events(&change.new).filter(|_| is_asked && events(&change.old).is_none())?;
+    let tracking_id = text(&change.new, &["metadata", "annotations", TRACKING_ID]);
+    // Kubernetes copies annotations to dependent objects, whose kind the ID then doesn't name.
+    let is_from_argocd = || {
+        accounts.is_controller(review)
+            || review.user() == REMOTE_USER
+            || review.options["fieldManager"] == FIELD_MANAGER
+            || tracking_id.contains(&format!("/{}:", review.kind.kind))
+    };
+    let is_asked = change.has_tolerances && !review.dry_run && accounts.can_write_hooks(review) && !starts_sync(change);
+    let events = events(&change.new).filter(|_| is_asked && events(&change.old).is_none() && is_from_argocd())?;
     if events.split(',').all(|event| event.trim().ends_with("delete")) {
-        let described = match review.operation {
-            Operation::Create => describe_new_object(review, change.clone()),
-            _ => update::describe(change.clone()),
-        };
-        return Some(Change { tool: Some(Tool::DeletionHook), ..described }.finish());
+        return Some(Change { tool: Some(Tool::DeletionHook), ..describe_write(review, change.clone()) }.finish());
     }
-    let name = match text(&change.new, &["metadata", "annotations", "argocd.argoproj.io/tracking-id"]).split_once(':') {
+    let application = match tracking_id.split_once(':') {
         Some((name, _)) => name,
         None => text(&change.new, &["metadata", "labels", "app.kubernetes.io/instance"]),
     };
-    let (namespace, name) = name.split_once('_').unwrap_or((&accounts.namespace, name));
-    let tool = Some(Tool::SyncHook { application: object_key("argoproj.io", "applications", namespace, name) });
+    let tool = Some(Tool::SyncHook { application: application.to_owned() });
     Some(Change { tool, ..change.clone() }.with_action(Action::ClusterSync))
+}
+
+fn describe_write(review: &Review, change: Change) -> Change {
+    match review.operation {
+        Operation::Create => describe_new_object(review, change),
+        _ => update::describe(change),
+    }
 }
 
 fn stops_automatic_sync(change: &Change) -> bool {
@@ -187,11 +216,11 @@ fn describe_sync(mut change: Change, mut operation: Value, started_by: Option<&s
     let action =
         if position.is_some_and(|at| at + 1 < history.len()) { Action::ClusterRollback } else { Action::ClusterSync };
     // The last sync makes an approval good for one more. A dry run has a start, too, but no entry in the history.
-    let last = match change.has_tolerances {
-        true => history.last().map_or(Value::Null, |entry| entry["deployedAt"].clone()),
-        false => get(&change.old, STARTED_AT).clone(),
+    let (path, last): (&[&str], _) = match change.has_tolerances {
+        true => (&["status", "lastDeployedAt"], history.last().map_or(&Value::Null, |entry| &entry["deployedAt"])),
+        false => (STARTED_AT, get(&change.old, STARTED_AT)),
     };
-    set(&mut change.before, if change.has_tolerances { &["status", "lastDeployedAt"] } else { STARTED_AT }, last);
+    set(&mut change.before, path, last.clone());
     remove(&mut operation, &["initiatedBy"]);
     set(&mut change.after, &["operation"], operation);
     set(&mut change.after, &["spec"], spec);
@@ -228,7 +257,7 @@ fn has_result(comparison: &Value) -> bool {
 }
 
 /// Whether the status lists the objects of exactly the revisions and sources that the sync applies.
-pub(crate) fn was_compared(change: &Change) -> bool {
+fn was_compared(change: &Change) -> bool {
     let (compared, sync, spec) = (&change.old["status"]["sync"], &change.new["operation"]["sync"], &change.new["spec"]);
     has_result(compared)
         && is_pinned(sync, spec)
@@ -283,7 +312,6 @@ pub(crate) fn one_or_many<'a>(parent: &'a Value, one: &str, many: &str) -> &'a [
 /// Whether each source has a revision that can't move: a commit, an image's digest, or one version of a chart.
 fn is_pinned(sync: &Value, spec: &Value) -> bool {
     let sources = sources(sync, spec);
-    let is_hash = |text: &str| matches!(text.len(), 40 | 64) && text.bytes().all(|digit| digit.is_ascii_hexdigit());
     let is_fixed = |(source, revision): (&Value, &&str)| match text(source, &["chart"]) {
         "" => is_hash(revision.strip_prefix("sha256:").unwrap_or(revision)),
         _ => is_exact_version(revision),
@@ -292,6 +320,10 @@ fn is_pinned(sync: &Value, spec: &Value) -> bool {
     // An operation with one revision leaves the other sources of the specification at their branches.
     let expected = sources.len().max(items(spec, &["sources"]).len());
     expected > 0 && [revisions.len(), sources.len()] == [expected; 2] && sources.iter().zip(&revisions).all(is_fixed)
+}
+
+pub(crate) fn is_hash(revision: &str) -> bool {
+    matches!(revision.len(), 40 | 64) && revision.bytes().all(|digit| digit.is_ascii_hexdigit())
 }
 
 /// Whether the text is a version such as `1.2.3-rc.1`, and not a range such as `1.2.x`.

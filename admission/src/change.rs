@@ -130,9 +130,9 @@ pub(crate) fn object_key(group: &str, resource: &str, namespace: &str, name: &st
 pub enum Tool {
     Helm(Release),
     ArgoCd(Sync),
-    /// Argo CD's controller writes a hook of the Application with this [key](ObjectRef::key).
+    /// Argo CD writes a hook of this Application, which is named as `name` or `namespace_name`.
     SyncHook {
-        application: Digest,
+        application: String,
     },
     /// The controller writes a hook for an Application's deletion. No sync covers it, so it needs its own approval.
     DeletionHook,

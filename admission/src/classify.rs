@@ -63,10 +63,10 @@ pub fn classify_unread(
     }
     let mut change = Change::start(review, review.old_object.clone(), review.object.clone());
     change.obstacle = Some(obstacle);
-    // Of the controller's other writes, the cluster sends only hooks.
+    // Of a trusted user's other writes, the cluster sends only hooks.
     let is_write = matches!(review.operation, Operation::Create | Operation::Update);
-    if has_tolerances && is_write && accounts.is_controller(review) && !change.is_application() {
-        return Change { tool: Some(Tool::SyncHook { application: change.object.key() }), ..change }
+    if has_tolerances && is_write && accounts.can_write_hooks(review) && !change.is_application() {
+        return Change { tool: Some(Tool::SyncHook { application: String::new() }), ..change }
             .with_action(Action::ClusterSync);
     }
     match review.operation {

@@ -1,5 +1,6 @@
 //! Writes the ValidatingWebhookConfiguration that makes a cluster ask its gate.
 
+use crate::argocd::{FIELD_MANAGER, REMOTE_USER, TRACKING_ID};
 use crate::routine::IS_ROUTINE;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -172,7 +173,7 @@ impl<'a> Configuration<'a> {
     }
 }
 
-/// What the API server does if the gate doesn't answer.
+/// The API server's reaction if the gate doesn't answer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Failure {
     Deny,
@@ -191,9 +192,14 @@ fn webhooks(settings: &GateSettings, is_guarded: Option<&str>) -> Vec<Value> {
         format!("request.userInfo.username == {}", json!(settings.argocd_account("argocd-application-controller")));
     let (has_argocd, has_tolerances) = (!settings.argocd_namespace.is_empty(), settings.has_tolerances());
     let mut untrusted = vec![("not-trusted", format!("!({is_trusted})")), ("is-change", IS_CHANGE.to_owned())];
-    if has_tolerances && has_argocd {
+    if settings.sees_hooks() {
         let (is_hook, was_hook) = (is_hook("object"), is_hook("oldObject"));
-        untrusted[0].1 = format!("!({is_trusted}) || ({is_controller} && {is_hook} && !{was_hook})");
+        let is_argocd = format!(
+            "{is_controller} || request.userInfo.username == '{REMOTE_USER}' \
+            || dyn(request).?options.?fieldManager.orValue('') == '{FIELD_MANAGER}' \
+            || object.metadata.annotations[?'{TRACKING_ID}'].orValue('').contains('/' + request.kind.kind + ':')"
+        );
+        untrusted[0].1 = format!("!({is_trusted}) || ({is_hook} && !{was_hook} && ({is_argocd}))");
     }
     untrusted.extend(has_tolerances.then(|| ("not-routine", format!("!({IS_ROUTINE})"))));
     // `*` alone would miss scale, exec and tokens.

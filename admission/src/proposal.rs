@@ -13,6 +13,7 @@ use governance::danger::{Danger, Doubt};
 use governance::difference::read_changes;
 use governance::gate::CLUSTER_ACTIONS;
 use governance::ids::ClusterId;
+use governance::resources::GateSettings;
 use governance::visible::one_line;
 use governance::wire::requests::MAX_PAYLOAD_BYTES;
 use governance::{Action, Directory, Payload, Target};
@@ -113,7 +114,7 @@ impl Change {
 }
 
 /// Returns the targets at an Application's destination and in the `further` namespaces of its cluster. If those are
-/// unknown, or the cluster has no gate that maps them, that's every environment there.
+/// unknown, or the cluster has no gate that maps them and would stop a hook elsewhere, that's every environment there.
 fn find_destination(
     destination: &Value,
     further: Option<&[&str]>,
@@ -124,7 +125,10 @@ fn find_destination(
     let name = names.into_iter().find(|name| !name.is_empty())?;
     let cluster = if OWN_CLUSTER.contains(&name) { own } else { directory.find_cluster(name)?.id };
     let at = |namespace| directory.namespace_target(cluster, namespace);
-    Some(match directory.gate(cluster).and(further) {
+    let stops_hooks = |gate: &&GateSettings| {
+        directory.gate(own).is_none_or(|own| !own.sees_hooks() || (gate.sees_hooks() && gate.mode >= own.mode))
+    };
+    Some(match directory.gate(cluster).filter(stops_hooks).and(further) {
         Some(further) => further.iter().copied().chain([text(destination, &["namespace"])]).map(at).collect(),
         None => directory.gate_targets(cluster),
     })
@@ -220,7 +224,7 @@ impl Proposal {
             || change.object.subresource == "token"
             || (matches!(change.tool, Some(Tool::ArgoCd(_))) && change.actions.len() == 1);
         let notes = match &change.tool {
-            Some(Tool::ArgoCd(sync)) if sync.revision.is_some() => sync_notes(change),
+            Some(Tool::ArgoCd(sync)) if sync.revision.is_some() => sync_notes(change, sync.was_compared),
             Some(Tool::Helm(release)) => release.notes(&title, history, change.has_tolerances),
             _ => Vec::new(),
         };

@@ -1,6 +1,6 @@
 //! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
 
-use crate::argocd::{last_hooks, one_or_many, revisions, sources, was_compared};
+use crate::argocd::{is_hash, last_hooks, one_or_many, revisions, sources};
 use crate::change::Change;
 use crate::json::{items, text};
 use governance::visible::one_line;
@@ -10,7 +10,7 @@ use url::Url;
 const MAX_SOURCES: usize = 10;
 const MAX_LISTED_OBJECTS: usize = 20;
 
-pub(crate) fn sync_notes(change: &Change) -> Vec<String> {
+pub(crate) fn sync_notes(change: &Change, was_compared: bool) -> Vec<String> {
     let sync = &change.new["operation"]["sync"];
     let last = items(&change.old, &["status", "history"]).last().unwrap_or(&Value::Null);
     let (earlier, earlier_sources) = (revisions(last), one_or_many(last, "source", "sources"));
@@ -23,13 +23,11 @@ pub(crate) fn sync_notes(change: &Change) -> Vec<String> {
     };
     let pairs = sources(sync, &change.new["spec"]).iter().zip(revisions(sync)).take(MAX_SOURCES);
     let hooks = list(last_hooks(change)).map(|objects| t!(titles.last_hooks, objects));
-    pairs.enumerate().map(describe).chain([describe_objects(change)]).chain(hooks).collect()
+    let objects = if was_compared { describe_objects(change) } else { t!(titles.not_compared).to_owned() };
+    pairs.enumerate().map(describe).chain([objects]).chain(hooks).collect()
 }
 
 fn describe_objects(change: &Change) -> String {
-    if !was_compared(change) {
-        return t!(titles.not_compared).to_owned();
-    }
     let all = items(&change.old, &["status", "resources"]).iter().filter(|object| object["status"] == "OutOfSync");
     list(all).map_or_else(|| t!(titles.in_sync).to_owned(), |objects| t!(titles.out_of_sync, objects))
 }
@@ -48,12 +46,8 @@ fn list<'a>(mut objects: impl Iterator<Item = &'a Value>) -> Option<String> {
     }
 }
 
-fn is_commit(revision: &str) -> bool {
-    matches!(revision.len(), 40 | 64) && revision.bytes().all(|digit| digit.is_ascii_hexdigit())
-}
-
 fn shorten(revision: &str) -> String {
-    if is_commit(revision) { revision[..8].to_owned() } else { one_line(revision, 80) }
+    if is_hash(revision) { revision[..8].to_owned() } else { one_line(revision, 80) }
 }
 
 /// Returns the page that compares two commits. A host that isn't known is taken for one like GitHub or Gitea.
@@ -63,7 +57,7 @@ fn compare_url(source: &Value, from: &str, to: &str) -> Option<String> {
         Some(rest) => Url::parse(&format!("ssh://{}", rest.replacen(':', "/", 1))),
         None => Url::parse(repository),
     };
-    let url = url.ok().filter(|_| is_commit(from) && is_commit(to) && repository.len() <= 500)?;
+    let url = url.ok().filter(|_| is_hash(from) && is_hash(to) && repository.len() <= 500)?;
     let (host, path) = (url.host_str()?, url.path().trim_end_matches('/').trim_end_matches(".git"));
     // Built from its parts, because the URL can hold a password.
     let origin = match url.scheme() {

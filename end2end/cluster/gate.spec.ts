@@ -246,14 +246,22 @@ test("countersign run with access passes commands that no approval could list", 
 test("a node joins a protected cluster while Countersign is stopped, and a hook of Argo CD is asked", async ({ gate }) => {
   await createBoundPolicy(gate.rest, { ...ONE_APPROVAL, scope: "cluster", actions: ["manifest.apply", "cluster.sync"] }, { cluster: "eu-1" });
   await gate.connect();
-  const asController = (annotations: object) => {
+  const createAs = (account: string, annotations: object, flags = "") => {
     const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { generateName: "a", annotations } };
-    const user = "--as system:serviceaccount:argocd:argocd-application-controller --as-group system:masters";
-    return shell(gate.as("admin", `echo '${JSON.stringify(object)}' | kubectl create ${user} -f -`));
+    const user = `--as system:serviceaccount:${account} --as-group system:masters --as-group system:serviceaccounts:kube-system`;
+    return shell(gate.as("admin", `echo '${JSON.stringify(object)}' | kubectl create ${user} ${flags} -f -`));
   };
-  expect((await asController({ "argocd.argoproj.io/hook": "PreSync" })).output).toContain("Sync again to request that");
+  const [controller, hook] = ["argocd:argocd-application-controller", { "argocd.argoproj.io/hook": "PreSync" }];
+  const tracked = (kind: string) => ({ ...hook, "argocd.argoproj.io/tracking-id": `shop:/${kind}:shop/a` });
+  expect((await createAs(controller, hook)).output).toContain("Sync again to request that");
   await gate.servers[0]?.stop();
-  expect((await asController({})).status).toBe(0);
+  expect((await createAs(controller, {})).status).toBe(0);
+  // The hooks of an Argo CD in another cluster are sent, too. Copies of their annotations aren't.
+  expect((await createAs("kube-system:argocd-manager", hook)).output).toContain("failed calling webhook");
+  expect((await createAs("kube-system:other", hook, "--field-manager argocd-controller")).output).toContain("failed calling webhook");
+  expect((await createAs("kube-system:other", tracked("ConfigMap"))).output).toContain("failed calling webhook");
+  expect((await createAs("kube-system:other", tracked("Job"))).status).toBe(0);
+  expect((await createAs("kube-system:other", hook)).status).toBe(0);
   const request = await succeeds("openssl req -new -key webhook.key -subj /O=system:nodes/CN=system:node:a | base64 -w0");
   const spec = { request, signerName: "kubernetes.io/kube-apiserver-client-kubelet", usages: ["digital signature", "client auth"] };
   const object = { apiVersion: "certificates.k8s.io/v1", kind: "CertificateSigningRequest", metadata: { generateName: "node-" }, spec };

@@ -1,6 +1,7 @@
-//! What a cluster can add to the objects of an approved Helm release, besides the defaults of Kubernetes. A review
+//! The fields that a cluster can add to the objects of an approved Helm release, besides the defaults of Kubernetes. A review
 //! doesn't say who added a field, so only those pass that neither choose code nor are a known danger.
 
+use crate::argocd::TRACKING_ID;
 use governance::Payload;
 use governance::difference::read_changes;
 use serde_json::{Value, json};
@@ -53,7 +54,7 @@ pub(super) fn is_harmless(group: &str, path: &[&str], value: &Value) -> bool {
     match path {
         [.., "metadata", "labels" | "annotations", key] => {
             // This one only tells Argo CD which Application an object is in.
-            (*key == "argocd.argoproj.io/tracking-id" || !has_part(key, RISKY_MARKS)) && value.is_string()
+            (*key == TRACKING_ID || !has_part(key, RISKY_MARKS)) && value.is_string()
         }
         ["metadata" | "operation", ..] | [.., "metadata"] | [.., "metadata", _] | [] => false,
         [parents @ .., _]

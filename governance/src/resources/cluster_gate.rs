@@ -134,6 +134,11 @@ impl GateSettings {
         self
     }
 
+    /// Whether the cluster sends the gate the hooks of Argo CD, whichever cluster that runs in.
+    pub fn sees_hooks(&self) -> bool {
+        self.has_tolerances() && !self.argocd_namespace.is_empty()
+    }
+
     /// Returns the free paths that an admin has entered.
     pub(crate) fn entered_paths(&self) -> BTreeSet<String> {
         self.free_paths.iter().filter(|path| *path != TOLERANCES_ENTRY).cloned().collect()
@@ -209,6 +214,12 @@ impl Directory {
     /// Returns the settings of a cluster's gate, or `None` if it was never set up.
     pub fn gate(&self, cluster: ClusterId) -> Option<&GateSettings> {
         self.0.gates.get(&cluster)
+    }
+
+    /// Returns the gates that let no protected sync start without a request.
+    pub fn sync_gates(&self) -> impl Iterator<Item = (ClusterId, &GateSettings)> {
+        let gates = self.0.gates.iter().map(|(cluster, gate)| (*cluster, gate));
+        gates.filter(|(_, gate)| gate.mode == GateMode::Enforce && gate.sees_hooks())
     }
 
     /// Returns the target of a change in a namespace: the cluster, with the environment that its gate maps it to.

@@ -17,6 +17,7 @@ pub struct Model {
     pub reported_by: Option<String>,
     /// That report.
     pub succeeded: Option<bool>,
+    /// The time at which it passed, or at which its tool reported a failure.
     pub used_at: Option<DateTimeUtc>,
     /// The namespace that it passed in. A manifest can leave it open.
     pub namespace: Option<String>,

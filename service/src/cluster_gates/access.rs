@@ -59,7 +59,7 @@ pub(super) async fn idle_hint(step: &Enforcement<'_>) -> Result<Option<String>, 
 
 /// Lets the change pass and records it, if one of its member's running accesses covers it.
 pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) -> Result<RunVerdict, Error> {
-    let (change, proposal, mut hint) = (&step.asked.change, &step.asked.proposal, String::new());
+    let (change, proposal, mut hint) = (&step.asked.change, &step.asked.proposal, None);
     // Freezes and closed schedules hold, and break-glass keeps its own record.
     for permit in accesses.iter().filter(|_| matches!(step.decision.gate, Gate::Pending | Gate::Allowed)) {
         let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
@@ -70,7 +70,7 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
                 && ask_policies(step.facts, Actor::System, &proposal.actions, &targets, assessment, step.now).gate
                     != Gate::Allowed
         };
-        hint = if let Some(outside) = proposal.targets.iter().find(is_outside) {
+        hint = Some(if let Some(outside) = proposal.targets.iter().find(is_outside) {
             t!(cluster_gate.access_elsewhere, number, target = step.facts.directory.name(outside))
         } else if let Some(action) = proposal.actions.iter().find(|action| !access.actions.contains(action)) {
             t!(cluster_gate.access_lacks_action, number, action)
@@ -83,7 +83,7 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
             return Ok(RunVerdict::Passes);
         } else {
             t!(cluster_gate.access_full, number, max = MAX_RECORDS)
-        };
+        });
     }
     Ok(RunVerdict::Denied { hint })
 }

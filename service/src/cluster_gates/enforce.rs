@@ -139,8 +139,8 @@ impl Enforcement<'_> {
             let message = denials::draft(&self.decision, self.facts, permit.stage == Stage::Blocked);
             return Ok(denials::with_link(self.system, permit.id, &message));
         }
-        let hints = [manifests::release_hint(self, releases), Some(run_hint), Some(access_hint)];
-        self.deny_with_request(requested, releases, hints.into_iter().flatten().find(|hint| !hint.is_empty())).await
+        let hint = manifests::release_hint(self, releases).or(run_hint).or(access_hint);
+        self.deny_with_request(requested, releases, hint).await
     }
 
     /// Whether a freeze by hand holds that the permit's request didn't bypass. A schedule that closes lets a running

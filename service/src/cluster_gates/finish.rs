@@ -41,7 +41,8 @@ pub(super) async fn record_report(
             Some(release) => releases::record_failure(&tx, &gate.row, &release).await?,
             None => {}
         }
-        changes::update(&tx, permit.id, &ListedChange { succeeded: Some(succeeded), ..change }).await?;
+        let used_at = if succeeded { change.used_at } else { Some(system.now()) };
+        changes::update(&tx, permit.id, &ListedChange { succeeded: Some(succeeded), used_at, ..change }).await?;
         permit::settle(&tx, permit, None, &facts, system.now()).await?;
     }
     tx.commit().await

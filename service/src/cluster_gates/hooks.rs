@@ -5,29 +5,39 @@ use super::{GateCaller, access, manifests};
 use crate::store::cluster_gates::{changes, records};
 use crate::store::{facts, requests};
 use crate::{Error, System};
-use admission::{Answer, Change, Proposal};
+use admission::{Answer, ArgoCdAccounts, Change, Proposal};
 use governance::gate::GateDecision;
-use governance::{Digest, StateName, Target};
+use governance::{StateName, Target};
 use std::collections::BTreeSet;
 
-/// Lets a hook into a protected target only if the Application's running sync was approved for that target.
+/// Lets a hook into a protected target only if the Application's running sync was approved for that target. The
+/// Application can be in any cluster.
 pub(super) async fn decide_sync_hook(
     system: &System,
     gate: &GateCaller,
-    application: Digest,
+    user: &str,
+    application: &str,
     change: &Change,
     targets: &BTreeSet<Target>,
 ) -> Result<Answer, Error> {
     let (tx, now) = (system.store.read().await?, system.now());
-    for (permit, _) in changes::find_unreported(&tx, gate.cluster(), application).await? {
-        let request = requests::read(&tx, permit.organization, permit.id, now).await?;
-        let is_running = now < permit.due_at && request.state_at(now) == StateName::Executing;
-        if is_running && targets.iter().all(|target| request.has_target(target)) {
-            return Ok(allow());
+    for (cluster, settings) in gate.facts.directory.sync_gates() {
+        let application = ArgoCdAccounts::for_gate(settings).application_key(application);
+        for (permit, _) in changes::find_unreported(&tx, cluster, application).await? {
+            let request = requests::read(&tx, permit.organization, permit.id, now).await?;
+            let is_running = now < permit.due_at && request.state_at(now) == StateName::Executing;
+            if is_running && targets.iter().all(|target| request.has_target(target)) {
+                return Ok(allow());
+            }
         }
     }
-    let unread = change.obstacle.map(|obstacle| obstacle.message().to_owned());
-    Ok(Answer::Deny { message: unread.unwrap_or_else(|| t!(cluster_gate.hook_elsewhere, change = change.title())) })
+    let is_remote = user != gate.settings.argocd_account("argocd-application-controller");
+    let message = match change.obstacle {
+        Some(obstacle) => obstacle.message().to_owned(),
+        None if is_remote => t!(cluster_gate.remote_hook_elsewhere, change = change.title()),
+        None => t!(cluster_gate.hook_elsewhere, change = change.title()),
+    };
+    Ok(Answer::Deny { message })
 }
 
 /// Lets a change pass, and records it, if a hook of a running release makes it. The release's request must have had the

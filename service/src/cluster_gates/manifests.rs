@@ -35,7 +35,6 @@ pub(super) struct ListedRelease {
     /// Whether the release covers the change that is being decided.
     pub covers: bool,
     pub is_running: bool,
-    /// Whether it has failed, and can still go back.
     pub has_failed: bool,
     /// The paths at which the change differs from it harmlessly.
     tolerated: Vec<String>,
@@ -186,11 +185,12 @@ pub(super) fn missing_policy<'a>(request: &Request, needed: &'a GateDecision) ->
     missing.map(|policy| policy.template.name.as_str())
 }
 
+/// The answer of a member's running requests, which apply a manifest or give access.
 pub(super) enum RunVerdict {
     Passes,
-    /// `hint` says why a running request that lists the object doesn't cover the change. It's empty if none does.
+    /// `hint` says why one that came close doesn't cover the change.
     Denied {
-        hint: String,
+        hint: Option<String>,
     },
 }
 
@@ -199,7 +199,7 @@ pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error
     let (tx, change, cluster) = (step.tx, &step.asked.change, step.blank.cluster);
     let (mapped, since) = (step.gate.settings.namespaces.values().copied(), step.now - TOOL_PERMIT_TTL);
     let since = step.facts.directory.restore().map_or(since, |restore| since.max(restore.at));
-    let mut hint = String::new();
+    let mut hint = None;
     for (id, claimed_at) in permits::find_runs(tx, &step.blank, mapped.collect(), since, MAX_RUNS).await? {
         let Some(manifest) = load_manifest(step, id).await? else { continue };
         let coverage = manifest.coverage(change, &change.object.namespace, &step.gate.settings.free_paths);
@@ -208,7 +208,7 @@ pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error
         }
         let request = requests::read(tx, step.blank.organization, id, step.now).await?;
         let number = request.number;
-        hint = match (coverage, missing_policy(&request, &step.decision)) {
+        hint = Some(match (coverage, missing_policy(&request, &step.decision)) {
             _ if step.is_frozen_for(request.session.is_some()) => continue,
             _ if !reaches(step, &request, &manifest) => {
                 t!(cluster_gate.run_elsewhere, number, target = request.target_name)
@@ -226,7 +226,7 @@ pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error
                 t!(cluster_gate.run_used, number)
             }
             (Coverage::Unlisted, None) => continue,
-        };
+        });
     }
     Ok(RunVerdict::Denied { hint })
 }

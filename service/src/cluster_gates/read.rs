@@ -8,6 +8,8 @@ use admission::{
     Allowance, ArgoCdAccounts, Classified, Context, InvalidReview, Obstacle, Review, classify, classify_unread,
     review_bytes,
 };
+use governance::Facts;
+use governance::ids::ClusterId;
 use std::sync::Arc;
 use tokio::time::Instant;
 
@@ -33,10 +35,12 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
             break Obstacle::TooLarge;
         }
         let Ok(memory) = budget.reserve(bytes, deadline - Instant::now()).await else { break Obstacle::Busy };
-        let (body, secret_key, argocd) = (body.clone(), gate.secret_key()?, ArgoCdAccounts::for_gate(&gate.settings));
-        let has_tolerances = gate.settings.has_tolerances();
+        let (body, secret_key, facts) = (body.clone(), gate.secret_key()?, gate.facts.clone());
+        let (cluster, has_tolerances) = (gate.cluster(), gate.settings.has_tolerances());
+        let argocd = ArgoCdAccounts::for_gate(&gate.settings);
         let read = move || {
             let (review, allowance) = (Review::parse(&body).map_err(invalid)?, Allowance::new(bytes));
+            let argocd = argocd.with_remote(can_be_remote(&review, cluster, &facts));
             let classified = classify(
                 &review,
                 Context { secret_key: &secret_key, argocd: &argocd, allowance: &allowance, has_tolerances },
@@ -51,9 +55,16 @@ pub(super) async fn read_review(system: &System, gate: &GateCaller, body: Vec<u8
         bytes = budget.next_try(bytes);
     };
     let review = blocking(move || Review::parse_outline(&body)).await?.map_err(invalid)?;
-    let classified =
-        classify_unread(&review, &ArgoCdAccounts::for_gate(&gate.settings), gate.settings.has_tolerances(), obstacle);
+    let argocd =
+        ArgoCdAccounts::for_gate(&gate.settings).with_remote(can_be_remote(&review, gate.cluster(), &gate.facts));
+    let classified = classify_unread(&review, &argocd, gate.settings.has_tolerances(), obstacle);
     Ok(ReadReview { classified, review, memory: Reservation::default() })
+}
+
+/// Whether the review's user can be the Argo CD of another cluster. Without a gate there, no sync could cover its hooks.
+fn can_be_remote(review: &Review, cluster: ClusterId, facts: &Facts) -> bool {
+    facts.directory.gate(cluster).is_some_and(|gate| gate.sees_hooks() && gate.trusts(review.user(), review.groups()))
+        && facts.directory.sync_gates().any(|(other, _)| other != cluster)
 }
 
 fn invalid(error: InvalidReview) -> Error {

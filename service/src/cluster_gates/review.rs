@@ -94,9 +94,9 @@ async fn decide(
         return record_unprotected(system, gate, review, &change, &targets).await.map(|()| allow());
     }
     let would_deny = settings.mode == GateMode::Enforce && at_worst.gate != Gate::Allowed;
-    if let Some(Tool::SyncHook { application }) = change.tool {
+    if let Some(Tool::SyncHook { application }) = &change.tool {
         return if would_deny {
-            hooks::decide_sync_hook(system, gate, application, &change, &targets).await
+            hooks::decide_sync_hook(system, gate, review.user(), application, &change, &targets).await
         } else {
             Ok(allow())
         };

@@ -7,7 +7,7 @@ use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::records;
 use crate::store::{Tx, facts};
 use crate::{Error, System};
-use admission::{Change, Reuse};
+use admission::{Change, PERMIT_TTL, Reuse};
 use governance::ids::RequestId;
 use governance::{Action, Digest};
 
@@ -55,7 +55,13 @@ pub(super) async fn passes(step: &Enforcement<'_>, releases: &[ListedRelease]) -
     let change = &step.asked.change;
     // Helm uninstalls a failed first revision without marking it as failed.
     let uninstalls = change.release().is_some_and(|next| next.is_uninstall);
-    let can_go_back = |found: &&ListedRelease| found.has_failed || (found.is_running && uninstalls);
+    let is_going_back = |permit: RequestId| {
+        releases.iter().any(|found| found.permit.id == permit && found.is_running && found.release.is_way_back)
+    };
+    let can_go_back = |found: &&ListedRelease| {
+        let is_recent = found.listed.used_at.is_some_and(|failed_at| step.now < failed_at + PERMIT_TTL);
+        (found.has_failed && (is_recent || is_going_back(found.permit.id))) || (found.is_running && uninstalls)
+    };
     for ListedRelease { permit, listed, release, .. } in releases.iter().filter(can_go_back) {
         if !step.gate.settings.has_tolerances() {
             break;
@@ -70,9 +76,7 @@ pub(super) async fn passes(step: &Enforcement<'_>, releases: &[ListedRelease]) -
                 return Ok(true);
             }
             // The API server can repeat the call, but a way back that has ended doesn't start again.
-            return Ok(releases
-                .iter()
-                .any(|found| found.permit.id == permit.id && found.is_running && found.release.is_way_back));
+            return Ok(is_going_back(permit.id));
         }
         let Some(effect) = change.effect_key() else { continue };
         if changes::find(step.tx, permit.id, effect).await?.is_some()

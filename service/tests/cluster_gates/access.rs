@@ -34,7 +34,7 @@ impl GateFixture {
         requests::claim(self.system(), by, request.id, ClaimBody::new(request.payload.digest), None).await.map(drop)
     }
 
-    async fn start_access(&self, actions: &[&str]) -> RequestId {
+    pub(super) async fn start_access(&self, actions: &[&str]) -> RequestId {
         let request = self.request_access(production(), actions, 30).await.unwrap();
         self.decide(&self.cast.bo, request.id, Verdict::Approve).await.unwrap();
         self.claim(&self.cast.ana, &request).await.unwrap();
@@ -108,6 +108,7 @@ async fn freeze_new_policy_and_approver_each_stop_access() {
     gate.replay(SCALE).await.expect_denied("has ended");
     assert_eq!(gate.result(id).await, "failed: The access was stopped before its time.");
     let log = gate.world.audit_lines(&cast.di).await;
+    assert!(log.iter().any(|line| line.starts_with("Bo ended the access")), "{log:?}");
     let log = log.iter().find(|line| line.starts_with("Ana requested approval")).unwrap();
     assert!(log.contains("api / production on eu-1 (access for 30 minutes: cluster.scale, manifest.apply)"), "{log}");
     assert!(requests::end_access(system, &cast.bo, id).await.is_err());

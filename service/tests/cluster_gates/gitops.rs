@@ -95,6 +95,44 @@ async fn hook_reaches_a_protected_namespace_only_in_a_sync_that_counted_it() {
 }
 
 #[tokio::test]
+async fn hook_from_another_cluster_needs_a_sync_that_counted_it() {
+    let mut gate = gate_for("hooked").await;
+    let hook_from = |user: &str, group: &str| {
+        edited("argocd-real-hook-create", |request| {
+            request["userInfo"] = json!({ "username": user, "groups": [group] })
+        })
+    };
+    let hook = hook_from("system:serviceaccount:kube-system:argocd-manager", "system:serviceaccounts:kube-system");
+    // No gate asks about that Argo CD's syncs yet.
+    gate.send(&hook).await.expect_allowed();
+
+    let (spoke, spoke_url) = (gate.cast.eu_1, gate.url.clone());
+    gate.cast.eu_1 = gate.world.create_cluster(&gate.cast.di, "hub", None).await;
+    gate.connect(true).await;
+    gate.change(json!({ "users": { "ana": "ana@example.com" } })).await.unwrap();
+    let hub_url = gate.url.clone();
+    let sync = |name: &str| {
+        let text = real(name).to_string().replace(r#""server":"https://kubernetes.default.svc""#, r#""name":"eu-1""#);
+        serde_json::from_str::<Value>(&text).unwrap()
+    };
+    gate.send(&sync("hook-sync")).await.expect_allowed();
+    gate.url = spoke_url.clone();
+    gate.send(&hook).await.expect_denied("Sync again to request that");
+
+    gate.url = hub_url.clone();
+    gate.get_approved(&sync("hook-sync-again")).await;
+    gate.send(&sync("hook-sync-again")).await.expect_allowed();
+    gate.url = spoke_url;
+    gate.send(&hook).await.expect_allowed();
+    gate.send(&hook_from("ana@example.com", "people")).await.expect_denied("needs 1 approval");
+
+    // A gate in test mode stops no hook, so a sync counts all of its cluster.
+    (gate.url, gate.cast.eu_1) = (hub_url, spoke);
+    gate.change(json!({ "mode": "observe" })).await.unwrap();
+    gate.send(&sync("hook-sync")).await.expect_denied("needs 1 approval");
+}
+
+#[tokio::test]
 async fn hook_of_a_deletion_can_be_approved() {
     let gate = gate_for("hooked").await;
     let hook = edited("argocd-real-hook-create", |request| {

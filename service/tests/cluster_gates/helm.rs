@@ -204,6 +204,18 @@ async fn way_back_needs_a_recent_failure_and_tolerances() {
     gate.wait(300).await;
     gate.send(&back).await.expect_denied("needs 1 approval");
 
+    // Access outlasts the time to go back.
+    for (seconds, passes) in [(590, true), (600, false)] {
+        let (gate, upgrade) = (protected_gate().await, release(2, &[deployment("2", 1)]));
+        gate.change(json!({ "namespaces": { "default": "api/production" } })).await.unwrap();
+        gate.start_access(&["manifest.apply", "cluster.scale", "resource.delete"]).await;
+        gate.send(&upgrade.start()).await.expect_allowed();
+        gate.wait(120).await;
+        gate.send(&upgrade.end("failed")).await.expect_allowed();
+        gate.wait(seconds).await;
+        assert_eq!(gate.send(&back).await.allowed, passes);
+    }
+
     let gate = protected_gate().await;
     gate.remove_tolerances().await;
     gate.fail_upgrade().await;

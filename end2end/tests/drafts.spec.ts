@@ -105,6 +105,8 @@ test("without JavaScript, edits keep other forms from being sent, and a comment 
   await visit(bo, `/approvals/${id}`);
   await field(bo, "Comment").fill("Is the migration in?");
   await expect(bo.getByRole("link", { name: "Approvals" }).first()).toHaveCSS("pointer-events", "none");
+  await expect(field(bo, "Comment")).toBeInViewport();
+  expect((await field(bo, "Comment").boundingBox())?.width).toBeGreaterThan(200);
   for (const [name, query] of [["Side by side", "diff=split"], ["Whole payload", "as=whole"]] as const) {
     await bo.getByRole("button", { name }).click();
     await expect(bo).toHaveURL(new RegExp(query));

@@ -55,14 +55,15 @@ pub(super) async fn passes(step: &Enforcement<'_>, releases: &[ListedRelease]) -
     let change = &step.asked.change;
     // Helm uninstalls a failed first revision without marking it as failed.
     let uninstalls = change.release().is_some_and(|next| next.is_uninstall);
-    let is_going_back = |permit: RequestId| {
-        releases.iter().any(|found| found.permit.id == permit && found.is_running && found.release.is_way_back)
+    let is_going_back = |failed: &ListedRelease| {
+        let mut running = releases.iter().filter(|found| found.permit.id == failed.permit.id && found.is_running);
+        running.any(|found| found.release.is_way_back && found.release.key() == failed.release.key())
     };
     let can_go_back = |found: &&ListedRelease| {
         let is_recent = found.listed.used_at.is_some_and(|failed_at| step.now < failed_at + PERMIT_TTL);
-        (found.has_failed && (is_recent || is_going_back(found.permit.id))) || (found.is_running && uninstalls)
+        (found.has_failed && (is_recent || is_going_back(found))) || (found.is_running && uninstalls)
     };
-    for ListedRelease { permit, listed, release, .. } in releases.iter().filter(can_go_back) {
+    for found @ ListedRelease { permit, listed, release, .. } in releases.iter().filter(can_go_back) {
         if !step.gate.settings.has_tolerances() {
             break;
         }
@@ -76,7 +77,7 @@ pub(super) async fn passes(step: &Enforcement<'_>, releases: &[ListedRelease]) -
                 return Ok(true);
             }
             // The API server can repeat the call, but a way back that has ended doesn't start again.
-            return Ok(is_going_back(permit.id));
+            return Ok(is_going_back(found));
         }
         let Some(effect) = change.effect_key() else { continue };
         if changes::find(step.tx, permit.id, effect).await?.is_some()

@@ -73,7 +73,7 @@ fn reject_fields(subject: RejectionSubject, form: &FormState, cancel: AnyView) -
         <div class="form">
             <p class="text-muted">{explanation}</p>
             <Field name="reason" label=t!(decision.reason_label) required=true hint=markdown::SYNTAX_HINT error>
-                <TextArea rows=3 value=typed />
+                <TextArea placeholder=t!(decision.reason_placeholder) rows=3 value=typed />
             </Field>
             <div class="dialog-footer">
                 {cancel}

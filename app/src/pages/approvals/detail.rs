@@ -351,8 +351,8 @@ fn render_page(data: RequestPageData) -> impl IntoView {
         <div class=class data-request=id>
             {can_decide.then(|| view! { <a class="skip-link" href="#review">{t!(request.skip_to_decision)}</a> })}
             {pane}
-            <DraftEnterGuard />
             <div class="request">
+                <DraftEnterGuard />
                 <div id="request-head" class="request-head" data-live="">
                     <PageHeader title breadcrumb=vec![Crumb::new(t!(inbox.title), inbox_url)] badges=badges.into_any() actions />
                     <Byline request=request.clone() token resubmissions has_payload moment />

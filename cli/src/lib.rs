@@ -16,6 +16,7 @@ mod cluster;
 mod completions;
 mod credentials;
 mod download;
+mod encoding;
 mod exit;
 mod help;
 mod inbox;

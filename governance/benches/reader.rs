@@ -30,12 +30,18 @@ fn payloads(bytes: usize) -> Vec<(&'static str, Payload)> {
     let resources = repeat(&resources[1..resources.len() - 1], "\"address\":\"", ",", bytes);
     let diff = repeat(include_str!("../tests/payloads/kubectl/diff.diff"), ".shop", "", bytes);
     let migration = "-- Orders\nCREATE TABLE orders (id int, note text DEFAULT 'a;b');\nUPDATE orders SET id = 1 WHERE id = 2;\nDROP TABLE old_orders;";
+    let batch = "IF OBJECT_ID('orders') IS NULL CREATE TABLE [orders] (id int)\nINSERT INTO [orders] VALUES (1)";
     vec![
         ("manifests with before", payload("application/yaml", manifests(new), Some(manifests(old)))),
         ("plan as text", payload("text/plain", plan, None)),
         ("plan as JSON", payload("application/json", format!("{{\"resource_changes\":[{resources}]}}"), None)),
         ("kubectl diff", payload("text/x-diff", diff, None)),
         ("SQL", payload("application/sql", repeat(migration, "orders", "\n", bytes), None)),
+        ("SQL Server", payload("application/sql", repeat(batch, "orders", "\n", bytes), None)),
+        (
+            "one INSERT",
+            payload("application/sql", format!("INSERT INTO a VALUES {}", repeat("(1, 'a')", "a", ", ", bytes)), None),
+        ),
         ("deep YAML", payload("application/yaml", "[".repeat(bytes), None)),
         (
             "aliased YAML",

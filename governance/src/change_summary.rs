@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 /// A line names this many of an object's changes, and counts the rest.
 pub(crate) const MAX_FIELDS_PER_LINE: usize = 3;
 
+/// Limits the size of the summary that is stored with each request.
+pub(crate) const MAX_LINES: usize = 50;
+
 /// The format in which a payload was read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -83,6 +86,11 @@ pub struct SummaryLine {
 impl ChangeSummary {
     pub const fn assessment(&self) -> Assessment {
         Assessment { dangers: self.dangers, doubt: self.doubt }
+    }
+
+    /// Whether the stored summary can have lost whole lines to its limit.
+    pub const fn is_cut(&self) -> bool {
+        self.more > 0 && self.lines.len() >= MAX_LINES
     }
 
     /// Splits the lines into the `max_lines` most important ones and the rest. The kinds of danger take turns, so that

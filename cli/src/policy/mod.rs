@@ -10,6 +10,7 @@ mod sources;
 mod test;
 
 use crate::Streams;
+use crate::encoding::Encoding;
 use clap::Subcommand;
 use std::io::{self, Read};
 
@@ -53,24 +54,19 @@ pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
 /// Reads a text file, or stdin for `-`.
 pub(crate) fn read_text(file: &str) -> io::Result<String> {
     if file != "-" {
-        return decode_text(std::fs::read(file)?);
+        return decode_text(&std::fs::read(file)?);
     }
     let mut bytes = Vec::new();
     io::stdin().lock().read_to_end(&mut bytes)?;
-    decode_text(bytes)
+    decode_text(&bytes)
 }
 
-/// Decodes UTF-8, or UTF-16 with a byte order mark, which PowerShell writes.
-fn decode_text(bytes: Vec<u8>) -> io::Result<String> {
-    let units = |pairs: &[u8], unit: fn([u8; 2]) -> u16| -> Vec<u16> {
-        pairs.chunks_exact(2).filter_map(|pair| pair.try_into().ok()).map(unit).collect()
-    };
-    let text = match bytes.as_slice() {
-        [0xff, 0xfe, pairs @ ..] => String::from_utf16(&units(pairs, u16::from_le_bytes)).ok(),
-        [0xfe, 0xff, pairs @ ..] => String::from_utf16(&units(pairs, u16::from_be_bytes)).ok(),
-        _ => String::from_utf8(bytes).ok(),
-    };
-    text.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, t!(common.not_utf8)))
+fn decode_text(bytes: &[u8]) -> io::Result<String> {
+    match crate::encoding::decode(bytes) {
+        Some((text, Encoding::Utf8)) => Ok(text),
+        Some((text, _)) => Ok(text.replacen('\u{feff}', "", 1)),
+        None => Err(io::Error::new(io::ErrorKind::InvalidData, t!(common.not_utf8))),
+    }
 }
 
 fn display_name(file: &str) -> String {

@@ -1,8 +1,10 @@
 //! Reads a request's payload. A file is read again later to detect changes. A pipe can be read only once.
 //!
 //! A byte order mark is stripped from JSON. Other text keeps it, because the digest covers the bytes that COMMAND gets.
+//! UTF-16 is sent as UTF-8, so the file must also keep its encoding.
 
 use crate::client::CliFailure;
+use crate::encoding::{Encoding, decode};
 use governance::Action;
 use governance::payload::{Digest, ExactJson, JsonError, digest, digest_to_compare};
 use governance::request::{ACCESS_MEDIA_TYPE, Access};
@@ -28,22 +30,21 @@ const MEDIA_TYPES_BY_EXTENSION: [(&str, &str); 12] = [
 ];
 
 /// The payload from `--payload`. All fields are empty if that option isn't set.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct PayloadInput {
     /// The payload as it's sent to the server.
     pub body: Option<PayloadBody>,
     file: Option<String>,
     media_type: String,
-    /// The text that was read from a pipe or stdin. `None` for a regular file.
-    piped_text: Option<String>,
+    encoding: Encoding,
+    /// The bytes that were read from a pipe or stdin. `None` for a regular file.
+    piped: Option<Vec<u8>>,
 }
 
 impl PayloadInput {
     /// Reads and validates the payload. Fails if it isn't text, doesn't match its media type, or is too large.
     pub fn read(file: Option<&str>, media_type: Option<&str>, before: Option<&str>) -> Result<Self, CliFailure> {
-        let Some(file) = file else {
-            return Ok(Self { body: None, file: None, media_type: String::new(), piped_text: None });
-        };
+        let Some(file) = file else { return Ok(Self::default()) };
         if is_standard_input(file) && before.is_some_and(is_standard_input) {
             return Err(CliFailure::InvalidInput(t!(requests.both_standard_input).to_owned()));
         }
@@ -52,19 +53,25 @@ impl PayloadInput {
             return Err(CliFailure::InvalidInput(t!(requests.pipe_used_twice, file)));
         }
         let media_type = media_type.unwrap_or_else(|| guess_media_type(file)).to_owned();
-        let text = read_text(file)?;
-        let before = before.map(|before| Ok((before, self::read_text(before)?))).transpose()?;
+        let bytes = read_bytes(file)?;
+        let (text, encoding) = decode_text(file, &bytes)?;
+        let before = before.map(|before| Ok((before, decode_text(before, &read_bytes(before)?)?.0))).transpose()?;
         let body = if media_type == JSON_MEDIA_TYPE {
             let before = before.map(|(name, text)| parse_json(name, &text)).transpose()?;
             PayloadBody { json: Some(parse_json(file, &text)?), before, ..PayloadBody::default() }
         } else {
             let before = before.map(|(_, text)| text.into());
             let media_type = Some(media_type.clone());
-            PayloadBody { media_type, text: Some(text.clone()), before, ..PayloadBody::default() }
+            PayloadBody { media_type, text: Some(text), before, ..PayloadBody::default() }
         };
         validate(&body)?;
-        let text = is_stream.then_some(text);
-        Ok(Self { body: Some(body), file: Some(file.to_owned()), media_type, piped_text: text })
+        Ok(Self {
+            body: Some(body),
+            file: Some(file.to_owned()),
+            media_type,
+            encoding,
+            piped: is_stream.then_some(bytes),
+        })
     }
 
     /// Builds the payload of a request for access. Only whole minutes count.
@@ -78,7 +85,7 @@ impl PayloadInput {
         let media_type = ACCESS_MEDIA_TYPE.to_owned();
         let body =
             PayloadBody { media_type: Some(media_type.clone()), text: Some(access.text()), ..PayloadBody::default() };
-        Ok(Self { body: Some(body), file: None, media_type, piped_text: None })
+        Ok(Self { body: Some(body), media_type, ..Self::default() })
     }
 
     /// Returns the payload's current digest, for a claim. An unchanged payload gets the `approved` digest, even if an
@@ -86,11 +93,14 @@ impl PayloadInput {
     pub fn current_digest(&self, approved: Digest) -> Result<Digest, CliFailure> {
         let (Some(sent), Some(file)) = (&self.body, &self.file) else { return self.original_digest() };
         let sent = validate(sent)?;
-        let current = match self.piped_text {
+        let current = match self.piped {
             Some(_) => sent.digest(),
-            None => match Self::read(Some(file), Some(&self.media_type), None)?.body {
-                Some(body) => validate(&body)?.digest(),
-                None => digest(None),
+            None => match Self::read(Some(file), Some(&self.media_type), None)? {
+                // No text has this byte, so no approval has this digest.
+                current if current.encoding != self.encoding => {
+                    Digest::compute([&[0xff], &read_bytes(file)?[..]].concat())
+                }
+                current => current.original_digest()?,
             },
         };
         Ok(digest_to_compare(approved, current, Some(&sent)))
@@ -114,12 +124,12 @@ impl PayloadInput {
     /// Returns the path of the pipe that the payload came from, which can't be read again. Stdin doesn't count, because
     /// its text is passed on to COMMAND.
     pub fn drained_pipe(&self) -> Option<&str> {
-        self.file().filter(|file| self.piped_text.is_some() && !is_standard_input(file))
+        self.file().filter(|file| self.piped.is_some() && !is_standard_input(file))
     }
 
-    /// Returns the text from a pipe or stdin, to pass on to COMMAND.
-    pub fn piped_text(&self) -> Option<&str> {
-        self.piped_text.as_deref()
+    /// Returns the bytes from a pipe or stdin, to pass on to COMMAND.
+    pub fn piped(&self) -> Option<&[u8]> {
+        self.piped.as_deref()
     }
 }
 
@@ -147,16 +157,22 @@ fn display_name(file: &str) -> &str {
     if file == "-" { t!(common.standard_input) } else { file }
 }
 
-fn read_text(file: &str) -> Result<String, CliFailure> {
-    let file_error = |reason: String| CliFailure::InvalidInput(format!("{}: {reason}", display_name(file)));
+fn file_error(file: &str, reason: &str) -> CliFailure {
+    CliFailure::InvalidInput(format!("{}: {reason}", display_name(file)))
+}
+
+fn decode_text(file: &str, bytes: &[u8]) -> Result<(String, Encoding), CliFailure> {
+    decode(bytes).ok_or_else(|| file_error(file, t!(requests.payload_not_utf8)))
+}
+
+fn read_bytes(file: &str) -> Result<Vec<u8>, CliFailure> {
     let mut bytes = Vec::new();
     let read = if is_standard_input(file) {
         std::io::stdin().lock().read_to_end(&mut bytes)
     } else {
         std::fs::File::open(file).and_then(|mut file| file.read_to_end(&mut bytes))
     };
-    read.map_err(|error| file_error(error.to_string()))?;
-    String::from_utf8(bytes).map_err(|_| file_error(t!(requests.payload_not_utf8).to_owned()))
+    read.map(|_| bytes).map_err(|error| file_error(file, &error.to_string()))
 }
 
 fn parse_json(file: &str, text: &str) -> Result<ExactJson, CliFailure> {
@@ -165,7 +181,7 @@ fn parse_json(file: &str, text: &str) -> Result<ExactJson, CliFailure> {
             JsonError::Syntax(error) => t!(requests.payload_not_json, error),
             other => other.to_string(),
         };
-        CliFailure::InvalidInput(format!("{}: {reason}", display_name(file)))
+        file_error(file, &reason)
     })
 }
 

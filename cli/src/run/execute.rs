@@ -73,12 +73,12 @@ impl RunContext<'_> {
         if self.args.output == OutputFormat::Json {
             command.stdout(io::stderr());
         }
-        let Some(text) = self.inputs.payload.piped_text() else { return command.spawn() };
+        let Some(bytes) = self.inputs.payload.piped() else { return command.spawn() };
         let mut child = command.stdin(Stdio::piped()).spawn()?;
         if let Some(mut stdin) = child.stdin.take() {
-            let text = text.to_owned();
+            let bytes = bytes.to_owned();
             // Ignore write errors, because COMMAND doesn't have to read all its input.
-            thread::spawn(move || stdin.write_all(text.as_bytes()));
+            thread::spawn(move || stdin.write_all(&bytes));
         }
         Ok(child)
     }

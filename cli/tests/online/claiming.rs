@@ -93,6 +93,29 @@ fn payload_changed_during_the_wait_is_refused() {
 }
 
 #[test]
+fn utf16_is_sent_as_text_and_must_keep_its_bytes() {
+    let text = "\u{feff}image: api:1.4.2\r\n";
+    let encode = |unit: fn(u16) -> [u8; 2]| Vec::from_iter(text.encode_utf16().flat_map(unit));
+    let original = encode(u16::to_le_bytes);
+    let others = [encode(u16::to_be_bytes), text.as_bytes().to_vec(), [&original[..], b"x"].concat()];
+    for later in others.into_iter().chain([original.clone()]) {
+        let (sandbox, is_same) = (Sandbox::new(), later == original);
+        let (payload, path) = (sandbox.write_file("plan.txt", ""), sandbox.path("plan.txt"));
+        std::fs::write(&path, &original).unwrap();
+        let server = FakeServer::new(move |call, request| {
+            if call.is_poll() {
+                std::fs::write(&path, &later).unwrap();
+                request.view["state"] = json!("approved");
+            }
+            None
+        });
+        server.request().digest = governance::Digest::compute(text).to_string();
+        sandbox.run(&server, &["--payload", &payload], "touch ran").finish();
+        assert_eq!(sandbox.read("ran").is_some(), is_same);
+    }
+}
+
+#[test]
 fn lost_quorum_resumes_the_wait() {
     let mut refused = false;
     let server = FakeServer::new(move |call, request| {

@@ -5,8 +5,14 @@ use governance::Payload;
 use governance::difference::read_changes;
 use serde_json::{Value, json};
 
+/// Returns the lines of a message, without the note that the effect of plain values is unknown.
+fn message(payload: &Payload) -> Vec<String> {
+    let lines = read_changes(payload).summary().to_text(5).into_iter();
+    lines.filter(|line| !line.starts_with("The effect depends on the program")).collect()
+}
+
 fn summary(media_type: &str, before: Option<&str>, text: &str) -> Vec<String> {
-    read_changes(&payload(media_type, before, text)).summary().to_text(5)
+    message(&payload(media_type, before, text))
 }
 
 fn yaml_summary(before: &str, after: &str) -> Vec<String> {
@@ -14,7 +20,7 @@ fn yaml_summary(before: &str, after: &str) -> Vec<String> {
 }
 
 fn json_summary(before: Value, after: Value) -> Vec<String> {
-    read_changes(&Payload::Json { json: after.into(), before: Some(before.into()) }).summary().to_text(5)
+    message(&Payload::Json { json: after.into(), before: Some(before.into()) })
 }
 
 #[test]
@@ -120,7 +126,7 @@ fn changed_secret_is_named_without_its_value() {
     assert_eq!(yaml_summary("user: a\n", "user: a\napiToken: abc\n"), ["[secret] added apiToken"]);
     assert_eq!(yaml_summary("requireToken: True\n", "requireToken: False\n"), ["requireToken True → False"]);
     assert_eq!(yaml_summary("id-token: none\n", "id-token: write\n"), ["id-token none → write"]);
-    assert_eq!(yaml_summary("ghp_A1b2C3d4E5f6: a\n", "ghp_A1b2C3d4E5f6: b\n"), ["Changes 1 value"]);
+    assert_eq!(yaml_summary("ghp_A1b2C3d4E5f6: a\n", "ghp_A1b2C3d4E5f6: b\n"), ["Changes 1 value, and maybe more"]);
 }
 
 #[test]

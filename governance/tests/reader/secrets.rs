@@ -92,6 +92,47 @@ fn secrets_are_found_by_their_form_in_any_text() {
 }
 
 #[test]
+fn the_page_hides_what_the_summary_calls_a_secret() {
+    let plan =
+        |after: &str| format!(r#"{{"resource_changes":[{{"change":{{"actions":["create"],"after":{after}}}}}]}}"#);
+    let heredoc = "  # a.b will be updated in-place\n  ~ resource \"a\" \"b\" {\n      ~ c = <<-EOT\n          - - {name: TOKEN, value: @0}\n          \
+                   + - {name: TOKEN, value: @}\n        EOT\n    }\n\nPlan: 0 to add, 1 to change, 0 to destroy.\n";
+    for (media_type, text) in [
+        (JSON, plan(r#"{"values":["mail:\n  user: \"\u00e9\"\n  password: @\n  port: 25\n"]}"#)),
+        (JSON, plan(r#"{"container_definitions":"[{\"environment\":[{\"name\":\"DB_PASSWORD\",\"value\":@}]}]"}"#)),
+        (JSON, plan(r#"{"init_sql":"SELECT 1;\nINSERT INTO a (b, password) VALUES (1, '@')"}"#).replace("'@'", "@'")),
+        (TEXT, heredoc.to_owned()),
+        (YAML, "a: |\n  env:\n  - value: @\n    name: API_TOKEN\nb: c\n".to_owned()),
+        (YAML, "a: 'it''s\n\n  token: @\n\n  b: c'\n".to_owned()),
+        (YAML, "url: https://hooks.slack.com/services/@\nb: https://a.example/b?sv=1&sig=@&c=d\n".to_owned()),
+        (YAML, "routing_key: @\nauths: {a: {auth: @}}\nconf: requirepass @\n".to_owned()),
+        (YAML, "JWT_SECRET_ACCESS: @\nGITHUB_TOKEN_ACTIONS: @\nsecret_role: @\n".to_owned()),
+        (YAML, "secrets: {create: true, name: a, smtp: @}\n".to_owned()),
+        (YAML, "secretGenerator:\n- name: a\n  literals:\n  - USER=@\n".to_owned()),
+        (YAML, "Parameters: {A: {NoEcho: true, Default: @}}\n".to_owned()),
+        (SQL, "INSERT INTO accounts (name, password) VALUES ('a', @'), ('b', @');".to_owned()),
+    ] {
+        // `@'` is the secret in single quotes.
+        let written = text.replace("@'", "'made-up-1'").replace("@0", "made-up-0").replace('@', "made-up-1");
+        assert!(verdict(&summary(media_type, None, &written)).contains("secret"), "{written}");
+        assert_eq!(masked(&written, media_type), text.replace("@'", "•").replace("@0", "•").replace('@', "•"));
+    }
+}
+
+#[test]
+fn secrets_are_hidden_where_the_text_can_not_be_parsed() {
+    for (media_type, text) in [
+        (TEXT, "  + set {\n      + name  = \"auth.adminPassword\"\n      ~ value = @ -> @\n    }\n"),
+        (
+            YAML,
+            "kind: Secret\nmetadata:\n  labels:\n    {{- include \"a\" . }}\n    b: c\ndata:\n  user: @\n---\ndata:\n  user: a\n",
+        ),
+    ] {
+        assert_eq!(masked(&text.replace('@', "\"made-up-1\""), media_type), text.replace('@', "•"));
+    }
+}
+
+#[test]
 fn statements_flags_and_references_are_never_hidden() {
     let hidden_statements = fixture("samples/hidden-statements.sql");
     let texts = [
@@ -107,6 +148,11 @@ fn statements_flags_and_references_are_never_hidden() {
         "password: ${DB_PASSWORD}\ntoken: {{ .Values.token }}\nsecretKeyRef:\n  name: api\n  key: token\n",
         "kind: Secret\ndata:\n  key1: '++++++++ # (13 bytes)'\n  key2: 'REDACTED # (6 bytes)'\n",
         "if token == other { }\npassword:\n  length: 8\nmaxTokens: 5\n",
+        "secret_permissions: [Purge]\nkey_permissions: [Get]\nauthorization: AWS_IAM\nauth: oidc\nrouting_key: orders.created\n",
+        "auth: NoAuth\na: {auth: OAuth2}\nb: {auth: scram-sha-256}\nauthorization: AlwaysAllow\n",
+        "secrets: {read: admins, write: everyone}\nsecret_access: everyone\n",
+        "UPDATE users SET auth = 'Admin' WHERE id = 1;\n",
+        "  ~ authorization = \"AWS_IAM\" -> \"NONE\"\n  + secret_permissions = \"Purge\"\n",
         "docker login --password-stdin registry.example\ncurl http://host:8080/a@b\n",
     ];
     assert_all(texts.map(|text| (text, text)), |text| masked(text, TEXT));

@@ -32,6 +32,7 @@ mod resume;
 mod review;
 mod review_many;
 mod show;
+mod summaries;
 pub(crate) mod summarize;
 mod superseding;
 mod transition;
@@ -78,6 +79,7 @@ pub use show::{
     PreviewPolicy, RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options,
     show,
 };
+pub use summaries::add_summaries;
 pub(crate) use transition::{commit_with_view, record_outcome};
 pub use unknown_names::unknown_names;
 pub use wait::{KnownState, MAX_WAIT, wait};

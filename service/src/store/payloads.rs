@@ -6,7 +6,8 @@ use crate::Error;
 use governance::change_summary::ChangeSummary;
 use governance::ids::{OrganizationId, RequestId};
 use sea_orm::sea_query::{Expr, Func};
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect, QueryTrait};
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Returns the stored sizes of the payloads of a request, and of the request that it resubmits.
@@ -33,6 +34,19 @@ pub async fn sizes(tx: &Tx, organization: OrganizationId, id: RequestId) -> Resu
 pub async fn summary(tx: &Tx, id: RequestId) -> Result<Option<ChangeSummary>, Error> {
     let row = change_summaries::Entity::find_by_id(id.0).one(&**tx).await?;
     row.map(|row| json::deserialize(&row.summary)).transpose()
+}
+
+pub async fn summaries(
+    tx: &Tx,
+    organization: OrganizationId,
+    ids: &[RequestId],
+) -> Result<BTreeMap<RequestId, ChangeSummary>, Error> {
+    let own = requests::Entity::find().select_only().column(requests::Column::Id);
+    let own = own.filter(requests::Column::OrganizationId.eq(organization.0));
+    let own = own.filter(requests::Column::Id.is_in(ids.iter().map(|id| id.0))).into_query();
+    let query = change_summaries::Entity::find().filter(change_summaries::Column::RequestId.in_subquery(own));
+    let rows = query.all(&**tx).await?;
+    rows.into_iter().map(|row| Ok((RequestId(row.request_id), json::deserialize(&row.summary)?))).collect()
 }
 
 /// Builds the expression for a stored payload's size. A payload can include a previous version for showing a diff.

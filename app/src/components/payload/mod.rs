@@ -29,4 +29,4 @@ pub use options::{PayloadLayout, ViewerOptions};
 pub use render_cache::render_cached;
 pub use rendered::RenderedPayload;
 pub use resubmission::{RenderedResubmissionDiff, ResubmissionCard};
-pub use view::{ChangeSummaryCard, DangerBadge, LinkedSummary, PayloadCard, PayloadViewer};
+pub use view::{ChangeSummaryCard, LinkedSummary, PayloadCard, PayloadViewer, danger_badge};

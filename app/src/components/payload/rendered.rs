@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use governance::Payload;
 use governance::change_summary::{ChangeSummary, PayloadFormat};
 use governance::difference::{
-    Language, PayloadChanges, PlanSign, Rows, compare, find_secrets, normalize_json_pair, patch, pretty_print_json,
+    Language, PayloadChanges, PlanSign, Rows, compare, find_secrets_as, normalize_json_pair, patch, pretty_print_json,
     read_changes, secrets_in_line,
 };
 use governance::terminal::{TerminalStyle, strip_colours};
@@ -166,6 +166,7 @@ impl RenderedPayload {
             views.clear();
         }
         let changes = read_changes(payload);
+        let find_secrets = |text: &str, language| find_secrets_as(text, payload.media_type(), language);
         let empty = Self {
             summary: Some(changes.summary()),
             invisible_chars: count_hidden_chars(text) + before.map_or(0, count_hidden_chars),
@@ -235,6 +236,8 @@ impl RenderedPayload {
 
     /// Diffs two texts. JSON is normalized first, so that key order doesn't count as a change.
     fn with_diff(self, before: &str, after: &str, language: Language, changes: &PayloadChanges) -> Self {
+        let media_type = self.media_type.clone();
+        let find_secrets = |text: &str, language| find_secrets_as(text, &media_type, language);
         let laid_out = normalize_json_pair(before, after, language);
         let (old, new) = laid_out.as_ref().map_or((before, after), |(old, new)| (old, new));
         if old == new {

@@ -74,6 +74,8 @@ pub fn ReviewForm(
                     <ApproveButton request context />
                     <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT_DIALOG_ID>{t!(decision.reject)}</Button>
                     <Button size=Size::Large name="verdict" value="comment">{t!(decision.comment_button)}</Button>
+                    // On a phone, this takes the button's place until the box is open.
+                    <label class="btn btn-lg decision-open" for="comment" aria-hidden="true" data-text=t!(decision.comment_button)></label>
                 </div>
             </div>
             <RejectDialog subject=rejected />

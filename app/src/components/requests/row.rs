@@ -17,7 +17,7 @@ use super::outcome::approver_names;
 use super::progress::{ApprovalProgress, ProgressLine};
 use super::superseded::SupersededBadge;
 use crate::components::break_glass::BypassBadge;
-use crate::components::payload::DangerBadge;
+use crate::components::payload::danger_badge;
 use crate::components::plain_text::one_line;
 use crate::islands::selection::SELECTION_FORM_ID;
 use crate::kit::{Badge, Glyph, Icon, Tone};
@@ -93,7 +93,7 @@ pub fn RequestRow(
                 <p class="row-title">
                     <a href=href>{title}</a>
                     {(request.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
-                    <DangerBadge dangers=request.payload.dangers />
+                    {danger_badge(&request.payload)}
                     {changes_requested}
                     {comments}
                     {request.bypass.is_some().then(|| view! { <BypassBadge /> })}

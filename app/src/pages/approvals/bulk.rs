@@ -10,7 +10,7 @@ use words::view;
 
 use super::detail::approval_warnings;
 use crate::components::payload::{
-    ChangeSummaryCard, DangerBadge, LinkedSummary, PayloadCard, PayloadLayout, RenderedPayload, ViewerOptions,
+    ChangeSummaryCard, LinkedSummary, PayloadCard, PayloadLayout, RenderedPayload, ViewerOptions, danger_badge,
 };
 use crate::components::requests::bound_inputs::BoundInputsCard;
 use crate::components::requests::bulk_review::{BulkRequestItem, BulkResultsCard, MismatchNotice};
@@ -238,13 +238,13 @@ fn decision_section(
 fn reviewable_requests_card(reviewable: Vec<RequestView>, moment: Moment) -> AnyView {
     let title = t!(decision.review_requests, count = reviewable.len());
     let items = reviewable.into_iter().map(|request| {
-        let dangers = request.payload.dangers;
+        let dangers = danger_badge(&request.payload);
         let superseded = request.superseded_by.as_ref().map(|newer| {
             let why = t!(decision.newer_exists, number = newer.number);
             view! { <SupersededBadge /> <span>{why}</span> }
         });
-        let has_mark = superseded.is_some() || !dangers.is_empty();
-        let mark = has_mark.then(|| view! { <DangerBadge dangers /> {superseded} }.into_any());
+        let has_mark = superseded.is_some() || dangers.is_some();
+        let mark = has_mark.then(|| view! { {dangers} {superseded} }.into_any());
         view! { <BulkRequestItem request moment status=mark /> }
     });
     let items: Vec<_> = items.collect();

@@ -55,7 +55,8 @@ pub fn InboxPage() -> impl IntoView {
             let caller = &viewer.caller;
             let seek = PageRequest { after: query.after.clone(), limit: None };
             let selected = query.to_service_query(viewer.moment.zone);
-            let results = requests::list_matching(&system, caller, &selected, &seek).await?;
+            let mut results = requests::list_matching(&system, caller, &selected, &seek).await?;
+            requests::add_summaries(&system, caller, &mut results.items).await?;
             let unknown = requests::unknown_names(&system, caller, &selected.filter).await?;
             let [pending, decided] = [true, false].map(|is_pending| {
                 let found = results.items.iter().filter(|request| (request.state == StateName::Pending) == is_pending);

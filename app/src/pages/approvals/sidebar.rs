@@ -11,7 +11,7 @@ use words::view;
 
 use super::filters::{InboxQuery, InboxTab};
 use crate::AppError;
-use crate::components::payload::DangerBadge;
+use crate::components::payload::danger_badge;
 use crate::components::plain_text::one_line;
 use crate::components::requests::badges::{RiskBadge, StaleBadge, action_glyph, headline, state_appearance};
 use crate::components::requests::hidden_chars::reveal_hidden;
@@ -46,6 +46,7 @@ impl InboxSidebar {
             Err(Error::Invalid(_)) => Vec::new(),
             Err(error) => return Err(error.into()),
         };
+        requests::add_summaries(system, caller, &mut lines).await?;
         if list.view == InboxTab::Waiting {
             // As in the inbox, replaced requests come last.
             lines.sort_by_key(|request| request.superseded_by.is_some());
@@ -128,7 +129,7 @@ fn row(line: RequestView, list: &InboxQuery, current: RequestId, is_far_above: b
                     <span>{status.map(|status| format!("{status} · "))} {moment.ago(line.created_at)}</span>
                     {line.superseded_by.is_some().then(|| view! { <SupersededBadge /> })}
                     {(line.risk == Risk::Critical).then(|| view! { <RiskBadge risk=Risk::Critical /> })}
-                    <DangerBadge dangers=line.payload.dangers />
+                    {danger_badge(&line.payload)}
                     {line.stale.then(|| view! { <StaleBadge /> })}
                 </p>
                 <p class="row-meta" data-live-gone=""></p>

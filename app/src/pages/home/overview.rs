@@ -63,6 +63,7 @@ async fn load() -> Result<HomePageData, AppError> {
     let mut approvals = requests::list(&system, caller, &waiting, &more).await?.items;
     approvals.sort_by_key(|request| request.superseded_by.is_some());
     approvals.truncate(usize::try_from(MAX_ITEMS_PER_LIST).unwrap_or_default());
+    requests::add_summaries(&system, caller, &mut approvals).await?;
     let (mut reviews, mut active_sessions) = (Vec::new(), viewer.active_break_glass.clone());
     if viewer.can(Permission::BreakGlassReview) {
         // `viewer.active_break_glass` lists other members' sessions only if the user gets alerts about them or can end

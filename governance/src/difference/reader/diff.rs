@@ -1,4 +1,4 @@
-//! Reads unified diffs, `kubectl diff` and `helm diff`. The old and the new lines of each hunk are parsed as fragments
+//! Reads unified diffs, `kubectl diff`, `helm diff` and `argocd app diff`. The old and the new lines of each hunk are parsed as fragments
 //! of their file.
 
 use std::ops::Range;
@@ -6,8 +6,8 @@ use std::ops::Range;
 use super::super::compare::{DiffLine, Row};
 use super::super::patch;
 use super::dangers::ObjectKind;
-use super::documents::{compare_documents, mark_secrets, object_name, parse_variables};
-use super::fields::{Subject, compare_fields};
+use super::documents::{compare_documents, is_test_hook, mark_secrets, note_certainty, object_name, parse_variables};
+use super::fields::{Certainty, Subject, compare_fields};
 use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::tree::Value;
 use super::yaml::{self, Documents};
@@ -47,10 +47,11 @@ pub(super) fn read(text: &str, strict: bool, changes: &mut PayloadChanges) -> bo
             Row::Note(note) => {
                 let (text, line) = (note.text.trim_end(), note.anchor.1);
                 let starts_file = text.starts_with("diff ") || text.starts_with("--- ") && !file.hunks.is_empty();
-                if starts_file || helm_heading(text).is_some() {
+                if starts_file && !file.is_argocd || helm_heading(text).is_some() || argocd_heading(text).is_some() {
                     std::mem::replace(&mut file, File { line, ..File::default() }).read(changes);
                 }
                 if !file.read_header(text, line) {
+                    file.has_other_lines = true;
                     changes.add_note(t!(reader.not_in_diff, line));
                 }
             }
@@ -77,6 +78,8 @@ struct File<'a> {
     is_git: bool,
     is_renamed: bool,
     is_helm: bool,
+    is_argocd: bool,
+    has_other_lines: bool,
     /// Whether the lines name the Helm releases that own the object, and aren't YAML.
     is_ownership: bool,
     hunks: Vec<Hunk>,
@@ -86,6 +89,17 @@ struct File<'a> {
 struct Hunk {
     sides: [Side; 2],
     changed_lines: usize,
+    starts_file: bool,
+    /// The numbers of unchanged lines before the first change and after the last.
+    context: [usize; 2],
+}
+
+impl Hunk {
+    /// Whether the hunk also reaches the end of its file. It's cut after three lines, unless the diff has more context.
+    fn is_whole_file(&self) -> bool {
+        let [before, after] = self.context;
+        self.starts_file && (after < before || after > 3)
+    }
 }
 
 /// The old or the new text of a hunk.
@@ -121,6 +135,10 @@ impl<'a> File<'a> {
                 "has been removed" => Some(ChangeAction::Destroy),
                 _ => None,
             };
+        } else if let Some(identity) = argocd_heading(text) {
+            (self.object, self.is_argocd) = (Some((identity.0, object_name(identity))), true);
+        } else if self.is_argocd && (text.starts_with("--- ") || text.starts_with("+++ ")) {
+            // These name temporary files.
         } else if let Some(path) = path("--- ").or(path("rename from ")) {
             self.old_path = Some(path.strip_prefix("a/").unwrap_or(path));
             self.is_git = path.starts_with("a/");
@@ -136,7 +154,9 @@ impl<'a> File<'a> {
             || text == "..."
             || text.starts_with(|c: char| c.is_ascii_digit()) && patch::is_change_command(text)
         {
-            self.hunks.push(Hunk::default());
+            let starts_at_one = |range: &str| matches!(range.split(',').next(), Some("-1" | "+1"));
+            let starts_file = text.starts_with("@@ ") && text.split(' ').skip(1).take(2).all(starts_at_one);
+            self.hunks.push(Hunk { starts_file, ..Hunk::default() });
             if text.starts_with("@@ -0,0 ") {
                 self.action_of_hunk = Some(ChangeAction::Create);
             } else if text.starts_with("@@ -") && text.contains(" +0,0 @@") {
@@ -159,6 +179,8 @@ impl<'a> File<'a> {
             self.hunks.push(Hunk::default());
         }
         let Some(hunk) = self.hunks.last_mut() else { return };
+        hunk.context[0] += usize::from(!is_changed && hunk.changed_lines == 0);
+        hunk.context[1] = if is_changed { 0 } else { hunk.context[1] + 1 };
         for (side, line) in hunk.sides.iter_mut().zip([old, new]) {
             let Some(line) = line else { continue };
             // Helm puts a space after each sign.
@@ -182,6 +204,15 @@ impl<'a> File<'a> {
 
     fn read(mut self, changes: &mut PayloadChanges) {
         self.action = self.action.or(self.action_of_hunk.filter(|_| self.hunks.len() == 1 && !self.is_git));
+        if let (true, [Hunk { sides, .. }]) = (self.is_argocd, &self.hunks[..]) {
+            let is_object = |side: &Side| side.text.lines().any(|line| line.starts_with("kind: "));
+            self.action = match sides.each_ref().map(|side| (is_object(side), matches!(side.text.trim(), "" | "null")))
+            {
+                [(_, true), (true, _)] => Some(ChangeAction::Create),
+                [(true, _), (_, true)] => Some(ChangeAction::Destroy),
+                _ => None,
+            };
+        }
         let extension = self.extension();
         let has_changes = self.hunks.iter().any(|hunk| hunk.changed_lines > 0);
         let action = self
@@ -189,6 +220,11 @@ impl<'a> File<'a> {
             .or(has_changes.then_some(ChangeAction::Update))
             .or(self.is_renamed.then_some(ChangeAction::Move));
         let Some(action) = action else { return };
+        // This is the output of some other tool, in which lines have signs.
+        if self.has_other_lines && self.path.is_empty() && self.object.is_none() {
+            changes.notes = vec![t!(reader.unknown_format).to_owned()];
+            return;
+        }
         let name = match &self.object {
             Some((_, name)) => name,
             None if self.path.is_empty() => t!(reader.unnamed_file),
@@ -196,8 +232,14 @@ impl<'a> File<'a> {
         };
         let line = changes.line(self.line.max(1));
         let kind = self.object.as_ref().map(|(kind, _)| ObjectKind::from_kubernetes(kind)).unwrap_or_default();
-        let mut object = ObjectChange { dangers: kind.action_dangers(action), ..ObjectChange::new(name, action, line) };
+        let mut object =
+            ObjectChange { dangers: kind.action_dangers(action, None), ..ObjectChange::new(name, action, line) };
         object.moved_from = self.old_path.filter(|_| self.is_renamed).map(short_name);
+        let place = |path: &'a str| (path.rsplit_once('/').map(|(folder, _)| folder), path.rsplit('.').next());
+        // A tool reads the files of a folder, so one that leaves it can be gone.
+        if self.is_renamed && self.old_path.map(place) != Some(place(self.path)) && extension != "md" {
+            changes.add_note(t!(reader.file_moved, file = object.name));
+        }
         if self.object.is_some() && !self.is_helm {
             changes.add_section(line, name);
         }
@@ -210,6 +252,9 @@ impl<'a> File<'a> {
                     parts.into_iter().for_each(|part| changes.add_object(part));
                 }
                 None if action == ChangeAction::Destroy => {}
+                None if extension == "md" => {
+                    *object.field_counts.entry(Dangers::NONE).or_default() += hunk.changed_lines
+                }
                 None => {
                     *object.field_counts.entry(Dangers::NONE).or_default() += hunk.changed_lines;
                     if hunk.changed_lines > 0 {
@@ -231,13 +276,16 @@ impl<'a> File<'a> {
         hunk: &Hunk,
         extension: &str,
         object: &mut ObjectChange,
-        kind: ObjectKind,
+        kind: ObjectKind<'_>,
         changes: &mut PayloadChanges,
     ) -> Option<Vec<ObjectChange>> {
-        let is_whole = self.action.is_some();
+        let is_only = self.hunks.len() == 1;
         if extension == "sql" {
-            return read_sql(hunk, is_whole, changes);
+            return read_sql(hunk, self.action.is_some() || is_only && hunk.is_whole_file(), changes);
         }
+        // The first lines of a file show all keys above their values.
+        let is_complete = |side: &Side| yaml::parse(&side.text).error.is_none();
+        let is_whole = self.action.is_some() || is_only && hunk.starts_file && hunk.sides.iter().all(is_complete);
         let as_yaml = (extension == "json" && !is_whole)
             .then(|| hunk.sides.each_ref().map(|side| json_as_block_yaml(&side.text)));
         let parse = |index: usize| {
@@ -260,13 +308,23 @@ impl<'a> File<'a> {
         };
         let [Some(old), Some(new)] = [0, 1].map(parse) else { return None };
         if self.object.is_some() {
-            let kind = new.complete.first().map_or(kind, |manifest| kind.with_manifest(manifest));
-            let subject = Subject { kind, is_live: !self.is_helm, is_fragment: true, ..Subject::default() };
             let ([] | [_], [] | [_]) = (&old.complete[..], &new.complete[..]) else { return None };
-            if object.action != ChangeAction::Destroy
-                && !compare_fields(object, subject, old.complete.first(), new.complete.first())
-            {
-                changes.add_note(t!(reader.context_missing, name = object.name));
+            let (old, new) = (old.complete.first(), new.complete.first());
+            let kind = new.or(old).map_or(kind, |manifest| kind.with_manifest(manifest));
+            let is_unidentified = self.is_argocd && self.action.is_none() && hunk.context == [0; 2];
+            let subject =
+                Subject { kind, is_live: !self.is_helm, is_fragment: true, is_unidentified, ..Subject::default() };
+            let certainty = match object.action {
+                ChangeAction::Destroy if !kind.is_known => Certainty::DependsOnTool,
+                ChangeAction::Destroy => Certainty::Known,
+                _ => compare_fields(object, subject, old, new),
+            };
+            if object.action == ChangeAction::Destroy && old.is_some_and(is_test_hook) {
+                object.dangers = Dangers::NONE;
+            }
+            match certainty {
+                Certainty::LacksContext => changes.add_note(t!(reader.object_context_missing, name = object.name)),
+                _ => note_certainty(certainty, &object.name, kind.name(), None, changes),
             }
             return Some(Vec::new());
         }
@@ -296,9 +354,11 @@ impl<'a> File<'a> {
     }
 }
 
-/// Reads the statements of a new file. In a part of a file, it's unknown where comments and strings begin.
+/// Reads the statements of a whole file. In a part of a file, it's unknown where comments and strings begin.
 fn read_sql(hunk: &Hunk, is_whole: bool, changes: &mut PayloadChanges) -> Option<Vec<ObjectChange>> {
-    let [old, new] = hunk.sides.each_ref().map(|side| sql::read_statements(&side.text));
+    let [old_text, text] = hunk.sides.each_ref().map(|side| side.text.as_str());
+    let (old, new) =
+        (sql::read(old_text, None), sql::read(text, Some(old_text).filter(|_| is_whole && !text.is_empty())));
     for (side, statements) in hunk.sides.iter().zip([&old, &new]) {
         changes.secrets.extend(statements.secrets.iter().map(|range| side.range_in_diff(range.clone())));
     }
@@ -313,7 +373,7 @@ fn read_sql(hunk: &Hunk, is_whole: bool, changes: &mut PayloadChanges) -> Option
     let statements = new.objects.into_iter().filter(is_listed).collect::<Vec<_>>();
     changes.dangers |= if is_whole { new.dangers } else { Dangers::NONE };
     let locate = |object: ObjectChange| ObjectChange {
-        line: changes.line(hunk.sides[1].line_in_diff(object.line.number)),
+        line: changes.line(hunk.sides[usize::from(object.line.side != 'B')].line_in_diff(object.line.number)),
         ..object
     };
     let statements: Vec<_> = statements.into_iter().map(locate).collect();
@@ -344,6 +404,13 @@ fn helm_heading(line: &str) -> Option<((&str, &str, &str), &str)> {
     let (namespace, rest) = object.split_once(", ")?;
     let (name, kind) = rest.split_once(", ")?;
     Some(((kind.split_once(" (")?.0, namespace, name), verb))
+}
+
+/// Parses a line such as `===== apps/Deployment shop/api ======`.
+fn argocd_heading(line: &str) -> Option<(&str, &str, &str)> {
+    let (kind, name) = line.strip_prefix("===== ")?.strip_suffix(" ======")?.split_once(' ')?;
+    let (namespace, name) = name.split_once('/')?;
+    Some((kind.split_once('/')?.1, namespace, name))
 }
 
 /// Parses a path such as `/tmp/MERGED-2/apps.v1.Deployment.shop.api`. The API group can have dots, but no capitals.

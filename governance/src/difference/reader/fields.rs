@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::dangers::{Leaf, ObjectKind, Scope, field_dangers, normalize_key};
+use super::dangers::{FieldEffect, ObjectKind, Scope, field_effect, without_exposure};
 use super::harmless::{self, is_always_safe, is_harmless, is_secret_list, is_setting_name, may_hold_secrets};
-use super::model::{FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
+use super::known::{Key, Values, normalize_key};
+use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadLine, short_name};
+use super::other_tools::is_cloud_template;
 use super::secrets::{self, LAST_APPLIED, VALUE_KEYS};
 use super::sql;
 use super::tree::{COMPUTED, Node, Value};
@@ -21,28 +23,40 @@ const SERVER_FIELDS: [&str; 5] = ["generation", "resourceVersion", "creationTime
 
 /// The object whose fields are compared.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Subject {
-    pub kind: ObjectKind,
+pub(super) struct Subject<'k> {
+    pub kind: ObjectKind<'k>,
     /// Whether the old tree is from `before`, and not from the payload.
     pub is_old_in_before: bool,
     /// Whether the trees come from a cluster, and have [`SERVER_FIELDS`].
     pub is_live: bool,
     /// Whether the trees are hunks of a diff, so that the keys above a value can be missing.
     pub is_fragment: bool,
-    /// Whether the hunks don't show the kind of the object either.
+    /// Whether the hunks don't show the kind of the object, or have no lines around them.
     pub is_unidentified: bool,
 }
 
-/// Adds the changed fields to `object`. Returns `false` if the meaning of one depends on lines that a diff leaves out.
+/// How much is known about the effect of an object's changes, from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Certainty {
+    Known,
+    /// A string holds SQL that isn't understood in full.
+    HasUnknownSql,
+    /// Another tool decides what a change does.
+    DependsOnTool,
+    /// The meaning of a change depends on lines that a diff leaves out.
+    LacksContext,
+}
+
+/// Adds the changed fields to `object`.
 pub(super) fn compare_fields(
     object: &mut ObjectChange,
-    subject: Subject,
+    subject: Subject<'_>,
     old: Option<&Node<'_>>,
     new: Option<&Node<'_>>,
-) -> bool {
+) -> Certainty {
     let mut comparison = Comparison::new(object, subject, false);
     comparison.compare(old, new, Context::default());
-    comparison.is_clear
+    comparison.certainty
 }
 
 /// Pairs the items of two lists. Equal items cancel out, and the others are paired in their order.
@@ -63,12 +77,12 @@ pub(super) type Pair<'n, 'a> = (Option<&'n Node<'a>>, Option<&'n Node<'a>>);
 
 struct Comparison<'o> {
     object: &'o mut ObjectChange,
-    subject: Subject,
+    subject: Subject<'o>,
     /// Whether the trees were parsed from a string within a tree.
     is_in_string: bool,
     path: String,
     listed: BTreeMap<(Dangers, FieldRank), usize>,
-    is_clear: bool,
+    certainty: Certainty,
 }
 
 /// The state that a value inherits from its parent keys.
@@ -78,6 +92,10 @@ struct Context<'k> {
     /// The nearest key and the one above it, after [`normalize_key`].
     key: &'k str,
     parent_key: &'k str,
+    written_key: &'k str,
+    /// Whether the outermost key is below one that a diff doesn't show.
+    lacks_root: bool,
+    has_siblings: bool,
     /// The nearest key or item name and the one above it, as written.
     name: &'k str,
     parent_name: &'k str,
@@ -87,9 +105,23 @@ struct Context<'k> {
     secret_list: Option<&'k str>,
 }
 
+impl<'k> Context<'k> {
+    fn as_key(&self) -> Key<'k> {
+        let parent = if self.lacks_root && self.parent_key.is_empty() { "?" } else { self.parent_key };
+        Key { written: self.written_key, normalized: self.key, parent }
+    }
+}
+
 impl<'o> Comparison<'o> {
-    fn new(object: &'o mut ObjectChange, subject: Subject, is_in_string: bool) -> Self {
-        Self { object, subject, is_in_string, path: String::new(), listed: BTreeMap::new(), is_clear: true }
+    fn new(object: &'o mut ObjectChange, subject: Subject<'o>, is_in_string: bool) -> Self {
+        Self {
+            object,
+            subject,
+            is_in_string,
+            path: String::new(),
+            listed: BTreeMap::new(),
+            certainty: Certainty::Known,
+        }
     }
 
     fn compare(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) {
@@ -145,6 +177,7 @@ impl<'o> Comparison<'o> {
         let mut keys: Vec<&str> = entries.map(|(key, _)| &**key).collect();
         keys.sort();
         keys.dedup();
+        let context = Context { scope: context.scope.in_map(self.subject.kind, old, new), ..context };
         let is_named_item = context.is_item && context.name != context.parent_name;
         let has_value = is_named_item && keys.iter().any(|key| VALUE_KEYS.contains(key));
         for full_key in keys {
@@ -156,18 +189,23 @@ impl<'o> Comparison<'o> {
                 continue;
             }
             if key.starts_with(UNKNOWN_PARENT) {
-                self.compare(old, new, context);
+                self.compare(old, new, Context { lacks_root: true, ..context });
                 continue;
             }
             let normalized = normalize_key(key);
-            let is_open_data = self.subject.kind.is_config_map && key == "data";
+            let is_open_data = self.subject.kind.name() == "ConfigMap" && key == "data";
             let (name, parent_name) = match key {
                 _ if VALUE_KEYS.contains(&key) && key != "default" && !context.name.is_empty() => (context.name, ""),
                 "name" if is_named_item => (context.parent_name, ""),
                 _ => (key, context.name),
             };
             let below = Context {
-                scope: context.scope.below_key(key, &normalized, context.key),
+                scope: context
+                    .scope
+                    .below_key(self.subject.kind, Key { written: key, normalized: &normalized, parent: context.key }),
+                written_key: key,
+                lacks_root: context.lacks_root,
+                has_siblings: false,
                 key: &normalized,
                 parent_key: context.key,
                 name,
@@ -192,6 +230,7 @@ impl<'o> Comparison<'o> {
                 groups.entry((!item.has_children(), name)).or_default()[side].push(item);
             }
         }
+        let (old_items, has_siblings) = (old.map(Node::items).unwrap_or_default(), new.is_some_and(Node::has_children));
         let mut is_reordered = true;
         for ((is_scalar, name), [old, new]) in groups {
             let name = &name[..name.floor_char_boundary(MAX_KEY_BYTES)];
@@ -199,6 +238,7 @@ impl<'o> Comparison<'o> {
                 name: if name.is_empty() { context.name } else { name },
                 parent_name: context.name,
                 is_item: true,
+                has_siblings,
                 may_hold_secrets: context.may_hold_secrets || may_hold_secrets(name),
                 ..context
             };
@@ -206,13 +246,16 @@ impl<'o> Comparison<'o> {
             self.path.extend(["[", name, "]"]);
             for (old, new) in pair_unequal(old, new) {
                 is_reordered = false;
-                let sides = if is_scalar { [(None, new), (old, None)] } else { [(old, new), (None, None)] };
+                // A document for another tool is compared with the one that it replaces.
+                let sides = if is_scalar && !below.scope.is_input {
+                    [(None, new), (old, None)]
+                } else {
+                    [(old, new), (None, None)]
+                };
                 for (old, new) in sides {
-                    self.compare(
-                        old,
-                        new,
-                        Context { scope: below.scope.below_item(below.key, new.is_none()), ..below },
-                    );
+                    let item = Values { old, new, has_siblings, is_existing: true, is_first: old_items.is_empty() };
+                    let scope = below.scope.below_item(self.subject.kind, below.as_key(), &item, old_items);
+                    self.compare(old, new, Context { scope, ..below });
                 }
             }
             self.path.truncate(length);
@@ -223,12 +266,7 @@ impl<'o> Comparison<'o> {
     }
 
     fn record(&mut self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>, is_reordered: bool) {
-        // Helm's `set` blocks put a path such as `service.type` into the name of an item.
-        let is_helm_value = context.key == "value" && matches!(context.parent_key, "set" | "parameters");
-        let mut keys = context.name.rsplit('.').filter(|_| is_helm_value).map(normalize_key);
-        let (key, parent) = (keys.next(), keys.next());
-        let (key, parent) = (key.as_deref().unwrap_or(context.key), parent.as_deref().unwrap_or(context.parent_key));
-        let leaf = Leaf { key, parent, old, new };
+        let effect = self.judge(old, new, context);
         let text = new.and_then(Node::text);
         let rank = match (old.filter(|node| !node.is_null() || new.is_some()), new) {
             _ if text == Some(COMPUTED) => FieldRank::Computed,
@@ -248,18 +286,22 @@ impl<'o> Comparison<'o> {
             (_, None) => FieldRank::Removed,
         };
         let is_secret_set = new.is_some_and(|node| node.is_secret && !node.is_null() && node.text().is_some());
-        let dangers = field_dangers(self.subject.kind, self.object.action, context.scope, &leaf)
-            | Dangers::when(is_secret_set, Danger::Secret)
-            | self.dangers_within_text(context.key, old.and_then(Node::text), text);
+        let (inner_dangers, inner_certainty) = self.read_within_text(context, old.and_then(Node::text), text, effect);
+        let dangers = effect.dangers | Dangers::when(is_secret_set, Danger::Secret) | inner_dangers;
         let line = match (new, old) {
             (None, Some(old)) if self.subject.is_old_in_before => PayloadLine { side: 'B', number: old.line },
             _ => PayloadLine { number: new.or(old).map_or(1, |node| node.line), ..self.object.line },
         };
         *self.object.field_counts.entry(dangers).or_default() += 1;
-        let is_routine =
-            rank == FieldRank::Value && harmless::is_release_or_size(context.name) || context.scope.is_label;
+        let is_known = effect.is_routine || is_secret_set || !effect.dangers.is_empty();
         let lacks_key = self.subject.is_fragment && context.key.is_empty() && dangers.is_empty();
-        self.is_clear &= !lacks_key && (is_routine || !self.subject.is_unidentified);
+        let is_routine = effect.is_routine && rank == FieldRank::Value || context.scope.is_label;
+        self.certainty = self.certainty.max(match inner_certainty {
+            _ if lacks_key || self.subject.is_unidentified && !is_routine => Certainty::LacksContext,
+            Some(Certainty::HasUnknownSql) => Certainty::HasUnknownSql,
+            _ if is_known || !effect.is_input => Certainty::Known,
+            inner => inner.unwrap_or(Certainty::DependsOnTool),
+        });
         let listed = self.listed.entry((dangers, rank)).or_default();
         *listed += 1;
         if *listed > MAX_LISTED_FIELDS {
@@ -282,36 +324,85 @@ impl<'o> Comparison<'o> {
         });
     }
 
+    fn judge(&self, old: Option<&Node<'_>>, new: Option<&Node<'_>>, context: Context<'_>) -> FieldEffect {
+        let (kind, action) = (self.subject.kind, self.object.action);
+        let [old, new] = [old, new].map(|side| side.filter(|node| !node.is_null()));
+        let is_existing = matches!(action, ChangeAction::Update | ChangeAction::Replace);
+        let values = Values { old, new, is_existing, has_siblings: context.has_siblings, is_first: false };
+        let mut effect = field_effect(kind, action, context.scope, context.as_key(), &values);
+        // Helm's `set` blocks put a path such as `service.type` into the name of an item, and `env` a variable.
+        if context.key == "value" && context.name != "value" {
+            let mut keys = context.name.rsplit('.').map(normalize_key);
+            let (normalized, parent) = (keys.next().unwrap_or_default(), keys.next().unwrap_or_default());
+            let key = Key { written: "", normalized: &normalized, parent: &parent };
+            let named = field_effect(kind, action, context.scope, key, &values);
+            let is_helm_value = matches!(context.parent_key, "set" | "parameters");
+            effect = if is_helm_value { named } else { FieldEffect { is_routine: named.is_routine, ..effect } };
+        }
+        // The new object of a replacement has new attributes, such as its id, which open nothing.
+        let forced_by = &self.object.forced_by;
+        if new.and_then(Node::text) == Some(COMPUTED)
+            && !forced_by.is_empty()
+            && !self.path.split(['.', '[']).any(|key| forced_by.iter().any(|forcing| forcing == key))
+        {
+            effect.dangers = without_exposure(effect.dangers);
+        }
+        // A plan fills the unused fields of a block with empty values.
+        effect.is_routine |= kind.is_known
+            && [old, new].into_iter().flatten().all(|node| node.text().map_or(!node.has_children(), str::is_empty));
+        effect
+    }
+
     /// Returns the dangers inside of a string: a new password, or those of SQL or of a document such as an IAM policy.
-    fn dangers_within_text(&self, key: &str, old: Option<&str>, new: Option<&str>) -> Dangers {
-        let (old, new) = (old.unwrap_or_default(), new.unwrap_or_default());
-        let mut known = inline_secrets(old);
+    /// If both sides are documents, also says whether the effect of their changes is known.
+    fn read_within_text(
+        &self,
+        context: Context<'_>,
+        old: Option<&str>,
+        new: Option<&str>,
+        effect: FieldEffect,
+    ) -> (Dangers, Option<Certainty>) {
+        let (key, texts) = (context.written_key, [old, new].map(Option::unwrap_or_default));
+        let [mut known, found] = texts.map(|text| secrets_in(text, key));
         known.sort_unstable();
-        let has_new_secret = inline_secrets(new).iter().any(|secret| known.binary_search(secret).is_err());
-        let mut dangers = Dangers::when(has_new_secret, Danger::Secret);
-        if key.ends_with("sql") {
-            dangers |= sql::read_statements(new).dangers;
+        let mut dangers =
+            Dangers::when(found.iter().any(|secret| known.binary_search(secret).is_err()), Danger::Secret);
+        if context.key.ends_with("sql") {
+            let script = sql::read(texts[1], None);
+            dangers |= script.dangers;
+            // The value of a key such as `mysql` is rarely SQL.
+            if !script.notes.is_empty() && (key.ends_with(".sql") || sql::looks_like_sql(texts[1])) {
+                return (
+                    dangers,
+                    Some(if effect.is_input { Certainty::DependsOnTool } else { Certainty::HasUnknownSql }),
+                );
+            }
         }
         if self.is_in_string || self.path.ends_with(LAST_APPLIED) {
-            return dangers;
+            return (dangers, None);
         }
-        let [mut old, mut new] = [old, new].map(yaml::parse_embedded);
+        let [mut old, mut new] = texts.map(yaml::parse_embedded);
+        let is_read = |text: &str, documents: &[Node<'_>]| {
+            text.is_empty() || documents.len() == 1 && yaml::parse(text).error.is_none()
+        };
+        let mut certainty =
+            (effect.is_input && is_read(texts[0], &old) && is_read(texts[1], &new)).then_some(Certainty::Known);
         old.iter_mut().chain(&mut new).for_each(|document| secrets::mark(document, ""));
         for (old, new) in pair_unequal(old.iter().collect(), new.iter().collect()) {
             let kind = new.or(old).and_then(|document| document.text_of("kind")).map(ObjectKind::from_kubernetes);
             let mut object = ObjectChange::new("", self.object.action, self.object.line);
             let subject = Subject { kind: kind.unwrap_or_default(), ..Subject::default() };
-            Comparison::new(&mut object, subject, true).compare(old, new, Context::default());
+            let mut comparison = Comparison::new(&mut object, subject, true);
+            comparison.compare(old, new, Context::default());
+            certainty = certainty.map(|known| known.max(comparison.certainty));
             dangers |= object.all_dangers();
         }
-        dangers
+        (dangers, certainty.filter(|_| !new.iter().any(is_cloud_template)))
     }
 }
 
-fn inline_secrets(text: &str) -> Vec<&str> {
-    let mut ranges = Vec::new();
-    secrets::find_inline(text, 0, &mut ranges);
-    ranges.into_iter().map(|range| &text[range]).collect()
+fn secrets_in<'t>(text: &'t str, key: &str) -> Vec<&'t str> {
+    secrets::within(text, key).into_iter().filter_map(|range| text.get(range)).collect()
 }
 
 fn describe_value(node: &Node<'_>, context: Context<'_>, dangers: Dangers, shows_quotes: bool) -> FieldValue {
@@ -328,7 +419,7 @@ fn describe_value(node: &Node<'_>, context: Context<'_>, dangers: Dangers, shows
             && (is_harmless(context.name, text) || is_about_access && harmless::is_permission(context.key, text))
     {
         FieldValue::Harmless(if shows_quotes && is_quoted { format!("'{text}'") } else { text.to_owned() })
-    } else if node.is_secret || !inline_secrets(text).is_empty() {
+    } else if node.is_secret || !secrets_in(text, context.written_key).is_empty() {
         FieldValue::Secret
     } else {
         FieldValue::Private(short_name(text))

@@ -190,12 +190,6 @@ pub(super) fn is_permission(key: &str, value: &str) -> bool {
         && value.split([':', '*']).all(|part| part.is_empty() || part == "/" || is_setting_name(part))
 }
 
-/// Whether a key selects a release or a size, which means the same in any kind of object.
-pub(super) fn is_release_or_size(key: &str) -> bool {
-    is_image_key(key)
-        || is_listed(&["tag", "newTag", "version", "appVersion", "replicas", "replicaCount", "cpu", "memory"], key)
-}
-
 pub(super) fn is_image_key(key: &str) -> bool {
     key.to_ascii_lowercase().ends_with("image")
 }

@@ -4,18 +4,21 @@
 //! |---|---|
 //! | parse a format into objects with an old and a new [`tree`] | [`documents`], [`plan`], [`diff`], and [`sql`] for statements |
 //! | mark the secrets in a tree | [`secrets`] |
-//! | compare the trees, field by field | [`fields`], with the rules in [`dangers`] |
+//! | compare the trees, field by field | [`fields`], with the [`known`] rules, which [`dangers`] applies |
 //! | describe the result with [`harmless`] values only | [`summary`] |
 //!
-//! Time and memory are linear in the size of the payload. Whatever isn't understood becomes a note, and policies then
-//! assume every danger.
+//! Time and memory are linear in the size of the payload. Whatever isn't understood, or has an unknown effect, becomes a
+//! note, and policies then assume every danger.
 
 mod dangers;
 mod diff;
 mod documents;
 mod fields;
 mod harmless;
+mod known;
+mod label;
 mod model;
+mod other_tools;
 mod plan;
 mod secrets;
 mod sql;
@@ -31,6 +34,7 @@ use super::pretty_json::{normalize_json_pair, pretty_print_json};
 use crate::change_summary::PayloadFormat;
 use crate::payload::Payload;
 use crate::terminal::{strip_colours, style_code_len};
+pub use label::LineKind;
 pub use model::{ChangeAction, FieldChange, FieldValue, ObjectChange, PayloadChanges, PayloadLine, PlanSign, Section};
 pub use secrets::{SECRET_MASK, secrets_in_line};
 
@@ -40,18 +44,19 @@ pub fn read_changes(payload: &Payload) -> PayloadChanges {
     let language = Language::from_media_type(&media_type);
     let (text, before) = displayed_texts(payload, language);
     let (text, before) = (strip_colours(&text), before.as_deref().map(strip_colours));
-    let syntax = match language {
-        _ if media_type.contains("sql") => Syntax::Sql,
-        Language::Text if media_type.contains("script") || media_type.ends_with("sh") => Syntax::Script,
-        language => Syntax::Detect(language),
-    };
-    read_text(&text, before.as_deref(), syntax)
+    read_text(&text, before.as_deref(), Syntax::new(&media_type, language))
 }
 
 /// Returns the sorted byte ranges of a text's secrets. No range spans a line break.
 pub fn find_secrets(text: &str, language: Language) -> Vec<Range<usize>> {
+    find_secrets_as(text, "", language)
+}
+
+/// The same for a text of a payload with this media type, which is read as [`read_changes`] reads it.
+pub fn find_secrets_as(text: &str, media_type: &str, language: Language) -> Vec<Range<usize>> {
     let plain = strip_colours(text);
-    let mut found = read_text(&plain, None, Syntax::Detect(language)).secrets;
+    let is_sql = Syntax::new(&media_type.to_ascii_lowercase(), language) == Syntax::Sql;
+    let mut found = read_text(&plain, None, if is_sql { Syntax::Sql } else { Syntax::Detect(language) }).secrets;
     found.sort_unstable_by_key(|range| (range.start, range.end));
     found.dedup_by(|next, last| {
         let overlaps = next.start < last.end;
@@ -89,6 +94,16 @@ enum Syntax {
     Detect(Language),
 }
 
+impl Syntax {
+    fn new(media_type: &str, language: Language) -> Self {
+        match language {
+            _ if media_type.contains("sql") => Self::Sql,
+            Language::Text if media_type.contains("script") || media_type.ends_with("sh") => Self::Script,
+            language => Self::Detect(language),
+        }
+    }
+}
+
 fn displayed_texts(payload: &Payload, language: Language) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
     let (text, before) = payload.texts();
     let formatted = match &before {
@@ -104,7 +119,7 @@ fn displayed_texts(payload: &Payload, language: Language) -> (Cow<'_, str>, Opti
 fn read_text(text: &str, before: Option<&str>, syntax: Syntax) -> PayloadChanges {
     let mut changes = PayloadChanges::new(before.is_some());
     match syntax {
-        Syntax::Sql => sql::read(text, before, &mut changes),
+        Syntax::Sql => changes = sql::read(text, before),
         Syntax::Script => changes.add_note(t!(reader.unknown_format).to_owned()),
         Syntax::Detect(Language::Json | Language::Yaml) => documents::read(text, before, &mut changes),
         Syntax::Detect(_) if plan::is_text_plan(text) => plan::read_text(text, &mut changes),
@@ -112,7 +127,7 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax) -> PayloadChanges
             if diff::read(text, language != Language::Patch, &mut changes) {
                 // The text was a diff.
             } else if sql::looks_like_sql(text) {
-                sql::read(text, before, &mut changes);
+                changes = sql::read(text, before);
             } else if documents::looks_like_document(text) {
                 documents::read(text, before, &mut changes);
             } else if !documents::read_variables(text, before, &mut changes) {

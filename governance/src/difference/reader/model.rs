@@ -5,7 +5,7 @@ use std::fmt;
 use std::ops::Range;
 
 use crate::change_summary::{ChangeCounts, PayloadFormat};
-use crate::danger::Dangers;
+use crate::danger::{Danger, Dangers};
 use crate::visible::one_line;
 
 /// Further objects are only counted. The limit applies separately to dangerous and to other objects.
@@ -36,6 +36,9 @@ pub struct PayloadChanges {
     /// The byte ranges of secrets in the payload, unsorted.
     pub(super) secrets: Vec<Range<usize>>,
     pub(super) has_before: bool,
+    /// The objects that `counts` has as destroyed although nothing is lost: replaced revisions, and removed test pods.
+    pub(super) revisions: usize,
+    pub(super) retired: usize,
     /// The numbers of ordinary and of dangerous objects.
     pub(super) listed: [usize; 2],
 }
@@ -219,6 +222,9 @@ impl PayloadChanges {
         }
         counts.import += usize::from(object.is_imported);
         counts.moves += usize::from(object.moved_from.is_some());
+        let is_harmless = !object.dangers.contains(Danger::Destroy);
+        self.revisions += usize::from(is_harmless && object.action == ChangeAction::Replace);
+        self.retired += usize::from(is_harmless && object.action == ChangeAction::Destroy);
         let dangers = object.all_dangers();
         self.dangers |= dangers;
         let listed = &mut self.listed[usize::from(!dangers.is_empty())];

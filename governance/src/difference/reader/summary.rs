@@ -5,13 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::{is_always_safe, is_image_key, is_setting_name};
 use super::model::{ChangeAction, FieldChange, FieldRank, FieldValue, ObjectChange, PayloadChanges, PayloadLine};
-use crate::change_summary::{ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, PayloadFormat, SummaryLine};
+use crate::change_summary::{ChangeCounts, ChangeSummary, MAX_FIELDS_PER_LINE, MAX_LINES, PayloadFormat, SummaryLine};
 use crate::danger::{Dangers, Doubt};
 use crate::letters::capital;
 use crate::visible::one_line;
 
-/// Limits the size of the summary that is stored with each request.
-const MAX_LINES: usize = 50;
 const MAX_VALUE_CHARS: usize = 60;
 /// The number of characters shown before the first difference between two long values.
 const CONTEXT_CHARS: usize = 8;
@@ -48,8 +46,11 @@ impl PayloadChanges {
     fn headline(&self) -> String {
         let ChangeCounts { destroy, add, change, apply, import, moves, forget } = self.counts;
         let has_values = self.format == PayloadFormat::Values;
+        let (destroy, add) = (destroy - self.revisions - self.retired, add - self.revisions);
         let parts = [
             (destroy, t!(reader.destroys, count = destroy)),
+            (self.revisions, t!(reader.replaces_revisions, count = self.revisions)),
+            (self.retired, t!(reader.removes_tests, count = self.retired)),
             (add, t!(reader.adds, count = add)),
             (
                 change,

@@ -9,7 +9,7 @@ mod summary;
 mod toolbar;
 
 pub use card::{PayloadCard, PayloadViewer};
-pub use summary::{ChangeSummaryCard, DangerBadge, LinkedSummary};
+pub use summary::{ChangeSummaryCard, LinkedSummary, danger_badge};
 
 use leptos::prelude::*;
 

@@ -1,9 +1,10 @@
 //! The summary of a payload's changes, with its dangers first.
 
 use governance::change_summary::{ChangeSummary, PayloadFormat, SummaryLine};
-use governance::danger::{Danger, Dangers, Doubt};
+use governance::danger::{Danger, Doubt};
+use governance::difference::LineKind;
 use governance::ids::RequestId;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{PayloadView, RequestView};
 use leptos::prelude::*;
 use words::view;
 
@@ -70,12 +71,11 @@ pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
     let more = if rest.is_empty() {
         unlisted.into_any()
     } else {
-        let count = summary.more + rest.iter().map(|line| line.count).sum::<usize>();
         let warning = (dangerous > MAX_DANGER_LINES).then_some(t!(payload.more_dangerous));
         view! {
             <details>
-                <summary><Icon glyph=Glyph::ChevronRight /><span>{t!(payload.more_changes, count)} {warning}</span></summary>
-                {line_list(&rest)}
+                <summary><Icon glyph=Glyph::ChevronRight /><span>{describe_rest(&summary, &rest)} {warning}</span></summary>
+                {line_list(&rest, summary.format)}
                 {unlisted}
             </details>
         }
@@ -85,16 +85,41 @@ pub fn ChangeSummaryCard(summary: LinkedSummary) -> impl IntoView {
         <section id=id class=if summary.dangers.is_empty() { "changes" } else { "changes changes-dangerous" }>
             <h2><VisuallyHidden>{t!(payload.summary_label)}</VisuallyHidden> {summary.headline.clone()} {requests}</h2>
             {notes}
-            {line_list(&first)}
+            {line_list(&first, summary.format)}
             {more}
         </section>
     }
     .into_any()
 }
 
-fn line_list(lines: &[&SummaryLine]) -> Option<impl IntoView + use<>> {
+/// Counts the folded lines. The headline counts objects, so fields are called that.
+fn describe_rest(summary: &ChangeSummary, rest: &[&SummaryLine]) -> String {
+    let is_object = |line: &&&SummaryLine| LineKind::of(line, summary.format) == LineKind::Object;
+    let count = summary.more + rest.iter().map(|line| line.count).sum::<usize>();
+    let objects = rest.iter().filter(is_object).map(|line| line.count).sum::<usize>();
+    let fields = t!(payload.changed_fields, count = count - objects);
+    match summary.format {
+        PayloadFormat::Sql => t!(payload.more_statements, count),
+        // The lines that were left out can be about either.
+        _ if summary.is_cut() => t!(payload.more_changes, count),
+        _ if objects == 0 => fields,
+        _ if objects == count => t!(payload.more_objects, count),
+        _ => t!(payload.objects_and_fields, objects = t!(payload.more_objects, count = objects), fields),
+    }
+}
+
+/// Only what the headline counts as destroyed is labelled so.
+fn danger_label(danger: Danger, line: &SummaryLine, format: PayloadFormat) -> &'static str {
+    match (danger, LineKind::of(line, format)) {
+        (Danger::Destroy, LineKind::Stop) => t!(payload.stop),
+        (Danger::Destroy, LineKind::Fields) => t!(payload.data_risk),
+        _ => danger.title(),
+    }
+}
+
+fn line_list(lines: &[&SummaryLine], format: PayloadFormat) -> Option<impl IntoView + use<>> {
     let item = |line: &&SummaryLine| {
-        let label = |danger: Danger| view! { <span class=format!("changes-danger {}", danger_look(danger).0.class())>{danger.title()}</span> " " };
+        let label = |danger: Danger| view! { <span class=format!("changes-danger {}", danger_look(danger).0.class())>{danger_label(danger, line, format)}</span> " " };
         let labels: Vec<_> = line.dangers.iter().map(label).collect();
         // The label "Destroy" serves as the verb of "Destroy aws_s3_bucket.reports".
         let after_label = line.text.strip_prefix(Danger::Destroy.title()).and_then(|rest| rest.strip_prefix(' '));
@@ -119,16 +144,27 @@ const fn danger_look(danger: Danger) -> (Tone, Glyph) {
     }
 }
 
-/// One badge for a row in a list. It names the first danger and counts the others: "Destroy +2".
-#[component]
-pub fn DangerBadge(dangers: Dangers) -> impl IntoView {
-    dangers.first().map(|first| {
-        let (tone, icon) = danger_look(first);
-        let others: Vec<_> = dangers.iter().skip(1).map(Danger::title).collect();
-        let others = (!others.is_empty()).then(|| {
-            let (count, names) = (format!(" +{}", others.len()), format!(", {}", others.join(", ")));
-            view! { <span aria-hidden="true">{count}</span><VisuallyHidden>{names}</VisuallyHidden> }
-        });
-        view! { <Badge tone icon>{first.title()} {others}</Badge> }
-    })
+/// Renders one badge for a row in a list. It names a single danger, counts several, or else marks a doubt.
+pub fn danger_badge(payload: &PayloadView) -> Option<AnyView> {
+    let Some(first) = payload.dangers.first() else {
+        let has_doubt = matches!(payload.doubt, Some(Doubt::Unreadable | Doubt::NoBefore));
+        return has_doubt
+            .then(|| view! { <Badge icon=Glyph::CircleQuestionMark>{t!(payload.doubt)}</Badge> }.into_any());
+    };
+    let (tone, icon) = danger_look(first);
+    let (summary, kinds) = (payload.summary.as_ref(), Vec::from_iter(payload.dangers.iter().map(Danger::title)));
+    let lines =
+        Vec::from_iter(summary.iter().flat_map(|summary| &summary.lines).filter(|line| !line.dangers.is_empty()));
+    let text = match (summary, &lines[..]) {
+        (Some(summary), [only]) if kinds.len() == 1 => danger_label(first, only, summary.format).to_owned(),
+        (Some(summary), _) if summary.is_cut() && lines.len() == summary.lines.len() => {
+            t!(payload.at_least_dangers, count = lines.len())
+        }
+        (_, [_, _, ..]) => t!(payload.dangers, count = lines.len()),
+        _ if kinds.len() == 1 => first.title().to_owned(),
+        _ => t!(payload.first_of_dangers, first = first.title()),
+    };
+    let names = (lines.len() > 1 || kinds.len() > 1)
+        .then(|| view! { <VisuallyHidden>{format!(": {}", kinds.join(", "))}</VisuallyHidden> });
+    Some(view! { <Badge tone icon>{text} {names}</Badge> }.into_any())
 }

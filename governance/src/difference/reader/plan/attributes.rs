@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::super::super::language::quoted_string_end;
 use super::super::model::{PayloadChanges, PlanSign, short_name};
-use super::super::secrets::mark_all;
+use super::super::secrets::{mark_all, within};
 use super::super::tree::{Entry, MAX_DEPTH, MAX_NODES, Node, Value};
 
 /// A line without its trailing whitespace.
@@ -24,6 +24,11 @@ impl<'a> Line<'a> {
             let start = std::mem::replace(end, *end + whole.len());
             Some(Self { text: whole.trim_end(), number, start })
         })
+    }
+
+    /// Returns the line without its prefix. `part` must be a slice of it.
+    pub fn part(self, part: &'a str) -> Self {
+        Self { text: part, start: self.span_of(part).start, ..self }
     }
 
     pub fn plan_sign(self) -> Option<(usize, PlanSign)> {
@@ -145,7 +150,14 @@ pub(super) fn read_attributes<'a>(
                 continue;
             }
             let values = if value.starts_with("<<-") {
-                read_heredoc(lines, line.text.len() - split_sign(line.text.trim_start()).1.len(), line, sign, changes)
+                read_heredoc(
+                    lines,
+                    line.text.len() - split_sign(line.text.trim_start()).1.len(),
+                    line,
+                    &key,
+                    sign,
+                    changes,
+                )
             } else {
                 read_scalars(line, value, sign)
             };
@@ -229,16 +241,20 @@ fn read_heredoc<'a>(
     lines: &mut Peekable<impl Iterator<Item = Line<'a>>>,
     column: usize,
     first: Line<'a>,
+    key: &str,
     sign: &str,
     changes: &mut PayloadChanges,
 ) -> [Option<Node<'a>>; 2] {
     let (mut texts, mut span) = ([String::new(), String::new()], None::<Range<usize>>);
+    // For each line of each side, its offsets in that side and in the plan.
+    let mut offsets: [Vec<(usize, usize)>; 2] = Default::default();
     let is_text = |line: &Line<'_>| line.text.is_empty() || line.text.len() - line.text.trim_start().len() > column;
     while let Some(line) = lines.next_if(is_text) {
         let line_sign = line.text.get(column + 2..column + 3).filter(|_| sign == "~").unwrap_or(sign);
         let content = line.text.get(column + 4..).unwrap_or_default();
-        for (text, absent) in texts.iter_mut().zip(["+", "-"]) {
-            text.extend([content, "\n"].into_iter().filter(|_| line_sign != absent));
+        for side in (0..2).filter(|side| line_sign != ["+", "-"][*side]) {
+            offsets[side].push((texts[side].len(), line.start + column + 4));
+            texts[side].extend([content, "\n"]);
         }
         let plan_sign =
             [("+", PlanSign::Add), ("-", PlanSign::Remove)].into_iter().find(|(text, _)| *text == line_sign);
@@ -246,7 +262,15 @@ fn read_heredoc<'a>(
         span = Some(span.map_or(line.start, |span| span.start)..line.start + line.text.len());
     }
     let end = lines.next_if(|line| line.text.trim_start().starts_with("EOT"));
-    let [old, new] = texts.map(|text| Node::scalar(text.into(), true, span.clone().unwrap_or_default(), first.number));
+    for (text, offsets) in texts.iter().zip(&offsets) {
+        for range in within(text, key) {
+            let (in_text, in_plan) =
+                offsets[offsets.partition_point(|(start, _)| *start <= range.start).saturating_sub(1)];
+            changes.secrets.push(range.start - in_text + in_plan..range.end - in_text + in_plan);
+        }
+    }
+    let scalar_of = |text: String| Node::scalar(text.into(), true, span.clone().unwrap_or_default(), first.number);
+    let [old, new] = texts.map(|text| Node { is_heredoc: true, ..scalar_of(text) });
     let replaced = end.and_then(|line| Some(scalar(line, line.text.split_once(" -> ")?.1.trim_end_matches(','))));
     [Some(old), Some(replaced.unwrap_or(new))]
 }

@@ -2,14 +2,16 @@
 
 mod attributes;
 mod json;
+mod terragrunt;
 mod text;
 
 pub(super) use json::{is_json_plan, read_json};
 pub use text::is_text_plan;
 pub(super) use text::read_text;
 
-use super::dangers::ObjectKind;
-use super::fields::{Subject, compare_fields};
+use super::dangers::{ObjectKind, without_exposure};
+use super::documents::note_certainty;
+use super::fields::{Certainty, Subject, compare_fields};
 use super::model::{ChangeAction, ObjectChange, PayloadChanges, short_name};
 use super::tree::Node;
 
@@ -27,15 +29,20 @@ fn add_resource(
     let wrapped = manifest
         .and_then(|manifest| Some(ObjectKind::from_kubernetes(manifest.text_of("kind")?).with_manifest(manifest)));
     let kind = wrapped.unwrap_or_else(|| ObjectKind::from_terraform(resource_type));
-    object.dangers = kind.action_dangers(object.action);
+    object.dangers = kind.action_dangers(object.action, if object.action == ChangeAction::Destroy { old } else { new });
+    // The fields that force a replacement say whether it opens access.
+    if !object.forced_by.is_empty() {
+        object.dangers = without_exposure(object.dangers);
+    }
     object.forced_by.sort_unstable();
     object.forced_by.dedup();
     let subject = Subject { kind, ..Subject::default() };
-    match object.action {
+    let certainty = match object.action {
         ChangeAction::Create => compare_fields(&mut object, subject, None, new),
         ChangeAction::Update | ChangeAction::Replace => compare_fields(&mut object, subject, old, new),
-        _ => true,
+        _ => Certainty::Known,
     };
+    note_certainty(certainty, &object.name, kind.name(), None, changes);
     changes.add_object(object);
 }
 

@@ -4,7 +4,7 @@ use super::super::super::language::quoted_string_end;
 use super::super::model::{ChangeAction, ObjectChange, PayloadChanges, PlanSign, short_name};
 use super::super::secrets;
 use super::attributes::{Attributes, Line, read_attributes, split_sign};
-use super::{add_output, add_resource};
+use super::{add_output, add_resource, terragrunt};
 use crate::change_summary::{ChangeCounts, PayloadFormat};
 use crate::danger::{Danger, Dangers};
 
@@ -26,13 +26,21 @@ const MESSAGES: &[&str] = &[
     "Your configuration already matches",
     "Initializing ",
     "has been successfully initialized",
+    "has created a lock file",
     "You may now begin working with",
     "If you ever set or change modules",
     "Refreshing Terraform state in-memory",
+    "Running plan in ",
+    "To view this run in a browser",
+    "The remote workspace is configured to work",
+    "will upload the contents of the following directory",
 ];
 /// Parts of single lines that the tools print around a plan.
 const PROGRESS: &[&str] = &[
     ": Refreshing state...",
+    ": Refreshing...",
+    ": Refresh complete after",
+    ": Drift detected (",
     ": Preparing import...",
     ": Reading...",
     ": Still reading...",
@@ -49,12 +57,24 @@ const PROGRESS: &[&str] = &[
     "terraform apply \"",
     "tofu apply \"",
     "Success! The configuration is valid",
+    "Preparing the remote plan...",
+    "Waiting for the plan to start...",
+    " run(s) to finish before being queued...",
+    "Configuring remote state backend...",
 ];
+/// The starts of the lines in which HCP Terraform names its version.
+const VERSION_LINES: &[&str] = &["Terraform v", "OpenTofu v", "on linux_"];
+/// A rule and the frame of a warning, also as Windows garbles them.
+const RULES: &[&str] = &["─", "-", "╷", "╵", "ΓöÇ", "Γò╖", "Γò╡", "â”€", "â•·", "â•µ", "ÔöÇ", "ÔòÀ", "ÔòÁ"];
+const FRAMES: &[&str] = &["│", "Γöé", "â”‚", "Ôöé"];
+const REFRESH_ONLY: &str = "This is a refresh-only plan";
 
 /// Whether the text has a line that only a plan has.
 pub fn is_text_plan(text: &str) -> bool {
     text.lines().any(|line| {
+        let line = terragrunt::split_output(line).map_or(line, |(_, output)| output);
         parse_totals(line).is_some()
+            || line.starts_with(REFRESH_ONLY)
             || line.starts_with("No changes. ")
             || line.trim_end() == "Changes to Outputs:"
             || line.starts_with(['T', 'O']) && line.trim_end().ends_with(" will perform the following actions:")
@@ -64,6 +84,7 @@ pub fn is_text_plan(text: &str) -> bool {
 /// Parses a line such as "Plan: 1 to add, 0 to change, 2 to destroy."
 fn parse_totals(line: &str) -> Option<ChangeCounts> {
     let mut totals = ChangeCounts::default();
+    let line = line.split_once(" Actions: ").map_or(line, |(totals, _)| totals);
     for part in line.strip_prefix("Plan: ")?.trim_end().trim_end_matches('.').split(", ") {
         let (count, action) = part.split_once(" to ")?;
         let total = match action {
@@ -101,7 +122,26 @@ enum Message {
 
 pub fn read_text(text: &str, changes: &mut PayloadChanges) {
     changes.format = PayloadFormat::Plan;
-    let mut lines = Line::split(text).peekable();
+    if text.lines().any(|line| terragrunt::split_output(line).is_some()) {
+        return terragrunt::read(text, changes);
+    }
+    read_lines(Line::split(text), "", text, changes);
+    let first_heading = changes.signs.iter().find(|(_, sign)| **sign == PlanSign::Heading).map(|(line, _)| *line);
+    // Warnings and text that wasn't understood stay in view.
+    let has_warning = |end: &usize| text.lines().take(*end).any(|line| line.contains("Warning: "));
+    changes
+        .preamble
+        .extend(first_heading.filter(|end| changes.notes.is_empty() && !has_warning(end)).map(|line| 1..line));
+}
+
+/// Reads lines of `text` as one plan, or as several in a row. `unit` is their name in Terragrunt, or empty.
+pub(super) fn read_lines<'a>(
+    lines: impl Iterator<Item = Line<'a>>,
+    unit: &str,
+    text: &str,
+    changes: &mut PayloadChanges,
+) {
+    let (mut lines, earlier) = (lines.peekable(), std::mem::take(&mut changes.counts));
     let (mut heading, mut message) = (None::<Heading<'_>>, Message::None);
     let (mut totals, mut has_end, mut first_unknown) = (ChangeCounts::default(), false, None);
     while let Some(line) = lines.next() {
@@ -116,7 +156,7 @@ pub fn read_text(text: &str, changes: &mut PayloadChanges) {
             changes.signs.insert(heading.line, PlanSign::Heading);
             changes.signs.extend(line.plan_sign());
             let attributes = read_attributes(&mut lines, rest.ends_with('{').then_some(line.number), changes);
-            read_resource(&heading, sign, resource_type, attributes, text, changes);
+            read_resource(&heading, unit, sign, resource_type, attributes, text, changes);
         } else if line.text == "Changes to Outputs:" {
             let Attributes { old, new, .. } = read_attributes(&mut lines, None, changes).with_secrets(text, changes);
             let mut outputs: Vec<_> =
@@ -131,9 +171,13 @@ pub fn read_text(text: &str, changes: &mut PayloadChanges) {
             totals = combine(totals, counts, usize::saturating_add);
             changes.signs.insert(line.number, PlanSign::Heading);
             has_end = true;
+            if line.text.contains(" Actions: ") {
+                changes.add_note(t!(reader.plan_invokes_actions).to_owned());
+            }
         } else {
-            has_end =
-                line.text.starts_with("No changes. ") || has_end && !line.text.ends_with("the following actions:");
+            has_end = line.text.starts_with("No changes. ")
+                || line.text.starts_with(REFRESH_ONLY)
+                || has_end && !line.text.ends_with("the following actions:");
             if !skip_message(line.text, &mut message) {
                 changes.signs.extend(line.plan_sign());
                 first_unknown.get_or_insert(line.number);
@@ -142,13 +186,9 @@ pub fn read_text(text: &str, changes: &mut PayloadChanges) {
     }
     let first_unknown = first_unknown.or(heading.map(|heading| heading.line));
     first_unknown.into_iter().for_each(|line| changes.add_note(t!(reader.not_in_plan, line)));
-    let first_heading = changes.signs.iter().find(|(_, sign)| **sign == PlanSign::Heading).map(|(line, _)| *line);
-    // Warnings and text that wasn't understood stay in view.
-    let has_warning = |end: &usize| text.lines().take(*end).any(|line| line.contains("Warning: "));
-    changes
-        .preamble
-        .extend(first_heading.filter(|end| changes.notes.is_empty() && !has_warning(end)).map(|line| 1..line));
     check_totals(totals, has_end, changes);
+    let moves = earlier.moves + changes.counts.moves;
+    changes.counts = ChangeCounts { moves, ..combine(earlier, changes.counts, usize::saturating_add) };
 }
 
 fn read_comment<'a>(comment: &'a str, line: usize, heading: &mut Option<Heading<'a>>) {
@@ -175,6 +215,7 @@ fn read_comment<'a>(comment: &'a str, line: usize, heading: &mut Option<Heading<
 
 fn read_resource(
     heading: &Heading<'_>,
+    unit: &str,
     sign: &str,
     resource_type: &str,
     attributes: Attributes<'_>,
@@ -195,7 +236,8 @@ fn read_resource(
         "" if heading.moved_from.is_some() => ChangeAction::Move,
         _ => return changes.add_note(t!(reader.unreadable, line = heading.line, reason = t!(reader.unknown_action))),
     };
-    let object = ObjectChange::new(heading.address, action, changes.line(heading.line));
+    let name = if unit.is_empty() { heading.address.to_owned() } else { format!("[{unit}] {}", heading.address) };
+    let object = ObjectChange::new(&name, action, changes.line(heading.line));
     let (moved_from, is_imported) = (heading.moved_from.map(short_name), heading.is_imported);
     add_resource(
         ObjectChange { forced_by, moved_from, is_imported, ..object },
@@ -219,12 +261,15 @@ impl Attributes<'_> {
 
 /// Returns whether the line is part of a message that the tools print around a plan.
 fn skip_message(line: &str, message: &mut Message) -> bool {
-    let is_rule = line.chars().all(|character| matches!(character, '─' | '-' | '╷' | '╵'));
+    let line = line.trim_start_matches('\u{feff}');
+    let is_rule = RULES.iter().any(|rule| line.trim_start_matches(rule).is_empty());
+    let framed = FRAMES.iter().find_map(|frame| line.strip_prefix(frame));
+    let is_version = VERSION_LINES.iter().any(|start| line.starts_with(start)) && line.split(' ').count() == 2;
     // The manual's recipe appends the checksum of the binary plan.
     let is_checksum = line
         .split_once("  ")
         .is_some_and(|(hash, _)| hash.len() == 64 && hash.bytes().all(|byte| byte.is_ascii_hexdigit()));
-    if line.trim_start_matches(['│', ' ']).starts_with("Error: ") {
+    if framed.unwrap_or(line).trim_start().starts_with("Error: ") {
         return false;
     }
     *message = match *message {
@@ -237,7 +282,8 @@ fn skip_message(line: &str, message: &mut Message) -> bool {
     *message != Message::None
         || is_rule
         || is_checksum
-        || line.starts_with('│')
+        || framed.is_some()
+        || is_version
         || PROGRESS.iter().any(|part| line.contains(part))
 }
 

@@ -8,10 +8,19 @@ use super::names::{can_be_secret, is_secret_name};
 const TOKEN_PREFIXES: &[&str] =
     &["ghp_", "gho_", "ghs_", "ghu_", "github_pat_", "glpat-", "xoxb-", "xoxp-", "sk_live_"];
 const MIN_TOKEN_BYTES: usize = 12;
+/// The starts of URLs whose remaining path is all that a caller needs.
+const WEBHOOK_URLS: &[&str] = &[
+    "hooks.slack.com/services/",
+    "hooks.slack.com/workflows/",
+    "hooks.slack.com/triggers/",
+    "discord.com/api/webhooks/",
+    "discordapp.com/api/webhooks/",
+];
 
 /// Appends the ranges of the secrets in `text`, shifted by `offset`.
 pub fn find_inline(text: &str, offset: usize, found: &mut Vec<Range<usize>>) {
     let (mut start, mut is_in_private_key) = (offset, false);
+    let mut follows_secret_name = false;
     for whole in text.split_inclusive('\n') {
         let line = whole.trim_end();
         let mut add = |range: Range<usize>| found.push(start + range.start..start + range.end);
@@ -29,6 +38,44 @@ pub fn find_inline(text: &str, offset: usize, found: &mut Vec<Range<usize>>) {
         } else {
             is_in_private_key &= !line.contains("-----END");
             scan_line(line, &mut add);
+            // A part of a plan or a diff can't be parsed, but still has a `name` above its `value`.
+            match key_and_value(line) {
+                Some(("value", from)) if follows_secret_name => {
+                    read_values(line, from, "", &mut add);
+                }
+                Some(("name" | "key", from)) => {
+                    follows_secret_name = is_secret_name(line[from..].trim_matches(['"', '\'', ',']))
+                }
+                Some(("type", _)) => {}
+                _ => follows_secret_name = false,
+            }
+        }
+        start += whole.len();
+    }
+}
+
+/// Returns the key of a line such as `+ name = "a"` or `- name: a`, and the offset of its value.
+fn key_and_value(line: &str) -> Option<(&str, usize)> {
+    let rest = line.trim_start_matches([' ', '\t', '+', '-', '~', '<', '>', '"']);
+    let (key, rest) = rest.split_at(rest.find(|character: char| !character.is_ascii_lowercase())?);
+    let value = rest.trim_start_matches(['"', ' ']).strip_prefix([':', '='])?.trim_start();
+    Some((key, line.len() - value.len()))
+}
+
+/// Appends the values in the data of Kubernetes Secrets, line by line. It's for templates, which can't be parsed.
+pub fn find_in_templates(text: &str, found: &mut Vec<Range<usize>>) {
+    let (mut start, mut is_secret, mut is_data) = (0, false, false);
+    for whole in text.split_inclusive('\n') {
+        let (line, content) = (whole.trim_end(), whole.trim());
+        if line.starts_with(|first: char| first.is_ascii_alphabetic() || first == '-') {
+            is_secret = line == "kind: Secret" || is_secret && !line.starts_with("---") && !line.starts_with("kind:");
+            is_data = matches!(line, "data:" | "stringData:");
+        } else if is_secret && is_data && !content.starts_with(['{', '#']) {
+            let value = content.split_once(": ").map_or(content, |(_, value)| value.trim_start());
+            let is_hidden = !value.ends_with(':')
+                && !matches!(value, "|" | "|-" | ">" | ">-" | "[" | "{")
+                && can_be_secret("", value.trim_matches('"'), false);
+            found.extend(is_hidden.then(|| start + line.len() - value.len()..start + line.len()));
         }
         start += whole.len();
     }
@@ -45,26 +92,38 @@ fn scan_line(line: &str, add: &mut impl FnMut(Range<usize>)) {
         if word.len() >= MIN_TOKEN_BYTES && TOKEN_PREFIXES.iter().any(|prefix| word.starts_with(prefix)) {
             add(start..at);
         } else if line[at..].starts_with("://") {
-            url_password(line, at + 3).into_iter().for_each(&mut *add);
+            url_password(line, at + 3).or_else(|| webhook_path(line, at + 3)).into_iter().for_each(&mut *add);
         } else if is_mysql && word.starts_with("-p") && word.len() > 2 {
             add(start + 2..at);
         } else if let Some(password) = password_after_user(line, at, previous) {
             at = password.end;
             add(password);
-        } else if let Some(mut from) = value_start(line, start..at, previous, start <= first_word) {
-            // A plan shows the old and the new value.
-            loop {
-                let (range, is_secret) = read_value(line, from, word);
-                at = range.end.max(at);
-                is_secret.then(|| add(range));
-                if !line[at..].starts_with(" -> ") {
-                    break;
-                }
-                from = at + " -> ".len();
-            }
+        } else if let Some(from) = value_start(line, start..at, previous, start <= first_word) {
+            at = read_values(line, from, word, add).max(at);
         }
         previous = word;
     }
+}
+
+/// Adds the value at `from` if it's a secret, and returns its end. A plan shows the old and the new value.
+fn read_values(line: &str, mut from: usize, name: &str, add: &mut impl FnMut(Range<usize>)) -> usize {
+    loop {
+        let (range, is_secret) = read_value(line, from, name);
+        let end = range.end;
+        is_secret.then(|| add(range));
+        if !line[end..].starts_with(" -> ") {
+            return end;
+        }
+        from = end + " -> ".len();
+    }
+}
+
+/// Finds the secret part of a webhook's URL. `start` is the offset after `://`.
+fn webhook_path(line: &str, start: usize) -> Option<Range<usize>> {
+    let path = WEBHOOK_URLS.iter().find_map(|url| line[start..].strip_prefix(url))?;
+    let length = path.find(|character: char| !character.is_ascii_alphanumeric() && !"/_-".contains(character));
+    Some(line.len() - path.len()..line.len() - path.len() + length.unwrap_or(path.len()))
+        .filter(|range| !range.is_empty())
 }
 
 /// Returns the offset of the value that follows `word`, if the word introduces a secret.
@@ -76,6 +135,13 @@ fn value_start(line: &str, word: Range<usize>, previous: &str, is_first_word: bo
     let rest = unquoted.trim_start_matches(' ');
     let is_sql_keyword = is("password") || is("by") && previous.eq_ignore_ascii_case("identified");
     if after.starts_with(" '") && is_sql_keyword {
+        return Some(word.end + 1);
+    }
+    if after.starts_with(' ') && (is("requirepass") || is("masterauth")) && !rest.starts_with('=') {
+        return Some(offset_of(after));
+    }
+    let is_signature = is("sig") || is("signature") || is("x-amz-signature") || is("x-goog-signature");
+    if is_signature && after.starts_with('=') && before.ends_with(['?', '&', ';']) {
         return Some(word.end + 1);
     }
     let is_scheme = is("bearer") || is("basic") || is("token");

@@ -3,6 +3,7 @@
 
 mod inline;
 mod names;
+mod nested;
 
 use std::ops::Range;
 
@@ -11,9 +12,10 @@ use base64::engine::general_purpose::STANDARD;
 
 use super::tree::{Entry, Node, Value, position};
 use super::yaml;
-pub(super) use inline::find_inline;
+pub(super) use inline::{find_in_templates, find_inline};
 pub(super) use names::is_secret_name;
-use names::{can_be_secret, is_flag, is_placeholder};
+use names::{can_be_secret, describes_secret, is_flag, is_placeholder};
+pub(super) use nested::within;
 
 /// The text that replaces a secret of any length.
 pub const SECRET_MASK: &str = "••••••••";
@@ -54,14 +56,16 @@ fn mark_node(node: &mut Node<'_>, key: &str, has_secret_name: bool) {
                     is_option && item.text().is_some_and(|text| !text.contains(['=', ' ']) && is_secret_name(text));
             }
         }
-        Value::Map(entries) => mark_entries(entries, has_secret_name),
+        Value::Map(entries) => mark_entries(entries, key, has_secret_name),
     }
 }
 
-fn mark_entries(entries: &mut [Entry<'_>], has_secret_name: bool) {
+fn mark_entries(entries: &mut [Entry<'_>], parent: &str, has_secret_name: bool) {
     let text_of = |key: &str| position(entries, key).and_then(|index| entries[index].1.text());
     let is_kubernetes_secret = text_of("kind") == Some("Secret");
-    let is_sensitive = text_of("sensitive") == Some("true");
+    let is_sensitive = ["sensitive", "NoEcho"]
+        .into_iter()
+        .any(|key| text_of(key).is_some_and(|flag| flag.eq_ignore_ascii_case("true")));
     let has_secret_value = has_secret_name || NAME_KEYS.iter().any(|key| text_of(key).is_some_and(is_secret_name));
     for (values, marks) in SENSITIVITY_MARKS {
         if let (Some(values), Some(marks)) = (position(entries, values), position(entries, marks))
@@ -74,11 +78,22 @@ fn mark_entries(entries: &mut [Entry<'_>], has_secret_name: bool) {
         let is_value = VALUE_KEYS.contains(&&**key);
         if is_kubernetes_secret {
             mark_secret_entry(key, child);
-        } else if is_sensitive && is_value {
+        } else if is_sensitive && (is_value || key == "Default") {
             mark_all(child);
+        } else if parent == "secretGenerator" && key == "literals" {
+            child.for_each_mut(&mut mark_literal);
         }
-        mark_node(child, key, is_value && has_secret_value || is_secret_name(key));
+        let is_entry = parent.eq_ignore_ascii_case("secrets") && child.text().is_some() && !describes_secret(key);
+        mark_node(child, key, is_value && has_secret_value || is_entry || key == "auth" || is_secret_name(key));
     }
+}
+
+/// Marks the value in `NAME=value`. The name stays visible.
+fn mark_literal(node: &mut Node<'_>) {
+    let Some((name, _)) = node.text().and_then(|text| text.split_once('=')) else { return };
+    let is_plain = node.text().is_some_and(|text| text.len() == node.span.len());
+    node.span.start += if is_plain { name.len() + 1 } else { 0 };
+    node.is_secret = true;
 }
 
 /// Marks the secret parts of a top-level entry of a Kubernetes Secret. The entry can be a block of a fragment.
@@ -138,17 +153,31 @@ fn holds_only_secrets(text: &str) -> bool {
     }
 }
 
-/// Appends the ranges of the marked values in `text`, line by line. Flags and placeholders stay visible.
+/// Appends the ranges of the marked values in `text`, and of the secrets within its other strings, line by line. Flags and
+/// placeholders stay visible.
 pub(super) fn collect(tree: &Node<'_>, text: &str, found: &mut Vec<Range<usize>>) {
-    tree.for_each(&mut |node| {
-        if !node.is_secret || node.text().is_none_or(|value| is_flag(value) || is_placeholder(value)) {
-            return;
+    collect_within(tree, text, nested::MAX_NESTING, found);
+}
+
+fn collect_within(tree: &Node<'_>, text: &str, depth: usize, found: &mut Vec<Range<usize>>) {
+    let mut open = vec![("", tree)];
+    while let Some((key, node)) = open.pop() {
+        open.extend(node.items().iter().map(|item| (key, item)));
+        open.extend(node.entries().iter().map(|(key, child)| (&**key, child)));
+        let Some(value) = node.text().filter(|value| !is_flag(value) && !is_placeholder(value)) else { continue };
+        let (mut start, written) = (node.span.start, text.get(node.span.clone()).unwrap_or_default());
+        if !node.is_secret {
+            let inner = if node.is_heredoc { Vec::new() } else { nested::within_depth(value, key, depth) };
+            // If a secret can't be located, the whole string is hidden.
+            if let Some(located) = if inner.is_empty() { Some(inner) } else { nested::locate(value, written, inner) } {
+                found.extend(located.into_iter().map(|range| start + range.start..start + range.end));
+                continue;
+            }
         }
-        let mut start = node.span.start;
-        for line in text.get(node.span.clone()).unwrap_or_default().split_inclusive('\n') {
+        for line in written.split_inclusive('\n') {
             let from = start + line.len() - line.trim_start().len();
             found.extend(Some(from..from + line.trim().len()).filter(|range| !range.is_empty()));
             start += line.len();
         }
-    });
+    }
 }

@@ -1,9 +1,16 @@
 //! Decides from a name and a value whether the value is a secret.
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+
 use super::super::harmless::{is_listed, split_words};
 use super::super::tree::COMPUTED;
 
 const MAX_NAME_BYTES: usize = 128;
+/// A longer value without digits is more likely a password than the name of a choice.
+const MAX_CHOICE_BYTES: usize = 31;
+const METHODS_WITH_DIGITS: &[&str] =
+    &["oauth2", "oauth2-proxy", "md5", "x509", "scram-sha-1", "scram-sha-256", "scram-sha-512"];
 
 /// A word that ends like this names a secret, as in `PGPASSWORD`.
 const SECRET_ENDINGS: &[&str] = &[
@@ -22,6 +29,8 @@ const SECRET_ENDINGS: &[&str] = &[
     "masterkey",
     "authorization",
     "dockerconfigjson",
+    "requirepass",
+    "masterauth",
 ];
 /// A name that ends in one of these words describes a secret, and doesn't hold it: `passwordLength`, `token.sh`.
 const DESCRIPTIONS: &[&str] = &[
@@ -43,6 +52,23 @@ const DESCRIPTIONS: &[&str] = &[
     "ttl",
     "type",
     "policy",
+    "policies",
+    "permission",
+    "permissions",
+    "roles",
+    "scope",
+    "scopes",
+    "verbs",
+    "accessor",
+    "accessors",
+    "admins",
+    "administrators",
+    "readers",
+    "writers",
+    "principals",
+    "members",
+    "method",
+    "methods",
     "mode",
     "enabled",
     "expiry",
@@ -89,7 +115,6 @@ const PUBLIC_KEYS: &[&str] = &[
     "public",
     "cache",
     "label",
-    "routing",
     "idempotency",
     "object",
     "unique",
@@ -135,6 +160,18 @@ pub fn is_secret_name(name: &str) -> bool {
     is_secret && !is_listed(DESCRIPTIONS, last) && !is_listed(NON_SECRET_STARTS, first.unwrap_or_default())
 }
 
+/// Whether a key in a map of secrets says something about them, such as `name` or `create`, and doesn't hold one.
+pub(super) fn describes_secret(key: &str) -> bool {
+    let is_setting =
+        is_listed(&["create", "key", "source", "target", "kind", "external", "valueFrom", "namespace"], key);
+    let (first, last) = (split_words(key).next().unwrap_or_default(), split_words(key).last().unwrap_or_default());
+    is_setting
+        || is_listed(&["read", "write", "get", "list", "update", "delete", "manage", "allow", "deny"], key)
+        || is_listed(&["role", "access", "action", "actions"], key)
+        || is_listed(NON_SECRET_STARTS, first)
+        || is_listed(DESCRIPTIONS, last) && !is_listed(&["url", "uri"], last)
+}
+
 /// Whether the value of a secret name is a secret, and not a flag, a placeholder or a reference.
 pub(super) fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
     let is_enclosed = |start: &str, end: &str| value.starts_with(start) && value.ends_with(end);
@@ -151,7 +188,24 @@ pub(super) fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
     // `secret: payments-admin` usually selects a stored secret, and the approver must see which.
     let is_name_of_secret =
         name == "secret" && value.contains('-') && value.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
-    !(is_flag(value) || is_placeholder(value) || is_reference || is_name_of_secret)
+    !(is_flag(value) || is_placeholder(value) || is_reference || is_name_of_secret || is_choice(name, value))
+}
+
+/// Whether the value chooses a method, a permission or a queue, as in `authorization = "AWS_IAM"`.
+fn is_choice(name: &str, value: &str) -> bool {
+    let is_words = value.len() <= MAX_CHOICE_BYTES
+        && value.bytes().all(|byte| byte.is_ascii_alphabetic() || b"_-,.*#".contains(&byte));
+    let is = |word: &str, words: &[&str]| is_listed(words, word);
+    match Vec::from_iter(split_words(name).filter(|word| !"_-.".contains(word)).take(3))[..] {
+        [only] if is(only, &["auth", "authorization"]) => {
+            // Docker keeps `user:password` under `auth`, in Base64.
+            let is_login = |bytes: Vec<u8>| bytes.contains(&b':') && bytes.iter().all(u8::is_ascii_graphic);
+            is_words && !STANDARD.decode(value).is_ok_and(is_login) || is(value, METHODS_WITH_DIGITS)
+        }
+        [first, ..] if is(first, &["routing"]) => is_words,
+        [_, last] => is_words && is(last, &["role", "access", "action", "actions"]),
+        _ => false,
+    }
 }
 
 pub(super) fn is_flag(value: &str) -> bool {

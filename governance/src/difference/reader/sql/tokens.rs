@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use sqlparser::dialect::Dialect;
+use sqlparser::dialect::{MsSqlDialect, MySqlDialect, PostgreSqlDialect, SQLiteDialect};
 use sqlparser::tokenizer::{Location, Token as ParsedToken, Tokenizer, Whitespace};
 
 use super::super::harmless::is_listed;
@@ -11,6 +11,35 @@ use super::super::harmless::is_listed;
 const CHUNK_BYTES: usize = 16 * 1024;
 /// Limits the length of a line, a string or a comment.
 const MAX_CHUNK_BYTES: usize = 1024 * 1024;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Dialect {
+    PostgreSql,
+    MySql,
+    SqlServer,
+    Sqlite,
+}
+
+impl Dialect {
+    pub fn grammar(self) -> &'static dyn sqlparser::dialect::Dialect {
+        match self {
+            Self::PostgreSql => &PostgreSqlDialect {},
+            Self::MySql => &MySqlDialect {},
+            Self::SqlServer => &MsSqlDialect {},
+            Self::Sqlite => &SQLiteDialect {},
+        }
+    }
+
+    /// Whether this dialect could find other comments or strings in the text than PostgreSQL does.
+    pub fn splits_differently(self, text: &str) -> bool {
+        let has_tight_comment = || text.split("--").skip(1).any(|rest| rest.starts_with(|next: char| next > '-'));
+        match self {
+            Self::PostgreSql | Self::Sqlite => false,
+            Self::MySql => text.contains(['`', '#', '\\', '$']) || text.contains("/*") || has_tight_comment(),
+            Self::SqlServer => text.contains(['[', '\\']),
+        }
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TokenKind {
@@ -32,11 +61,23 @@ pub(super) struct Token<'a> {
     pub text: &'a str,
     pub start: usize,
     pub line: usize,
+    pub parsed: ParsedToken,
 }
 
-impl Token<'_> {
+impl<'a> Token<'a> {
     pub fn span(&self) -> Range<usize> {
         self.start..self.start + self.text.len()
+    }
+
+    /// Returns the text of a string or a name without its quotes, and the offset at which that starts.
+    pub fn content(&self) -> (&'a str, usize) {
+        let (start, end) = match self.kind {
+            TokenKind::Body => [self.text.get(1..).and_then(|rest| rest.find('$')).map_or(0, |at| at + 2); 2].into(),
+            TokenKind::String => (self.text.find(['\'', '"']).map_or(0, |at| at + 1), 1),
+            TokenKind::QuotedName => (1, 1),
+            _ => (0, 0),
+        };
+        (self.text.get(start..self.text.len().saturating_sub(end)).unwrap_or_default(), self.start + start)
     }
 
     /// Whether the token is one of these keywords or symbols, in any case.
@@ -46,11 +87,7 @@ impl Token<'_> {
 }
 
 /// Calls `visit` with each token. On an error, returns the line from which the text is unreadable.
-pub(super) fn tokenize<'a>(
-    text: &'a str,
-    dialect: &dyn Dialect,
-    mut visit: impl FnMut(Token<'a>),
-) -> Result<(), usize> {
+pub(super) fn tokenize<'a>(text: &'a str, dialect: Dialect, mut visit: impl FnMut(Token<'a>)) -> Result<(), usize> {
     let (mut start, mut lines_above, mut size) = (0, 0, CHUNK_BYTES);
     let mut parsed = Vec::new();
     while start < text.len() {
@@ -61,7 +98,8 @@ pub(super) fn tokenize<'a>(
             return Err(lines_above + 1);
         }
         parsed.clear();
-        let result = Tokenizer::new(dialect, chunk).with_unescape(false).tokenize_with_location_into_buf(&mut parsed);
+        let result =
+            Tokenizer::new(dialect.grammar(), chunk).with_unescape(false).tokenize_with_location_into_buf(&mut parsed);
         // Rows after `COPY` aren't tokens, so a chunk can't end between the statement and the end of its rows.
         let is_cut = result.is_err()
             || parsed.iter().any(|token| matches!(token.token, ParsedToken::CopyData { terminated: false, .. }));
@@ -71,7 +109,7 @@ pub(super) fn tokenize<'a>(
         }
         let mut cursor = Cursor { text: chunk, offset: 0, location: Location::new(1, 1) };
         let mut line = lines_above + 1;
-        for token in &parsed {
+        for token in parsed.drain(..) {
             let Some(kind) = kind_of(&token.token) else { continue };
             let range = cursor.advance(token.span.start)..cursor.advance(token.span.end);
             line = lines_above + token.span.start.line as usize;
@@ -83,7 +121,7 @@ pub(super) fn tokenize<'a>(
                 }
                 _ => &chunk[range.clone()],
             };
-            visit(Token { kind, text, start: start + range.start, line });
+            visit(Token { kind, text, start: start + range.start, line, parsed: token.token });
         }
         if is_cut {
             return Err(line);

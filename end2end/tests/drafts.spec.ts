@@ -29,6 +29,7 @@ test("a draft stays with its request until it's sent or its author logs out, and
   const comment = field(bo, "Comment");
 
   await visit(bo, `/approvals/${first.id}`);
+  await expect(main(bo)).not.toContainText("<button", { useInnerText: true });
   await comment.fill("Half a thought");
   await bo.getByRole("link", { name: "Side by side" }).click();
   await expect(bo).toHaveURL(/\?/);

@@ -131,7 +131,8 @@ impl ChangeSummary {
         let (shown, hidden) = self.split_lines(max_lines);
         let is_harmless = |line: &&SummaryLine| line.dangers.is_empty();
         let fits = |line: &&SummaryLine| {
-            is_harmless(line) || (line.count <= MAX_FIELDS_PER_LINE && line.to_text().chars().count() <= max_chars)
+            is_harmless(line)
+                || (line.count <= MAX_FIELDS_PER_LINE && line.to_text_in(self.format).chars().count() <= max_chars)
         };
         // Dangerous lines come first, so the changes after a harmless line are harmless.
         let omits_only_harmless =
@@ -153,7 +154,7 @@ impl ChangeSummary {
         // A count of values adds nothing to the list of them.
         let headline = (format != PayloadFormat::Values || lines.is_empty()).then_some(headline);
         let more = (more > 0 && !lines.is_empty()).then(|| t!(payloads.and_more, count = more));
-        let lines = lines.iter().map(SummaryLine::to_text);
+        let lines = lines.iter().map(|line| line.to_text_in(format));
         headline.into_iter().chain(lines).chain(more).chain(notes.into_iter().next()).collect()
     }
 }
@@ -165,5 +166,22 @@ impl SummaryLine {
             return self.text.clone();
         }
         format!("[{}] {}", self.dangers.words().join(", "), self.text)
+    }
+
+    /// Like [`Self::to_text`], below a headline, which counts as destroyed only what the text marks `[destroy]`.
+    fn to_text_in(&self, format: PayloadFormat) -> String {
+        let is_risk = self.dangers.contains(Danger::Destroy) && self.fields(format).is_some();
+        if is_risk { self.to_text().replacen("destroy", t!(payloads.destroy_risk), 1) } else { self.to_text() }
+    }
+
+    /// Returns the part that lists changed fields. `None` if the line is about a whole object or a statement.
+    pub(crate) fn fields(&self, format: PayloadFormat) -> Option<&str> {
+        let removals = [t!(reader.destroy, name = ""), t!(reader.remove, name = ""), t!(reader.replace, name = "")];
+        match format {
+            PayloadFormat::Values => Some(&self.text),
+            PayloadFormat::Sql => None,
+            _ if removals.iter().any(|verb| self.text.starts_with(verb)) => None,
+            _ => self.text.split_once(": ").map(|(_, fields)| fields),
+        }
     }
 }

@@ -15,7 +15,8 @@ fn every_change_is_a_readable_payload_without_hashes() {
         let (payload, summary) = (proposal.payload(), proposal.summary());
         assert!(!format!("{payload:?}").contains("hidden:"), "{name}");
         assert!(!summary.lines.is_empty() || summary.headline == change.title(), "{name}");
-        let is_opaque = summary.notes.iter().any(|note| note.contains("a command, a token or a sync"));
+        let reasons = ["a command, a token or a sync", "depends on what Argo CD deploys", "An operator decides"];
+        let is_opaque = summary.notes.iter().any(|note| reasons.iter().any(|reason| note.contains(reason)));
         assert!(is_opaque || summary.doubt != Some(Doubt::Unreadable), "{name}: {:?}", summary.notes);
     }
 }

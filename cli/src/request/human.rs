@@ -127,6 +127,9 @@ pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<(
     if !request.payload.dangers.is_empty() {
         writeln!(out, "  {RED}[{}]{RED:#}", request.payload.dangers.words().join(", "))?;
     }
+    if request.payload.is_unclear() {
+        writeln!(out, "  {YELLOW}[{}]{YELLOW:#}", t!(requests.unclear))?;
+    }
     print_superseded(request, out)?;
     let mut unsatisfied =
         request.policies.iter().filter(|policy| request.state == StateName::Pending && !policy.satisfied);

@@ -16,13 +16,7 @@ pub enum LineKind {
 
 impl LineKind {
     pub fn of(line: &SummaryLine, format: PayloadFormat) -> Self {
-        let removals = [t!(reader.destroy, name = ""), t!(reader.remove, name = ""), t!(reader.replace, name = "")];
-        let is_removal = removals.iter().any(|verb| line.text.starts_with(verb));
-        let fields = match line.text.split_once(": ") {
-            _ if format == PayloadFormat::Values => &line.text,
-            Some((_, fields)) if format != PayloadFormat::Sql && !is_removal => fields,
-            _ => return Self::Object,
-        };
+        let Some(fields) = line.fields(format) else { return Self::Object };
         let names_size = |field: &str| field.split([' ', '.', ':']).any(is_size);
         let is_more = |field: &str| field.split(' ').nth(1).is_some_and(|count| count.parse::<usize>().is_ok());
         let mut named =

@@ -6,6 +6,7 @@ use super::{
     UpcomingView, Viewer,
 };
 use crate::Timestamp;
+use crate::danger::{Danger, Doubt};
 use crate::evaluation::{ApproverSuggestion, evaluate};
 use crate::facts::Facts;
 use crate::ids::MemberId;
@@ -250,6 +251,13 @@ impl NudgeView {
             }
             Err(refusal) => Self { can: false, reason: self.reason.or_else(|| Some(refusal.to_string())), ..self },
         }
+    }
+}
+
+impl PayloadView {
+    /// Whether lists mark the payload, because it could destroy something although no such change was found.
+    pub fn is_unclear(&self) -> bool {
+        matches!(self.doubt, Some(Doubt::Unreadable | Doubt::NoBefore)) && !self.dangers.contains(Danger::Destroy)
     }
 }
 

@@ -61,5 +61,5 @@ fn secrets_notice(options: &ViewerOptions) -> impl IntoView + use<> {
     let mut toggled = options.clone();
     toggled.reveal_secrets = !options.reveal_secrets;
     let href = toggled.href();
-    view! { <p class="reader-note"><Icon glyph=Glyph::Lock /> {status} " " {super::viewer_link(href, "link", link_text, false)}</p> }
+    view! { <p class="reader-note"><Icon glyph=Glyph::Lock /><span class="min-w-0 flex-1">{status} " " {super::viewer_link(href, "link", link_text, false)}</span></p> }
 }

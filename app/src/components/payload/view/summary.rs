@@ -144,13 +144,11 @@ const fn danger_look(danger: Danger) -> (Tone, Glyph) {
     }
 }
 
-/// Renders one badge for a row in a list. It names a single danger, counts several, or else marks a doubt.
+/// Renders the badges of a row in a list. One names a single danger or counts several, and one marks a doubt.
 pub fn danger_badge(payload: &PayloadView) -> Option<AnyView> {
-    let Some(first) = payload.dangers.first() else {
-        let has_doubt = matches!(payload.doubt, Some(Doubt::Unreadable | Doubt::NoBefore));
-        return has_doubt
-            .then(|| view! { <Badge icon=Glyph::CircleQuestionMark>{t!(payload.doubt)}</Badge> }.into_any());
-    };
+    let doubt = (payload.is_unclear())
+        .then(|| view! { <Badge icon=Glyph::CircleQuestionMark>{t!(payload.doubt)}</Badge> }.into_any());
+    let Some(first) = payload.dangers.first() else { return doubt };
     let (tone, icon) = danger_look(first);
     let (summary, kinds) = (payload.summary.as_ref(), Vec::from_iter(payload.dangers.iter().map(Danger::title)));
     let lines =
@@ -166,5 +164,5 @@ pub fn danger_badge(payload: &PayloadView) -> Option<AnyView> {
     };
     let names = (lines.len() > 1 || kinds.len() > 1)
         .then(|| view! { <VisuallyHidden>{format!(": {}", kinds.join(", "))}</VisuallyHidden> });
-    Some(view! { <Badge tone icon>{text} {names}</Badge> }.into_any())
+    Some(view! { <Badge tone icon>{text} {names}</Badge> {doubt} }.into_any())
 }

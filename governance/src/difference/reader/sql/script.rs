@@ -76,7 +76,7 @@ impl ReadStatement {
     pub fn add_to(self, changes: &mut PayloadChanges) {
         let Self { line, name, effect, .. } = self;
         if let Some(reason) = effect.doubt {
-            changes.add_note(t!(reader.unreadable, line, reason));
+            changes.add_note(t!(reader.unknown_effect, line, reason));
         }
         let action = match effect.action {
             _ if effect.dangers.contains(Danger::Destroy) => ChangeAction::Destroy,
@@ -174,7 +174,7 @@ impl ScriptReader {
     fn add_doubt(&mut self, line: usize, reason: &'static str) {
         match &mut self.definition {
             Some(definition) => definition.is_harmless = false,
-            None => self.reading.changes.add_note(t!(reader.unreadable, line, reason)),
+            None => self.reading.changes.add_note(t!(reader.unknown_effect, line, reason)),
         }
     }
 

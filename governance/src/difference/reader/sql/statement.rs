@@ -289,7 +289,8 @@ impl Statement<'_, '_> {
         for (index, token) in self.0.iter().enumerate().skip(start) {
             let is_name = matches!(token.kind, TokenKind::Word | TokenKind::QuotedName) || token.is(&[".", ",", "*"]);
             let follows = |words: &[&str]| index > start && self.is_at(Some(index - 1), words);
-            let is_value = follows(&["set", "values", "where", "as", "select", "password", "identified", "is"])
+            let is_value = follows(&["set", "values", "where", "as", "password", "identified", "is"])
+                || follows(&["select"]) && !self.is_at(Some(0), &["grant", "revoke", "deny"])
                 || follows(&["default"]) && !token.is(&["privileges"]);
             let is_attached = name.is_empty() || name.ends_with('.') || token.is(&[".", ","]);
             words += usize::from(!is_attached || name.is_empty());

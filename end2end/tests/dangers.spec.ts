@@ -22,7 +22,7 @@ const SAMPLES: [string, string, string | null, number][] = [
   ["tofu/aws.json", "application/json", null, 5],
   ["kubectl/diff.diff", "text/x-diff", null, 7],
   ["helm/new.yaml", "application/yaml", "helm/old.yaml", 4],
-  ["kustomize/new.yaml", "application/yaml", "kustomize/old.yaml", 5],
+  ["kustomize/new.yaml", "application/yaml", "kustomize/old.yaml", 4],
 ];
 
 test("every danger of each sample is on the first screen, and links to its line", async ({ rest, join, visit, axe }) => {

@@ -68,7 +68,8 @@ pub fn ReviewForm(
                 {name}
                 {step_up.map(|available| view! { <StepUp available only="approve" form=form.clone() /> })}
                 <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
-                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=text />
+                    // The second label, below, would otherwise repeat the name.
+                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=text attr:aria-label=t!(decision.comment_label) />
                 </Field>
                 <div class="review-buttons">
                     <ApproveButton request context />

@@ -228,10 +228,11 @@ pub(super) fn field_effect(
         }
     }
     let is_empty_list = values.new.is_some() && !values.is_present();
+    let narrows_range = key.normalized == "cidr" && is_within(values.new, values.old);
     let opens_policy = kind.name.ends_with("NetworkPolicy")
         && !scope.is_metadata
         && !scope.is_removed_rule
-        && !(key.normalized == "cidr" && is_within(values.new, values.old))
+        && !narrows_range
         && match is_update {
             true => !(is_empty_list && values.old.is_none() && matches!(key.normalized, "ingress" | "egress")),
             false => scope.is_traffic_rule && !is_empty_list,

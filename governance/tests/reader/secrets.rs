@@ -107,6 +107,7 @@ fn the_page_hides_what_the_summary_calls_a_secret() {
         (YAML, "url: https://hooks.slack.com/services/@\nb: https://a.example/b?sv=1&sig=@&c=d\n".to_owned()),
         (YAML, "routing_key: @\nauths: {a: {auth: @}}\nconf: requirepass @\n".to_owned()),
         (YAML, "JWT_SECRET_ACCESS: @\nGITHUB_TOKEN_ACTIONS: @\nsecret_role: @\n".to_owned()),
+        (YAML, "secrets: {access: @, read: @}\n".to_owned()),
         (YAML, "secrets: {create: true, name: a, smtp: @}\n".to_owned()),
         (YAML, "secretGenerator:\n- name: a\n  literals:\n  - USER=@\n".to_owned()),
         (YAML, "Parameters: {A: {NoEcho: true, Default: @}}\n".to_owned()),

@@ -83,7 +83,8 @@ fn mark_entries(entries: &mut [Entry<'_>], parent: &str, has_secret_name: bool) 
         } else if parent == "secretGenerator" && key == "literals" {
             child.for_each_mut(&mut mark_literal);
         }
-        let is_entry = parent.eq_ignore_ascii_case("secrets") && child.text().is_some() && !describes_secret(key);
+        let is_entry =
+            parent.eq_ignore_ascii_case("secrets") && child.text().is_some_and(|text| !describes_secret(key, text));
         mark_node(child, key, is_value && has_secret_value || is_entry || key == "auth" || is_secret_name(key));
     }
 }

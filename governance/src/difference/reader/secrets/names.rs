@@ -9,6 +9,12 @@ use super::super::tree::COMPUTED;
 const MAX_NAME_BYTES: usize = 128;
 /// A longer value without digits is more likely a password than the name of a choice.
 const MAX_CHOICE_BYTES: usize = 31;
+const MAX_WORDS_IN_CHOICE: usize = 3;
+/// Under such a name, a few words say who can use a secret. Any other value is one.
+const PERMISSIONS: &[&str] = &[
+    "role", "access", "action", "actions", "read", "write", "get", "list", "update", "delete", "manage", "allow",
+    "deny",
+];
 const METHODS_WITH_DIGITS: &[&str] =
     &["oauth2", "oauth2-proxy", "md5", "x509", "scram-sha-1", "scram-sha-256", "scram-sha-512"];
 
@@ -161,13 +167,12 @@ pub fn is_secret_name(name: &str) -> bool {
 }
 
 /// Whether a key in a map of secrets says something about them, such as `name` or `create`, and doesn't hold one.
-pub(super) fn describes_secret(key: &str) -> bool {
+pub(super) fn describes_secret(key: &str, value: &str) -> bool {
     let is_setting =
         is_listed(&["create", "key", "source", "target", "kind", "external", "valueFrom", "namespace"], key);
     let (first, last) = (split_words(key).next().unwrap_or_default(), split_words(key).last().unwrap_or_default());
     is_setting
-        || is_listed(&["read", "write", "get", "list", "update", "delete", "manage", "allow", "deny"], key)
-        || is_listed(&["role", "access", "action", "actions"], key)
+        || is_listed(PERMISSIONS, key) && is_words(value)
         || is_listed(NON_SECRET_STARTS, first)
         || is_listed(DESCRIPTIONS, last) && !is_listed(&["url", "uri"], last)
 }
@@ -191,19 +196,24 @@ pub(super) fn can_be_secret(name: &str, value: &str, is_quoted: bool) -> bool {
     !(is_flag(value) || is_placeholder(value) || is_reference || is_name_of_secret || is_choice(name, value))
 }
 
+/// Whether the value is a few words, such as `AlwaysAllow` or `orders.created`, and not random letters.
+fn is_words(value: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphabetic() || b"_-,.*#".contains(&byte);
+    let is_short = |part: &str| split_words(part).count() <= MAX_WORDS_IN_CHOICE;
+    value.len() <= MAX_CHOICE_BYTES && value.bytes().all(is_plain) && value.split(['_', '-', ',', '.']).all(is_short)
+}
+
 /// Whether the value chooses a method, a permission or a queue, as in `authorization = "AWS_IAM"`.
 fn is_choice(name: &str, value: &str) -> bool {
-    let is_words = value.len() <= MAX_CHOICE_BYTES
-        && value.bytes().all(|byte| byte.is_ascii_alphabetic() || b"_-,.*#".contains(&byte));
     let is = |word: &str, words: &[&str]| is_listed(words, word);
     match Vec::from_iter(split_words(name).filter(|word| !"_-.".contains(word)).take(3))[..] {
         [only] if is(only, &["auth", "authorization"]) => {
             // Docker keeps `user:password` under `auth`, in Base64.
             let is_login = |bytes: Vec<u8>| bytes.contains(&b':') && bytes.iter().all(u8::is_ascii_graphic);
-            is_words && !STANDARD.decode(value).is_ok_and(is_login) || is(value, METHODS_WITH_DIGITS)
+            is_words(value) && !STANDARD.decode(value).is_ok_and(is_login) || is(value, METHODS_WITH_DIGITS)
         }
-        [first, ..] if is(first, &["routing"]) => is_words,
-        [_, last] => is_words && is(last, &["role", "access", "action", "actions"]),
+        [first, ..] if is(first, &["routing"]) => is_words(value),
+        [_, last] => is_words(value) && is(last, PERMISSIONS),
         _ => false,
     }
 }

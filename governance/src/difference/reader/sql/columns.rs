@@ -9,6 +9,7 @@ const MAX_COLUMNS: usize = 50_000;
 /// Without the old type, a shorter text or a number with fewer digits counts as narrowing.
 const MIN_WIDE_TEXT: u64 = 100;
 const MIN_WIDE_DIGITS: u64 = 19;
+const MYSQL_LONG_TEXT: u64 = 1 << 32;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Narrowing {
@@ -52,7 +53,7 @@ impl Width {
             "tinytext" | "tinyblob" => Self::Text { length: 255 },
             "text" | "blob" => Self::Text { length: 65_535 },
             "mediumtext" | "mediumblob" => Self::Text { length: 1 << 24 },
-            "longtext" | "longblob" => Self::Text { length: 1 << 32 },
+            "longtext" | "longblob" => Self::Text { length: MYSQL_LONG_TEXT },
             "ntext" | "citext" | "json" | "jsonb" | "bytea" => Self::Text { length: u64::MAX },
             "bool" | "boolean" | "bit" => integer(1),
             "tinyint" => integer(3),
@@ -126,12 +127,12 @@ impl Columns {
 
     pub fn retype(&mut self, table: &str, column: &Ident, to: &DataType, has_default_size: bool) -> Narrowing {
         let old = self.widths.get(&(table.to_owned(), column.value.to_lowercase()));
-        let (narrowing, line) = (
-            Width::of(to, has_default_size).narrowing_from(old.map(|(width, _)| width)),
-            old.map_or(1, |(_, line)| *line),
-        );
+        let new = Width::of(to, has_default_size);
+        let (narrowing, line) = (new.narrowing_from(old.map(|(width, _)| width)), old.map_or(1, |(_, line)| *line));
+        // MySQL's `text` isn't its widest type.
+        let has_limit = has_default_size && old.is_none() && matches!(new, Width::Text { length: ..MYSQL_LONG_TEXT });
         self.declare(table, column, to, line);
-        narrowing
+        if has_limit && narrowing == Narrowing::No { Narrowing::Unknown } else { narrowing }
     }
 
     /// Describes the columns that `new` lacks or narrows, in the tables that it still has. Each comes with its line.

@@ -39,7 +39,7 @@ fn payloads(bytes: usize) -> Vec<(&'static str, Payload)> {
         ("SQL", payload("application/sql", repeat(migration, "orders", "\n", bytes), None)),
         ("SQL Server", payload("application/sql", repeat(batch, "orders", "\n", bytes), None)),
         (
-            "one INSERT",
+            "too long a line of SQL",
             payload("application/sql", format!("INSERT INTO a VALUES {}", repeat("(1, 'a')", "a", ", ", bytes)), None),
         ),
         ("deep YAML", payload("application/yaml", "[".repeat(bytes), None)),

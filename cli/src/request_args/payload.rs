@@ -261,7 +261,10 @@ mod tests {
         assert!(message("a.json", "{\"a\":1,\"a\":2}").contains("a.json: the key `a` appears twice"));
         assert!(message("a.json", "{").contains("isn't valid JSON"));
         let (_folder, path) = temp_file("a.bin", "");
-        std::fs::write(&path, [0xff, 0xfe]).unwrap();
-        assert!(PayloadInput::read(Some(&path), None, None).is_err());
+        // The last two start like UTF-16, but end within a character.
+        for bytes in [&[0xff, 0xd8][..], &[0xff, 0xfe, 0x41], &[0xff, 0xfe, 0x00, 0xd8]] {
+            std::fs::write(&path, bytes).unwrap();
+            assert!(PayloadInput::read(Some(&path), None, None).is_err(), "{bytes:?}");
+        }
     }
 }

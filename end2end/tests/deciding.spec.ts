@@ -84,8 +84,10 @@ test("on a phone the change and the decision are on the first screen", async ({ 
   await expect(bo.getByRole("navigation", { name: "Requests" })).toBeHidden();
   await expect(main(bo).getByText("replicas: 6")).toBeInViewport();
   await expect(bo.getByRole("button", { name: /^Approve #/ })).toBeInViewport();
-  await expect(field(bo, "Comment")).toBeInViewport();
   await axe(bo);
+  await bo.locator("label.decision-open").click();
+  await expect(field(bo, "Comment")).toBeFocused();
+  await expect(field(bo, "Comment")).toBeInViewport();
   await bo.getByRole("button", { name: /^Approve #/ }).click();
   await expectNotice(bo, `You approved #${one.number}.`);
 });

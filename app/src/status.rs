@@ -32,6 +32,7 @@ pub fn status(error: &Error) -> u16 {
             | Refusal::FollowUpDone => 409,
             Refusal::CallbackSpent => 410,
             Refusal::TooSoon(_) | Refusal::SessionPause(_) => 429,
+            Refusal::Violations(all) if all.iter().any(Violation::is_no_access) => 403,
             Refusal::Violations(_) => 422,
         },
         Error::Invalid(_) => 422,
@@ -109,6 +110,9 @@ pub(crate) fn violation_text(violation: &Violation) -> String {
 /// Builds the error for policy violations. Violations about a missing reason go to the `reason` field, and the others
 /// become details.
 fn violations_error(code: u16, violations: Vec<Violation>) -> AppError {
+    if let Some(refusal) = violations.iter().find(|violation| violation.is_no_access()) {
+        return AppError::new(code, format!("{}.", refusal.message));
+    }
     let (reasons, others): (Vec<_>, Vec<_>) = violations.into_iter().partition(Violation::is_reason_required);
     let messages = |violations: Vec<Violation>| violations.iter().map(violation_text).collect::<Vec<_>>();
     // Don't capitalize the messages, because each starts with a policy's name.

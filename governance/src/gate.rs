@@ -1,5 +1,10 @@
 //! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/rules.md, section 6).
 
+mod grants;
+
+pub(crate) use grants::MissingGrant;
+pub use grants::{access_scope, current_access_scope};
+
 use crate::Timestamp;
 use crate::action::Action;
 use crate::actor::Actor;
@@ -77,7 +82,7 @@ impl GateDecision {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bypass {
     pub session: Session,
-    /// The freezes and closed schedules that the session bypasses, in addition to the enforced policies.
+    /// The freezes, closed schedules and restrictions that the session bypasses, in addition to the enforced policies.
     pub freezes: Vec<Violation>,
 }
 
@@ -133,6 +138,15 @@ impl Proposed<'_> {
     ///
     /// A planned request must start in open time. Break-glass doesn't cover it, because it isn't an emergency.
     pub fn decide(self, facts: &Facts, at: Timestamp) -> GateDecision {
+        self.decide_with(true, facts, at)
+    }
+
+    /// Like [`Self::decide`], for a change at a cluster's gate. That needs no grant, since Kubernetes has authorized it.
+    pub fn decide_at_cluster(self, facts: &Facts, at: Timestamp) -> GateDecision {
+        self.decide_with(false, facts, at)
+    }
+
+    pub(crate) fn decide_with(self, needs_grant: bool, facts: &Facts, at: Timestamp) -> GateDecision {
         let Self { by, actions, targets, assessment, reason, options } = self;
         let (directory, zone, period) = (&facts.directory, facts.settings.timezone, options.start_period(at));
         let resolution =
@@ -144,12 +158,24 @@ impl Proposed<'_> {
         let gated = !enforced.is_empty();
         let covering = |action: &Action| facts.sessions.covering(by, *action, targets, directory, &facts.roster, at);
         let session = actions.iter().map(covering).reduce(Option::and).flatten();
-        let bypass = session
-            .filter(|_| planned.is_none() && (gated || !freezes.is_empty()))
-            .map(|session| Bypass { session: session.clone(), freezes: freezes.clone() });
-        if bypass.is_none() {
-            violations.extend(freezes);
-        }
+        let opener = by.member_id().filter(|_| needs_grant).zip(actions.first());
+        let missing_grant = opener.and_then(|(id, action)| MissingGrant::find(id, *action, targets, facts));
+        let skips_something = gated || !freezes.is_empty() || missing_grant.is_some();
+        let bypass = match session.filter(|_| planned.is_none() && skips_something) {
+            Some(session) => {
+                let freezes = freezes.into_iter().chain(missing_grant.map(MissingGrant::skipped)).collect();
+                Some(Bypass { session: session.clone(), freezes })
+            }
+            // Nothing else matters to someone who can't request here.
+            None if missing_grant.is_some() => {
+                violations = Vec::from_iter(missing_grant.map(MissingGrant::refusal));
+                None
+            }
+            None => {
+                violations.extend(freezes);
+                None
+            }
+        };
         if let (None, Some(deadline), Some(action)) = (&bypass, options.not_after, actions.first())
             && let Some(cool_off) = longest_cool_off(*action, enforced.iter().copied(), at)
         {

@@ -9,6 +9,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | [`action`], [`resources`], [`people`] | actions, their targets, and members with their permissions |
+//! | [`grants`] | who can request and approve in a restricted project or cluster |
 //! | [`policy`] | templates, conditions, approvers, quorums, bindings and policy matching |
 //! | [`evaluation`] | quorum evaluation, with explanations and missing approvals |
 //! | [`changes`], [`impact`] | the effects of policy and membership changes, including unsatisfiable quorums |
@@ -82,6 +83,7 @@ pub mod fields;
 mod finding;
 pub mod gate;
 mod glob;
+pub mod grants;
 pub mod ids;
 pub mod impact;
 pub mod insights;

@@ -3,6 +3,7 @@
 //! The roster owns these caches, and the policy code depends on the roster. To avoid a cycle, a policy is stored here
 //! as a type-erased value, which is looked up by ID and version and then compared for equality.
 
+use crate::grants::Insiders;
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::requesters::Requesters;
 use std::any::Any;
@@ -143,6 +144,28 @@ pub(crate) struct RosterCaches {
     pub recent: RecentResults,
     /// The members of each team, sorted by name.
     pub sorted_teams: OnceLock<BTreeMap<TeamId, Vec<MemberId>>>,
+    narrowings: Mutex<BTreeMap<Insiders, Arc<Narrowing>>>,
+}
+
+/// The capacity of [`RosterCaches::narrowing`], which is cleared when full.
+const MAX_CACHED_NARROWINGS: usize = 1_000;
+
+/// The people who approve in a restricted target. They have caches of their own, since every answer depends on them.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Narrowing {
+    pub insiders: Insiders,
+    pub caches: RosterCaches,
+}
+
+impl RosterCaches {
+    pub(crate) fn narrowing(&self, insiders: Insiders) -> Arc<Narrowing> {
+        let mut all = self.narrowings.lock().unwrap_or_else(PoisonError::into_inner);
+        if all.len() >= MAX_CACHED_NARROWINGS {
+            all.clear();
+        }
+        let create = |insiders: &Insiders| Arc::new(Narrowing { insiders: insiders.clone(), caches: Self::default() });
+        all.entry(insiders).or_insert_with_key(create).clone()
+    }
 }
 
 impl fmt::Debug for RosterCaches {

@@ -3,6 +3,7 @@
 mod accounts;
 mod delegation;
 mod duplicates;
+mod grants;
 mod list_parser;
 
 pub use crate::permission::Permission;
@@ -14,11 +15,13 @@ pub use duplicates::Identifiers;
 pub use list_parser::parse_people_list;
 
 use crate::action::Action;
+use crate::grants::AccessByResource;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
-use crate::memo::RosterCaches;
+use crate::memo::{Narrowing, RosterCaches};
 use crate::names;
 use crate::shared::Shared;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The role that holds every permission and whose last holder can't be removed.
 pub const OWNER: &str = "owner";
@@ -68,6 +71,8 @@ pub struct Roster {
     data: Shared<RosterData>,
     /// The delegations that are currently in effect.
     delegations: Shared<Vec<Delegation>>,
+    /// Set by [`Self::within`].
+    narrowing: Option<Arc<Narrowing>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -88,6 +93,8 @@ struct RosterData {
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
     /// Maps each member who is the same person as another member to the one who counts in their place.
     duplicates: BTreeMap<MemberId, MemberId>,
+    access: Shared<AccessByResource>,
+    has_restrictions: bool,
     caches: RosterCaches,
 }
 
@@ -125,7 +132,7 @@ impl Roster {
                 *data.holder_counts.entry(*role).or_default() += 1;
             }
         }
-        Self { data: Shared::from(data), delegations: Shared::default() }
+        Self { data: Shared::from(data), delegations: Shared::default(), narrowing: None }
     }
 
     /// Returns the roster with these delegations in effect, except any whose delegator or delegate is inactive.
@@ -139,7 +146,7 @@ impl Roster {
 
     /// Whether both rosters share their data and have equal delegations. A cheap check that doesn't compare members.
     pub fn is_copy_of(&self, other: &Self) -> bool {
-        self.data.is_copy_of(&other.data) && self.delegations == other.delegations
+        self.data.is_copy_of(&other.data) && self.delegations == other.delegations && self.narrowing == other.narrowing
     }
 
     /// Returns the delegations that are currently in effect.
@@ -200,7 +207,7 @@ impl Roster {
 
     /// Returns the members of a team, active or not, ordered by name. All teams are sorted once per roster.
     pub fn all_in_team_by_name(&self, id: TeamId) -> &[MemberId] {
-        let sorted = self.caches().sorted_teams.get_or_init(|| {
+        let sorted = self.data.caches.sorted_teams.get_or_init(|| {
             let mut teams = self.data.all_in_team.clone();
             for members in teams.values_mut() {
                 members.sort_by_cached_key(|member| names::sort_key(self.member_name(*member)));
@@ -227,7 +234,7 @@ impl Roster {
 
     /// Returns the cached analyses of policies and requests for this roster.
     pub(crate) fn caches(&self) -> &RosterCaches {
-        &self.data.caches
+        self.narrowing.as_ref().map_or(&self.data.caches, |narrowing| &narrowing.caches)
     }
 
     /// Returns the permissions of an active service account, or the union over an active member's roles. Empty for

@@ -226,6 +226,26 @@ impl Violation {
         Self::new("break-glass-over", message, None)
     }
 
+    const NO_ACCESS_CODE: &str = "no-access";
+
+    pub(crate) fn no_access(message: impl Into<String>) -> Self {
+        Self::new(Self::NO_ACCESS_CODE, message, None)
+    }
+
+    /// The caller can't download a restricted target's payload, because it has secrets.
+    pub fn hidden_values() -> Self {
+        Self::no_access(t!(grants.hidden_values))
+    }
+
+    /// Returns whether the caller lacks access to a restricted project or cluster.
+    pub fn is_no_access(&self) -> bool {
+        self.code == Self::NO_ACCESS_CODE
+    }
+
+    pub(crate) fn access_lost(message: String) -> Self {
+        Self::new("access-lost", message, None)
+    }
+
     /// The request's target was deleted.
     pub fn target_gone() -> Self {
         Self::new("target-gone", t!(refusals.target_gone), None)

@@ -144,7 +144,7 @@ pub fn simulate_assessed(
 /// Explains the result of a dry run for each policy.
 pub(crate) fn explain(played: DryRun, input: &RequestInput, facts: &Facts) -> Simulation {
     let requester = Some(input.requester);
-    let roster = &facts.roster;
+    let roster = &input.narrow(facts);
     let approved: BTreeSet<Approval> = played.opened.iter().flat_map(Request::approvals).collect();
     // The decision has one finding per policy, in the order of the policy names.
     let findings = facts.policies.by_name().into_iter().zip(&played.decision.findings);

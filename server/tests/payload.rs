@@ -94,6 +94,42 @@ async fn download_requires_access_to_the_request() {
 }
 
 #[tokio::test]
+async fn outsiders_of_a_restricted_project_get_no_secret_on_any_page() {
+    let site = site().await;
+    let (system, owner) = (&site.system, site.owner().await);
+    let bo = site.join(&owner, "bo@example.com").await;
+    let payload = text_payload("application/yaml", "password: made-up-1", Some("password: made-up-0"));
+    let id = open_request(&site, &owner, payload).await.id;
+    let project = governance::ids::ProjectId(directory::projects::list(system, &owner).await.unwrap()[0].id).into();
+    let access = serde_json::from_value(json!({ "mode": "restricted", "grants": [] })).unwrap();
+    let Err(service::Error::Unconfirmed(impact)) =
+        service::resource_access::set(system, &owner, project, &access, None).await
+    else {
+        panic!("the owner would be refused");
+    };
+    service::resource_access::set(system, &owner, project, &access, Some(impact.digest())).await.unwrap();
+    let cluster = serde_json::from_value(json!({ "slug": "eu-1", "name": "EU" })).unwrap();
+    directory::clusters::create(system, &owner, cluster, None).await.unwrap();
+    let copy = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" }, "resubmissionOf": id,
+        "payload": { "mediaType": "application/sql", "text": "SELECT 1;" } });
+    let copy = requests::open(system, &bo, serde_json::from_value(copy).unwrap(), None).await.unwrap().request.id;
+    let (outsider, requester) = (site.signed_in("bo@example.com").await, site.signed_in("di@example.com").await);
+    for (path, status) in [
+        (format!("/approvals/{id}?secrets=show"), 200),
+        (format!("/approvals/{id}?secrets=show&as=whole"), 200),
+        (format!("/approvals/{copy}?since-secrets=show"), 200),
+        (format!("/approvals/{id}/payload"), 403),
+        (format!("/approvals/{id}/payload?side=before"), 403),
+        (format!("/api/v1/requests/{id}/payload"), 403),
+        (format!("/requests/new?from={id}"), 403),
+    ] {
+        let answer = outsider.get(&path).await;
+        assert_eq!((answer.status_code().as_u16(), answer.text().contains("made-up")), (status, false), "{path}");
+        assert!(requester.get(&path).await.text().contains("made-up"), "{path}");
+    }
+}
+
+#[tokio::test]
 async fn request_page_stays_small_with_a_five_megabyte_payload() {
     let site = site().await;
     let owner = site.owner().await;

@@ -72,6 +72,7 @@ pub mod policies;
 mod rate;
 pub mod replay;
 pub mod requests;
+pub mod resource_access;
 pub mod restores;
 pub mod retention;
 pub mod schedules;

@@ -53,6 +53,7 @@ mod reminders;
 mod replay_plans;
 mod request_export;
 mod requests;
+mod resource_access;
 mod resources;
 mod review_many;
 mod revocation;

@@ -24,6 +24,10 @@ pub enum PickerKind {
     Clusters,
     /// Resources of every level.
     Resources,
+    /// Teams and service accounts.
+    Grantees,
+    /// The same, each with an environment.
+    LimitedGrantees,
 }
 
 impl PickerKind {
@@ -37,6 +41,7 @@ impl PickerKind {
             Self::Projects => t!(editor.kind_project),
             Self::Clusters => t!(editor.kind_cluster),
             Self::Resources => t!(editor.kind_resource),
+            Self::Grantees | Self::LimitedGrantees => t!(editor.kind_grantee),
         }
     }
 
@@ -50,6 +55,7 @@ impl PickerKind {
             Self::Projects => t!(editor.kind_projects),
             Self::Clusters => t!(editor.kind_clusters),
             Self::Resources => t!(editor.kind_resources),
+            Self::Grantees | Self::LimitedGrantees => t!(editor.kind_grantees),
         }
     }
 
@@ -64,6 +70,8 @@ impl PickerKind {
             Self::Projects => "known-projects",
             Self::Clusters => "known-clusters",
             Self::Resources => "known-resources",
+            Self::Grantees => "known-grantees",
+            Self::LimitedGrantees => "known-limited-grantees",
         }
     }
 }

@@ -75,6 +75,7 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/second-factor.md" => t!(manual.second_factor),
         "docs/delegation.md" => t!(manual.delegation),
         "docs/policies.md" => t!(manual.policies),
+        "docs/access.md" => t!(manual.access),
         "docs/actions.md" => t!(manual.actions),
         "docs/schedules.md" => t!(manual.schedules),
         "docs/policy-files.md" => t!(manual.policy_files),

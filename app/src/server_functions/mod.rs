@@ -3,6 +3,8 @@
 //! renaming a function or module doesn't change its URL.
 
 #[cfg(feature = "ssr")]
+pub mod access;
+#[cfg(feature = "ssr")]
 pub mod accounts;
 #[cfg(feature = "ssr")]
 pub mod actions;

@@ -1,14 +1,15 @@
 //! Server functions for service accounts, their API tokens and their trusted pipelines.
 
-use governance::CodeHost;
 use governance::ids::MemberId;
 use governance::pipelines::NewPipelineBody;
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
+use governance::{CodeHost, names};
 use leptos::prelude::*;
 use service::service_accounts::code_host_ids;
-use service::{Idempotency, service_accounts};
+use service::{Idempotency, resource_access, service_accounts};
 use uuid::Uuid;
 
+use crate::server_functions::policies::form::append_names;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
@@ -23,11 +24,22 @@ pub async fn create_service_account(
     #[server(default)] name: String,
     #[server(default)] team: String,
     #[server(default)] scopes: Vec<String>,
+    #[server(default)] access: Vec<String>,
+    #[server(default)]
+    #[server(rename = "access.more")]
+    more_access: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
+    let (system, caller, access) = (system()?, caller().await?, append_names(access, &more_access));
+    let restricted = resource_access::restricted(&system, &caller).await?;
+    let find = |text: &String| match restricted.iter().find(|(name, _)| names::same(name, text)) {
+        Some((_, resource)) => Ok(*resource),
+        None => Err(AppError::invalid().field("access", t!(grants.unknown, text))),
+    };
+    let resources = access.iter().map(find).collect::<Result<Vec<_>, _>>()?;
     let body = ServiceAccountBody { name, team: Some(team), scopes, active: true };
-    let key = Idempotency::for_form(&once, "service accounts", &body)?;
-    let account = service_accounts::create(&system()?, &caller().await?, body, key.as_ref()).await?;
+    let key = Idempotency::for_form(&once, "service accounts", &(&body, &access))?;
+    let account = service_accounts::create_with_access(&system, &caller, body, &resources, key.as_ref()).await?;
     form::redirect_with_notice(&service_account_url(account.id), &t!(service_accounts.created, name = account.name));
     Ok(())
 }

@@ -59,6 +59,7 @@ pub fn why_notified(
 /// Describes an unmet requirement that this approval would help meet, with the policy's name. Prefers a required
 /// member, team or role over a count.
 fn describe_unmet_requirement(request: &Request, approval: Approval, roster: &Roster) -> Option<String> {
+    let roster = &request.narrow(roster);
     let person = roster.active(approval.of)?;
     let approval_text = if approval.is_delegated() {
         t!(notifications.missing_approval_of, name = person.name)

@@ -41,7 +41,8 @@ pub(super) fn differences(case: &ResolvedCase, actual: &DryRun, facts: &Facts) -
     });
     let eligible = expect.eligible.as_ref().and_then(|expected| {
         let eligible_names = enforced_policies(actual).flat_map(|matched| {
-            let members = eligible(&matched.policy, Some(case.input.requester), &facts.roster);
+            let roster = &case.input.narrow(facts);
+            let members = eligible(&matched.policy, Some(case.input.requester), roster);
             members.map(|(member, _)| member.name.clone()).collect::<Vec<_>>()
         });
         compare_sets("eligible", expected, eligible_names.collect(), |name| explainer.explain_eligibility(name))

@@ -60,7 +60,7 @@ impl CaseExplainer<'_> {
 
     /// Explains for each enforced policy why the named member can or can't approve.
     pub(super) fn explain_eligibility(&self, name: &str) -> Vec<String> {
-        let roster = &self.facts.roster;
+        let roster = &self.case.input.narrow(self.facts);
         let Some(member) = roster.find_member(name) else { return Vec::new() };
         enforced_policies(self.actual)
             .map(|matched| {
@@ -68,6 +68,9 @@ impl CaseExplainer<'_> {
                 match eligibility(&matched.policy, member.id, Some(self.case.input.requester), roster) {
                     Eligibility::Eligible(ground) => {
                         t!(policy_tests.can_approve, name, policy, reason = ground.describe(roster))
+                    }
+                    Eligibility::NotEligible(bar) if bar.is_for_outsider(member.id, roster) => {
+                        t!(policy_tests.cannot_approve, name, policy, reason = t!(grants.bar_outsider))
                     }
                     Eligibility::NotEligible(bar) => {
                         t!(policy_tests.cannot_approve, name, policy, reason = describe_ineligibility(bar))
@@ -79,7 +82,7 @@ impl CaseExplainer<'_> {
 
     fn describe_verdict(&self, name: &str, verdict: &PolicyVerdict) -> String {
         let policy = self.facts.policies.policy(verdict.policy);
-        match policy.and_then(|policy| verdict.describe_missing(policy, &self.facts.roster)) {
+        match policy.and_then(|policy| verdict.describe_missing(policy, &self.case.input.narrow(self.facts))) {
             Some(needs) => t!(policy_tests.policy_needs, policy = name, missing = needs),
             None => t!(policy_tests.policy_satisfied, policy = name),
         }

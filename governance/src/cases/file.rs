@@ -11,6 +11,7 @@ use crate::policy_file::BindingEntry;
 use crate::request::{StateName, Verdict};
 use crate::schedule::ScheduleBody;
 use crate::wire::break_glass::ScopeBody;
+use crate::wire::grants::AccessBody;
 use crate::zone::Tz;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
@@ -68,6 +69,7 @@ impl Default for MemberEntry {
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ProjectEntry {
     pub environments: OrderedEntries<EnvironmentEntry>,
+    pub access: Option<AccessBody>,
 }
 
 #[derive(Default, Deserialize)]
@@ -83,6 +85,7 @@ pub(super) struct EnvironmentEntry {
 pub(super) struct ClusterEntry {
     pub environment: Option<String>,
     pub labels: Labels,
+    pub access: Option<AccessBody>,
 }
 
 #[derive(Deserialize)]

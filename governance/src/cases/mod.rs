@@ -11,8 +11,8 @@
 //! |---|---|
 //! | `organization` | `timezone`: the default time zone for conditions. Defaults to UTC |
 //! | `members` | by name: `teams`, `orgRoles`, `permissions`, `active` (defaults to true). Naming a team or org role here or in a policy creates it. Members can open and review requests unless `permissions` is set. Org roles grant no permissions here |
-//! | `projects` | by name: `environments`, by name: `cluster`, `labels`, and `frozen`: true, or `{ reason }` |
-//! | `clusters` | by name: `labels`, and `environment`, the environment name that conditions see if the target is only the cluster |
+//! | `projects` | by name: `access`, and `environments`, by name: `cluster`, `labels`, and `frozen`: true, or `{ reason }` |
+//! | `clusters` | by name: `access`, `labels`, and `environment`, the environment name that conditions see if the target is only the cluster |
 //! | `actions` | custom actions, with the fields of [`crate::action::ActionBody`]. Only `key` is required |
 //! | `schedules` | schedules, with the fields of [`crate::schedule::ScheduleBody`] |
 //! | `policies` | policies, with the fields of [`crate::policy::PolicyBody`]. An empty quorum can't be saved in the product, but only causes a warning here |

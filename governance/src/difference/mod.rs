@@ -23,7 +23,7 @@ pub use language::{Language, quoted_string_end};
 pub use pretty_json::{normalize_json_pair, pretty_print_json};
 pub use reader::{
     ChangeAction, FieldChange, FieldValue, LineKind, ObjectChange, PayloadChanges, PayloadLine, PlanSign, SECRET_MASK,
-    Section, find_secrets, find_secrets_as, read_changes, secrets_in_line,
+    Section, find_secrets, find_secrets_as, has_secrets, read_changes, secrets_in_line,
 };
 pub use word_diff::changed_ranges;
 

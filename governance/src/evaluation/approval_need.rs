@@ -74,7 +74,8 @@ impl<'a> ApprovalNeedCheck<'a> {
             Some(MemberProfile {
                 teams: teams.copied().collect(),
                 roles: roles.copied().collect(),
-                can_review: self.roster.has_permission(id, Permission::RequestsReview),
+                can_review: self.roster.has_permission(id, Permission::RequestsReview)
+                    && self.roster.is_insider(member),
                 named_id: is_named.then_some(id),
                 is_requester: requester.contains(id),
             })

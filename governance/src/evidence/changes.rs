@@ -6,6 +6,7 @@ use crate::Timestamp;
 use crate::changes::AppliedChanges;
 use crate::evaluation::SearchBudget;
 use crate::facts::Facts;
+use crate::grants::{Resource, ResourceAccess};
 use crate::ids::{BindingId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{OrgRole, Permission};
 use crate::policy::{Binding, Change, ChangeSet, PolicySet, Template};
@@ -69,6 +70,10 @@ pub(crate) enum StateChange {
     PolicyArchived {
         id: TemplateId,
     },
+    Access {
+        resource: Resource,
+        access: ResourceAccess,
+    },
     Binding(Binding),
     BindingRemoved(Binding),
     /// A change that a later release recorded.
@@ -90,6 +95,7 @@ impl Evidence {
         }
         roster.service_accounts().for_each(|account| all.save_member(account.id, &account.name, account.active));
         roster.duplicates().for_each(|(member, of)| all.set_duplicate(member, Some(of)));
+        roster.all_access().iter().for_each(|(resource, access)| all.set_access(*resource, access));
         facts.policies.policies.iter().for_each(|policy| all.save_policy(policy.id, policy.version, &policy.template));
         all.changes.extend(facts.policies.bindings.iter().cloned().map(StateChange::Binding));
         let parts = all.changes.chunks(MAX_BASELINE_CHANGES_PER_EVENT);
@@ -153,6 +159,10 @@ impl Evidence {
 
     pub fn set_duplicate(&mut self, member: MemberId, of: Option<MemberId>) {
         self.changes.push(StateChange::Duplicate { member, of });
+    }
+
+    pub fn set_access(&mut self, resource: Resource, access: &ResourceAccess) {
+        self.changes.push(StateChange::Access { resource, access: access.clone() });
     }
 
     pub fn save_team(&mut self, id: TeamId, name: &str) {

@@ -20,6 +20,7 @@ pub(crate) use snapshot::{Approver, counted_approvals};
 
 use crate::analysis::Change;
 use crate::event::EventKind;
+use crate::grants::AccessScope;
 use crate::ids::MemberId;
 use crate::payload::Digest;
 use crate::policy_file::Planned;
@@ -69,6 +70,9 @@ pub struct Evidence {
     /// The requester of a waiting request that a session's holder let through.
     #[serde(rename = "letThroughFor", skip_serializing_if = "Option::is_none")]
     pub(crate) let_through_for: Option<MemberId>,
+    /// The resources whose grants an opening needed, or the approvals were held to. Only set if one is restricted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) scope: Option<AccessScope>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) changes: Vec<StateChange>,
     /// A policy change in words.
@@ -84,6 +88,11 @@ impl Evidence {
     /// Whether the event weakens a policy, a schedule or a cluster's gate.
     pub fn weakens(&self) -> bool {
         self.effect().is_some_and(Change::can_weaken)
+    }
+
+    /// Whether the event changes the access to a resource. A baseline only repeats it.
+    pub fn changes_access(&self) -> bool {
+        matches!(self.changes[..], [StateChange::Access { .. }])
     }
 
     pub(crate) fn effect(&self) -> Option<Change> {

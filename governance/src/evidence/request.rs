@@ -53,16 +53,18 @@ impl Evidence {
     /// Returns the evidence of each event of an outcome. `facts` are those that decided it.
     pub fn for_outcome(outcome: &Outcome, facts: &Facts) -> Vec<Self> {
         let (request, digest) = (&outcome.request, Some(outcome.request.digest));
+        let scope = || Some(request.access_scope()).filter(|scope| facts.roster.is_restricted(scope));
         let for_event = |event: &Event| match event.happening.kind() {
             EventKind::RequestOpened => {
-                Self { request: Some(Opening::new(request, &facts.directory)), digest, ..Self::default() }
+                let scope = scope().filter(|_| request.needs_grant() && request.session.is_none());
+                Self { request: Some(Opening::new(request, &facts.directory)), digest, scope, ..Self::default() }
             }
             EventKind::RequestApproved | EventKind::RequestClaimed | EventKind::RequestReevaluated => {
                 let quorums =
                     request.enforced().map(|matched| RecordedQuorum::new(&matched.policy, request, &facts.roster));
                 let digest =
                     if event.happening.kind() == EventKind::RequestClaimed { outcome.claimed_digest } else { digest };
-                Self { digest, quorums: Some(quorums.collect()), ..Self::default() }
+                Self { digest, quorums: Some(quorums.collect()), scope: scope(), ..Self::default() }
             }
             EventKind::BreakGlassBypassed => Self { let_through_for: event.concerns, ..Self::default() },
             _ => Self::default(),

@@ -2,6 +2,7 @@
 
 use crate::evaluation::evaluate::eligible_approvals;
 use crate::facts::Facts;
+use crate::grants::Insiders;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::people::{Member, OrgRole, Permission, Roster, Team};
 use crate::policy::{Approval, Place, Policy, Template};
@@ -20,6 +21,8 @@ pub struct QuorumSnapshot {
     teams: BTreeMap<TeamId, String>,
     /// Each role's name, and whether it has `requests.review`.
     roles: BTreeMap<OrgRoleId, (String, bool)>,
+    #[serde(default, skip_serializing_if = "Insiders::is_everyone")]
+    insiders: Insiders,
     pub(crate) places: Vec<(Place, String)>,
     pub(crate) zone: Tz,
 }
@@ -42,7 +45,9 @@ impl QuorumSnapshot {
             request.approvals().flat_map(|approval| [approval.by, approval.of]).collect();
         let members = || approvers.iter().filter_map(|id| roster.member(*id));
         let templates = || request.matched.iter().map(|matched| &matched.policy.template);
-        let teams = members().flat_map(|member| &member.teams).chain(templates().flat_map(Template::named_teams));
+        let insiders = roster.insiders_of(&request.access_scope());
+        let named_teams = templates().flat_map(Template::named_teams).chain(insiders.0.iter().flatten());
+        let teams = members().flat_map(|member| &member.teams).chain(named_teams);
         let roles = members().flat_map(|member| &member.roles).chain(templates().flat_map(Template::named_roles));
         let role =
             |role: &OrgRole| (role.id, (role.name.clone(), role.permissions.contains(&Permission::RequestsReview)));
@@ -56,6 +61,7 @@ impl QuorumSnapshot {
             roles: roles.filter_map(|id| roster.role(*id)).map(role).collect(),
             places: bindings.map(|binding| (binding.place, binding.place.name(&facts.directory))).collect(),
             zone: facts.settings.timezone,
+            insiders: insiders.clone(),
         }
     }
 
@@ -79,6 +85,7 @@ impl QuorumSnapshot {
         // Those who approved come last, and replace the entries that only carry a name.
         Roster::new(named.chain(self.members.clone()).map(member), teams, roles)
             .with_duplicates(self.duplicates.clone())
+            .narrowed_to(self.insiders.clone())
     }
 
     /// Describes those whose approvals counted, in the order of their reviews: "Priya (SRE at the time)".
@@ -93,7 +100,7 @@ impl QuorumSnapshot {
 }
 
 pub(crate) fn counted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Approval> {
-    eligible_approvals(policy, request.approvals(), request.requesters(), roster)
+    eligible_approvals(policy, request.approvals(), request.requesters(), &request.narrow(roster))
 }
 
 /// An approval, with the names of the teams and roles by which it counted.

@@ -1,12 +1,15 @@
 //! Previews the impact of a membership change: which policies and requests it blocks, and which approvals it undoes.
 
+mod grants;
 mod lockout;
 
+pub use grants::add_restricted_policies;
 pub use lockout::{LockoutAudience, lockout};
 
 use crate::Timestamp;
 use crate::evaluation::ApproverPool;
-use crate::evaluation::feasibility::{blocked_requesters_among, describe_blocked_requesters};
+use crate::evaluation::feasibility::{blocked_requesters_among, describe_blocked_requesters, feasibility};
+use crate::grants::AccessScope;
 use crate::ids::{MemberId, RequestId, TemplateId};
 use crate::payload::Digest;
 use crate::people::{Member, Requesters, Roster};
@@ -40,6 +43,11 @@ pub struct MemberImpact {
 }
 
 impl MemberImpact {
+    /// A member or service account whose requests a change of access would refuse.
+    pub fn refused(id: MemberId, roster: &Roster) -> Self {
+        Self { id, name: roster.member_name(id).to_owned(), changes: vec![t!(grants.would_be_refused).to_owned()] }
+    }
+
     /// Describes the differences in a member's teams and org roles.
     pub fn between(before: &Member, after: &Member, roster: &Roster) -> Self {
         let joins = after.teams.difference(&before.teams).map(|id| t!(impact.joins_team, team = roster.team_name(*id)));
@@ -110,7 +118,13 @@ impl Impact {
         if self.blocks() || self.members.is_empty() {
             return t!(impact.blocks_approvals).to_owned();
         }
-        t!(impact.updates_members, count = self.members.len())
+        let count = self.members.len();
+        let is_refused = |member: &MemberImpact| member.changes == [t!(grants.would_be_refused)];
+        if self.members.iter().all(is_refused) {
+            t!(grants.refuses_requesters, count)
+        } else {
+            t!(impact.updates_members, count)
+        }
     }
 
     /// Returns the digest that a confirmation must quote, which proves that the user saw exactly this impact.
@@ -164,11 +178,12 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
     let mut impossible = Vec::new();
     for request in requests.iter().filter(|request| request.state.name() == StateName::Pending) {
         let (mut was_approvable, mut reasons) = (true, Vec::new());
+        let scope = &request.access_scope();
         for matched in request.enforced() {
             let policy = &matched.policy;
-            was_approvable &= !old.is_blocked(policy, request.requesters());
+            was_approvable &= old.reasons_within(scope, policy, request.requesters()).is_empty();
             let name = &policy.template.name;
-            let new_reasons = new.analysis(policy).reasons(request.requesters());
+            let new_reasons = new.reasons_within(scope, policy, request.requesters());
             reasons.extend(new_reasons.iter().map(|reason| format!("{name} {reason}")));
         }
         if was_approvable && !reasons.is_empty() {
@@ -192,9 +207,10 @@ pub fn reopened_requests(before: &Roster, after: &Roster, requests: &[Request]) 
         }
         let mut needs = Vec::new();
         for (matched, verdict) in request.enforced().zip(request.verdicts(after)) {
-            let Some(missing) = verdict.describe_missing(&matched.policy, after) else { continue };
+            let Some(missing) = verdict.describe_missing(&matched.policy, &request.narrow(after)) else { continue };
             let policy = &matched.policy.template.name;
-            needs.push(if blocked.is_blocked(&matched.policy, request.requesters()) {
+            let reasons = blocked.reasons_within(&request.access_scope(), &matched.policy, request.requesters());
+            needs.push(if !reasons.is_empty() {
                 t!(impact.would_need_in_vain, policy, missing)
             } else {
                 t!(impact.would_need, policy, missing)
@@ -227,6 +243,14 @@ impl<'a> BlockedPolicies<'a> {
     /// Whether no one could satisfy the policy for a request by these requesters.
     pub fn is_blocked(&mut self, policy: &'a Policy, requesters: Requesters) -> bool {
         !self.analysis(policy).reasons(requesters).is_empty()
+    }
+
+    /// Explains why no one could satisfy the policy for such a request in `scope`. Empty if someone could.
+    pub fn reasons_within(&mut self, scope: &AccessScope, policy: &'a Policy, requesters: Requesters) -> Vec<String> {
+        match self.roster.is_restricted(scope) {
+            true => feasibility(policy, requesters, &self.roster.within(scope)).reasons,
+            false => self.analysis(policy).reasons(requesters).to_vec(),
+        }
     }
 
     /// Returns the cached analysis of a policy version. Versions are immutable, so all requests can share it.

@@ -66,7 +66,7 @@ pub enum IneligibilityReason {
     Inactive,
     /// The policy doesn't name the member, one of their teams or one of their roles.
     NotNamed,
-    /// The policy is open, but the member can't review requests.
+    /// The policy is open, but the member can't review requests, or has no access to the restricted target.
     MayNotReview,
     /// The approval is by a delegate, and the policy doesn't accept delegates.
     Delegate,
@@ -75,6 +75,11 @@ pub enum IneligibilityReason {
 }
 
 impl IneligibilityReason {
+    /// Whether the member could review, if the target weren't restricted.
+    pub(crate) fn is_for_outsider(self, member: MemberId, roster: &Roster) -> bool {
+        self == Self::MayNotReview && roster.has_permission(member, Permission::RequestsReview)
+    }
+
     /// Returns the reason as a sentence addressed to the member.
     pub const fn message(&self) -> &'static str {
         match self {
@@ -118,7 +123,8 @@ fn eligibility_of(policy: &Policy, person: &Member, requester: Requesters, roste
         reason_if_named(person, &quorum.required_user_ids, &quorum.required_team_ids, &quorum.required_org_roles);
     let ground = by_quorum.or_else(|| match &template.approvers {
         Some(explicit) => reason_if_named(person, &explicit.users, &explicit.teams, &explicit.org_roles),
-        None => roster.roles_grant(person, Permission::RequestsReview).then_some(EligibilityReason::Open),
+        None => (roster.roles_grant(person, Permission::RequestsReview) && roster.is_insider(person))
+            .then_some(EligibilityReason::Open),
     });
     match (ground, &template.approvers) {
         (Some(ground), _) => Eligibility::Eligible(ground),
@@ -220,7 +226,8 @@ impl Template {
     /// Returns the names of the approvers: teams, roles with their articles, and people. Empty if the policy names no
     /// one, or is open to everyone who can review requests.
     pub(super) fn approver_names(&self, roster: &Roster) -> Vec<String> {
-        let Some(named) = &self.approvers else { return Vec::new() };
+        let insiders = roster.insider_teams().map(|teams| Approvers { teams: teams.clone(), ..Approvers::default() });
+        let Some(named) = self.approvers.as_ref().or(insiders.as_ref()) else { return Vec::new() };
         let quorum = &self.quorum;
         let teams = named.teams.union(&quorum.required_team_ids).map(|id| roster.team_name(*id).to_owned());
         let roles = named.org_roles.union(&quorum.required_org_roles).map(|id| with_article(roster.role_name(*id)));

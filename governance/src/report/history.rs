@@ -5,6 +5,7 @@ use crate::action::Action;
 use crate::audit::SealedEntry;
 use crate::event::{DelegationRef, Happening};
 use crate::evidence::{CHANGE_KINDS, FIELD, ROLLING_UPGRADE_DURATION, StateChange, parse_definition};
+use crate::grants::{AccessByResource, AccessScope};
 use crate::ids::{BindingId, BreakGlassSessionId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{Member, OrgRole, Roster, Team};
 use crate::policy::{Approval, Binding, Policy};
@@ -26,6 +27,7 @@ pub(super) struct History {
     duplicates: BTreeMap<MemberId, MemberId>,
     teams: BTreeMap<TeamId, Team>,
     roles: BTreeMap<OrgRoleId, OrgRole>,
+    access: AccessByResource,
     pub policies: BTreeMap<PolicyVersion, Policy>,
     pub bindings: BTreeMap<BindingId, Binding>,
     delegations: Vec<DelegationRef>,
@@ -50,6 +52,7 @@ impl History {
                 self.since.get_or_insert(at);
                 self.is_stale = false;
                 (self.members, self.duplicates, self.teams, self.roles, self.bindings) = Default::default();
+                self.access.clear();
             }
             StateChange::Member { id, name, active } => {
                 let member = self.member(id);
@@ -77,6 +80,7 @@ impl History {
                     self.policies.entry((id, version)).or_insert(Policy { id, version, template });
                 }
             }
+            StateChange::Access { resource, access } => _ = self.access.insert(resource, access),
             StateChange::Binding(binding) => _ = self.bindings.insert(binding.id, binding),
             StateChange::BindingRemoved(binding) => _ = self.bindings.remove(&binding.id),
             StateChange::PolicyArchived { .. } | StateChange::Unknown => {}
@@ -148,6 +152,11 @@ impl History {
                 && (one.first_day - day).num_days() <= 1
                 && (day - one.last_day).num_days() <= 1
         })
+    }
+
+    /// Gives a roster the grants of a scope's resources, as the log has them.
+    pub fn with_access(&self, roster: Roster, scope: &AccessScope) -> Roster {
+        roster.with_access(scope.restricted(&self.access).map(|(resource, _, access)| (resource, access.clone())))
     }
 
     /// Builds a roster of these people and of what the policies require, so that a check's cost doesn't depend on the

@@ -68,7 +68,10 @@ impl OpenRequest {
         }
         let policies: Vec<&Policy> = versions.iter().filter_map(|version| history.policies.get(version)).collect();
         let people = self.approvals.iter().flat_map(|given| [given.approval.by, given.approval.of]);
-        let roster = history.roster(people.chain(self.requesters.iter()), &policies);
+        let mut roster = history.roster(people.chain(self.requesters.iter()), &policies);
+        if let Some(scope) = &evidence.scope {
+            roster = history.with_access(roster, scope).within(scope);
+        }
         let mut counted = Vec::new();
         for policy in &policies {
             let recorded = quorums.iter().find(|quorum| quorum.policy == policy.id);

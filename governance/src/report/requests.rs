@@ -8,6 +8,7 @@ use crate::action::{Action, Executor};
 use crate::audit::SealedEntry;
 use crate::event::{EventKind, Happening, PolicyRef};
 use crate::evidence::{ApprovalBasis, Approver, CHANGE_KINDS, Evidence, parse_subject};
+use crate::grants::AccessScope;
 use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::payload::Digest;
 use crate::people::Requesters;
@@ -205,7 +206,14 @@ impl TrackedRequest {
             _ if !self.is_checkable => Vec::new(),
             None => vec![t!(report.no_evidence).to_owned()],
             Some(opening) if Some(opening.requester) != self.requester => vec![t!(report.other_requester).to_owned()],
-            Some(_) => outdated_versions(policies, history),
+            Some(_) => {
+                let lacks_grant = |(id, scope): &(MemberId, &AccessScope)| {
+                    !history.with_access(history.roster([*id].into_iter(), &[]), scope).has_grant(*id, scope)
+                };
+                let outsider = entry.actor.zip(evidence.scope.as_ref()).filter(lacks_grant);
+                let problem = outsider.map(|(id, _)| t!(grants.opened_without_access, name = history.name(id)));
+                outdated_versions(policies, history).into_iter().chain(problem).collect()
+            }
         }
     }
 

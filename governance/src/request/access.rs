@@ -129,7 +129,7 @@ impl Access {
         let others = self.actions.iter().copied().chain([Action::TokenIssue]).filter(|other| *other != input.action);
         let admission = Admission { other_actions: BTreeSet::from_iter(others).into_iter().collect() };
         let assessment = self.summary(&facts.directory).assessment();
-        let outcome = Request::open_with_options(input, options, Some(admission), assessment, facts, now)?;
+        let outcome = Request::open_with(input, options, Some(admission), assessment, true, facts, now)?;
         // Every list and message takes a request's headline from its definition.
         let mut definition = Definition::clone(&outcome.request.definition);
         (definition.name, definition.verb) = (t!(access.name).into(), t!(access.verb, count = self.minutes).into());
@@ -156,7 +156,8 @@ impl Request {
 
     /// Whether this access is running, and the member can end it: its requester, an approver or a manager.
     pub fn can_end_access(&self, member: MemberId, facts: &Facts) -> bool {
-        let names = |policy| eligible(policy, self.requesters(), &facts.roster).any(|(one, _)| one.id == member);
+        let roster = &self.narrow(&facts.roster);
+        let names = |policy| eligible(policy, self.requesters(), roster).any(|(one, _)| one.id == member);
         let has_approved = || self.reviews.iter().any(|review| review.by == member);
         self.is_access()
             && matches!(self.state, State::Executing { .. })

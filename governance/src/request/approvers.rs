@@ -18,6 +18,7 @@ impl Request {
 
     /// Like [`Self::open_stage`], after only the first `count` reviews.
     fn open_stage_after(&self, count: usize, roster: &Roster) -> Option<u32> {
+        let roster = &self.narrow(roster);
         let approvals = self.reviews[..count].iter().filter(|review| review.verdict == Verdict::Approve);
         open_stage(&self.enforced_policies(), approvals.map(Review::attribution), self.requesters(), roster)
     }
@@ -39,6 +40,7 @@ impl Request {
 
     /// Refuses an approval that counts only for stages that aren't open yet.
     pub fn check_turn(&self, approval: Approval, roster: &Roster) -> Result<(), Refusal> {
+        let roster = &self.narrow(roster);
         let Some(stage) = self.open_stage(roster) else { return Ok(()) };
         let counts = |policy: &&Policy| {
             !policy.template.quorum.asks_for_nothing()
@@ -51,6 +53,7 @@ impl Request {
     /// Returns the members whose approval can still help to satisfy the policies of open stages, and their delegates.
     /// Costs one call of [`possible_contributors`], plus one of [`can_contribute`] for each of these members' delegations.
     pub fn remaining_approvers(&self, roster: &Roster) -> BTreeSet<MemberId> {
+        let roster = &self.narrow(roster);
         let (policies, requester) = (self.asked_policies(roster), self.requesters());
         let approved: BTreeSet<Approval> = self.approvals().collect();
         let mut all = self.compute_cached(&policies, roster, possible_contributors);
@@ -73,6 +76,7 @@ impl Request {
         roster: &Roster,
         work: fn(&[&Policy], &BTreeSet<Approval>, Requesters, &Roster) -> A,
     ) -> A {
+        let roster = &self.narrow(roster);
         let key = (self.requesters(), self.approvals().collect(), Vec::from_iter(policies.iter().copied().cloned()));
         roster
             .caches()
@@ -93,6 +97,7 @@ impl Request {
     }
 
     fn needs_approval(&self, approval: Approval, roster: &Roster) -> bool {
+        let roster = &self.narrow(roster);
         ApprovalNeedCheck::new(approval, roster).is_needed_by(
             &self.enforced_policies(),
             &self.approvals().collect(),
@@ -103,6 +108,7 @@ impl Request {
     /// Checks whether a member is eligible to review, for themselves or as a delegate. Being eligible for one policy
     /// that requires approvals is enough, because an approval counts for every policy that it's eligible for.
     pub fn eligibility(&self, reviewer: impl Into<Approval>, roster: &Roster) -> Result<(), IneligibilityReason> {
+        let roster = &self.narrow(roster);
         let reviewer: Approval = reviewer.into();
         let mut bar = IneligibilityReason::NotNamed;
         for policy in self.reviewing_policies() {
@@ -131,6 +137,7 @@ impl Request {
 
     /// Returns the reasons why too few members can approve for a policy. Empty if enough can.
     pub(crate) fn obstacles_to(&self, policy: &Policy, roster: &Roster) -> Vec<String> {
+        let roster = &self.narrow(roster);
         let reasons = feasibility(policy, self.requesters(), roster).reasons;
         let spent = self.spent_delegates(policy, &self.approvals().collect::<Vec<_>>(), roster);
         let describe = |Approval { of, by }| {
@@ -161,6 +168,7 @@ impl Request {
     /// Returns the approvals for others that were given by the policy's own approvers, if it can't be satisfied without
     /// them. Everyone reviews once.
     fn spent_delegates(&self, policy: &Policy, approvals: &[Approval], roster: &Roster) -> Vec<Approval> {
+        let roster = &self.narrow(roster);
         let is_approver =
             |given: &Approval| Approval::from(given.by).eligibility(policy, self.requesters(), roster).is_eligible();
         let spent: Vec<Approval> =

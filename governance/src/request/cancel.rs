@@ -42,9 +42,10 @@ impl Request {
         let has_a_say = |policy: &&Policy| {
             !policy.template.quorum.asks_for_nothing() || (is_cooling && policy.template.cool_off().is_some())
         };
+        let roster = &self.narrow(&facts.roster);
         let names = |policy: &Policy| {
-            let mut options = Approval::available_to(member, &facts.roster);
-            options.any(|option| option.eligibility(policy, self.requesters(), &facts.roster).is_eligible())
+            let mut options = Approval::available_to(member, roster);
+            options.any(|option| option.eligibility(policy, self.requesters(), roster).is_eligible())
         };
         // Lists load no history, so there the recorded wait says whether staging comes first.
         let waits = || match self.history.is_none() && self.promotion_rules().next().is_some() {
@@ -56,6 +57,7 @@ impl Request {
 
     /// Returns the members who can stop a cool-off that is running, although its policy asked them for no approval.
     pub(crate) fn cool_off_watchers(&self, roster: &Roster, now: Timestamp) -> BTreeSet<MemberId> {
+        let roster = &self.narrow(roster);
         let is_silent =
             |policy: &&Policy| policy.template.quorum.asks_for_nothing() && policy.template.cool_off().is_some();
         let policies = self.enforced_policies().into_iter().filter(is_silent).filter(|_| self.cool_off(now).is_some());

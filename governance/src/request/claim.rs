@@ -6,6 +6,7 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::execution::GiveUpReason;
 use crate::facts::Facts;
+use crate::gate::MissingGrant;
 use crate::ids::ClaimId;
 use crate::payload::Digest;
 use crate::policy::PolicyMatch;
@@ -203,9 +204,10 @@ impl Request {
     }
 
     fn lost_quorums(&self, facts: &Facts) -> Vec<Violation> {
-        let verdicts = self.verdicts(&facts.roster);
+        let roster = &self.narrow(&facts.roster);
+        let verdicts = self.verdicts(roster);
         let lost = self.enforced().zip(&verdicts).filter_map(|(matched, verdict)| {
-            let needs = verdict.describe_missing(&matched.policy, &facts.roster)?;
+            let needs = verdict.describe_missing(&matched.policy, roster)?;
             Some(Violation::quorum_lost(&matched.policy, &needs))
         });
         lost.collect()
@@ -239,6 +241,7 @@ impl Request {
         violations.extend(start.reasons);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
         violations.extend(self.outdated_violation(facts));
+        violations.extend(self.missing_grant(facts).map(MissingGrant::lost));
         violations.extend(self.is_held_by_restore(facts).then(Violation::restored));
         violations
     }

@@ -19,6 +19,7 @@ mod claim;
 mod comment;
 mod empty_names;
 mod expire;
+mod grants;
 mod let_through;
 mod nudge;
 mod open;
@@ -288,6 +289,7 @@ impl Request {
 
     /// Evaluates every enforced policy against the current roster.
     pub fn verdicts(&self, roster: &Roster) -> Vec<PolicyVerdict> {
+        let roster = &self.narrow(roster);
         self.enforced().map(|matched| evaluate(&matched.policy, self.approvals(), self.requesters(), roster)).collect()
     }
 

@@ -22,6 +22,7 @@ impl Request {
     ///
     /// Fails with [`Refusal::NobodyToNudge`] and an explanation if no one is left.
     pub fn nudge_recipients(&self, by: MemberId, roster: &Roster) -> Result<Vec<MemberId>, Refusal> {
+        let roster = &self.narrow(roster);
         let mut recipients: Vec<MemberId> = self.remaining_approvers(roster).into_iter().collect();
         if recipients == [by] {
             return Err(Refusal::NobodyToNudge(t!(refusals.only_you_can_approve).to_owned()));

@@ -10,7 +10,7 @@ use crate::gate::{self, Gate, GateDecision, JobStarter, Proposed};
 use crate::ids::{MemberId, RequestId, TokenId};
 use crate::options::RequestOptions;
 use crate::payload::{self, Digest};
-use crate::people::Permission;
+use crate::people::{Permission, Roster};
 use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,6 +41,12 @@ impl RequestInput {
     /// Returns the actor who opens the request: the requester, or the owner of the API token used.
     pub fn actor(&self) -> Actor {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
+    }
+
+    /// Returns the roster with which the request's policies would be evaluated.
+    pub(crate) fn narrow(&self, facts: &Facts) -> Roster {
+        let targets = targets(self.target, &self.touches);
+        facts.roster.within(&gate::current_access_scope(self.action, &targets, &facts.directory))
     }
 
     /// Returns the assessment of a request whose payload, if it has one, isn't read.
@@ -76,9 +82,22 @@ impl Request {
     /// `admission` is set if a cluster's gate opens the request.
     pub fn open_with_options(
         input: RequestInput,
+        options: RequestOptions,
+        admission: Option<Admission>,
+        assessment: Assessment,
+        facts: &Facts,
+        now: Timestamp,
+    ) -> Result<Outcome, Refusal> {
+        let needs_grant = admission.is_none();
+        Self::open_with(input, options, admission, assessment, needs_grant, facts, now)
+    }
+
+    pub(super) fn open_with(
+        input: RequestInput,
         mut options: RequestOptions,
         admission: Option<Admission>,
         assessment: Assessment,
+        needs_grant: bool,
         facts: &Facts,
         now: Timestamp,
     ) -> Result<Outcome, Refusal> {
@@ -98,8 +117,9 @@ impl Request {
             reason: Some(&input.reason),
             options: &options,
         }
-        .decide(facts, now);
+        .decide_with(needs_grant, facts, now);
         let unknown = match admission {
+            _ if decision.violations.iter().any(Violation::is_no_access) => Vec::new(),
             Some(_) if input.token.is_none() => decision.unattended_violations(input.requester, facts),
             _ => input.trigger_violations(&decision, facts),
         };

@@ -74,6 +74,7 @@ impl Request {
     }
 
     fn is_policy_satisfied(&self, matched: &PolicyMatch, roster: &Roster) -> bool {
+        let roster = &self.narrow(roster);
         evaluate(&matched.policy, self.approvals(), self.requesters(), roster).satisfied
     }
 

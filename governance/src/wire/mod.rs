@@ -12,6 +12,7 @@ pub mod delegations;
 pub mod directory;
 pub mod events;
 pub mod executors;
+pub mod grants;
 pub mod insights;
 pub mod live;
 pub mod notifications;

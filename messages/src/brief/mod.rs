@@ -70,7 +70,7 @@ impl RequestBrief {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &facts.roster;
+        let roster = &request.narrow(&facts.roster);
         let state = request.state_at(now);
         let reviews_with = |verdict: Verdict| request.reviews.iter().filter(move |review| review.verdict == verdict);
         let rejection = reviews_with(Verdict::Reject).next().map(|review| strip_markdown(&review.comment));

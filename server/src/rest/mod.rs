@@ -35,6 +35,7 @@ mod projects;
 mod reason;
 mod replays;
 mod requests;
+mod resource_access;
 mod retention;
 mod schedules;
 mod service_accounts;
@@ -79,6 +80,7 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(projects::routes())
         .merge(environments::routes())
         .merge(clusters::routes())
+        .merge(resource_access::routes())
         .merge(cluster_gates::routes())
         .merge(executors::routes())
         .merge(members::routes())

@@ -121,6 +121,7 @@ fn example_body(method: &str, path: &str) -> Option<Value> {
         (_, "/environments" | "/environments/{id}") => json!({ "project": "shop", "name": "new" }),
         ("POST", "/environments/{id}/freeze") => json!({ "reason": "Incident" }),
         (_, "/clusters" | "/clusters/{id}") => json!({ "slug": "new", "name": "New" }),
+        (_, "/projects/{id}/access" | "/clusters/{id}/access") => json!({ "mode": "open", "grants": [] }),
         ("PATCH", "/clusters/{id}/gate") => json!({ "mode": "observe" }),
         ("POST", "/clusters/{id}/gate/connection") => json!({ "gateUrl": "https://countersign.example" }),
         ("POST", "/members/{id}/erasure") => json!({ "memberName": "Gus", "reason": "They asked for it" }),

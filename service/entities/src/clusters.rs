@@ -19,6 +19,8 @@ pub struct Model {
     pub deleted_at: Option<DateTimeUtc>,
     /// The settings of the cluster's gate, as JSON.
     pub gate: Option<String>,
+    /// The mode and the grants, as JSON. `None` if they were never set.
+    pub access: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -13,6 +13,8 @@ pub struct Model {
     /// The project's other names, as a JSON list.
     pub aliases: Option<String>,
     pub deleted_at: Option<DateTimeUtc>,
+    /// The mode and the grants, as JSON. `None` if they were never set.
+    pub access: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

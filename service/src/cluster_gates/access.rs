@@ -74,7 +74,9 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
             t!(cluster_gate.access_elsewhere, number, target = step.facts.directory.name(outside))
         } else if let Some(action) = proposal.actions.iter().find(|action| !access.actions.contains(action)) {
             t!(cluster_gate.access_lacks_action, number, action)
-        } else if let Some(policy) = manifests::missing_policy(&request, &step.decision) {
+        } else if let Some(policy) =
+            manifests::missing_policy(&request, &step.decision, &step.asked.proposal.targets, step.facts)
+        {
             t!(cluster_gate.access_lacks_policy, number, policy)
         } else if records::append(step.tx, permit.id, change.passed_text(), step.now).await? {
             if change.release().is_some() || super::syncs::revision(change).is_some() {

@@ -53,9 +53,10 @@ pub(super) fn draft(decision: &GateDecision, facts: &Facts, is_blocked: bool) ->
 }
 
 pub(super) fn pending(system: &System, request: &Request, facts: &Facts) -> Answer {
-    let verdicts = request.enforced().zip(request.verdicts(&facts.roster));
+    let roster = &request.narrow(&facts.roster);
+    let verdicts = request.enforced().zip(request.verdicts(roster));
     let needs = join_needs(verdicts.map(|(matched, verdict)| {
-        (matched.policy.template.name.as_str(), verdict.describe_missing(&matched.policy, &facts.roster))
+        (matched.policy.template.name.as_str(), verdict.describe_missing(&matched.policy, roster))
     }));
     with_link(system, request.id, &t!(cluster_gate.still_pending, number = request.number, needs))
 }

@@ -77,7 +77,7 @@ pub(super) async fn passes_as_release_hook(
         let is_covered = is_unfrozen
             && is_within_access
             && proposal.targets.iter().all(|target| request.has_target(target))
-            && manifests::missing_policy(&request, decision).is_none();
+            && manifests::missing_policy(&request, decision, &proposal.targets, &gate.facts).is_none();
         let text = t!(cluster_gate.passed_as_hook, change = change.passed_text(), user);
         if is_covered && records::append(&tx, permit.id, text, now).await? {
             return tx.commit().await.map(|()| true);

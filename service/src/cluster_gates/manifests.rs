@@ -14,8 +14,11 @@ use crate::store::cluster_gates::{records, releases};
 use crate::store::{Tx, requests};
 use crate::{Error, System};
 use admission::{Coverage, Manifest, Release, TOOL_PERMIT_TTL, Usage};
+use governance::Action;
+use governance::Facts;
 use governance::event::Actor;
 use governance::gate::GateDecision;
+use governance::gate::current_access_scope;
 use governance::ids::RequestId;
 use governance::visible::one_line;
 use governance::{Digest, Request, Target};
@@ -147,7 +150,7 @@ pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[Listed
         let Some(actions) = release.required_actions(change, &request.actions()) else { continue };
         // The approvers saw the dangers of the whole release. The object's own include what differs from Helm's records.
         let needed = ask_policies(step.facts, Actor::System, &actions, targets, request.assessment, step.now);
-        if missing_policy(&request, &needed).is_some() {
+        if missing_policy(&request, &needed, targets, step.facts).is_some() {
             continue;
         }
         let keys = release.usage_keys(change);
@@ -179,9 +182,15 @@ pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[Listed
 }
 
 /// Returns the name of a policy that a change needs, and that the request didn't have to satisfy.
-pub(super) fn missing_policy<'a>(request: &Request, needed: &'a GateDecision) -> Option<&'a str> {
+pub(super) fn missing_policy<'a>(
+    request: &Request,
+    needed: &'a GateDecision,
+    targets: &BTreeSet<Target>,
+    facts: &Facts,
+) -> Option<&'a str> {
+    let scope = current_access_scope(Action::ManifestApply, &Vec::from_iter(targets.iter().copied()), &facts.directory);
     let mut needed = needed.enforced().map(|matched| &matched.policy);
-    let missing = needed.find(|policy| request.enforced().all(|had| had.policy.id != policy.id));
+    let missing = needed.find(|policy| !request.has_policy_within(policy.id, &scope, &facts.roster));
     missing.map(|policy| policy.template.name.as_str())
 }
 
@@ -208,25 +217,27 @@ pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error
         }
         let request = requests::read(tx, step.blank.organization, id, step.now).await?;
         let number = request.number;
-        hint = Some(match (coverage, missing_policy(&request, &step.decision)) {
-            _ if step.is_frozen_for(request.session.is_some()) => continue,
-            _ if !reaches(step, &request, &manifest) => {
-                t!(cluster_gate.run_elsewhere, number, target = request.target_name)
-            }
-            (_, Some(policy)) => t!(cluster_gate.run_lacks_policy, number, policy),
-            (Coverage::Differs(path), None) => t!(cluster_gate.run_differs, number, path = one_line(&path, 200)),
-            (Coverage::Covered(position), None) => {
-                if permits::find(tx, step.blank.organization, id).await?.is_none() {
-                    let due_at = claimed_at + TOOL_PERMIT_TTL;
-                    permits::insert(tx, &Permit { id, stage: Stage::Run, due_at, ..step.blank.clone() }).await?;
+        hint = Some(
+            match (coverage, missing_policy(&request, &step.decision, &step.asked.proposal.targets, step.facts)) {
+                _ if step.is_frozen_for(request.session.is_some()) => continue,
+                _ if !reaches(step, &request, &manifest) => {
+                    t!(cluster_gate.run_elsewhere, number, target = request.target_name)
                 }
-                if use_object(step, id, Digest::compute(format!("{cluster} {position}"))).await? {
-                    return Ok(RunVerdict::Passes);
+                (_, Some(policy)) => t!(cluster_gate.run_lacks_policy, number, policy),
+                (Coverage::Differs(path), None) => t!(cluster_gate.run_differs, number, path = one_line(&path, 200)),
+                (Coverage::Covered(position), None) => {
+                    if permits::find(tx, step.blank.organization, id).await?.is_none() {
+                        let due_at = claimed_at + TOOL_PERMIT_TTL;
+                        permits::insert(tx, &Permit { id, stage: Stage::Run, due_at, ..step.blank.clone() }).await?;
+                    }
+                    if use_object(step, id, Digest::compute(format!("{cluster} {position}"))).await? {
+                        return Ok(RunVerdict::Passes);
+                    }
+                    t!(cluster_gate.run_used, number)
                 }
-                t!(cluster_gate.run_used, number)
-            }
-            (Coverage::Unlisted, None) => continue,
-        });
+                (Coverage::Unlisted, None) => continue,
+            },
+        );
     }
     Ok(RunVerdict::Denied { hint })
 }

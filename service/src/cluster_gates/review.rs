@@ -70,7 +70,7 @@ pub(super) fn ask_policies(
     now: Timestamp,
 ) -> GateDecision {
     let (targets, options) = (&Vec::from_iter(targets.iter().copied()), &RequestOptions::default());
-    Proposed { by: &actor, actions, targets, assessment, reason: None, options }.decide(facts, now)
+    Proposed { by: &actor, actions, targets, assessment, reason: None, options }.decide_at_cluster(facts, now)
 }
 
 async fn decide(

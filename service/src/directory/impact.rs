@@ -10,11 +10,12 @@ use crate::store::{Tx, break_glass, facts};
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
 use governance::impact::{
-    ExpiringRequest, Impact, ReopenedRequest, expiring_requests, impact, reduces_access, reopened_requests,
+    ExpiringRequest, Impact, ReopenedRequest, add_restricted_policies, expiring_requests, impact, reduces_access,
+    reopened_requests,
 };
 use governance::payload::Digest;
 use governance::people::{Member, OrgRole, Roster};
-use governance::{PolicySet, StateName};
+use governance::{Facts, PolicySet, StateName};
 
 const REQUEST_BATCH_SIZE: usize = 500;
 
@@ -42,8 +43,9 @@ pub(crate) async fn compute(
     before: &Roster,
     after: &Roster,
 ) -> Result<Impact, Error> {
-    let policies = facts::policy_set(tx, caller.organization).await?;
-    let mut found = impact(before, after, &policies, &[]);
+    let facts = Facts { roster: before.clone(), ..facts::load(tx, caller.organization).await? };
+    let mut found = impact(before, after, &facts.policies, &[]);
+    add_restricted_policies(&mut found, &facts, after);
     let (organization, now) = (caller.organization, system.now());
     let blocked = with_open_requests_in_any_tx(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };

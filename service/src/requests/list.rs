@@ -3,7 +3,7 @@
 use super::filter::{OpenedIn, RequestDate, RequestListFilter, RequestQuery};
 use crate::blocking::blocking_if_many_members;
 use crate::page::PageRequest;
-use crate::store::cache::open_requests::{ApprovablePolicies, with_open_requests};
+use crate::store::cache::open_requests::{ApprovablePolicies, OpenRequests, with_open_requests};
 use crate::store::search::{self, Order, RequestCriteria, RequestCursor, RequestPageSpec, RequestStateFilter};
 use crate::store::{Tx, facts, request_history, requests};
 use crate::{Caller, Error, System};
@@ -83,7 +83,7 @@ pub(crate) async fn find(
         None => None,
     };
     let criteria = match criteria {
-        Some(criteria) => apply_can_approve(tx, caller, filter, criteria, facts).await?,
+        Some(criteria) => apply_can_approve(tx, caller, filter, criteria, facts, now).await?,
         None => None,
     };
     let criteria = match criteria {
@@ -146,6 +146,7 @@ async fn apply_can_approve(
     filter: &RequestListFilter,
     mut criteria: RequestCriteria,
     facts: &Facts,
+    now: Timestamp,
 ) -> Result<Option<RequestCriteria>, Error> {
     let Some(expected) = filter.can_approve else { return Ok(Some(criteria)) };
     // Tokens never review.
@@ -158,6 +159,13 @@ async fn apply_can_approve(
             return Ok(None);
         }
         criteria.states = RequestStateFilter::Pending;
+    }
+    if facts.roster.has_restrictions() {
+        let find = |all: &OpenRequests| all.approvable_by(caller.member, &facts.roster, now);
+        criteria.approvable = Some((expected, with_open_requests(tx, caller.organization, find).await?));
+        if !expected {
+            return Ok(Some(criteria));
+        }
     }
     let approvable = ApprovablePolicies::for_member(tx, caller.organization, caller.member, &facts.roster).await?;
     criteria.can_approve = Some((expected, approvable));

@@ -31,6 +31,7 @@ mod result;
 mod resume;
 mod review;
 mod review_many;
+mod secrets;
 mod show;
 mod summaries;
 pub(crate) mod summarize;
@@ -75,6 +76,7 @@ pub use resume::resume;
 pub(crate) use resume::retry_execution;
 pub use review::{retract, review};
 pub use review_many::{review_many, show_all, show_for_bulk_review};
+pub use secrets::can_reveal_secrets;
 pub use show::{
     PreviewPolicy, RequestDetail, RequestPreview, ResubmittedRequest, detail, payload, preview, preview_with_options,
     show,

@@ -6,6 +6,7 @@ use crate::store::{Tx, bound_inputs, executors, facts, log, requests, tokens};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::danger::Assessment;
+use governance::difference::has_secrets;
 use governance::evaluation::{Finding, feasibility, suggest_approvers};
 use governance::event::Actor;
 use governance::gate::{self, Gate};
@@ -81,7 +82,8 @@ pub(super) fn require_read_or_open_scope(caller: &Caller) -> Result<(), Error> {
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::RequestsOpen))
 }
 
-/// Returns a request with its payload and timeline. Every member can see it.
+/// Returns a request with its payload and timeline. Whoever shows the payload must hide its secrets, unless the caller
+/// [can reveal them](super::can_reveal_secrets).
 #[operation]
 pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<RequestDetail, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -142,14 +144,23 @@ async fn load_resubmitted_request(
     }))
 }
 
-/// Returns a request's number and its stored payload. Every member can see them.
+/// Returns a request's number and its stored payload. Fails if the payload has secrets that the caller
+/// [can't reveal](super::can_reveal_secrets).
 #[operation]
 pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<(u64, Option<Payload>), Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;
-    Ok((request.number, requests::payload(&tx, id).await?))
+    let payload = requests::payload(&tx, id).await?;
+    if request.can_reveal_secrets(caller.member, &facts::roster(&tx, caller.organization).await?) {
+        return Ok((request.number, payload));
+    }
+    drop(tx);
+    match blocking(move || (payload.as_ref().is_some_and(has_secrets), payload)).await? {
+        (true, _) => Err(governance::Refusal::Violations(vec![Violation::hidden_values()]).into()),
+        (false, payload) => Ok((request.number, payload)),
+    }
 }
 
 /// Returns the changes that a policy change request proposes, while they can still be compared with the current
@@ -247,30 +258,30 @@ fn build_preview(
     let (actions, targets, assessment) = (&[action], &[*target], Assessment::NO_PAYLOAD);
     let decision =
         gate::Proposed { by: actor, actions, targets, assessment, reason: Some(reason), options }.decide(facts, now);
+    let roster = &facts.roster.within(&gate::current_access_scope(action, targets, &facts.directory));
     let requester = Some(requester);
     let policies = decision.matched.iter().map(|matched| PreviewPolicy {
         policy: Ref::new(matched.policy.id.0, &matched.policy.template.name),
         mode: matched.mode,
         // A preview has no payload, so say that the policy depends on it.
-        quorum: std::iter::once(matched.policy.template.quorum.sentence(&facts.roster))
+        quorum: std::iter::once(matched.policy.template.quorum.sentence(roster))
             .chain(matched.policy.template.conditions.describe_changes())
             .chain(matched.policy.template.requirement_clauses())
             .collect::<Vec<_>>()
             .join(", "),
-        eligible: eligible(&matched.policy, requester, &facts.roster)
+        eligible: eligible(&matched.policy, requester, roster)
             .map(|(member, _)| Ref::new(member.id.0, &member.name))
             .collect(),
-        away: Absence::for_policy(&matched.policy, requester, &[], &facts.roster),
-        infeasible: feasibility(&matched.policy, requester, &facts.roster).reasons,
+        away: Absence::for_policy(&matched.policy, requester, &[], roster),
+        infeasible: feasibility(&matched.policy, requester, roster).reasons,
     });
     let enforced = decision.matched.iter().filter(|matched| matched.enforced()).map(|matched| &matched.policy);
     let enforced: Vec<&Policy> = enforced.filter(|_| decision.gate == Gate::Pending).collect();
-    let found =
-        suggest_approvers(&enforced, &BTreeSet::new(), requester, &facts.roster).filter(|_| !enforced.is_empty());
+    let found = suggest_approvers(&enforced, &BTreeSet::new(), requester, roster).filter(|_| !enforced.is_empty());
     RequestPreview {
         gate: decision.gate,
         policies: policies.collect(),
-        finish: found.map(|found| FinishView::new(&found, &facts.roster)),
+        finish: found.map(|found| FinishView::new(&found, roster)),
         freezes: decision.bypass.into_iter().flat_map(|bypass| bypass.freezes).map(|freeze| freeze.message).collect(),
         violations: decision.violations,
         findings: decision.findings,

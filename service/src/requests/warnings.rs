@@ -17,5 +17,6 @@ pub async fn approval_warnings(system: &System, caller: &Caller, id: RequestId) 
     let fix = superseding::find_newer_run(&tx, caller.organization, &request, Some(now)).await?;
     let outdated = fix.map(|(_, number)| t!(requests.outdated_by_break_glass, number));
     let start = outdated.or_else(|| request.late_start_warning(&facts, now));
-    Ok(start.into_iter().chain(request.delegate_warnings(caller.member, &facts.roster)).collect())
+    let access = request.lost_access_warning(&facts);
+    Ok(start.into_iter().chain(access).chain(request.delegate_warnings(caller.member, &facts.roster)).collect())
 }

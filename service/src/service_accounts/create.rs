@@ -4,9 +4,11 @@ use super::{
     begin_authorized_write, blank_account, build_view, check_can_grant_scopes, event_subject, validate_and_apply,
 };
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
-use crate::store::{events, service_accounts as store, tokens};
-use crate::{Caller, Error, Idempotency, System};
+use crate::store::{events, facts, service_accounts as store, tokens};
+use crate::{Caller, Error, Idempotency, System, resource_access};
+use governance::Permission;
 use governance::event::Happening;
+use governance::grants::Resource;
 use governance::ids::MemberId;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 
@@ -16,6 +18,18 @@ pub async fn create(
     system: &System,
     caller: &Caller,
     body: ServiceAccountBody,
+    key: Option<&Idempotency>,
+) -> Result<ServiceAccountView, Error> {
+    create_with_access(system, caller, body, &[], key).await
+}
+
+/// Like [`create`], with a grant in each of these resources. That also needs `resources.manage`.
+#[operation]
+pub async fn create_with_access(
+    system: &System,
+    caller: &Caller,
+    body: ServiceAccountBody,
+    resources: &[Resource],
     key: Option<&Idempotency>,
 ) -> Result<ServiceAccountView, Error> {
     let body = &body;
@@ -31,6 +45,12 @@ pub async fn create(
         let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
         events::record(&tx, system, caller, event_subject(&account.name), Happening::ServiceAccountCreated { scopes })
             .await?;
+        for resource in resources {
+            tx.authorize(caller, Permission::ResourcesManage).await?;
+            let facts = facts::load(&tx, caller.organization).await?;
+            let access = facts.roster.access(*resource).with_service_account(account.id);
+            resource_access::save(&tx, system, caller, *resource, &access, &facts).await?;
+        }
         record_created(&tx, caller, key, account.id.0, system.now()).await?;
         tx.commit().await?;
         Ok(build_view(account, &[], &roster, system))

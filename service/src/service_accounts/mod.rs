@@ -15,7 +15,7 @@ mod list;
 mod tokens;
 
 pub use change::change;
-pub use create::create;
+pub use create::{create, create_with_access};
 pub use list::{list, names, show};
 pub use tokens::{issue, trust, trust_pipeline};
 

@@ -59,7 +59,7 @@ pub async fn append_with_evidence(
             environment_id: event.target.and_then(|target| target.environment).map(|id| id.0),
             cluster_id: event.target.and_then(|target| target.cluster).map(|id| id.0),
             happening: serialize(&event.happening, evidence)?,
-            prominent: event.prominent() || evidence.weakens(),
+            prominent: event.prominent() || evidence.weakens() || evidence.changes_access(),
             hash: String::new(),
             salt: None,
             erased: None,

@@ -65,6 +65,7 @@ pub mod reminders;
 pub mod replay;
 pub(crate) mod request_history;
 pub mod requests;
+pub(crate) mod resource_access;
 pub mod resources;
 pub(crate) mod restores;
 pub mod retention;

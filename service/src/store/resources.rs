@@ -20,6 +20,7 @@ pub async fn insert_project(tx: &Tx, organization: OrganizationId, project: &Pro
         name: Set(project.name.clone()),
         aliases: Set(None),
         deleted_at: Set(None),
+        access: Set(None),
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -177,6 +178,7 @@ pub async fn insert_former_project(
         name: Set(former.resource.name.clone()),
         aliases: Set(encode_released_names(former.resource.id.0, &former.names)?),
         deleted_at: Set(Some(former.until)),
+        access: Set(None),
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -282,6 +284,7 @@ fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::Act
         labels: Set(None),
         deleted_at: Set(None),
         gate: Set(None),
+        access: Set(None),
     }
 }
 

@@ -222,3 +222,29 @@ async fn edited_or_filtered_export_passes_nothing() {
         assert!(ReportFormat::ALL.iter().all(|format| written(&report, *format).contains(problem)));
     }
 }
+
+#[tokio::test]
+async fn requests_and_approvals_without_access_are_caught() {
+    let scene = break_glass_fixture().await;
+    let (system, cast) = (&scene.world.system, &scene.cast);
+    let policy = json!({ "name": "Anyone", "scope": "organization", "actions": ["cluster.restart"], "quorum": { "minApprovals": 1 } });
+    service::policies::create(system, &cast.di, &super::body(policy), None).await.unwrap();
+    let binding = super::body(json!({ "policy": "Anyone", "organization": true }));
+    service::bindings::bind(system, &cast.di, &binding, "", None).await.unwrap();
+    let access = &super::body(json!({ "mode": "restricted", "grants": [{ "team": "SRE", "level": "request" }] }));
+    let set = async |digest| service::resource_access::set(system, &cast.di, cast.eu_1.into(), access, digest).await;
+    super::confirmed(set).await.unwrap();
+    let id = scene.open(&cast.ana, "cluster.restart", json!({ "cluster": "eu-1" })).await;
+    scene.approve(&cast.bo, id).await;
+    let log = Log::new(&scene, id).await;
+    assert_eq!(row(&log.clone().signed_report(), id).check, CheckResult::Passed);
+    let grant_to = |team| {
+        move |log: &mut Log| {
+            let change = log.events.iter_mut().rfind(|event| event.kind == "organization.changed").unwrap();
+            assert!(change.prominent);
+            change.detail["evidence"]["changes"][0]["access"]["grants"][0]["to"]["team"] = json!(team);
+        }
+    };
+    log.assert_caught("Ana opened it without access", grant_to(cast.platform));
+    log.assert_caught("Bo counted for Anyone, but couldn't approve", grant_to(cast.security));
+}

@@ -49,6 +49,8 @@ pub struct ViewerOptions {
     pub show_all_lines: bool,
     /// Whether secrets are shown instead of masked.
     pub reveal_secrets: bool,
+    /// Whether the viewer isn't allowed to reveal them.
+    pub locks_secrets: bool,
     /// The one-based part (page of the payload) to show. Zero selects the part that contains `line`, or else the first.
     pub part: usize,
     /// The line to jump to.
@@ -76,10 +78,17 @@ impl ViewerOptions {
             folded: has_value("fold", "all"),
             show_all_lines: has_value("context", "all"),
             reveal_secrets: has_value("secrets", "show"),
+            locks_secrets: false,
             part: value("part").and_then(|part| part.parse().ok()).unwrap_or(0),
             line: value("line").and_then(|line| line.parse().ok()),
             extra_params: Vec::new(),
         }
+    }
+
+    /// Keeps the secrets hidden whatever the URL says, unless the viewer `can_reveal` them.
+    #[must_use]
+    pub fn allowing_secrets(self, can_reveal: bool) -> Self {
+        Self { reveal_secrets: self.reveal_secrets && can_reveal, locks_secrets: !can_reveal, ..self }
     }
 
     /// Preserves the options of another payload on the same page in links.

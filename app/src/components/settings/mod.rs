@@ -1,5 +1,6 @@
 //! Components of the settings pages.
 
+mod access;
 pub mod actions;
 mod aliases;
 pub mod cluster_gate;
@@ -29,6 +30,7 @@ pub mod slack;
 mod token;
 pub mod webhooks;
 
+pub use access::{AccessCard, AccessChoices};
 pub use aliases::AliasesField;
 pub use destructive::{DangerCard, DestructiveActionCard};
 pub use duplicates::{DuplicateCard, DuplicatesNotice};

@@ -141,7 +141,11 @@ async fn load_shared_payload(first_request: Option<&RequestView>) -> Result<Opti
     let Some(id) = first_request.map(|request| request.id) else { return Ok(None) };
     let (system, caller) = (system()?, caller().await?);
     let memory = requests::reserve_for_payload(&system, &caller, id).await?;
-    let (_, payload) = requests::payload(&system, &caller, id).await?;
+    let payload = match requests::payload(&system, &caller, id).await {
+        // The viewer can't see its secrets, so they can't approve this request either.
+        Err(service::Error::Refused(governance::Refusal::Violations(_))) => None,
+        result => result?.1,
+    };
     let Some(payload) = payload else { return Ok(None) };
     let work = move || {
         let reading = ViewerOptions::from_query(&format!("/approvals/{id}"), "", |_| None);

@@ -1,6 +1,7 @@
 //! The request page: the reason, the summary, progress and comments, the change, and the review form. Other sections
 //! are collapsed.
 
+use governance::difference::has_secrets;
 use governance::event::EventKind;
 use governance::evidence::ApprovalBasis;
 use governance::ids::{MemberId, RequestId};
@@ -127,6 +128,13 @@ async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
     let memory = requests::reserve_for_payload(&system()?, &viewer.caller, id).await?;
     let large = memory.is_large();
     let mut detail = requests::detail(&system()?, &viewer.caller, id).await?;
+    let can_reveal = requests::can_reveal_secrets(&system()?, &viewer.caller, id).await?;
+    let mut is_earlier_locked = false;
+    if let Some(earlier) = &detail.earlier {
+        is_earlier_locked = !requests::can_reveal_secrets(&system()?, &viewer.caller, earlier.request.id).await?;
+    }
+    let (payload_options, since_options) =
+        (payload_options.allowing_secrets(can_reveal), since_options.allowing_secrets(can_reveal));
     let (mut basis, mut approvers) = (None, Vec::new());
     if detail.request.state != StateName::Pending {
         basis = requests::bases(&system()?, &viewer.caller, &[id]).await?.remove(&id);
@@ -149,6 +157,8 @@ async fn load_request(id: RequestId) -> Result<RequestPageData, AppError> {
     let lacks_approvers = detail.request.policies.iter().any(|policy| !policy.infeasible.is_empty());
     let invited = if lacks_approvers { open_invitations(&viewer).await?.len() } else { 0 };
     let work = move || {
+        // The comparison reads both payloads as the newer one's type, which anyone can choose to hide nothing.
+        detail.earlier.take_if(|earlier| is_earlier_locked && earlier.payload.as_ref().is_some_and(has_secrets));
         let since = RenderedResubmissionDiff::from_detail(&detail, since_options, large);
         let shown = |payload| render_cached(large, payload_options, |reading| RenderedPayload::new(payload, reading));
         let payload = detail.payload.as_ref().map(shown);

@@ -29,6 +29,8 @@ pub(super) async fn load(id: RequestId) -> Result<Option<DraftPageData>, AppErro
     let options = ViewerOptions::from_query(&format!("/approvals/{id}"), "", page::query);
     let viewer = viewer().await?;
     let Some(draft) = cluster_gates::show_draft(&system()?, &viewer.caller, id).await? else { return Ok(None) };
+    let options =
+        options.allowing_secrets(cluster_gates::can_reveal_draft_secrets(&system()?, &viewer.caller, id).await?);
     let (after, before) = draft.payload.sizes();
     let memory = system()?.memory().reserve_payload(after + before).await?;
     let (payload, draft) = memory.run(move || (RenderedPayload::new(&draft.payload, options), draft)).await?;

@@ -72,6 +72,10 @@ pub fn NewRequestPage() -> impl IntoView {
                 Some(id) => {
                     let id: RequestId = id.parse().map_err(|_| AppError::not_found())?;
                     _memory = requests::reserve_for_payload(&system, caller, id).await?;
+                    if !requests::can_reveal_secrets(&system, caller, id).await? {
+                        // The form would show the secrets. This fails if there are any.
+                        requests::payload(&system, caller, id).await?;
+                    }
                     Some(requests::detail(&system, caller, id).await?)
                 }
                 None => None,

@@ -15,19 +15,22 @@ use std::collections::BTreeSet;
 
 impl ProtectionAnalysis<'_> {
     pub(super) fn describe(&mut self, profile: &Profile, frozen: Option<EarliestStart>) -> Protection {
-        let (situations, need, roster) = (self.situations(profile), self.need_of(profile), &self.facts.roster);
+        let (situations, need, roster) = (self.situations(profile), self.need_of(profile), &self.roster(profile));
         let sets: BTreeSet<&Vec<usize>> = situations.iter().flat_map(|one| [&one.routine, &one.dangerous]).collect();
-        let protected: Vec<&Vec<usize>> = sets.into_iter().filter(|set| self.opening(set).is_none()).collect();
-        let counts: Vec<usize> = protected.iter().map(|set| self.fewest_approvals(set)).collect();
+        let protected: Vec<&Vec<usize>> = sets.into_iter().filter(|set| self.opening(profile, set).is_none()).collect();
+        let counts: Vec<usize> = protected.iter().map(|set| self.fewest_approvals(set, roster)).collect();
         let approvals = counts.iter().copied().min().unwrap_or(0);
         let needs = protected.iter().map(|set| combined_need(&self.asking(set), approvals, roster));
-        let can_count_own =
-            protected.iter().zip(counts).any(|(set, count)| count == approvals && self.can_count_own(set, count));
+        let can_count_own = protected
+            .iter()
+            .zip(counts)
+            .any(|(set, count)| count == approvals && self.can_count_own(set, count, roster));
         let requires = needs.reduce(shared_need).and_then(|needed| needed.phrase());
 
-        let gaps: Vec<&Situation> = situations.iter().filter(|one| self.opening(&one.routine).is_some()).collect();
+        let gaps: Vec<&Situation> =
+            situations.iter().filter(|one| self.opening(profile, &one.routine).is_some()).collect();
         let first = gaps.iter().filter_map(|one| Some((one.spans.first()?.start, &one.routine))).min();
-        let self_approver = first.and_then(|(_, set)| match self.opening(set) {
+        let self_approver = first.and_then(|(_, set)| match self.opening(profile, set) {
             Some(Opening::SelfApproval(id)) => Some(Ref::new(id.0, roster.member_name(id))),
             _ => None,
         });
@@ -60,8 +63,8 @@ impl ProtectionAnalysis<'_> {
     }
 
     /// Falls back to a lower bound if the policies can't be satisfied, or the search runs out of steps.
-    fn fewest_approvals(&self, set: &[usize]) -> usize {
-        let (policies, roster) = (self.asking(set), &self.facts.roster);
+    fn fewest_approvals(&self, set: &[usize], roster: &Roster) -> usize {
+        let policies = self.asking(set);
         let at_least = |policy: &&Policy| {
             let quorum = &policy.template.quorum;
             (quorum.min_approvals.max(quorum.min_distinct_teams) as usize).max(quorum.required_user_ids.len())
@@ -76,10 +79,10 @@ impl ProtectionAnalysis<'_> {
     }
 
     /// Whether the policies that exclude the requester need fewer than `count` approvals.
-    fn can_count_own(&self, set: &[usize], count: usize) -> bool {
+    fn can_count_own(&self, set: &[usize], count: usize, roster: &Roster) -> bool {
         let allows = |index: &usize| self.policy(*index).template.requester_can_approve;
         let strict: Vec<usize> = set.iter().copied().filter(|index| !allows(index)).collect();
-        strict.len() < set.len() && (self.asking(&strict).is_empty() || self.fewest_approvals(&strict) < count)
+        strict.len() < set.len() && (self.asking(&strict).is_empty() || self.fewest_approvals(&strict, roster) < count)
     }
 
     /// Returns the label and the sentence for a target that never needs someone else.
@@ -108,7 +111,7 @@ impl ProtectionAnalysis<'_> {
         let hours = zone.map(|zone| (self.offsets(zone).week_of(gaps.iter().flat_map(|gap| &gap.spans)), zone));
         let hours = hours.filter(|(week, _)| !week.is_whole());
         let schedules: BTreeSet<String> = conditions().filter_map(|own| own.during.clone()).collect();
-        let has_dangers = gaps.iter().any(|gap| self.opening(&gap.dangerous).is_none());
+        let has_dangers = gaps.iter().any(|gap| self.opening(profile, &gap.dangerous).is_none());
 
         let label = match (hours, !schedules.is_empty(), has_dangers) {
             (Some((week, _)), false, false) => label_for_gap(week),

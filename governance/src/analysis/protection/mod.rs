@@ -17,7 +17,10 @@ use crate::action::Action;
 use crate::danger::{Assessment, Dangers};
 use crate::evaluation::{SearchBudget, evaluate};
 use crate::facts::Facts;
+use crate::gate::current_access_scope;
+use crate::grants::Insiders;
 use crate::ids::MemberId;
+use crate::people::Roster;
 use crate::policy::approvers::eligible;
 use crate::policy::{Mode, Place, Policy, Week};
 use crate::resources::{Directory, Target};
@@ -39,6 +42,8 @@ struct Profile {
     schedules: BTreeSet<usize>,
     /// Whether every change meets every `changes` condition, because its payload isn't read.
     ignores_dangers: bool,
+    /// Who approves where a policy names no one.
+    insiders: Insiders,
 }
 
 /// A condition that depends on time.
@@ -75,7 +80,7 @@ pub struct ProtectionAnalysis<'a> {
     offsets: BTreeMap<&'static str, Rc<Offsets>>,
     tracks: BTreeMap<Track, Rc<[Span]>>,
     situations: BTreeMap<Profile, Rc<[Situation]>>,
-    openings: BTreeMap<Vec<usize>, Option<Opening>>,
+    openings: BTreeMap<(Insiders, Vec<usize>), Option<Opening>>,
     protections: BTreeMap<(Profile, Action), Protection>,
 }
 
@@ -136,13 +141,15 @@ impl<'a> ProtectionAnalysis<'a> {
 
     /// Returns whether the target would always need someone else, if the policy with this index were enforced there, too.
     pub(crate) fn is_always_with(&mut self, action: Action, target: Target, policy: usize) -> bool {
-        let (profile, template) = (self.profile(action, target), &self.policy(policy).template);
+        let (mut profile, template) = (self.profile(action, target), &self.policy(policy).template);
+        profile.insiders =
+            self.facts.roster.insiders_of(&current_access_scope(action, &[target], &self.facts.directory));
         let applies = template.protects(action) && (profile.ignores_dangers || template.conditions.changes.is_empty());
         let tracks: Vec<Rc<[Span]>> = self.tracks_of(policy).into_iter().map(|track| self.spans(track)).collect();
         self.situations(&profile).iter().all(|Situation { spans, routine, .. }| {
             let is_covered = || tracks.iter().all(|track| spans.iter().all(|span| timeline::contains(track, span)));
-            self.opening(routine).is_none()
-                || (applies && is_covered() && self.opening(&[routine, &[policy][..]].concat()).is_none())
+            self.opening(&profile, routine).is_none()
+                || (applies && is_covered() && self.opening(&profile, &[routine, &[policy][..]].concat()).is_none())
         })
     }
 
@@ -165,7 +172,7 @@ impl<'a> ProtectionAnalysis<'a> {
     }
 
     fn profile(&mut self, action: Action, target: Target) -> Profile {
-        let Facts { directory, policies, .. } = self.facts;
+        let Facts { directory, policies, roster, .. } = self.facts;
         let all = self.by_target.entry(target).or_insert_with(|| {
             let mut all = Profile::default();
             for bound in Place::for_target(&target, directory).filter_map(|place| self.bound_at.get(&place)) {
@@ -181,14 +188,23 @@ impl<'a> ProtectionAnalysis<'a> {
         own.policies.retain(|index, _| policies.policies[*index].template.protects(action));
         own.schedules.retain(|index| directory.schedules()[*index].schedule.covers(action, is_blocked));
         own.ignores_dangers = Assessment::certain(Dangers::NONE).for_action(action).doubt.is_some();
+        if roster.has_restrictions()
+            && own.policies.keys().any(|index| policies.policies[*index].template.approvers.is_none())
+        {
+            own.insiders = roster.insiders_of(&current_access_scope(action, &[target], directory));
+        }
         own
+    }
+
+    fn roster(&self, profile: &Profile) -> Roster {
+        self.facts.roster.narrowed_to(profile.insiders.clone())
     }
 
     fn need_of(&mut self, profile: &Profile) -> ApprovalNeed {
         let situations = self.situations(profile);
-        if situations.iter().all(|situation| self.opening(&situation.routine).is_none()) {
+        if situations.iter().all(|situation| self.opening(profile, &situation.routine).is_none()) {
             ApprovalNeed::Always
-        } else if situations.iter().any(|situation| self.opening(&situation.dangerous).is_none()) {
+        } else if situations.iter().any(|situation| self.opening(profile, &situation.dangerous).is_none()) {
             ApprovalNeed::Sometimes
         } else {
             ApprovalNeed::Never
@@ -197,6 +213,7 @@ impl<'a> ProtectionAnalysis<'a> {
 
     /// Leaves out the times at which a schedule refuses every request, unless that is all the time.
     fn situations(&mut self, profile: &Profile) -> Rc<[Situation]> {
+        let profile = &Profile { insiders: Insiders::default(), ..profile.clone() };
         if let Some(known) = self.situations.get(profile) {
             return known.clone();
         }
@@ -253,11 +270,12 @@ impl<'a> ProtectionAnalysis<'a> {
 
     /// Returns how someone can satisfy these policies alone, if anyone can. Every member counts as a possible requester,
     /// because starting a pipeline needs no permission here.
-    fn opening(&mut self, policies: &[usize]) -> Option<Opening> {
-        if let Some(known) = self.openings.get(policies) {
+    fn opening(&mut self, profile: &Profile, policies: &[usize]) -> Option<Opening> {
+        let key = (profile.insiders.clone(), policies.to_vec());
+        if let Some(known) = self.openings.get(&key) {
             return *known;
         }
-        let (asking, roster) = (self.asking(policies), &self.facts.roster);
+        let (asking, roster) = (self.asking(policies), &self.roster(profile));
         let allows_one =
             |policy: &&Policy| policy.template.requester_can_approve && policy.template.quorum.min_approvals <= 1;
         let is_enough =
@@ -272,7 +290,7 @@ impl<'a> ProtectionAnalysis<'a> {
             }
             Some(_) => None,
         };
-        self.openings.insert(policies.to_vec(), found);
+        self.openings.insert(key, found);
         found
     }
 

@@ -17,6 +17,7 @@ pub(super) fn from_document(document: &TestDocument, errors: &mut Vec<DocumentIs
     let mut warnings = Vec::new();
     let roster = people::build_roster(document);
     let directory = resources::build_directory(document, errors);
+    let roster = resources::add_access(document, roster, &directory, errors);
     let schedules = policies::build_schedules(document, &directory, errors);
     let directory = directory.with_schedules(schedules);
     let policies = policies::build_policies(document, &roster, &directory, errors, &mut warnings);

@@ -6,9 +6,11 @@ use crate::action::{Actions, CustomAction};
 use crate::cases::DocumentIssue;
 use crate::cases::file::TestDocument;
 use crate::fields::FieldErrors;
+use crate::grants::Resource;
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use crate::labels::{self, Labels};
 use crate::names;
+use crate::people::Roster;
 use crate::resources::{Cluster, Directory, Environment, Freeze, Place, Project};
 use crate::yaml::Path;
 use uuid::Uuid;
@@ -69,6 +71,33 @@ pub(super) fn build_directory(document: &TestDocument, errors: &mut Vec<Document
     let directory =
         Directory::new(projects, environments, clusters).with_actions(build_custom_actions(document, errors));
     labelled.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels))
+}
+
+pub(super) fn add_access(
+    document: &TestDocument,
+    roster: Roster,
+    directory: &Directory,
+    errors: &mut Vec<DocumentIssue>,
+) -> Roster {
+    let projects = document.projects.iter().enumerate().map(|(number, (name, entry))| {
+        (Resource::Project(ProjectId(sequential_id(number))), Path::from_key("projects").key(name), &entry.access)
+    });
+    let clusters = document.clusters.iter().enumerate().map(|(number, (name, entry))| {
+        (Resource::Cluster(ClusterId(sequential_id(number))), Path::from_key("clusters").key(name), &entry.access)
+    });
+    let mut all = Vec::new();
+    for (resource, path, body) in projects.chain(clusters) {
+        match body.as_ref().map(|body| body.check(resource, &roster, directory)) {
+            Some(Ok(access)) => all.push((resource, access)),
+            Some(Err(FieldErrors(found))) => errors.extend(
+                found
+                    .into_iter()
+                    .map(|error| DocumentIssue::new(path.key("access").field(&error.field), error.message)),
+            ),
+            None => {}
+        }
+    }
+    roster.with_access(all)
 }
 
 fn validate_labels(labels: &Labels, path: &Path, errors: &mut Vec<DocumentIssue>) -> Labels {

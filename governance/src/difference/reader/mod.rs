@@ -71,6 +71,16 @@ pub fn find_secrets_as(text: &str, media_type: &str, language: Language) -> Vec<
     found
 }
 
+/// Whether a request's page hides something in the payload or in its current version.
+pub fn has_secrets(payload: &Payload) -> bool {
+    let (media_type, (text, before)) = (payload.media_type(), payload.texts());
+    let has_any = |text: &str| {
+        let languages = [Language::from_media_type(media_type), Language::Patch];
+        languages.into_iter().any(|language| !find_secrets_as(text, media_type, language).is_empty())
+    };
+    has_any(&text) || before.is_some_and(|before| has_any(&before))
+}
+
 /// Converts sorted ranges in the text without colour codes to ranges in `text`.
 fn restore_colour_offsets(text: &str, ranges: &mut [Range<usize>]) {
     let codes = text.match_indices('\u{1b}').filter_map(|(at, _)| Some((at, style_code_len(&text[at..])?)));

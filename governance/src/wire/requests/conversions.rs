@@ -33,7 +33,7 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &facts.roster;
+        let roster = &request.narrow(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.eligible = outstanding_approvers(policy, request, roster).collect();
@@ -50,7 +50,7 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &facts.roster;
+        let roster = &request.narrow(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             progress.eligible_count = Some(count_outstanding_approvers(policy, request, roster));
@@ -68,7 +68,7 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let roster = &facts.roster;
+        let roster = &request.narrow(&facts.roster);
         let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
         view.with_each_policy(request, |progress, policy| {
             let others = request.enforced().map(|other| &other.policy).filter(|other| other.id != policy.id);
@@ -274,7 +274,7 @@ impl FinishView {
 impl PolicyProgress {
     /// Builds a matched policy's progress on a request, without listing the eligible approvers.
     pub(super) fn new(matched: &PolicyMatch, request: &Request, facts: &Facts) -> Self {
-        let roster = &facts.roster;
+        let roster = &request.narrow(&facts.roster);
         let (policy, is_open) = (&matched.policy, request.state.name().is_open());
         let verdict = evaluate(policy, request.approvals(), request.requesters(), roster);
         let needed = verdict.needed_approvals(policy, roster);
@@ -378,10 +378,11 @@ fn uncounted_approvals(policy: &Policy, request: &Request, roster: &Roster) -> V
                 !approval.is_delegated()
             }
         };
+        let why = if bar.is_for_outsider(of, roster) { t!(grants.bar_outsider).to_owned() } else { why(bar) };
         let reason = if is_reviewer_barred {
-            why(bar)
+            why
         } else {
-            t!(requests.bar_of_delegator, delegator = roster.member_name(of), bar = why(bar))
+            t!(requests.bar_of_delegator, delegator = roster.member_name(of), bar = why)
         };
         UncountedApproval { by: Ref::new(by.0, roster.member_name(by)), reason }
     };
@@ -468,7 +469,7 @@ fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateNam
     if let Err(bar) = request.eligibility(viewer.member, roster)
         && names.is_empty()
     {
-        return refuse(bar.message());
+        return refuse(if bar.is_for_outsider(viewer.member, roster) { t!(grants.outsider) } else { bar.message() });
     }
     if let Some(Err(refusal)) = names.first().map(|name| request.check_turn(*name, roster)) {
         return CanApprove { early: true, ..refuse(&format!("{}.", capital(&refusal.to_string()))) };
@@ -480,6 +481,7 @@ fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateNam
 
 /// Whether the viewer's approval, in their default name, would satisfy every enforced policy.
 fn is_last_approval(request: &Request, viewer: MemberId, roster: &Roster) -> bool {
+    let roster = &request.narrow(roster);
     let approval = request.review_options(viewer, roster).first().copied();
     let is_satisfied = |matched: &PolicyMatch| {
         evaluate(&matched.policy, request.approvals().chain(approval), request.requesters(), roster).satisfied

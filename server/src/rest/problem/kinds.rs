@@ -79,6 +79,8 @@ kinds! {
         t!(problems.missing_permission_help);
     OWNERS_ONLY = "owners-only", FORBIDDEN, t!(problems.owners_only_title),
         t!(problems.owners_only_help);
+    NO_ACCESS = "no-access", FORBIDDEN, t!(problems.no_access_title),
+        t!(problems.no_access_help);
     TOKEN_FORBIDDEN = "token-forbidden", FORBIDDEN, t!(problems.token_forbidden_title),
         t!(problems.token_forbidden_help);
     NOT_YOUR_TOKEN = "not-your-token", FORBIDDEN, t!(problems.not_your_token_title),

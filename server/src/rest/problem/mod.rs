@@ -107,6 +107,7 @@ impl From<Error> for Problem {
                 error.log("failed to serve a REST call");
                 Self::new(kind, t!(problems.went_wrong))
             }
+            _ if *kind == kinds::NO_ACCESS => Self::new(kind, t!(problems.target_restricted)),
             other => Self::new(kind, other.to_string()),
         };
         problem.details.status = app::status::status(&error);
@@ -144,6 +145,7 @@ fn retry_after_seconds(wait: TimeDelta) -> u64 {
 
 fn kind_for_error(error: &Error) -> &'static ProblemKind {
     match error {
+        Error::Refused(Refusal::Violations(all)) if all.iter().any(|one| one.is_no_access()) => &kinds::NO_ACCESS,
         Error::Refused(refusal) => kinds::find_by_code(refusal.code()).unwrap_or(&kinds::CONFLICTING),
         Error::Invalid(_) => &kinds::INVALID,
         Error::NotFound(_) => &kinds::NOT_FOUND,

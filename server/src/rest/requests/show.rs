@@ -69,7 +69,7 @@ async fn show(
 /// Show a request's payload
 ///
 /// Returns the payload as it was submitted, including `before` if the request had one. If the request has no payload,
-/// the response is 404. API tokens need the scope `requests.read`.
+/// the response is 404. If its target is restricted and it has secrets, only those involved get it. API tokens need the scope `requests.read`.
 #[utoipa::path(get, path = "/requests/{id}/payload", tag = "Requests",
     responses((status = 200, description = "The payload", body = WholePayload)))]
 async fn payload(

@@ -2,7 +2,7 @@
 
 use crate::Error;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
-use crate::store::{Tx, actions, delegations, json, policies, schedules, service_accounts};
+use crate::store::{Tx, actions, delegations, json, policies, resource_access, schedules, service_accounts};
 use governance::Place;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrgRoleId, OrganizationId, ProjectId, TeamId};
 use governance::labels::Labels;
@@ -13,7 +13,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Loads the members, service accounts, teams, roles and active delegations.
+/// Loads the members, service accounts, teams, roles, grants and active delegations.
 pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result<Roster, Error> {
     let people = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let all_teams = teams::Entity::find().filter(teams::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
@@ -55,7 +55,7 @@ pub(super) async fn load_roster(tx: &Tx, organization: OrganizationId) -> Result
     let delegations = delegations::list_unended(tx, organization).await?.into_iter().filter(|unended| unended.started);
     let delegations = delegations.map(|unended| unended.delegation);
     let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates);
-    Ok(roster.with_delegations(delegations))
+    Ok(roster.with_access(resource_access::load_all(tx, organization).await?).with_delegations(delegations))
 }
 
 fn code_host_names(row: &members::Model) -> impl Iterator<Item = (CodeHost, String, MemberId)> + use<> {

@@ -72,7 +72,11 @@ pub async fn last_membership_change(tx: &Tx, organization: OrganizationId, after
         .select_only()
         .expr(events::Column::Sequence.max())
         .filter(events::Column::OrganizationId.eq(organization.0))
-        .filter(events::Column::Kind.is_in(CHANGES_MEMBERSHIP.map(EventKind::key)))
+        // A change of access is recorded as one of the organization.
+        .filter(
+            events::Column::Kind
+                .is_in(CHANGES_MEMBERSHIP.into_iter().chain([EventKind::OrganizationChanged]).map(EventKind::key)),
+        )
         .filter(events::Column::Sequence.gt(after))
         .into_tuple()
         .one(&**tx)

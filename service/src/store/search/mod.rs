@@ -65,6 +65,8 @@ pub struct RequestCriteria {
     /// Matches only (`true`) or excludes (`false`) the requests that need one member's approval. The sorted ids come
     /// from the cache, and are checked in memory instead of in SQL.
     pub needs_approval: Option<(bool, Vec<Uuid>)>,
+    /// The same for the requests that one member can approve. Only restricted targets need it, which `can_approve` ignores.
+    pub approvable: Option<(bool, Vec<Uuid>)>,
     /// A few request ids to exclude. They are also checked in memory.
     pub excluded: Vec<Uuid>,
 }
@@ -78,7 +80,7 @@ impl RequestCriteria {
     /// Checks the in-memory filters that need only the request's id.
     fn matches_id(&self, id: Uuid) -> bool {
         let needs = |(include, ids): &(bool, Vec<Uuid>)| ids.binary_search(&id).is_ok() == *include;
-        self.needs_approval.as_ref().is_none_or(needs) && !self.excluded.contains(&id)
+        self.needs_approval.iter().chain(&self.approvable).all(needs) && !self.excluded.contains(&id)
     }
 }
 
@@ -236,9 +238,10 @@ async fn find_in_cache(
         text,
         can_approve,
         needs_approval: needs,
+        approvable,
         excluded: _,
     } = criteria;
-    let is_for_one_member = needs.is_some() || matches!(can_approve, Some((true, _)));
+    let is_for_one_member = needs.is_some() || approvable.is_some() || matches!(can_approve, Some((true, _)));
     if *states != RequestStateFilter::Pending
         || !is_for_one_member
         || !places.is_empty()

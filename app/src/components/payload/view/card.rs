@@ -46,12 +46,13 @@ pub fn PayloadCard(
         }
         .into_any();
     };
-    let before = rendered.has_before.then(|| {
+    let can_download = !(rendered.options.locks_secrets && rendered.has_secrets);
+    let before = (rendered.has_before && can_download).then(|| {
         view! { <a class="link" href=format!("{download_url}?side=before")>{download_before}</a> }
     });
     let footer = view! {
         <div class="reader-footer">
-            <a class="link" href=download_url>{t!(payload.download)}</a>
+            {can_download.then(|| view! { <a class="link" href=download_url>{t!(payload.download)}</a> })}
             {before}
             <span class="reader-digest">{rich!(payload.digest, digest = <Code>{digest.to_string()}</Code>)}</span>
         </div>

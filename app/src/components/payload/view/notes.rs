@@ -55,11 +55,13 @@ fn invisible_chars_notice(count: usize) -> Option<impl IntoView> {
 fn secrets_notice(options: &ViewerOptions) -> impl IntoView + use<> {
     let (status, link_text) = if options.reveal_secrets {
         (t!(payload.secrets_visible), t!(payload.hide_secrets))
+    } else if options.locks_secrets {
+        (t!(payload.secrets_locked), "")
     } else {
         (t!(payload.secrets_hidden), t!(payload.show_secrets))
     };
     let mut toggled = options.clone();
     toggled.reveal_secrets = !options.reveal_secrets;
-    let href = toggled.href();
-    view! { <p class="reader-note"><Icon glyph=Glyph::Lock /><span class="min-w-0 flex-1">{status} " " {super::viewer_link(href, "link", link_text, false)}</span></p> }
+    let link = (!options.locks_secrets).then(|| super::viewer_link(toggled.href(), "link", link_text, false));
+    view! { <p class="reader-note"><Icon glyph=Glyph::Lock /><span class="min-w-0 flex-1">{status} " " {link}</span></p> }
 }

@@ -16,7 +16,8 @@ use crate::components::settings::ConfirmCoverageLoss;
 use crate::components::settings::cluster_gate::GateSummaryCard;
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use crate::components::settings::{
-    ClusterFields, DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection, format_labels,
+    AccessCard, AccessChoices, ClusterFields, DestructiveActionCard, LinkChips, SettingsFrame, SettingsSection,
+    format_labels,
 };
 use crate::form::FormHandle;
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Variant};
@@ -37,6 +38,7 @@ struct ClusterPageData {
     hosted: Vec<Ref>,
     gate: ClusterGateView,
     state: GateState,
+    access: AccessChoices,
     executor_section: Option<ExecutionSectionData>,
 }
 
@@ -53,11 +55,12 @@ async fn load() -> Result<ClusterPageData, AppError> {
     let executor_section = load_executor(&system, &viewer, Place::Cluster(id)).await?;
     let gate = cluster_gates::show(&system, &viewer.caller, id).await?;
     let state = cluster_gates::states(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
-    Ok(ClusterPageData { viewer, cluster, hosted, gate, state, executor_section })
+    let access = AccessChoices::load(&system, &viewer.caller, id.into()).await?;
+    Ok(ClusterPageData { viewer, cluster, hosted, gate, state, access, executor_section })
 }
 
 fn render(
-    ClusterPageData { viewer, cluster, hosted, gate, state, executor_section }: ClusterPageData,
+    ClusterPageData { viewer, cluster, hosted, gate, state, access, executor_section }: ClusterPageData,
 ) -> impl IntoView {
     let (id, can_manage_gate) = (ClusterId(cluster.id), viewer.can(Permission::PoliciesManage));
     let moment = viewer.moment;
@@ -89,6 +92,7 @@ fn render(
                 </Facts>
             </Card>
             <GateSummaryCard cluster=id state last_seen_at=gate.last_seen_at can_manage=can_manage_gate moment />
+            <AccessCard choices=access can_manage />
             {edit}
             {executor_section.map(|executor_section| view! { <ExecutionSection data=executor_section moment /> })}
             {delete}

@@ -12,7 +12,8 @@ use super::{LABELS, environment_links};
 use crate::components::policies::ChangeRequestNotice;
 use crate::components::settings::executors::{ExecutionSection, ExecutionSectionData};
 use crate::components::settings::{
-    DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, ProjectFields, SettingsFrame, SettingsSection,
+    AccessCard, AccessChoices, DestructiveActionCard, DuplicateNamesNotice, EnvironmentsCard, ProjectFields,
+    SettingsFrame, SettingsSection,
 };
 use crate::form::FormHandle;
 use crate::kit::{Button, Card, Code, ErrorSummary, Fact, Facts, Field, Form, Glyph, LinkButton, TextArea};
@@ -26,6 +27,7 @@ struct ProjectPageData {
     viewer: Viewer,
     project: ProjectView,
     clusters: Vec<ClusterView>,
+    access: AccessChoices,
     /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
     /// The executor and its recent executions. `None` unless the viewer can manage resources.
@@ -46,13 +48,14 @@ async fn load() -> Result<ProjectPageData, AppError> {
         executor: executing,
         project: projects::show(&system, &viewer.caller, id).await?,
         clusters: clusters::list(&system, &viewer.caller).await?,
+        access: AccessChoices::load(&system, &viewer.caller, id.into()).await?,
         waiting: load_pending_change(&system, &viewer.caller).await?,
         viewer,
     })
 }
 
 fn render(data: ProjectPageData) -> impl IntoView {
-    let ProjectPageData { viewer, project, clusters, waiting, executor: executing } = data;
+    let ProjectPageData { viewer, project, clusters, access, waiting, executor: executing } = data;
     let moment = viewer.moment;
     let can_manage = viewer.can(Permission::ResourcesManage);
     let title = project.name.clone();
@@ -73,6 +76,7 @@ fn render(data: ProjectPageData) -> impl IntoView {
             <ErrorSummary title=t!(projects.not_deleted) errors={form::state_for::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
             <DuplicateNamesNotice kind=t!(environments.plural) items=environments />
             <EnvironmentsCard project clusters can_add=can_manage />
+            <AccessCard choices=access can_manage />
             {details}
             {executing.map(|executing| view! { <ExecutionSection data=executing moment /> })}
             {delete_card}

@@ -50,6 +50,7 @@ impl OpenRequests {
         let approvals: Vec<Approval> = Approval::available_to(member, roster).collect();
         let needs = |request: &CachedRequest| {
             let policies: Vec<&Policy> = self.pending_policies_for(request).collect();
+            let roster = &roster.within(&request.scope);
             let approved = request.reviews.iter().copied().collect();
             let mut available =
                 approvals.iter().filter(|approval| approval.is_available(request.reviews.iter().copied()));
@@ -69,7 +70,8 @@ impl OpenRequests {
                 let involved =
                     |id: MemberId| approvals.iter().chain(&request.reviews).any(|one| [one.of, one.by].contains(&id));
                 let requesters = roster.counted_requesters(request.requesters());
-                let memo_key = (&*request.pending_policies, &*request.reviews, requesters.filter(involved));
+                let scope = Some(&request.scope).filter(|scope| roster.is_restricted(scope));
+                let memo_key = (&*request.pending_policies, &*request.reviews, requesters.filter(involved), scope);
                 let answer =
                     approvable.can_approve(request, now) && *memo.entry(memo_key).or_insert_with(|| needs(request));
                 let copy = Arc::make_mut(&mut answers);
@@ -87,8 +89,22 @@ impl OpenRequests {
         ids
     }
 
-    /// Returns the policies under which a member can approve. Uses only the roster entries of the member and their
-    /// delegators.
+    /// Returns the sorted ids of the requests that a member can approve, also where targets are restricted.
+    pub(crate) fn approvable_by(&self, member: MemberId, roster: &Roster, now: Timestamp) -> Vec<Uuid> {
+        let mut by_scope = BTreeMap::new();
+        let mut ids = Vec::new();
+        for request in self.iter() {
+            let scope = Some(&request.scope).filter(|scope| roster.is_restricted(scope));
+            let approvable = by_scope
+                .entry(scope)
+                .or_insert_with(|| self.approvable_policies(member, &roster.within(&request.scope)));
+            ids.extend(approvable.can_approve(request, now).then_some(request.id));
+        }
+        ids.sort_unstable();
+        ids
+    }
+
+    /// Returns the policies under which a member can approve. A restricted target can allow fewer.
     pub(crate) fn approvable_policies(&self, member: MemberId, roster: &Roster) -> ApprovablePolicies {
         let reach = |approval: Approval| {
             let (mut others, mut own) = (BTreeSet::new(), BTreeSet::new());

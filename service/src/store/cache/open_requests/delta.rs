@@ -3,11 +3,13 @@
 use super::{CachedRequest, NeedsApprovalCache, NewestEvent, OpenRequests, PoliciesByVersion, PolicyVersionKey};
 use crate::store::entities::{events, organizations, pending_policies, policy_versions, requests, reviews};
 use crate::store::search::likely;
-use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, facts, json};
+use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, actions, facts, json};
 use crate::{Error, OrInternal};
-use governance::ids::{MemberId, OrganizationId, RequestId, TemplateId};
+use governance::gate::access_scope;
+use governance::grants::AccessScope;
+use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
 use governance::policy::{Approval, Policy};
-use governance::{Action, StateName, Timestamp};
+use governance::{Action, StateName, Target, Timestamp};
 use sea_orm::{ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -148,6 +150,12 @@ struct JoinedRow {
     kind: String,
     risk_rank: i32,
     action: String,
+    action_definition: Option<String>,
+    project_id: Option<Uuid>,
+    environment_id: Option<Uuid>,
+    cluster_id: Option<Uuid>,
+    place_cluster_id: Option<Uuid>,
+    touches: String,
     deadline: Option<Timestamp>,
     policy_id: Option<Uuid>,
     version: Option<i32>,
@@ -166,6 +174,7 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
         .select_only()
         .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
         .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline])
+        .columns([C::ActionDefinition, C::ProjectId, C::EnvironmentId, C::ClusterId, C::PlaceClusterId, C::Touches])
         .columns([P::PolicyId, P::Version])
         .columns([R::MemberId, R::OnBehalfOf])
         .join(JoinType::LeftJoin, awaited.into())
@@ -200,11 +209,22 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         risk_rank: row.risk_rank,
         is_emergency: row.action == Action::BreakGlassInitiate.key(),
         changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
+        scope: access_scope_of(row)?,
         deadline: row.deadline,
         pending_policies: awaits.into_iter().collect(),
         reviews: reviews.into_iter().collect(),
         slot: 0,
     })
+}
+
+fn access_scope_of(row: &JoinedRow) -> Result<AccessScope, Error> {
+    let (_, definition) = actions::parse_with_definition(&row.action, row.action_definition.as_deref())?;
+    let mut targets: Vec<Target> = json::deserialize(&row.touches)?;
+    if targets.is_empty() {
+        let (project, environment) = (row.project_id.map(ProjectId), row.environment_id.map(EnvironmentId));
+        targets.push(Target { project, environment, cluster: row.cluster_id.map(ClusterId) });
+    }
+    Ok(access_scope(&definition, &targets, row.place_cluster_id.map(ClusterId)))
 }
 
 /// Loads the given policy versions.

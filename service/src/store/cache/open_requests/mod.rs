@@ -21,6 +21,7 @@ use crate::store::facts::snapshot;
 use crate::store::search::{Order, RequestCursor, RequestPageSpec};
 use approvable::NeedsApprovalCache;
 use delta::OpenRequestsDelta;
+use governance::grants::AccessScope;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
 use governance::impact::BlockedPolicies;
 use governance::policy::{Approval, Policy};
@@ -55,6 +56,7 @@ pub(crate) struct CachedRequest {
     /// Whether the request is for a break-glass session.
     pub is_emergency: bool,
     pub changes_policies: bool,
+    scope: AccessScope,
     deadline: Option<Timestamp>,
     /// The policies that a pending request must satisfy, sorted.
     pub pending_policies: Vec<PolicyVersionKey>,
@@ -167,8 +169,9 @@ impl OpenRequests {
         let is_newly_blocked = |request: &&CachedRequest| {
             let policies = || self.pending_policies_for(request);
             let [before, after] = &mut rosters;
-            policies().any(|policy| after.is_blocked(policy, request.requesters()))
-                && !policies().any(|policy| before.is_blocked(policy, request.requesters()))
+            let (scope, requesters) = (&request.scope, request.requesters());
+            policies().any(|policy| !after.reasons_within(scope, policy, requesters).is_empty())
+                && policies().all(|policy| before.reasons_within(scope, policy, requesters).is_empty())
         };
         let pending = self.iter().filter(|request| request.is_in_state(StateName::Pending, now));
         pending.filter(is_newly_blocked).map(|request| request.id).collect()

@@ -1,0 +1,146 @@
+//! Who can request and approve in a restricted project or cluster (docs/rules.md, section 20).
+
+use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, TeamId};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A resource whose access can be restricted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum Resource {
+    #[non_exhaustive]
+    Project(ProjectId),
+    #[non_exhaustive]
+    Cluster(ClusterId),
+}
+
+impl From<ProjectId> for Resource {
+    fn from(id: ProjectId) -> Self {
+        Self::Project(id)
+    }
+}
+
+impl From<ClusterId> for Resource {
+    fn from(id: ClusterId) -> Self {
+        Self::Cluster(id)
+    }
+}
+
+impl Resource {
+    pub const fn id(self) -> uuid::Uuid {
+        match self {
+            Self::Project(id) => id.0,
+            Self::Cluster(id) => id.0,
+        }
+    }
+}
+
+/// Who can open requests for a project or a cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum AccessMode {
+    /// Everyone with `requests.open`.
+    #[default]
+    Open,
+    /// Only those of them who have a grant.
+    Restricted,
+}
+
+/// What a grant allows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum GrantLevel {
+    /// Opening requests, and approving those whose policies name no approvers.
+    #[default]
+    Request,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Grantee {
+    Team(TeamId),
+    ServiceAccount(MemberId),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct ResourceGrant {
+    pub to: Grantee,
+    pub level: GrantLevel,
+    /// `None` stands for all. Deleted environments stay in the set, so that it never comes to mean that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub environments: Option<BTreeSet<EnvironmentId>>,
+}
+
+/// The access to one resource, as it's stored. An open resource keeps its grants, which then have no effect.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ResourceAccess {
+    pub(crate) mode: AccessMode,
+    pub(crate) grants: BTreeSet<ResourceGrant>,
+}
+
+impl ResourceAccess {
+    pub fn is_restricted(&self) -> bool {
+        self.mode != AccessMode::Open
+    }
+
+    /// Adds a grant for a service account in all environments.
+    #[must_use]
+    pub fn with_service_account(mut self, id: MemberId) -> Self {
+        let to = Grantee::ServiceAccount(id);
+        self.grants.retain(|grant| grant.to != to);
+        self.grants.insert(ResourceGrant { to, level: GrantLevel::Request, environments: None });
+        self
+    }
+
+    /// Returns who can request in an environment, or for the resource as a whole.
+    pub(crate) fn requesters(&self, environment: Option<EnvironmentId>) -> impl Iterator<Item = Grantee> {
+        let covers = move |limit: &BTreeSet<EnvironmentId>| environment.is_some_and(|id| limit.contains(&id));
+        self.grants.iter().filter(move |grant| grant.environments.as_ref().is_none_or(covers)).map(|grant| grant.to)
+    }
+
+    pub(crate) fn teams(&self, environment: Option<EnvironmentId>) -> BTreeSet<TeamId> {
+        let team = |grantee| if let Grantee::Team(id) = grantee { Some(id) } else { None };
+        self.requesters(environment).filter_map(team).collect()
+    }
+}
+
+/// The access of each resource that was ever given one. It outlives the resource, so that deleting opens nothing.
+pub(crate) type AccessByResource = BTreeMap<Resource, ResourceAccess>;
+
+/// The resources whose access a request must pass, each with the environment that the request names in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct AccessScope(Box<[(Resource, Option<EnvironmentId>)]>);
+
+impl AccessScope {
+    pub(crate) fn new(parts: impl IntoIterator<Item = (Resource, Option<EnvironmentId>)>) -> Self {
+        Self(BTreeSet::from_iter(parts).into_iter().collect())
+    }
+
+    pub(crate) fn restricted<'a>(
+        &'a self,
+        all: &'a AccessByResource,
+    ) -> impl Iterator<Item = (Resource, Option<EnvironmentId>, &'a ResourceAccess)> {
+        self.0.iter().filter_map(|(resource, environment)| {
+            Some((*resource, *environment, all.get(resource).filter(|access| access.is_restricted())?))
+        })
+    }
+}
+
+/// The people who could request in a scope: those who are in a team of each set. Everyone, if there is no set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Insiders(pub BTreeSet<BTreeSet<TeamId>>);
+
+impl Insiders {
+    pub fn is_everyone(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn includes(&self, teams: &BTreeSet<TeamId>) -> bool {
+        self.0.iter().all(|granted| !granted.is_disjoint(teams))
+    }
+}

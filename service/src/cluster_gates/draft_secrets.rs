@@ -1,0 +1,26 @@
+//! Says who can see the secrets in a draft's payload.
+
+use super::draft;
+use crate::memory::MAX_WAIT;
+use crate::store::facts;
+use crate::{Caller, Error, System};
+use governance::Action;
+use governance::gate::current_access_scope;
+use governance::ids::RequestId;
+use governance::wire::directory::TokenScope;
+
+/// Everyone can, unless a target is restricted. Then only those who can submit the draft can.
+#[operation]
+pub async fn can_reveal_draft_secrets(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
+    caller.require_scope(TokenScope::RequestsRead)?;
+    let tx = system.store.read().await?;
+    tx.permissions(caller).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    drop(tx);
+    if !facts.roster.has_restrictions() {
+        return Ok(true);
+    }
+    let Some(found) = draft::read(system, caller.organization, id, MAX_WAIT).await? else { return Ok(false) };
+    let scope = current_access_scope(Action::ManifestApply, &Vec::from_iter(found.proposal.targets), &facts.directory);
+    Ok(!facts.roster.is_restricted(&scope) || draft::check_can_manage(&found.permit, caller.member, &facts).is_ok())
+}

@@ -1,0 +1,47 @@
+//! Who has access to a project or a cluster (docs/access.md). Every member can read that, and changing it needs
+//! `resources.manage`.
+
+mod restricted;
+mod set;
+mod show;
+
+pub use restricted::restricted;
+pub use set::set;
+pub use show::show;
+
+use crate::store::events::{self, EventSubject};
+use crate::store::{Tx, resource_access as store};
+use crate::{Caller, Error, System};
+use governance::event::Happening;
+use governance::grants::{Resource, ResourceAccess};
+use governance::wire::grants::AccessBody;
+use governance::{Directory, Facts, Place};
+
+fn subject(resource: Resource, directory: &Directory) -> Result<EventSubject, Error> {
+    match Place::from(resource) {
+        Place::Project(id) => directory.project(id).map(EventSubject::for_project).ok_or(t!(errors.project)),
+        Place::Cluster(id) => directory.cluster(id).map(EventSubject::for_cluster).ok_or(t!(errors.cluster)),
+        Place::Organization | Place::Environment(_) => Err(t!(errors.project)),
+    }
+    .map_err(Error::NotFound)
+}
+
+/// Stores a resource's access and records the change, if it is one. `facts` have the access before it.
+pub(crate) async fn save(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    resource: Resource,
+    access: &ResourceAccess,
+    facts: &Facts,
+) -> Result<AccessBody, Error> {
+    let subject = subject(resource, &facts.directory)?;
+    let [before, after] = [&facts.roster.access(resource), access]
+        .map(|one| AccessBody::from_access(one, &facts.roster, &facts.directory));
+    if before != after {
+        store::save(tx, resource, access).await?;
+        let happening = Happening::OrganizationChanged { change: before.describe_change_to(&after) };
+        events::record(tx, system, caller, subject, happening).await?;
+    }
+    Ok(after)
+}

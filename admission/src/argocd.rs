@@ -268,20 +268,36 @@ fn was_compared(change: &Change) -> bool {
 }
 
 /// Whether the controller only restores the revision that it last synced, or one at which the Application was in sync.
-/// Without a count of attempts that is a whole sync, which would run hooks that the comparison leaves out. It
-/// would apply ignored fields, too.
+/// The second has no approval, so it must leave out what the comparison does: hooks, which a sync without a count of
+/// attempts runs, and ignored fields, which `argocd-cm` can name without any review showing it. A deleted object
+/// still comes back with them.
 fn is_self_heal(change: &Change, operation: &Value) -> bool {
     let last = items(&change.old, &["status", "history"]).last();
     let attempts = operation["sync"]["autoHealAttemptsCount"].as_u64().unwrap_or_default();
+    let leaves_out_the_rest = respects_ignored_fields(change) && (attempts > 0 || last_hooks(change).next().is_none());
+    (attempts > 0 && last.is_some_and(repeats(&operation["sync"], &change.new["spec"])))
+        || (change.has_tolerances && was_in_sync(change) && leaves_out_the_rest)
+}
+
+/// Whether an Application that was synced before had no difference from what this sync applies.
+fn was_in_sync(change: &Change) -> bool {
     let compared = &change.old["status"]["sync"];
-    let was_in_sync = last.is_some()
+    !items(&change.old, &["status", "history"]).is_empty()
         && compared["status"] == "Synced"
         && was_compared(change)
         && compared["comparedTo"]["ignoreDifferences"] == change.new["spec"]["ignoreDifferences"]
-        && (items(&change.new, &["spec", "ignoreDifferences"]).is_empty()
-            || items(operation, &["sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into()));
-    (attempts > 0 && last.is_some_and(repeats(&operation["sync"], &change.new["spec"])))
-        || (change.has_tolerances && was_in_sync && (attempts > 0 || last_hooks(change).next().is_none()))
+}
+
+fn respects_ignored_fields(change: &Change) -> bool {
+    items(&change.new, &["operation", "sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into())
+}
+
+/// Whether a sync would pass as healing if the Application had the sync option `RespectIgnoreDifferences=true`.
+pub(crate) fn lacks_option_to_heal(change: &Change) -> bool {
+    change.has_tolerances
+        && was_in_sync(change)
+        && !respects_ignored_fields(change)
+        && last_hooks(change).next().is_none()
 }
 
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.

@@ -43,8 +43,7 @@ const RESTORES: &str = "oldObject != null && oldObject.?status.?sync.?status == 
     && oldObject.status.sync.?revision == object.operation.?sync.?revision \
     && oldObject.status.sync.?revisions == object.operation.?sync.?revisions \
     && size(oldObject.status.?history.orValue([])) > 0 \
-    && (size(object.spec.?ignoreDifferences.orValue([])) == 0 \
-    || 'RespectIgnoreDifferences=true' in object.operation.?sync.?syncOptions.orValue([])) \
+    && 'RespectIgnoreDifferences=true' in object.operation.?sync.?syncOptions.orValue([]) \
     && [has(object.spec.sources) ? 'sources' : 'source', 'destination', 'ignoreDifferences'].all(key, \
     oldObject.status.sync.?comparedTo[?key] == object.spec[?key])";
 

@@ -224,7 +224,7 @@ impl Proposal {
             || change.object.subresource == "token"
             || (matches!(change.tool, Some(Tool::ArgoCd(_))) && change.actions.len() == 1);
         let notes = match &change.tool {
-            Some(Tool::ArgoCd(sync)) if sync.revision.is_some() => sync_notes(change, sync.was_compared),
+            Some(Tool::ArgoCd(sync)) if sync.revision.is_some() => sync_notes(change, sync),
             Some(Tool::Helm(release)) => release.notes(&title, history, change.has_tolerances),
             _ => Vec::new(),
         };

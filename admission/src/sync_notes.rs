@@ -1,7 +1,7 @@
 //! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
 
-use crate::argocd::{is_hash, last_hooks, one_or_many, revisions, sources};
-use crate::change::Change;
+use crate::argocd::{is_hash, lacks_option_to_heal, last_hooks, one_or_many, revisions, sources};
+use crate::change::{Change, Sync};
 use crate::json::{items, text};
 use governance::visible::one_line;
 use serde_json::Value;
@@ -10,7 +10,7 @@ use url::Url;
 const MAX_SOURCES: usize = 10;
 const MAX_LISTED_OBJECTS: usize = 20;
 
-pub(crate) fn sync_notes(change: &Change, was_compared: bool) -> Vec<String> {
+pub(crate) fn sync_notes(change: &Change, Sync { was_compared, is_automatic, .. }: &Sync) -> Vec<String> {
     let sync = &change.new["operation"]["sync"];
     let last = items(&change.old, &["status", "history"]).last().unwrap_or(&Value::Null);
     let (earlier, earlier_sources) = (revisions(last), one_or_many(last, "source", "sources"));
@@ -23,8 +23,9 @@ pub(crate) fn sync_notes(change: &Change, was_compared: bool) -> Vec<String> {
     };
     let pairs = sources(sync, &change.new["spec"]).iter().zip(revisions(sync)).take(MAX_SOURCES);
     let hooks = list(last_hooks(change)).map(|objects| t!(titles.last_hooks, objects));
-    let objects = if was_compared { describe_objects(change) } else { t!(titles.not_compared).to_owned() };
-    pairs.enumerate().map(describe).chain([objects]).chain(hooks).collect()
+    let objects = if *was_compared { describe_objects(change) } else { t!(titles.not_compared).to_owned() };
+    let healing = (*is_automatic && lacks_option_to_heal(change)).then(|| t!(titles.healing).to_owned());
+    pairs.enumerate().map(describe).chain([healing.unwrap_or(objects)]).chain(hooks).collect()
 }
 
 fn describe_objects(change: &Change) -> String {

@@ -23,7 +23,7 @@ fn certificate_request(group: &str) -> Value {
 
 #[test]
 fn routine_passes_only_under_tolerances() {
-    let argocd = ["heal-after-commit", "dry-run", "auto-off", "notified", "appset-create", "appset-update"];
+    let argocd = ["heal-respecting", "dry-run", "auto-off", "notified", "appset-create", "appset-update"];
     let others =
         [status_report("system:serviceaccount:db:operator", |_| ()), certificate_request("system:bootstrappers")];
     for (at, review) in argocd.map(|name| capture(&format!("argocd-real-{name}"))).iter().chain(&others).enumerate() {
@@ -45,14 +45,9 @@ fn what_only_looks_like_routine_is_asked() {
         argocd("appset-update", |request| {
             request["object"]["spec"]["syncPolicy"]["automated"]["prune"] = "other".into()
         }),
-        argocd("heal-after-commit", |request| {
-            for side in ["object", "oldObject"] {
-                request[side]["spec"]["ignoreDifferences"] = json!([{ "kind": "*" }]);
-                request[side]["status"]["sync"]["comparedTo"]["ignoreDifferences"] = json!([{ "kind": "*" }]);
-            }
-        }),
+        capture("argocd-real-heal-after-commit"),
         argocd("appset-update", |request| request["object"]["spec"]["ignoreDifferences"] = json!([{ "kind": "*" }])),
-        argocd("heal-after-commit", |request| {
+        argocd("heal-respecting", |request| {
             for side in ["object", "oldObject"] {
                 request[side]["status"]["sync"]["comparedTo"]["ignoreDifferences"] = json!([{ "kind": "*" }]);
             }
@@ -61,8 +56,8 @@ fn what_only_looks_like_routine_is_asked() {
         argocd("auto-off", |request| request["object"]["spec"]["source"]["path"] = "other".into()),
         argocd("appset-update", |request| request["object"]["spec"]["destination"]["namespace"] = "other".into()),
         argocd("appset-create", |request| request["userInfo"]["username"] = "ana@example.com".into()),
-        argocd("heal-after-commit", |request| request["userInfo"]["username"] = "ana@example.com".into()),
-        argocd("heal-after-commit", |request| {
+        argocd("heal-respecting", |request| request["userInfo"]["username"] = "ana@example.com".into()),
+        argocd("heal-respecting", |request| {
             request["oldObject"]["status"]["operationState"]["syncResult"]["resources"][0]["hookType"] =
                 "PreSync".into();
         }),

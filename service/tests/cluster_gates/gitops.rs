@@ -38,15 +38,20 @@ async fn request_shows_both_commits_and_what_is_out_of_sync() {
 async fn healing_and_bookkeeping_pass_in_a_freeze_and_syncs_do_not() {
     let gate = gate_for("shop").await;
     service::requests::gated::freeze(gate.system(), &gate.cast.di, gate.cast.production, "").await.unwrap();
-    for name in
-        ["heal", "heal-after-commit", "dry-run", "auto-off", "notified", "refresh", "object-create", "hook-sync"]
+    for name in ["heal", "heal-respecting", "dry-run", "auto-off", "notified", "refresh", "object-create", "hook-sync"]
     {
         assert!(gate.send(&real(name)).await.allowed, "{name}");
     }
-    for name in ["sync", "stray-sync", "rollback", "auto-retry", "heal-after-dry-run"] {
+    for name in ["sync", "stray-sync", "rollback", "auto-retry", "heal-after-dry-run", "heal-after-commit"] {
         gate.send(&real(name)).await.expect_denied("production is frozen");
     }
     gate.send(&real("sync-unrefreshed")).await.expect_denied("Refresh the Application");
+}
+
+#[tokio::test]
+async fn request_to_heal_names_the_option_that_lets_healing_pass() {
+    let request = gate_for("shop").await.get_approved(&real("heal-after-commit")).await;
+    assert!(request.payload.summary.unwrap().notes[1].ends_with("RespectIgnoreDifferences=true."));
 }
 
 #[tokio::test]

@@ -104,7 +104,7 @@ pub fn audience(
         }
         let mut to = involved.clone();
         if kind == NotificationKind::Commented {
-            to.extend(participants.iter().copied().filter(should_notify));
+            to.extend(participants.iter().copied().filter(|id| should_notify(id) && after.is_readable_by(*id, roster)));
         }
         // If several events lead to the same kind of notification, keep only the last.
         news.insert(kind, PlannedNotification { kind, event, to });

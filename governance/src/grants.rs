@@ -1,4 +1,4 @@
-//! Who can request and approve in a restricted project or cluster (docs/rules.md, section 20).
+//! The grants of restricted and private projects and clusters (docs/rules.md, section 20).
 
 use crate::ids::{ClusterId, EnvironmentId, MemberId, ProjectId, TeamId};
 use serde::{Deserialize, Serialize};
@@ -36,7 +36,7 @@ impl Resource {
     }
 }
 
-/// Who can open requests for a project or a cluster.
+/// The limit on opening and reading the requests of a project or a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -47,9 +47,11 @@ pub enum AccessMode {
     Open,
     /// Only those of them who have a grant.
     Restricted,
+    /// Like `restricted`, and its requests are hidden from members without a grant.
+    Private,
 }
 
-/// What a grant allows.
+/// The rights that a grant gives.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -58,6 +60,8 @@ pub enum GrantLevel {
     /// Opening requests, and approving those whose policies name no approvers.
     #[default]
     Request,
+    /// Reading the requests of a private resource, which `request` includes.
+    Read,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -88,6 +92,10 @@ impl ResourceAccess {
         self.mode != AccessMode::Open
     }
 
+    pub fn is_private(&self) -> bool {
+        self.mode == AccessMode::Private
+    }
+
     /// Adds a grant for a service account in all environments.
     #[must_use]
     pub fn with_service_account(mut self, id: MemberId) -> Self {
@@ -97,10 +105,11 @@ impl ResourceAccess {
         self
     }
 
-    /// Returns who can request in an environment, or for the resource as a whole.
+    /// Returns the grantees that can request in an environment, or for the resource as a whole.
     pub(crate) fn requesters(&self, environment: Option<EnvironmentId>) -> impl Iterator<Item = Grantee> {
         let covers = move |limit: &BTreeSet<EnvironmentId>| environment.is_some_and(|id| limit.contains(&id));
-        self.grants.iter().filter(move |grant| grant.environments.as_ref().is_none_or(covers)).map(|grant| grant.to)
+        let grants = self.grants.iter().filter(|grant| grant.level == GrantLevel::Request);
+        grants.filter(move |grant| grant.environments.as_ref().is_none_or(covers)).map(|grant| grant.to)
     }
 
     pub(crate) fn teams(&self, environment: Option<EnvironmentId>) -> BTreeSet<TeamId> {
@@ -119,6 +128,10 @@ pub struct AccessScope(Box<[(Resource, Option<EnvironmentId>)]>);
 impl AccessScope {
     pub(crate) fn new(parts: impl IntoIterator<Item = (Resource, Option<EnvironmentId>)>) -> Self {
         Self(BTreeSet::from_iter(parts).into_iter().collect())
+    }
+
+    pub(crate) fn resources(&self) -> impl Iterator<Item = Resource> {
+        self.0.iter().map(|(resource, _)| *resource)
     }
 
     pub(crate) fn restricted<'a>(

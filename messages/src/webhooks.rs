@@ -10,9 +10,10 @@ use serde::{Deserialize, Serialize};
 
 /// The body of `POST /webhooks` and `PUT /webhooks/{id}`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = WebhookBody))]
 #[serde(deny_unknown_fields)]
-pub struct WebhookBody {
+#[non_exhaustive]
+pub struct NewWebhookBody {
     pub name: String,
     /// The event format. Defaults to `standard`. Can't be changed after the webhook is created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -30,6 +31,48 @@ pub struct WebhookBody {
     pub cdevents: Option<CdEventsVersion>,
     /// The chat app for the `slack` format: `slack` (also for Mattermost), `rocketchat`, or `auto` to detect it from
     /// the URL. If omitted, a new webhook gets `auto`, and an existing one keeps its value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chat: Option<Chat>,
+    /// Limits the webhook to events about these projects or `clusters`, by slug or id. If omitted, an existing webhook
+    /// keeps its value. With both lists empty, it isn't limited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub projects: Option<Vec<String>>,
+    /// Like `projects`. A cluster includes the environments on it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clusters: Option<Vec<String>>,
+}
+
+impl From<WebhookBody> for NewWebhookBody {
+    fn from(WebhookBody { name, format, url, events, enabled, cdevents, chat }: WebhookBody) -> Self {
+        Self { name, format, url, events, enabled, cdevents, chat, projects: None, clusters: None }
+    }
+}
+
+impl NewWebhookBody {
+    pub fn with_targets(body: WebhookBody, projects: Vec<String>, clusters: Vec<String>) -> Self {
+        Self { projects: Some(projects), clusters: Some(clusters), ..body.into() }
+    }
+
+    pub fn without_targets(&self) -> WebhookBody {
+        let Self { name, format, url, events, enabled, cdevents, chat, .. } = self.clone();
+        WebhookBody { name, format, url, events, enabled, cdevents, chat }
+    }
+}
+
+/// A [`NewWebhookBody`] without projects and clusters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct WebhookBody {
+    pub name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub format: Option<Format>,
+    pub url: String,
+    pub events: Vec<String>,
+    #[serde(default = "yes")]
+    pub enabled: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cdevents: Option<CdEventsVersion>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chat: Option<Chat>,
 }
@@ -175,7 +218,7 @@ pub enum DeliveryState {
     Delivered,
     /// The delivery was given up. You can retry it manually.
     Dead,
-    /// The webhook was disabled before the delivery succeeded.
+    /// Before the delivery succeeded, the webhook was disabled, or it could no longer get the request.
     Cancelled,
 }
 

@@ -75,6 +75,7 @@ mod m0056_restores;
 mod m0057_deployments;
 mod m0058_gate_records;
 mod m0059_access;
+mod m0060_webhook_targets;
 mod postgres_options;
 
 /// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
@@ -145,6 +146,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0057_deployments::Migration),
             Box::new(m0058_gate_records::Migration),
             Box::new(m0059_access::Migration),
+            Box::new(m0060_webhook_targets::Migration),
         ]
     }
 }

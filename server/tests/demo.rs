@@ -23,14 +23,19 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
 
     let mut waiting = Vec::new();
     let mut owner = None;
+    let mut sees_private = Vec::new();
     for offered in &demo.logins.0 {
         let address = [127, 0, 0, 1].into();
         let signed_in = login::login(system, &offered.email, &offered.password.clone().into(), address).await.unwrap();
         let caller = login::caller(system, signed_in.login, None).await.unwrap();
         waiting.push((offered.role.clone(), requests::counts(system, &caller).await.unwrap().waiting_for_me));
+        let private = RequestListFilter { project: Some("data-pipeline".into()), ..RequestListFilter::default() };
+        sees_private
+            .push(!requests::list(system, &caller, &private, &PageRequest::first()).await.unwrap().items.is_empty());
         owner.get_or_insert(caller);
     }
     let owner = owner.unwrap();
+    assert_eq!(sees_private, [true, true, true, false, true, false, true], "Sofia and Ethan are outsiders");
     for (role, waiting) in waiting {
         assert_eq!(role == "Auditor", waiting == 0, "{waiting} wait for {role}");
     }

@@ -21,6 +21,7 @@ mod outbox;
 mod passkeys;
 mod payload;
 mod pipelines;
+mod private_requests;
 mod proxies;
 mod released;
 mod rest;

@@ -1,8 +1,8 @@
 //! Live updates for open pages.
 //!
-//! Updates follow the audit log by sequence number, so a client that reconnects resumes without missing anything. Every
-//! member can see the events of requests, and that a break-glass session changed. Other events need permission to read
-//! the audit log. Their content isn't sent here: members with that permission only learn that the log has grown.
+//! Updates follow the audit log by sequence number, so a client that reconnects resumes without missing anything. A member
+//! gets the events of the requests that they can read, and learns that a break-glass session changed. Other events need
+//! permission to read the audit log. Their content isn't sent here: those members only learn that the log has grown.
 
 use crate::store::{ChangeSubscription, facts, log, notifications, organizations};
 use crate::{Caller, Error, OrInternal, System, requests};
@@ -52,10 +52,12 @@ async fn load_with_permissions(
     if more {
         events.remove(0);
     }
+    caller.reader().retain(&tx, &mut events, |event| Some(event.request.id), system.now()).await?;
     let waiting = requests::ids_needing_approval(&tx, caller, system.now()).await?;
     let needed = events.iter().any(|event| waiting.contains(&event.request.id.0));
     let waiting = waiting.len() as u64;
-    let unread = notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT)).await?;
+    let unread =
+        notifications::count_unread(&tx, caller, Some(crate::notifications::MAX_UNREAD_COUNT), system.now()).await?;
     let unread = unread.notifications + unread.alerts;
     let (running, sessions) = (kinds.iter().any(|kind| is_session_start_or_end(*kind)), !kinds.is_empty());
     let update = LiveUpdate {
@@ -113,8 +115,11 @@ impl LiveSubscription {
         self.change_listener.skip_pending();
         let (news, permissions) = load_with_permissions(&self.system, &self.caller, self.since).await?;
         let log_grew = news.last > self.since && permissions.contains(&Permission::AuditRead);
-        let unchanged =
-            !log_grew && news.events.is_empty() && !news.sessions && self.last_sent_counts == Some(news.counts);
+        let unchanged = !log_grew
+            && news.events.is_empty()
+            && !news.more
+            && !news.sessions
+            && self.last_sent_counts == Some(news.counts);
         self.since = news.last;
         self.last_sent_counts = Some(news.counts);
         Ok((!unchanged).then_some(news))

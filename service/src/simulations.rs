@@ -7,6 +7,7 @@ use crate::{Caller, Error, System};
 use governance::break_glass::Sessions;
 use governance::danger::Assessment;
 use governance::ids::RequestId;
+use governance::request::ReadLimit;
 use governance::simulation::dry_run_with_options;
 use governance::wire::directory::TokenScope;
 use governance::wire::simulations::{NewSimulationBody, Scenario, SimulationBody, SimulationView};
@@ -57,6 +58,9 @@ pub async fn simulate_with_options(
     };
     let (mut played, scenario, facts) = blocking(play).await??;
     if let Some(request) = played.opened.as_mut().ok().filter(|request| request.promotion_rules().next().is_some()) {
+        if ReadLimit::for_member(member, &facts.roster).is_some_and(|limit| limit.hides(&request.access_scope())) {
+            return Err(Error::field("target", t!(requests.runs_are_private)));
+        }
         request.history = artifacts::load_history(&system.store.read().await?, caller.organization, request).await?;
     }
     // Finding the smallest set of approvers that completes the request can be slow.
@@ -79,7 +83,7 @@ pub async fn scenario_from_request(
 ) -> Result<NewSimulationBody, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
     Ok(NewSimulationBody::from_request(&request, &facts::load(&tx, caller.organization).await?))
 }
 

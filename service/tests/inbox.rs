@@ -176,7 +176,10 @@ async fn numbers_needing_review(world: &World, cast: &SampleOrganization, caller
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
     let part = RequestPageSpec { order, after: None, limit: 200 };
-    let found = search::find(&tx, cast.organization, &pending, &part, world.system.now()).await.unwrap();
+    let found =
+        search::find(&tx, service::store::Reader::system(cast.organization), &pending, &part, world.system.now())
+            .await
+            .unwrap();
     found.iter().filter(|request| request.needs_member(caller.member, &roster)).map(|request| request.number).collect()
 }
 
@@ -325,7 +328,8 @@ async fn page_is_full_even_if_a_request_is_opened_during_the_read() {
         ..RequestCriteria::default()
     };
     let part = RequestPageSpec { order: Order::Newest, after: None, limit: 2 };
-    let found = search::find(&tx, cast.organization, &criteria, &part, noon()).await.unwrap();
+    let found =
+        search::find(&tx, service::store::Reader::system(cast.organization), &criteria, &part, noon()).await.unwrap();
     let found: Vec<u64> = found.iter().map(|request| request.number).collect();
     assert_eq!(found, [opened[1].number, opened[0].number]);
 }

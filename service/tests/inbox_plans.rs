@@ -204,7 +204,10 @@ async fn search_for_rare_text_matches_the_sql_query_on_every_page() {
                 assert!(expected.len() > 4);
                 let (mut found, mut part) = (Vec::new(), RequestPageSpec { order, after: None, limit: 4 });
                 loop {
-                    let page = search::find(&tx, cast.organization, &criteria, &part, noon()).await.unwrap();
+                    let page =
+                        search::find(&tx, service::store::Reader::system(cast.organization), &criteria, &part, noon())
+                            .await
+                            .unwrap();
                     let Some(last) = page.last() else { break };
                     part.after = Some(order.cursor(last.number, last.definition.risk));
                     found.extend(page.iter().map(|request| i64::try_from(request.number).unwrap()));
@@ -232,7 +235,9 @@ async fn in_memory_search_index_is_reloaded_after_an_erasure() {
             ..RequestCriteria::default()
         };
         let part = RequestPageSpec { order: Order::Oldest, after: None, limit: 51 };
-        let found = search::find(tx, cast.organization, &criteria, &part, noon()).await.unwrap();
+        let found = search::find(tx, service::store::Reader::system(cast.organization), &criteria, &part, noon())
+            .await
+            .unwrap();
         found.into_iter().map(|request| request.number).collect::<Vec<_>>()
     };
     let rare = |number| format!("UPDATE requests SET reason = 'Rare' WHERE number = {number}");

@@ -47,6 +47,7 @@ mod payload_digests;
 mod pending_changes;
 mod policy_changes;
 mod preview;
+mod private_requests;
 mod protected_actions;
 mod races;
 mod reminders;

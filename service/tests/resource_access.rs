@@ -12,19 +12,21 @@ use serde_json::{Value, json};
 use service::directory::{environments, teams};
 use service::page::PageRequest;
 use service::requests::RequestListFilter;
-use service::{Caller, Error, System, bindings, break_glass, policies, requests, resource_access, simulations};
+use service::{
+    Caller, Error, System, bindings, break_glass, delegations, policies, requests, resource_access, simulations,
+};
 
-fn body<T: DeserializeOwned>(value: Value) -> T {
+pub fn body<T: DeserializeOwned>(value: Value) -> T {
     serde_json::from_value(value).unwrap()
 }
 
-fn restricted_to(teams: &[&str]) -> Value {
+pub fn restricted_to(teams: &[&str]) -> Value {
     let grants = Vec::from_iter(teams.iter().map(|team| json!({ "team": team, "level": "request" })));
     json!({ "mode": "restricted", "grants": grants })
 }
 
 /// Sets the access, and returns the impact that had to be confirmed.
-async fn set(system: &System, admin: &Caller, resource: impl Into<Resource>, access: Value) -> Impact {
+pub async fn set(system: &System, admin: &Caller, resource: impl Into<Resource>, access: Value) -> Impact {
     let (resource, access) = (resource.into(), &body(access));
     match resource_access::set(system, admin, resource, access, None).await {
         Err(Error::Unconfirmed(impact)) => {
@@ -36,7 +38,7 @@ async fn set(system: &System, admin: &Caller, resource: impl Into<Resource>, acc
 }
 
 /// Creates a world in which deploying to production has this policy.
-async fn world_with(mut policy: Value) -> (World, SampleOrganization) {
+pub async fn world_with(mut policy: Value) -> (World, SampleOrganization) {
     let (world, cast) = world_with_cast().await;
     (policy["name"], policy["scope"], policy["actions"]) =
         (json!("Gate"), json!("environment"), json!(["release.deploy"]));
@@ -46,21 +48,21 @@ async fn world_with(mut policy: Value) -> (World, SampleOrganization) {
     (world, cast)
 }
 
-fn approvals(count: u32) -> Value {
+pub fn approvals(count: u32) -> Value {
     json!({ "quorum": { "minApprovals": count } })
 }
 
-async fn open(system: &System, caller: &Caller, action: &str, target: Value) -> Result<RequestView, Error> {
+pub async fn open(system: &System, caller: &Caller, action: &str, target: Value) -> Result<RequestView, Error> {
     let payload = json!({ "mediaType": "application/yaml", "text": "password: made-up-1" });
     let request = json!({ "action": action, "target": target, "payload": payload });
     Ok(requests::open(system, caller, body(request), None).await?.request)
 }
 
-async fn deploy(system: &System, caller: &Caller, environment: &str) -> Result<RequestView, Error> {
+pub async fn deploy(system: &System, caller: &Caller, environment: &str) -> Result<RequestView, Error> {
     open(system, caller, "release.deploy", json!({ "project": "api", "environment": environment })).await
 }
 
-async fn approve(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
+pub async fn approve(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     requests::review(system, caller, id, body(json!({ "verdict": "approve" }))).await
 }
 
@@ -69,7 +71,7 @@ async fn claim(system: &System, caller: &Caller, request: &RequestView) -> Resul
     requests::claim(system, caller, request.id, claim, None).await.map(drop)
 }
 
-fn violation<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
+pub fn violation<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
     match result {
         Err(Error::Refused(Refusal::Violations(all))) => {
             Vec::from_iter(all.iter().map(|one| format!("{}: {}", one.code, one.message))).join("; ")
@@ -168,7 +170,10 @@ async fn approvals_of_one_target_count_in_a_restricted_one_only_if_its_people_ga
         set(system, &cast.di, cast.eu_1, restricted_to(&[team])).await;
         let tx = system.store.read().await.unwrap();
         let facts = service::store::facts::load(&tx, cast.organization).await.unwrap();
-        let request = service::store::requests::read(&tx, cast.organization, id, system.now()).await.unwrap();
+        let request =
+            service::store::requests::read(&tx, service::store::Reader::system(cast.organization), id, system.now())
+                .await
+                .unwrap();
         let scope = governance::gate::current_access_scope(
             governance::Action::ManifestApply,
             &[request.target],
@@ -301,4 +306,21 @@ async fn bad_grants_name_their_field() {
     let by_member =
         resource_access::set(&world.system, &cast.ana, cast.api.into(), &body(restricted_to(&[])), None).await;
     assert!(matches!(by_member, Err(Error::Forbidden(_))));
+}
+
+#[tokio::test]
+async fn setup_and_delegations_count_only_the_projects_people() {
+    let (world, cast) = world_with(json!({ "quorum": { "minApprovals": 2 }, "allowDelegates": true })).await;
+    let system = &world.system;
+    let today = system.now().date_naive();
+    let absence = body(json!({ "delegate": cast.el.member, "firstDay": today, "lastDay": today }));
+    let delegation = [delegations::create(system, &cast.cy, absence, None).await.unwrap()];
+    let state = async || {
+        let shortage = service::home::setup_status(system, &cast.di).await.unwrap().unwrap().shortage;
+        let effective = delegations::effective_delegators(system, &cast.cy, &delegation).await.unwrap();
+        (shortage.map(|shortage| (shortage.missing, shortage.is_open)), effective.len())
+    };
+    assert_eq!(state().await, (None, 1));
+    set(system, &cast.di, cast.api, restricted_to(&["security"])).await;
+    assert_eq!(state().await, (Some((2, false)), 0));
 }

@@ -1,4 +1,4 @@
-//! The server function that sets who has access to a project or a cluster.
+//! The server function that sets the access to a project or a cluster.
 
 use governance::grants::AccessMode;
 use governance::ids::{ClusterId, ProjectId};
@@ -27,6 +27,10 @@ pub async fn set_access(
     #[server(default)]
     #[server(rename = "limited.more")]
     more_limited: String,
+    #[server(default)] readers: Vec<String>,
+    #[server(default)]
+    #[server(rename = "readers.more")]
+    more_readers: String,
     #[server(default)] confirmed: Option<Digest>,
 ) -> Result<(), AppError> {
     let (resource, page) = match (project, cluster) {
@@ -36,7 +40,8 @@ pub async fn set_access(
     };
     let (system, caller) = (system()?, caller().await?);
     let choices = AccessChoices::load(&system, &caller, resource).await?;
-    let grants = choices.parse(&append_names(grantees, &more_grantees), &append_names(limited, &more_limited))?;
+    let (grantees, limited) = (append_names(grantees, &more_grantees), append_names(limited, &more_limited));
+    let grants = choices.parse(&grantees, &limited, &append_names(readers, &more_readers))?;
     resource_access::set(&system, &caller, resource, &AccessBody::new(mode, grants), confirmed).await?;
     form::redirect_with_notice(&page, t!(grants.saved));
     Ok(())

@@ -3,9 +3,10 @@
 use governance::ids::{DeliveryId, WebhookId};
 use leptos::prelude::*;
 use messages::outgoing::{CdEventsVersion, Chat, Format};
-use messages::webhooks::{RotateBody, WebhookBody};
+use messages::webhooks::{NewWebhookBody, RotateBody, WebhookBody};
 use service::Idempotency;
 
+use crate::server_functions::policies::form::append_names;
 use crate::session::{caller, system};
 use crate::{AppError, form};
 
@@ -19,12 +20,25 @@ pub async fn create_webhook(
     #[server(default)] enabled: bool,
     #[server(default)] cdevents: Option<CdEventsVersion>,
     #[server(default)] chat: Option<Chat>,
+    #[server(default)] projects: Vec<String>,
+    #[server(default)]
+    #[server(rename = "projects.more")]
+    more_projects: String,
+    #[server(default)] clusters: Vec<String>,
+    #[server(default)]
+    #[server(rename = "clusters.more")]
+    more_clusters: String,
     #[server(default)] once: String,
 ) -> Result<(), AppError> {
     let (system, caller) = (system()?, caller().await?);
     let body = WebhookBody { name, format, url, events, enabled, cdevents, chat };
+    let body = NewWebhookBody::with_targets(
+        body,
+        append_names(projects, &more_projects),
+        append_names(clusters, &more_clusters),
+    );
     let key = Idempotency::for_form(&once, "webhooks", &body)?;
-    let created = match service::webhooks::create(&system, &caller, body, key.as_ref()).await {
+    let created = match service::webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await {
         Ok(created) => created,
         Err(error) => {
             let id = form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
@@ -51,9 +65,22 @@ pub async fn update_webhook(
     #[server(default)] enabled: bool,
     #[server(default)] cdevents: Option<CdEventsVersion>,
     #[server(default)] chat: Option<Chat>,
+    #[server(default)] projects: Vec<String>,
+    #[server(default)]
+    #[server(rename = "projects.more")]
+    more_projects: String,
+    #[server(default)] clusters: Vec<String>,
+    #[server(default)]
+    #[server(rename = "clusters.more")]
+    more_clusters: String,
 ) -> Result<(), AppError> {
     let body = WebhookBody { name, format: None, url, events, enabled, cdevents, chat };
-    let webhook = service::webhooks::change(&system()?, &caller().await?, id, &body).await?;
+    let body = NewWebhookBody::with_targets(
+        body,
+        append_names(projects, &more_projects),
+        append_names(clusters, &more_clusters),
+    );
+    let webhook = service::webhooks::change_with_targets(&system()?, &caller().await?, id, &body).await?;
     form::redirect_with_notice(&webhook_url(id), &t!(webhooks.saved, name = webhook.name));
     Ok(())
 }

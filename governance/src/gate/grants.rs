@@ -26,10 +26,7 @@ pub fn access_scope(definition: &Definition, targets: &[Target], host: Option<Cl
 /// The same for a request that would be opened now. Several targets share their cluster.
 pub fn current_access_scope(action: Action, targets: &[Target], directory: &Directory) -> AccessScope {
     let host = targets.iter().find_map(|target| directory.cluster_of(target));
-    match directory.actions().definition(action) {
-        Some(definition) => access_scope(definition, targets, host),
-        None => access_scope(&Definition::placeholder(action), targets, host),
-    }
+    access_scope(&directory.actions().definition_or_placeholder(action), targets, host)
 }
 
 impl From<Resource> for Place {

@@ -3,7 +3,7 @@
 mod grants;
 mod lockout;
 
-pub use grants::add_restricted_policies;
+pub use grants::{add_restricted_policies, rosters_at};
 pub use lockout::{LockoutAudience, lockout};
 
 use crate::Timestamp;

@@ -33,16 +33,36 @@ impl Roster {
         scope.restricted(&self.data.access).next().is_some()
     }
 
+    pub fn has_private_resources(&self) -> bool {
+        self.has_restrictions() && self.data.access.values().any(ResourceAccess::is_private)
+    }
+
+    /// Returns the parts of the scope that are private.
+    pub fn private_resources(&self, scope: &AccessScope) -> impl Iterator<Item = Resource> {
+        scope.resources().filter(|resource| self.data.access.get(resource).is_some_and(ResourceAccess::is_private))
+    }
+
+    /// Returns the private resources in which a member or service account has no grant of any level.
+    pub(crate) fn hidden_resources(&self, id: MemberId) -> BTreeSet<Resource> {
+        let is_granted = |access: &ResourceAccess| access.grants.iter().any(|grant| self.is_among(id, grant.to));
+        let hidden = self.data.access.iter().filter(|(_, access)| access.is_private() && !is_granted(access));
+        hidden.map(|(resource, _)| *resource).collect()
+    }
+
+    fn is_among(&self, id: MemberId, grantee: Grantee) -> bool {
+        match grantee {
+            Grantee::Team(team) => self.member(id).is_some_and(|member| member.teams.contains(&team)),
+            Grantee::ServiceAccount(account) => account == id,
+        }
+    }
+
     /// Returns the first part of the scope in which a member or service account can't request, with the teams that can.
     pub(crate) fn missing_grant(
         &self,
         id: MemberId,
         scope: &AccessScope,
     ) -> Option<(Resource, Option<EnvironmentId>, BTreeSet<TeamId>)> {
-        let includes = |grantee| match grantee {
-            Grantee::Team(team) => self.member(id).is_some_and(|member| member.teams.contains(&team)),
-            Grantee::ServiceAccount(account) => account == id,
-        };
+        let includes = |grantee| self.is_among(id, grantee);
         let mut restricted = scope.restricted(&self.data.access);
         let (resource, environment, access) =
             restricted.find(|(_, environment, access)| !access.requesters(*environment).any(includes))?;
@@ -72,6 +92,11 @@ impl Roster {
             return self.clone();
         }
         Self { narrowing: Some(self.data.caches.narrowing(insiders)), ..self.clone() }
+    }
+
+    /// Whether [`Self::within`] has left anyone out.
+    pub const fn is_narrowed(&self) -> bool {
+        self.narrowing.is_some()
     }
 
     pub(crate) fn is_insider(&self, member: &Member) -> bool {

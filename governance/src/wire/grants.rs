@@ -35,7 +35,7 @@ pub struct GrantBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service_account: Option<String>,
     pub level: GrantLevel,
-    /// Limits a project's grant to these environments, by name or id. Leave it out for all, including later ones.
+    /// Limits requests in a project to these environments, by name or id. Leave it out for all, including later ones.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environments: Option<Vec<String>>,
 }
@@ -82,11 +82,12 @@ impl AccessBody {
 
     fn describe(&self) -> String {
         let grantees = Vec::from_iter(self.grants.iter().map(GrantBody::describe)).join(", ");
+        let or_no_one = if grantees.is_empty() { t!(grants.no_one) } else { &grantees };
         match self.mode {
             AccessMode::Open if grantees.is_empty() => t!(grants.open).to_owned(),
             AccessMode::Open => t!(grants.open_with_grants, grantees),
-            AccessMode::Restricted if grantees.is_empty() => t!(grants.restricted, grantees = t!(grants.no_one)),
-            AccessMode::Restricted => t!(grants.restricted, grantees),
+            AccessMode::Restricted => t!(grants.restricted, grantees = or_no_one),
+            AccessMode::Private => t!(grants.private, grantees = or_no_one),
         }
     }
 }
@@ -105,6 +106,11 @@ impl GrantBody {
         Self { environments: Some(environments), ..self }
     }
 
+    #[must_use]
+    pub fn read_only(self) -> Self {
+        Self { level: GrantLevel::Read, ..self }
+    }
+
     pub fn name(&self) -> &str {
         self.team.as_deref().or(self.service_account.as_deref()).unwrap_or_default()
     }
@@ -115,6 +121,7 @@ impl GrantBody {
         let grantee = if self.team.is_some() { t!(grants.team, name) } else { t!(grants.service_account, name) };
         match &self.environments {
             Some(environments) => t!(grants.in_environments, grantee, environments = environments.join(", ")),
+            None if self.level == GrantLevel::Read => t!(grants.read_only, grantee),
             None => grantee,
         }
     }
@@ -161,6 +168,7 @@ impl GrantBody {
         let environments = match (&self.environments, resource) {
             (None, _) => Ok(None),
             (Some(_), Resource::Cluster(_)) => Err(t!(grants.environments_of_cluster).to_owned()),
+            (Some(_), _) if self.level == GrantLevel::Read => Err(t!(grants.environments_of_reader).to_owned()),
             (Some(texts), _) if texts.is_empty() => Err(t!(grants.no_environments).to_owned()),
             (Some(texts), Resource::Project(project)) => {
                 let find = |text: &String| match directory.find_environment(Some(project), text) {

@@ -27,7 +27,7 @@ fn any_approvals() -> impl Strategy<Value = Vec<Approval>> {
 
 /// Adds active delegations. `delegates[i]` is the index of member `i`'s delegate. An out-of-range index means no
 /// delegate.
-fn with_delegations(roster: &Roster, delegates: &[usize]) -> Roster {
+pub fn with_delegations(roster: &Roster, delegates: &[usize]) -> Roster {
     let each = MEMBERS.into_iter().zip(delegates);
     let delegations = each.filter_map(|(from, to)| {
         let to = *MEMBERS.get(*to).filter(|to| **to != from)?;

@@ -4,6 +4,7 @@
 //! `PROPTEST_CASES` sets the number of cases. A failure prints a minimal case. Add that case to `tests/rules` as a
 //! regression test.
 
+mod access;
 mod analysis;
 mod audience;
 mod audit;

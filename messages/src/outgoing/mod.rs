@@ -38,6 +38,7 @@ mod filter;
 mod pause;
 mod secret;
 pub mod slack;
+mod targets;
 pub mod teams;
 
 pub use address::{AllowedNetwork, ForbiddenAddress, ParseNetworkError, check_address};
@@ -55,6 +56,7 @@ pub use execution_event::{EXECUTION_TYPE, ExecutionHandover, execution_event};
 pub use executor::ExecutorSettings;
 pub use filter::{EventFilter, event_categories};
 pub use secret::{ParseSecretError, WebhookMessage, WebhookSecret, WebhookSignatureError};
+pub use targets::{EventTargets, TargetFilter, TargetNames};
 
 use serde::{Deserialize, Serialize};
 

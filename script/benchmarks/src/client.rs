@@ -53,6 +53,10 @@ impl Client {
         self.send(Method::POST, path, caller, false, Some(body)).await
     }
 
+    pub async fn put(&mut self, path: &str, caller: Option<&Caller>, body: &Value) -> Result<HttpResponse> {
+        self.send(Method::PUT, path, caller, false, Some(body)).await
+    }
+
     pub async fn delete(&mut self, path: &str, caller: Option<&Caller>) -> Result<HttpResponse> {
         self.send(Method::DELETE, path, caller, false, None).await
     }

@@ -7,6 +7,7 @@ mod demo;
 mod grow;
 mod growth;
 mod postgres;
+mod private;
 mod reads;
 mod rules;
 mod server;
@@ -46,6 +47,7 @@ enum Group {
     Waiting,
     Reads,
     Coverage,
+    Private,
     Rules,
 }
 
@@ -67,6 +69,7 @@ async fn main() -> Result<()> {
             Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,
             Group::Coverage => coverage::measure(&demo, previous.as_deref(), folder).await?,
+            Group::Private => private::measure(&demo, folder).await?,
             Group::Rules => rules::measure()?,
         }
     }

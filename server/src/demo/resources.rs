@@ -1,10 +1,12 @@
 //! The clusters, projects and environments of the demo organization.
 
 use chrono::TimeDelta;
-use governance::ids::EnvironmentId;
+use governance::grants::AccessMode;
+use governance::ids::{EnvironmentId, ProjectId};
 use governance::wire::directory::{ClusterBody, EnvironmentBody, ProjectBody};
-use service::Error;
+use governance::wire::grants::{AccessBody, GrantBody};
 use service::directory::{clusters, environments, projects};
+use service::{Error, resource_access};
 
 use super::scenario::SeedContext;
 
@@ -14,6 +16,8 @@ const CLUSTERS: [(&str, &str, &str); 2] = [("eu-1", "Frankfurt", "production"), 
 /// The slug and name of each project, and the cluster that hosts its production environment.
 const PROJECTS: [(&str, &str, &str); 3] =
     [("api", "Public API", "eu-1"), ("checkout", "Checkout", "eu-1"), ("data-pipeline", "Data pipeline", "us-1")];
+
+const PRIVATE_PROJECT: &str = "data-pipeline";
 
 pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
     let marcus = world.person("marcus")?.clone();
@@ -31,7 +35,7 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
     for (slug, name, production) in PROJECTS {
         world.clock.advance(TimeDelta::minutes(2));
         let body = ProjectBody { slug: slug.to_owned(), name: name.to_owned(), aliases: None };
-        projects::create(&world.system, &marcus, body, None).await?;
+        let project = projects::create(&world.system, &marcus, body, None).await?;
         for (environment, cluster) in [("development", None), ("staging", None), ("production", Some(production))] {
             let body = EnvironmentBody {
                 project: slug.to_owned(),
@@ -42,6 +46,11 @@ pub async fn create(world: &mut SeedContext) -> Result<(), Error> {
             };
             let view = environments::create(&world.system, &marcus, body, None).await?;
             world.environments.insert(format!("{slug}/{environment}"), EnvironmentId(view.id));
+        }
+        if slug == PRIVATE_PROJECT {
+            let grants = vec![GrantBody::for_team("platform"), GrantBody::for_team("SRE").read_only()];
+            let access = AccessBody::new(AccessMode::Private, grants);
+            resource_access::set(&world.system, &marcus, ProjectId(project.id).into(), &access, None).await?;
         }
     }
     Ok(())

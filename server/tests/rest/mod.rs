@@ -1,7 +1,7 @@
 //! REST API tests, which check status and body through the in-process router. They run on SQLite, or on PostgreSQL if
 //! `TEST_DATABASE_URL` is set.
 
-mod api;
+pub mod api;
 mod audit;
 mod audit_chain;
 mod bound_inputs;
@@ -24,7 +24,7 @@ mod labels;
 mod lists;
 mod long_poll;
 mod notifications;
-mod openapi;
+pub mod openapi;
 mod own_actions;
 mod payloads;
 mod policy_files;

@@ -27,6 +27,8 @@ pub struct Model {
     pub cdevents: String,
     /// The chat product that messages are formatted for, such as Slack or Rocket.Chat.
     pub chat: String,
+    /// The projects and clusters that the webhook is limited to, as JSON.
+    pub targets: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -1,7 +1,7 @@
 //! Starts the evidence in the audit logs that an earlier release began.
 
 use crate::store::search::lookup_tables;
-use crate::store::{baselines, events, facts, organizations, request_history, requests, superseding};
+use crate::store::{Reader, baselines, events, facts, organizations, request_history, requests, superseding};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 use governance::evidence::{Evidence, ROLLING_UPGRADE_DURATION};
@@ -32,7 +32,7 @@ async fn record_baseline(system: &System, id: OrganizationId) -> Result<(), Erro
             // Earlier calls have covered the time before.
             let since = since.max(system.now() - ROLLING_UPGRADE_DURATION);
             for request in baselines::list_older_requests(&tx, id, since).await? {
-                let request = requests::read(&tx, id, request, system.now()).await?;
+                let request = requests::read(&tx, Reader::system(id), request, system.now()).await?;
                 request_history::catch_up_basis(&tx, &request, &facts).await?;
                 superseding::catch_up_key(&tx, &request).await?;
                 lookup_tables::insert_places(&tx, id, &request, [], &facts.directory).await?;

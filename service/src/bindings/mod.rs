@@ -98,7 +98,7 @@ async fn replay_earlier_bind(
     if facts.policies.bindings.iter().any(|binding| binding.id.0 == id) {
         return Ok((BindingId(id), Gated::Done { request: None }));
     }
-    let request = match requests::read(tx, caller.organization, RequestId(id), now).await {
+    let request = match requests::read(tx, caller.reader(), RequestId(id), now).await {
         Ok(request) => request,
         // The binding was created without a request, and has since been removed.
         Err(Error::Refused(Refusal::RequestNotFound)) => return Err(Error::NotFound(t!(errors.binding))),

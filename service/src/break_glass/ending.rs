@@ -1,7 +1,7 @@
 //! Ends break-glass sessions. Unclaimed requests that a session approved expire with it, and running requests can
 //! finish.
 
-use crate::store::{Tx, break_glass, facts, requests};
+use crate::store::{Reader, Tx, break_glass, facts, requests};
 use crate::{Error, System};
 use governance::break_glass::{Session, SessionTransition};
 use governance::event::Actor;
@@ -19,7 +19,7 @@ pub(super) async fn end_session(
     let approved = break_glass::bypassed_requests(tx, organization, step.session.id, true).await?;
     break_glass::end(tx, organization, step).await?;
     for id in approved {
-        let loaded = requests::load_for_update(tx, organization, id, now).await?;
+        let loaded = requests::load_for_update(tx, Reader::system(organization), id, now).await?;
         if let Some(lost) = loaded.request.clone().expire_with_session(now) {
             requests::record(tx, &loaded, &lost, facts).await?;
         }

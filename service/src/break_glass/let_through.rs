@@ -36,7 +36,7 @@ pub async fn offer(system: &System, caller: &Caller, id: RequestId) -> Result<Op
     reject_api_token(caller)?;
     let (tx, now, organization) = (system.store.read().await?, system.now(), caller.organization);
     let can_start = tx.permissions(caller).await?.contains(&Permission::BreakGlassInitiate);
-    let (request, hints) = requests::read_with_hints(&tx, organization, id, now).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, now).await?;
     let facts = queue::attach(&tx, organization, &request, &hints, facts::load(&tx, organization).await?, now).await?;
     if !can_start
         || !request.can_be_let_through(&facts, now)
@@ -134,7 +134,7 @@ async fn load_waiting(
     id: RequestId,
     now: Timestamp,
 ) -> Result<(LoadedRequest, Facts), Error> {
-    let (mut loaded, facts) = requests::load_with_facts(tx, caller.organization, id, now).await?;
+    let (mut loaded, facts) = requests::load_with_facts(tx, caller.reader(), id, now).await?;
     let request = &mut loaded.request;
     request.check_could_open(caller.member, &facts)?;
     authorize_end_of_bindings(tx, caller, request.action, &request.target, &facts).await?;

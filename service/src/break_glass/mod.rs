@@ -82,7 +82,7 @@ async fn session_view(
     stored: StoredSession,
     facts: &Facts,
 ) -> Result<SessionView, Error> {
-    let bypassed = requests::for_session(tx, caller.organization, stored.session.id, system.now()).await?;
+    let bypassed = requests::for_session(tx, caller.reader(), stored.session.id, system.now()).await?;
     let mut all = session_views(tx, system, caller, &[stored], facts).await?;
     let view = all.pop().ok_or_else(|| Error::internal("failed to build a session view"))?;
     Ok(view.with_bypasses(&bypassed))

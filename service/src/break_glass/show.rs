@@ -49,7 +49,8 @@ pub async fn requests_expiring_on_end(
         let session = break_glass::read(&tx, caller.organization, id).await?.session;
         let facts = facts::load(&tx, caller.organization).await?;
         session.check_can_revoke(caller.member, &facts.roster, facts.sessions.effective_now(system.now()))?;
-        break_glass::bypassed_requests(&tx, caller.organization, id, true).await?
+        let ids = break_glass::bypassed_requests(&tx, caller.organization, id, true).await?;
+        caller.reader().readable(&tx, ids, system.now()).await?
     };
     load_requests_in_state(system, caller, &ids, StateName::Approved).await
 }
@@ -113,7 +114,7 @@ pub struct AlertedMember {
     pub read: u64,
 }
 
-/// Returns a session with its bypassed requests, events and alerts. Every member can see these, like requests.
+/// Returns a session with its bypassed requests, events and alerts. Leaves out requests that the caller can't read.
 #[operation]
 pub async fn details(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionDetails, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -134,9 +135,12 @@ pub async fn details(system: &System, caller: &Caller, id: BreakGlassSessionId) 
         let active = by_name.iter().filter_map(|id| facts.roster.active(*id));
         owners.extend(active.map(|member| FollowUpOwner { name: member.name.clone(), email: member.email.clone() }));
     }
+    let bypassed = break_glass::bypassed_requests(&tx, caller.organization, id, false).await?;
+    let mut timeline = log::for_session(&tx, caller.organization, id, &facts.roster).await?;
+    caller.reader().retain(&tx, &mut timeline, |event| Some(event.request.as_ref()?.id), system.now()).await?;
     Ok(SessionDetails {
-        bypassed: break_glass::bypassed_requests(&tx, caller.organization, id, false).await?,
-        timeline: log::for_session(&tx, caller.organization, id, &facts.roster).await?,
+        bypassed: caller.reader().readable(&tx, bypassed, system.now()).await?,
+        timeline,
         told: alerted.collect(),
         session,
         owners,

@@ -37,7 +37,7 @@ pub async fn start(
         tx.authorize(caller, Permission::BreakGlassInitiate).await?;
         let facts = facts::load_for_change(&tx, caller.organization).await?;
         if let Some(id) = find_created(&tx, caller, key).await? {
-            let request = requests::read(&tx, caller.organization, RequestId(id), system.now()).await?;
+            let request = requests::read(&tx, caller.reader(), RequestId(id), system.now()).await?;
             return start_outcome(&tx, system, caller, &request, &facts).await;
         }
         let RequestAndFacts { request, facts, .. } = open_start_request(&tx, system, caller, body, facts).await?;

@@ -5,7 +5,7 @@ use super::manifests::{self, RunVerdict};
 use super::review::ask_policies;
 use crate::store::cluster_gates::permits::{self, ACCESS_HOLDER, Permit, Stage};
 use crate::store::cluster_gates::records::{self, MAX_RECORDS};
-use crate::store::{Tx, requests};
+use crate::store::{Reader, Tx, requests};
 use crate::{Caller, Error};
 use chrono::TimeDelta;
 use governance::event::Actor;
@@ -47,7 +47,7 @@ pub(super) async fn idle_hint(step: &Enforcement<'_>) -> Result<Option<String>, 
     let Some(id) = permits::find_last_access(step.tx, &step.blank, step.now - MAX_HINT_AGE).await? else {
         return Ok(None);
     };
-    let request = requests::read(step.tx, step.blank.organization, id, step.now).await?;
+    let request = requests::read(step.tx, Reader::system(step.blank.organization), id, step.now).await?;
     let is_recent = step.now - request.state_since(step.now) < ENDED_HINT_TIME;
     let number = request.number;
     Ok(match request.state_at(step.now) {
@@ -62,7 +62,7 @@ pub(super) async fn try_accesses(step: &Enforcement<'_>, accesses: &[Permit]) ->
     let (change, proposal, mut hint) = (&step.asked.change, &step.asked.proposal, None);
     // Freezes and closed schedules hold, and break-glass keeps its own record.
     for permit in accesses.iter().filter(|_| matches!(step.decision.gate, Gate::Pending | Gate::Allowed)) {
-        let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
+        let request = requests::read(step.tx, Reader::system(permit.organization), permit.id, step.now).await?;
         let (access, number) = (load(step.tx, permit.id).await?, request.number);
         let is_outside = |target: &&Target| {
             let (targets, assessment) = (BTreeSet::from([**target]), step.asked.summary.assessment());

@@ -11,6 +11,8 @@ use crate::{Caller, Error, System};
 use admission::{Change, Proposal, Tool};
 use chrono::TimeDelta;
 use governance::change_summary::ChangeSummary;
+use governance::gate::current_access_scope;
+use governance::grants::AccessScope;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::options::RequestOptions;
 use governance::payload::BoundInputs;
@@ -116,6 +118,12 @@ pub(super) async fn read(
     let Some(proposal) = changes::proposal(&tx, id).await? else { return Ok(None) };
     drop(tx);
     memory.run(move || Some(ReadDraft { permit, summary: proposal.summary(), proposal })).await
+}
+
+impl ReadDraft {
+    pub fn access_scope(&self, facts: &Facts) -> AccessScope {
+        current_access_scope(Action::ManifestApply, &Vec::from_iter(self.proposal.targets.clone()), &facts.directory)
+    }
 }
 
 /// Checks that a member can submit or discard a draft: it's their own, or they have `requests.manage`.

@@ -4,8 +4,6 @@ use super::draft;
 use crate::memory::MAX_WAIT;
 use crate::store::facts;
 use crate::{Caller, Error, System};
-use governance::Action;
-use governance::gate::current_access_scope;
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 
@@ -21,6 +19,6 @@ pub async fn can_reveal_draft_secrets(system: &System, caller: &Caller, id: Requ
         return Ok(true);
     }
     let Some(found) = draft::read(system, caller.organization, id, MAX_WAIT).await? else { return Ok(false) };
-    let scope = current_access_scope(Action::ManifestApply, &Vec::from_iter(found.proposal.targets), &facts.directory);
+    let scope = found.access_scope(&facts);
     Ok(!facts.roster.is_restricted(&scope) || draft::check_can_manage(&found.permit, caller.member, &facts).is_ok())
 }

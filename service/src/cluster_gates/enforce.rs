@@ -9,7 +9,7 @@ use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{Permit, Stage};
 use crate::store::cluster_gates::releases;
 use crate::store::requests::{self, LoadedRequest};
-use crate::store::{Tx, facts};
+use crate::store::{Reader, Tx, facts};
 use crate::{Error, System};
 use admission::{Answer, Change, Proposal, ReleaseHistory, Usage};
 use chrono::TimeDelta;
@@ -105,7 +105,8 @@ impl Enforcement<'_> {
         let RunVerdict::Denied { hint: run_hint } = manifests::try_runs(self).await? else { return Ok(allow()) };
         let mut requested = Vec::new();
         for (permit, change) in listed.iter().filter(|(permit, _)| permit.stage == Stage::Requested) {
-            let loaded = requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?;
+            let loaded =
+                requests::load_for_update(self.tx, Reader::system(permit.organization), permit.id, self.now).await?;
             let is_approved = loaded.request.state_at(self.now) == StateName::Approved;
             if is_approved && loaded.request.claim_violations(self.facts, self.now).is_empty() {
                 self.claim_and_pass(permit.clone(), change.clone(), loaded).await?;
@@ -132,7 +133,9 @@ impl Enforcement<'_> {
         let uninstalls =
             releases.iter().filter(|found| found.covers && found.release.is_uninstall).map(|found| &found.permit);
         for permit in uninstalls.clone().filter(|permit| permit.stage == Stage::Requested) {
-            requested.push(requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?);
+            requested.push(
+                requests::load_for_update(self.tx, Reader::system(permit.organization), permit.id, self.now).await?,
+            );
         }
         let drafted = listed.iter().map(|(permit, _)| permit).chain(uninstalls).find(|permit| permit.stage.is_draft());
         if let Some(permit) = drafted {
@@ -191,7 +194,8 @@ impl Enforcement<'_> {
         let reason = self.decision.bypass.as_ref().map_or("", |bypass| &bypass.session.reason);
         let (permit, change) = draft::add(self, self.blank.clone()).await?;
         let permit = draft::open(self.tx, self.system, permit, proposal, summary, reason, self.facts).await?;
-        let loaded = requests::load_for_update(self.tx, permit.organization, permit.id, self.now).await?;
+        let loaded =
+            requests::load_for_update(self.tx, Reader::system(permit.organization), permit.id, self.now).await?;
         self.claim_and_pass(permit, change, loaded).await?;
         Ok(allow())
     }

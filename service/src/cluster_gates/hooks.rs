@@ -3,7 +3,7 @@
 use super::review::allow;
 use super::{GateCaller, access, manifests};
 use crate::store::cluster_gates::{changes, records};
-use crate::store::{facts, requests};
+use crate::store::{Reader, facts, requests};
 use crate::{Error, System};
 use admission::{Answer, ArgoCdAccounts, Change, Proposal};
 use governance::gate::GateDecision;
@@ -24,7 +24,7 @@ pub(super) async fn decide_sync_hook(
     for (cluster, settings) in gate.facts.directory.sync_gates() {
         let application = ArgoCdAccounts::for_gate(settings).application_key(application);
         for (permit, _) in changes::find_unreported(&tx, cluster, application).await? {
-            let request = requests::read(&tx, permit.organization, permit.id, now).await?;
+            let request = requests::read(&tx, Reader::system(permit.organization), permit.id, now).await?;
             let is_running = now < permit.due_at && request.state_at(now) == StateName::Executing;
             if is_running && targets.iter().all(|target| request.has_target(target)) {
                 return Ok(allow());
@@ -64,7 +64,7 @@ pub(super) async fn passes_as_release_hook(
         if now >= permit.due_at || !release.is_some_and(|release| release.hook_users().contains(user)) {
             continue;
         }
-        let request = requests::read(&tx, permit.organization, permit.id, now).await?;
+        let request = requests::read(&tx, Reader::system(permit.organization), permit.id, now).await?;
         let is_unfrozen = match request.session {
             Some(session) => facts.sessions.find_usable(session, &facts.roster, now).is_some(),
             None => decision.violations.iter().all(|violation| violation.schedule.is_some()),

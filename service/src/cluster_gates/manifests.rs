@@ -11,7 +11,7 @@ use crate::memory::MAX_UNCOUNTED_BYTES;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::cluster_gates::{records, releases};
-use crate::store::{Tx, requests};
+use crate::store::{Reader, Tx, requests};
 use crate::{Error, System};
 use admission::{Coverage, Manifest, Release, TOOL_PERMIT_TTL, Usage};
 use governance::Action;
@@ -146,7 +146,7 @@ pub(super) async fn passes_in_release(step: &Enforcement<'_>, releases: &[Listed
     for ListedRelease { permit, release, tolerated, .. } in
         releases.iter().filter(|found| found.covers && found.is_running)
     {
-        let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
+        let request = requests::read(step.tx, Reader::system(permit.organization), permit.id, step.now).await?;
         let Some(actions) = release.required_actions(change, &request.actions()) else { continue };
         // The approvers saw the dangers of the whole release. The object's own include what differs from Helm's records.
         let needed = ask_policies(step.facts, Actor::System, &actions, targets, request.assessment, step.now);
@@ -215,7 +215,7 @@ pub(super) async fn try_runs(step: &Enforcement<'_>) -> Result<RunVerdict, Error
         if coverage == Coverage::Unlisted {
             continue;
         }
-        let request = requests::read(tx, step.blank.organization, id, step.now).await?;
+        let request = requests::read(tx, Reader::system(step.blank.organization), id, step.now).await?;
         let number = request.number;
         hint = Some(
             match (coverage, missing_policy(&request, &step.decision, &step.asked.proposal.targets, step.facts)) {

@@ -14,7 +14,7 @@ pub async fn passed(system: &System, caller: &Caller, id: RequestId) -> Result<P
     caller.require_scope(TokenScope::RequestsRead)?;
     let (tx, now) = (system.store.read().await?, system.now());
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, now).await?;
+    let request = requests::read(&tx, caller.reader(), id, now).await?;
     let mut passed = PassedChanges::new(records::list(&tx, id).await?);
     if request.is_access() && request.state_at(now) == StateName::Executing {
         passed.access_ends_at = permits::find(&tx, caller.organization, id).await?.map(|permit| permit.due_at);

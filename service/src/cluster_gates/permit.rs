@@ -1,6 +1,7 @@
 //! Starts and ends the permit of a request that the gate claims.
 
 use crate::Error;
+use crate::store::Reader;
 use crate::store::Tx;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
@@ -62,7 +63,7 @@ pub(super) async fn end_revoked(
     for permit in
         permits::find_revocable(tx, blank, now).await?.into_iter().filter(|one| one.is_access() || !is_bypassed)
     {
-        let request = requests::read(tx, permit.organization, permit.id, now).await?;
+        let request = requests::read(tx, Reader::system(permit.organization), permit.id, now).await?;
         let lost_session =
             request.session.is_some_and(|id| facts.sessions.find_usable(id, &facts.roster, now).is_none());
         if lost_session || (permit.is_access() && request.state_at(now) != StateName::Executing) {
@@ -92,7 +93,7 @@ async fn report(
 ) -> Result<(), Error> {
     let loaded = match loaded {
         Some(loaded) => loaded,
-        None => requests::load_for_update(tx, permit.organization, permit.id, now).await?,
+        None => requests::load_for_update(tx, Reader::system(permit.organization), permit.id, now).await?,
     };
     let State::Executing { claim, .. } = loaded.request.state else { return Ok(()) };
     let passed = all.iter().filter(|change| change.position.is_some() && change.used_at.is_some());

@@ -9,6 +9,7 @@ use crate::{Caller, Error, System};
 use governance::change_summary::ChangeSummary;
 use governance::event::Actor;
 use governance::ids::RequestId;
+use governance::request::ReadLimit;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::{Action, Payload, Timestamp, Violation};
@@ -37,7 +38,8 @@ pub struct DraftView {
     pub can_manage: bool,
 }
 
-/// Returns `None` unless `id` is a draft, such as after it has become a request. Every member can see a draft.
+/// Returns `None` unless `id` is a draft, such as after it has become a request. A private target's draft
+/// exists only for its own member, and for those who read all of the target's requests.
 #[operation]
 pub async fn show_draft(system: &System, caller: &Caller, id: RequestId) -> Result<Option<DraftView>, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -45,11 +47,12 @@ pub async fn show_draft(system: &System, caller: &Caller, id: RequestId) -> Resu
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
-    let Some(draft::ReadDraft { permit, proposal, summary }) =
-        draft::read(system, caller.organization, id, MAX_WAIT).await?
-    else {
+    let Some(found) = draft::read(system, caller.organization, id, MAX_WAIT).await? else { return Ok(None) };
+    let limit = ReadLimit::for_member(caller.member, &facts.roster).filter(|_| found.permit.member != caller.member);
+    if limit.is_some_and(|limit| limit.hides(&found.access_scope(&facts))) {
         return Ok(None);
-    };
+    }
+    let draft::ReadDraft { permit, proposal, summary } = found;
     let actor = Actor::member(permit.member);
     let decision =
         ask_policies(&facts, actor, &proposal.actions, &proposal.targets, summary.assessment(), system.now());

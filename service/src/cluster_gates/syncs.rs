@@ -5,7 +5,7 @@ use super::{denials, draft};
 use crate::Error;
 use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
-use crate::store::{Tx, requests};
+use crate::store::{Reader, Tx, requests};
 use admission::{Answer, Change, Tool};
 use governance::{Facts, Request, StateName, Timestamp};
 
@@ -46,7 +46,7 @@ pub(super) async fn find_twin(step: &Enforcement<'_>) -> Result<Option<Answer>, 
         } else if permit.stage != Stage::Requested {
             continue;
         }
-        let request = requests::read(step.tx, permit.organization, permit.id, step.now).await?;
+        let request = requests::read(step.tx, Reader::system(permit.organization), permit.id, step.now).await?;
         if matches!(request.state_at(step.now), StateName::Pending | StateName::Approved) {
             let message = t!(cluster_gate.sync_is_requested, name, number = request.number);
             return Ok(Some(denials::with_link(step.system, permit.id, &message)));
@@ -76,7 +76,7 @@ pub(super) async fn replace_older(
     let Some(application) = own.and_then(|own| own.reported_by) else { return Ok(()) };
     for (permit, _) in changes::find_waiting_syncs(tx, draft.cluster, &application).await? {
         if permit.stage == Stage::Requested && permit.id != draft.id {
-            let older = requests::load_for_update(tx, permit.organization, permit.id, now).await?;
+            let older = requests::load_for_update(tx, Reader::system(permit.organization), permit.id, now).await?;
             if let Some(outcome) = older.request.clone().cancel_for(newer, now) {
                 requests::record(tx, &older, &outcome, facts).await?;
             }

@@ -6,7 +6,7 @@ use super::enforce::REJECTION_PAUSE;
 use super::permit;
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::cluster_gates::users;
-use crate::store::{facts, requests};
+use crate::store::{Reader, facts, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use std::time::Duration;
@@ -59,7 +59,7 @@ async fn advance(system: &System, due: &Permit) -> Result<(), Error> {
             draft::open(&tx, system, due.clone(), &read.proposal, &read.summary, "", &facts).await?;
         }
         (Stage::Requested, _) => {
-            let request = requests::read(&tx, due.organization, due.id, now).await?;
+            let request = requests::read(&tx, Reader::system(due.organization), due.id, now).await?;
             if request.state_at(now).is_final() && now >= request.state_since(now) + REJECTION_PAUSE {
                 permits::delete(&tx, due.id).await?;
             } else {

@@ -55,5 +55,5 @@ pub async fn list(system: &System, caller: &Caller, filter: &CoverageFilter) -> 
     let found = all
         .iter()
         .filter(|(target, item)| is_wanted(target) && filter.production.is_none_or(|is| is == item.production));
-    Ok(CoverageView::new(action, with_deployments(&tx, &Vec::from_iter(found)).await?))
+    Ok(CoverageView::new(action, with_deployments(&tx, system, caller, &Vec::from_iter(found)).await?))
 }

@@ -45,9 +45,14 @@ fn action_for_clusters(action: Action, facts: &Facts) -> Action {
     if fits { action } else { Action::ManifestApply }
 }
 
-async fn with_deployments(tx: &Tx, found: &[&(Target, CoverageItem)]) -> Result<Vec<CoverageItem>, Error> {
-    let latest =
-        deployments::latest(tx, &Vec::from_iter(found.iter().filter_map(|(target, _)| target.environment))).await?;
+async fn with_deployments(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    found: &[&(Target, CoverageItem)],
+) -> Result<Vec<CoverageItem>, Error> {
+    let environments = Vec::from_iter(found.iter().filter_map(|(target, _)| target.environment));
+    let latest = deployments::latest(tx, caller.reader(), &environments, system.now()).await?;
     let complete = |(target, item): &&(Target, CoverageItem)| {
         let mut item = item.clone();
         item.last_deployed = target.environment.and_then(|id| latest.get(&id).cloned());

@@ -5,6 +5,7 @@ use crate::policies::binding_view;
 use crate::store::deployments;
 use crate::{Caller, Error, System};
 use governance::analysis::{Protection, ProtectionAnalysis, protected_actions};
+use governance::grants::Resource;
 use governance::start::EarliestStart;
 use governance::wire::Ref;
 use governance::wire::coverage::Deployment;
@@ -21,6 +22,8 @@ pub struct PlaceCoverage {
     /// The time at which a schedule next refuses them, if none does now.
     pub next_freeze: Option<Timestamp>,
     pub last_deployed: Option<Deployment>,
+    /// Whether the resource is private, and the caller sees only the requests that they have a part in.
+    pub hides_requests: bool,
     /// The bindings to the resource itself.
     pub bindings: Vec<PlaceBinding>,
     /// The policies of the resource's scope that aren't bound to it.
@@ -45,10 +48,15 @@ pub async fn show(system: &System, caller: &Caller, place: Place) -> Result<Plac
         return Err(Error::NotFound(place.scope().word()));
     }
     let environment = Vec::from_iter(place.target(&facts.directory).environment);
-    let last_deployed = deployments::latest(&tx, &environment).await?.into_values().next();
+    let last_deployed =
+        deployments::latest(&tx, caller.reader(), &environment, system.now()).await?.into_values().next();
+    let target = place.target(&facts.directory);
+    let resource = target.project.map(Resource::from).or(target.cluster.map(Resource::from));
+    let hides_requests =
+        caller.reader().limit(&tx).await?.zip(resource).is_some_and(|(limit, one)| limit.hides_resource(one));
     drop(tx);
     let now = system.now();
-    system.analyses().run(move || PlaceCoverage { last_deployed, ..analyze(place, &facts, now) }).await
+    system.analyses().run(move || PlaceCoverage { last_deployed, hides_requests, ..analyze(place, &facts, now) }).await
 }
 
 fn analyze(place: Place, facts: &Facts, now: Timestamp) -> PlaceCoverage {
@@ -82,6 +90,7 @@ fn analyze(place: Place, facts: &Facts, now: Timestamp) -> PlaceCoverage {
         frozen,
         next_freeze,
         last_deployed: None,
+        hides_requests: false,
         bindings,
         unbound,
         schedules: schedules.collect(),

@@ -61,6 +61,6 @@ pub async fn table(
         projects: projects.len(),
         has_next_page,
         production_gaps: all.iter().filter(|(_, item)| item.production && item.has_gap()).count(),
-        environments: with_deployments(&tx, &shown).await?,
+        environments: with_deployments(&tx, system, caller, &shown).await?,
     })
 }

@@ -3,10 +3,12 @@
 use crate::store::facts;
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
+use governance::impact::rosters_at;
 use governance::policy::Mode;
 use governance::policy::approvers::eligibility;
 use governance::wire::delegations::DelegationView;
 use governance::wire::directory::TokenScope;
+use governance::{Place, Scope};
 use std::collections::BTreeSet;
 
 /// Returns those delegators who can approve under an enforced policy that accepts delegates.
@@ -20,11 +22,21 @@ pub async fn effective_delegators(
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
+    let directory = &facts.directory;
     let enforced = facts.policies.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
-    let policies = enforced.filter_map(|binding| facts.policies.policy(binding.policy));
-    let accepting: Vec<_> = policies.filter(|policy| policy.template.allow_delegates).collect();
+    let mut accepting = Vec::new();
+    for binding in enforced {
+        let Some(policy) = facts.policies.policy(binding.policy).filter(|one| one.template.allow_delegates) else {
+            continue;
+        };
+        let places = [Scope::Organization, Scope::Project, Scope::Environment, Scope::Cluster]
+            .map(|scope| Place::all(scope, directory));
+        let targets = places.into_iter().flatten().map(|place| place.target(directory));
+        let covered = targets.filter(|target| binding.place.contains_target(target, directory));
+        accepting.extend(rosters_at(policy, covered, &facts).into_iter().map(|roster| (policy, roster)));
+    }
     let delegators = delegations.iter().map(|delegation| MemberId(delegation.delegator.id));
     let can_approve =
-        |id: &MemberId| accepting.iter().any(|policy| eligibility(policy, *id, None, &facts.roster).is_eligible());
+        |id: &MemberId| accepting.iter().any(|(policy, roster)| eligibility(policy, *id, None, roster).is_eligible());
     Ok(delegators.filter(can_approve).collect())
 }

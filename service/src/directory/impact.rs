@@ -50,7 +50,7 @@ pub(crate) async fn compute(
     let blocked = with_open_requests_in_any_tx(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
     for ids in blocked.chunks(REQUEST_BATCH_SIZE) {
-        let batch = search::find_by_ids(tx, organization, &pending, ids, Order::Oldest, now).await?;
+        let batch = search::find_by_ids(tx, caller.reader(), &pending, ids, Order::Oldest, now).await?;
         found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests);
     }
     Ok(found)
@@ -74,7 +74,7 @@ pub(super) async fn load_reopened_requests(
         RequestCriteria { states: RequestStateFilter::Only(StateName::Approved), ..RequestCriteria::default() };
     let mut found = Vec::new();
     for ids in candidates.chunks(REQUEST_BATCH_SIZE) {
-        let batch = search::find_by_ids(tx, organization, &approved, ids, Order::Oldest, now).await?;
+        let batch = search::find_by_ids(tx, caller.reader(), &approved, ids, Order::Oldest, now).await?;
         found.extend(reopened_requests(before, after, &batch));
     }
     Ok(found)
@@ -97,7 +97,7 @@ pub(super) async fn load_expiring_requests(
         let bypassed = break_glass::bypassed_requests(tx, organization, session.id, true).await?;
         let bypassed: Vec<_> = bypassed.into_iter().map(|id| id.0).collect();
         for ids in bypassed.chunks(REQUEST_BATCH_SIZE) {
-            let batch = search::find_by_ids(tx, organization, &approved, ids, Order::Oldest, now).await?;
+            let batch = search::find_by_ids(tx, caller.reader(), &approved, ids, Order::Oldest, now).await?;
             found.extend(expiring_requests(batch, now));
         }
     }

@@ -49,7 +49,7 @@ use crate::{Caller, Error, System};
 use governance::wire::directory::TokenScope;
 
 /// Begins a read transaction, after checking that the caller can read the directory.
-async fn begin_read(system: &System, caller: &Caller) -> Result<Tx, Error> {
+pub(crate) async fn begin_read(system: &System, caller: &Caller) -> Result<Tx, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

@@ -22,12 +22,19 @@ pub async fn recent_failures(system: &System, caller: &Caller, since: Timestamp)
         let roster = facts::roster(&tx, caller.organization).await?;
         let kinds = vec![EventKind::RequestExpired, EventKind::RequestFailed];
         let criteria = log::EventCriteria { kinds, ..log::EventCriteria::default() };
-        let page = log::find(&tx, caller.organization, &criteria, None, MAX_RECENT_FAILURES, &roster).await?;
-        let recent = page.events.into_iter().filter(|event| event.at >= since);
-        for request in recent.filter_map(|event| event.request) {
-            if !ids.contains(&request.id) {
-                ids.push(request.id);
+        let mut after = None;
+        loop {
+            let mut page = log::find(&tx, caller.organization, &criteria, after, MAX_RECENT_FAILURES, &roster).await?;
+            let has_more = page.next.is_some() && page.events.iter().all(|event| event.at >= since);
+            page.events.retain(|event| event.at >= since);
+            let found = Vec::from_iter(page.events.into_iter().filter_map(|event| Some(event.request?.id)));
+            for id in caller.reader().readable(&tx, found, system.now()).await? {
+                ids.extend((!ids.contains(&id) && (ids.len() as u64) < MAX_RECENT_FAILURES).then_some(id));
             }
+            if !has_more || ids.len() as u64 == MAX_RECENT_FAILURES {
+                break;
+            }
+            after = page.next;
         }
     }
     if ids.is_empty() {

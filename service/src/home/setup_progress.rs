@@ -4,11 +4,12 @@ use crate::store::{facts, first_approval};
 use crate::{Caller, Error, System};
 use governance::evaluation::feasibility;
 use governance::ids::MemberId;
+use governance::impact::rosters_at;
 use governance::policy::approvers::eligible;
 use governance::policy::{Binding, Mode};
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
-use governance::{Facts, Permission, Place, Policy, Roster, names};
+use governance::{Facts, Permission, Place, Policy, Roster, Target, names};
 
 /// The setup steps that lead to the first approval, and whether each is done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,10 +69,14 @@ pub async fn setup_status(system: &System, caller: &Caller) -> Result<Option<Set
     let facts = facts::load(&tx, organization).await?;
     let enforced = facts.policies.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
     let in_effect = enforced.filter_map(|binding| {
-        facts.policies.policy(binding.policy).filter(|policy| covers_a_target(binding, policy, &facts))
+        let policy = facts.policies.policy(binding.policy)?;
+        let mut targets = covered_targets(binding, policy, &facts).peekable();
+        targets.peek().is_some().then(|| (policy, rosters_at(policy, targets, &facts)))
     });
-    let in_effect: Vec<&Policy> = in_effect.collect();
-    let shortages = in_effect.iter().filter_map(|policy| find_shortage(policy, caller.member, &facts.roster));
+    let in_effect: Vec<(&Policy, Vec<Roster>)> = in_effect.collect();
+    let shortages = in_effect
+        .iter()
+        .flat_map(|(policy, rosters)| rosters.iter().filter_map(|roster| find_shortage(policy, caller.member, roster)));
     let shortage = shortages.max_by_key(|shortage| shortage.missing);
     let progress = SetupProgress {
         has_target: possible_targets(&facts).next().is_some(),
@@ -86,16 +91,17 @@ fn possible_targets(facts: &Facts) -> impl Iterator<Item = Place> {
     environments.chain(facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id)))
 }
 
-fn covers_a_target(binding: &Binding, policy: &Policy, facts: &Facts) -> bool {
+fn covered_targets(binding: &Binding, policy: &Policy, facts: &Facts) -> impl Iterator<Item = Target> {
     let (directory, environments) = (&facts.directory, &policy.template.conditions.environments);
-    possible_targets(facts).any(|place| {
+    possible_targets(facts).filter_map(move |place| {
         let target = place.target(directory);
         let is_named = |name: &String| {
             directory.is_named(place, name)
                 || directory.environment_name(&target).is_some_and(|own| names::same(own, name))
         };
-        binding.place.contains_target(&target, directory)
-            && (environments.is_empty() || environments.iter().any(is_named))
+        let is_covered = binding.place.contains_target(&target, directory)
+            && (environments.is_empty() || environments.iter().any(is_named));
+        is_covered.then_some(target)
     })
 }
 
@@ -110,7 +116,7 @@ fn find_shortage(policy: &Policy, requester: MemberId, roster: &Roster) -> Optio
         required,
         missing: required.saturating_sub(approvers.len()),
         teams: teams.map(|team| Ref::new(team.0, roster.team_name(*team))).collect(),
-        is_open: policy.template.approvers.is_none(),
+        is_open: policy.template.approvers.is_none() && !roster.is_narrowed(),
         reasons,
     })
 }

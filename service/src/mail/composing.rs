@@ -3,7 +3,7 @@
 use crate::requests::{load_brief, load_session_brief};
 use crate::store::entities::notifications::Model as NotificationRow;
 use crate::store::mails::Mail;
-use crate::store::{Tx, facts, log, notifications, organizations, requests};
+use crate::store::{Reader, Tx, facts, log, notifications, organizations, requests};
 use crate::{Caller, Error, System};
 use governance::Facts;
 use governance::audience::why_notified;
@@ -134,7 +134,7 @@ impl RecipientContext {
         let Some(request) = event.request.as_ref().filter(|_| event.kind == Some(EventKind::BreakGlassBypassed)) else {
             return Ok(None);
         };
-        let request = requests::read(tx, self.organization.id, request.id, system.now()).await?;
+        let request = requests::read(tx, Reader::system(self.organization.id), request.id, system.now()).await?;
         load_brief(tx, system, self.organization.id, request, &self.facts).await.map(Some)
     }
 
@@ -151,7 +151,10 @@ impl RecipientContext {
         let mut updates = Vec::new();
         for (id, (view, fate, text)) in ids.into_iter().zip(views) {
             let now = system.now();
-            let request = requests::read(tx, self.organization.id, id, now).await?;
+            let request = requests::read(tx, Reader::system(self.organization.id), id, now).await?;
+            if !request.is_readable_by(self.member, &self.facts.roster) {
+                continue;
+            }
             let handled = view.handled_at.is_some();
             updates.push(NotificationEmail {
                 kind: view.kind,

@@ -45,7 +45,7 @@ pub async fn mark_alerts_read(system: &System, caller: &Caller, body: &AlertsRea
     };
     let tx = begin_write(system, caller).await?;
     alerts::mark_read(&tx, caller, selection, system.now()).await?;
-    let unread = notifications::count_unread(&tx, caller, None).await?.alerts;
+    let unread = notifications::count_unread(&tx, caller, None, system.now()).await?.alerts;
     tx.commit().await?;
     Ok(Unread { unread })
 }

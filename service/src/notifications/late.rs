@@ -4,7 +4,7 @@ use crate::blocking::blocking;
 use crate::store::notifications::{
     DeferredNotifications, RequestKey, find_deferred, list_deferred, write_deferred_batch,
 };
-use crate::store::{facts, requests};
+use crate::store::{Reader, facts, requests};
 use crate::{Error, System};
 use governance::StateName;
 
@@ -32,7 +32,9 @@ async fn notify_approvers(system: &System, about: RequestKey) -> Result<(), Erro
     loop {
         let tx = system.store.write().await?;
         let roster = facts::load_for_change(&tx, about.organization).await?.roster;
-        let request = requests::load_for_update(&tx, about.organization, about.request, system.now()).await?.request;
+        let request = requests::load_for_update(&tx, Reader::system(about.organization), about.request, system.now())
+            .await?
+            .request;
         let Some(late) = find_deferred(&tx, about.request).await? else { return Ok(()) };
         // Correct `ended` if the request has returned to pending since its notifications were deferred.
         let late = DeferredNotifications { ended: late.ended && request.state.name() != StateName::Pending, ..late };

@@ -20,7 +20,7 @@ pub async fn list(
     let before = seek.parse_cursor::<NotificationCursor>()?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let mut rows = store::find(&tx, caller, unread_only, before, seek.limit() + 1).await?;
+    let mut rows = store::find(&tx, caller, unread_only, before, seek.limit() + 1, system.now()).await?;
     let next = seek.truncate_to_page(&mut rows, |row| NotificationCursor { at: row.at, id: row.id.into() }.to_string());
     Ok(Page { items: store::build_views(&tx, system, caller, rows).await?, next })
 }
@@ -30,7 +30,7 @@ pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     reject_tokens(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(store::count_unread(&tx, caller, None).await?.notifications)
+    Ok(store::count_unread(&tx, caller, None, system.now()).await?.notifications)
 }
 
 /// The contents of the notification bell in every page's header.
@@ -61,9 +61,9 @@ pub async fn bell(system: &System, caller: &Caller) -> Result<NotificationBell, 
     reject_tokens(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let rows = store::find(&tx, caller, false, None, MAX_BELL_NOTIFICATIONS).await?;
+    let rows = store::find(&tx, caller, false, None, MAX_BELL_NOTIFICATIONS, system.now()).await?;
     let UnreadCounts { notifications: unread, alerts } =
-        store::count_unread(&tx, caller, Some(MAX_UNREAD_COUNT)).await?;
+        store::count_unread(&tx, caller, Some(MAX_UNREAD_COUNT), system.now()).await?;
     let alerting =
         if alerts == 0 { Vec::new() } else { alerts::find(&tx, caller, true, None, MAX_BELL_ALERTS).await? };
     Ok(NotificationBell { unread, alerts, alerting, latest: store::build_views(&tx, system, caller, rows).await? })

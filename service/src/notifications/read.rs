@@ -28,7 +28,7 @@ pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Res
     } else {
         store::mark_read(&tx, caller, &body.ids, system.now()).await?;
     }
-    let unread = store::count_unread(&tx, caller, None).await?.notifications;
+    let unread = store::count_unread(&tx, caller, None, system.now()).await?.notifications;
     tx.commit().await?;
     Ok(Unread { unread })
 }

@@ -6,7 +6,7 @@
 
 use crate::blocking::blocking;
 use crate::store::notifications::{self as store, NotificationCause, OrganizationTtl, RequestKey, SweepProgress};
-use crate::store::{facts, requests};
+use crate::store::{Reader, facts, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::audience::{AwaitedApprovers, expiry_warning_period, expiry_warning_recipients};
@@ -68,7 +68,7 @@ async fn send_expiry_warning(system: &System, organization: OrganizationId, id: 
     let now = system.now();
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, organization).await?;
-    let request = requests::load_for_update(&tx, organization, id, now).await?.request;
+    let request = requests::load_for_update(&tx, Reader::system(organization), id, now).await?.request;
     let recipients = blocking(move || expiry_warning_recipients(&request, &facts.settings, &facts.roster, now)).await?;
     let Some(recipients) = recipients else { return Ok(false) };
     if !store::record_expiry_warning(&tx, id, now).await? {
@@ -147,7 +147,7 @@ async fn sync_approver_notifications(
     let now = system.now();
     let tx = system.store.write().await?;
     let roster = facts::load_for_change(&tx, organization).await?.roster;
-    let request = requests::load_for_update(&tx, organization, id, now).await?.request;
+    let request = requests::load_for_update(&tx, Reader::system(organization), id, now).await?.request;
     if request.state.name() != StateName::Pending {
         return Ok(false);
     }

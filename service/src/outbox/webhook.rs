@@ -4,7 +4,7 @@ use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox, PURGE_BATCH_SIZE
 use crate::requests::{load_brief, load_session_brief};
 use crate::store::deliveries::{self, Delivery};
 use crate::store::webhooks::{self, Webhook};
-use crate::store::{Attempted, Tx, events, facts, log, organizations, queue, requests};
+use crate::store::{Attempted, Reader, Tx, events, facts, log, organizations, queue, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::event::{Actor, EventKind, Happening};
@@ -13,6 +13,7 @@ use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
 use governance::{Roster, Timestamp};
 use messages::brief::TimingBrief;
+use messages::outgoing::EventTargets;
 use messages::outgoing::{
     EventMessage, Format, MAX_DEAD_DELIVERIES, NextDeliveryStep, WebhookSecret, auto_disable_reason, cloud_event,
     response_excerpt,
@@ -92,6 +93,11 @@ impl Outbox for Webhooks {
             return Ok(Vec::new());
         };
         let Some(delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
+        if !is_still_accepted(&tx, system, &delivery, &webhook).await? {
+            deliveries::cancel_leased(&tx, delivery.id).await?;
+            tx.commit().await?;
+            return Ok(Vec::new());
+        }
         if due.in_order {
             // Pause the webhook for the length of the lease, so that no process sends the next delivery first.
             webhooks::pause(&tx, webhook.id, Some(until)).await?;
@@ -177,6 +183,21 @@ async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelive
     Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order }).collect())
 }
 
+/// A request's target can have become private, or left the webhook's filter, since the delivery was queued.
+async fn is_still_accepted(tx: &Tx, system: &System, delivery: &Delivery, webhook: &Webhook) -> Result<bool, Error> {
+    if delivery.event.is_none() || (webhook.targets.is_empty() && !webhook.format.is_chat()) {
+        return Ok(true);
+    }
+    let roster = facts::roster(tx, delivery.organization).await?;
+    if !webhook.targets.can_refuse(webhook.format, &roster) {
+        return Ok(true);
+    }
+    let event = load_event(tx, delivery, &roster).await?;
+    let Some((request, kind)) = event.request.zip(event.kind) else { return Ok(true) };
+    let request = requests::read(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
+    Ok(webhook.targets.accepts(webhook.format, kind, &EventTargets::for_request(&request, &roster)))
+}
+
 async fn prepare(tx: &Tx, system: &System, delivery: Delivery, webhook: Webhook) -> Result<OutgoingDelivery, Error> {
     let body = match &delivery.body {
         Some(body) => body.clone(),
@@ -226,7 +247,7 @@ async fn compose_chat_message(
     let request = match &event.request {
         Some(request) => {
             let (request, hints) =
-                requests::read_with_hints(tx, delivery.organization, request.id, system.now()).await?;
+                requests::read_with_hints(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
             let facts = queue::attach(tx, delivery.organization, &request, &hints, facts.clone(), system.now()).await?;
             timing = TimingBrief::new(&request, &facts, system.now());
             let mut brief = load_brief(tx, system, delivery.organization, request, &facts).await?;

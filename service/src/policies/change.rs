@@ -70,7 +70,7 @@ pub(crate) async fn find_earlier(
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;
     let Some(earlier) = find_created(&read, caller, key).await? else { return Ok(None) };
-    match requests::read(&read, caller.organization, RequestId(earlier), system.now()).await {
+    match requests::read(&read, caller.reader(), RequestId(earlier), system.now()).await {
         Ok(request) => Ok(Some(Gated::from_request(&request))),
         // The earlier call took effect immediately, without a request.
         Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Some(Gated::Done { request: None })),

@@ -11,7 +11,7 @@ pub async fn approvers(system: &System, caller: &Caller, id: RequestId) -> Resul
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
     let history = request_history::load(&tx, caller.organization, &[id]).await?.remove(&id).unwrap_or_default();
     Ok(history.approvers(&request, &facts::load(&tx, caller.organization).await?))
 }

@@ -7,7 +7,7 @@ use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 use std::collections::BTreeMap;
 
-/// Leaves out the requests that are pending, or ended without being approved. Every member can see a basis.
+/// Leaves out the requests that are pending, or ended without being approved.
 #[operation]
 pub async fn bases(
     system: &System,
@@ -17,6 +17,7 @@ pub async fn bases(
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
+    let ids = &caller.reader().readable(&tx, ids.to_vec(), system.now()).await?;
     let found = request_history::load(&tx, caller.organization, ids).await?;
     Ok(found.into_iter().filter_map(|(id, history)| Some((id, history.basis?))).collect())
 }

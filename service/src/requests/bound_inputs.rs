@@ -12,6 +12,6 @@ pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Re
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    requests::read(&tx, caller.organization, id, system.now()).await?;
+    requests::read(&tx, caller.reader(), id, system.now()).await?;
     store::read(&tx, id).await
 }

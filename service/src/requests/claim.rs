@@ -31,7 +31,7 @@ pub async fn claim(
     let allow_older = body.allow_older;
     retry_on_conflict(key, || async {
         let tx = system.store.write_as(caller).await?;
-        let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
+        let (loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, system.now()).await?;
         if let Some(claimed) = find_created(&tx, caller, key).await? {
             return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }

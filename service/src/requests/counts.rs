@@ -26,11 +26,13 @@ pub async fn counts(system: &System, caller: &Caller) -> Result<InboxCounts, Err
     let roster = facts::roster(&tx, caller.organization).await?;
     let now = system.now();
     let stale_before = now - STALE_AFTER;
+    let limit = caller.reader().limit(&tx).await?;
     with_open_requests(&tx, caller.organization, |all| {
+        let readable = all.readable_under(limit.as_ref());
         let mut counts =
             InboxCounts { waiting_for_me: count_needing_approval(all, caller, &roster, now), ..InboxCounts::default() };
         for request in all.iter() {
-            let pending = request.is_in_state(StateName::Pending, now);
+            let pending = readable.includes(request) && request.is_in_state(StateName::Pending, now);
             let open = request.is_in_state(request.state, now);
             counts.pending += u64::from(pending);
             counts.stale += u64::from(pending && request.opened_at < stale_before);

@@ -38,6 +38,7 @@ pub async fn discussions(
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
+    let ids = &caller.reader().readable(&tx, ids.to_vec(), system.now()).await?;
     load_discussions(&tx, caller.organization, ids).await
 }
 

@@ -14,7 +14,7 @@ pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<Gat
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let now = system.now();
-    let (request, hints) = requests::read_with_hints(&tx, caller.organization, id, now).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, now).await?;
     let state = request.state_at(now);
     if state != StateName::Approved {
         return Ok(GateAnswer::new(state, Vec::new()));

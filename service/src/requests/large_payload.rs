@@ -31,6 +31,7 @@ pub(super) async fn reserve(
 #[operation]
 pub async fn has_large_payload(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
-    let sizes = payloads::sizes(&system.store.read().await?, caller.organization, id).await?;
-    Ok(sizes.iter().any(|size| *size >= LARGE_PAYLOAD_BYTES))
+    let tx = system.store.read().await?;
+    let is_large = payloads::sizes(&tx, caller.organization, id).await?.iter().any(|size| *size >= LARGE_PAYLOAD_BYTES);
+    Ok(is_large && !caller.reader().readable(&tx, vec![id], system.now()).await?.is_empty())
 }

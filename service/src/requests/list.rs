@@ -101,10 +101,10 @@ pub(crate) async fn find(
     let mut items = if emergencies.is_empty() || page.after.is_some() {
         Vec::new()
     } else {
-        search::find_by_ids(tx, caller.organization, &criteria, &emergencies, filter.order, now).await?
+        search::find_by_ids(tx, caller.reader(), &criteria, &emergencies, filter.order, now).await?
     };
     criteria.excluded = emergencies;
-    let mut others = search::find(tx, caller.organization, &criteria, &page, now).await?;
+    let mut others = search::find(tx, caller.reader(), &criteria, &page, now).await?;
     let next = seek.truncate_to_page(&mut others, |request| {
         filter.order.cursor(request.number, request.definition.risk).to_string()
     });

@@ -17,7 +17,7 @@ pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<Re
     caller.require_in_person(t!(errors.nudge))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
     let now = system.now();

@@ -16,8 +16,11 @@ pub async fn count_on_older_versions(system: &System, caller: &Caller, policy: T
     let current = policies::find(&tx, caller.organization, policy).await?.current.version;
     let is_older = |(id, version): &PolicyVersionKey| *id == policy && version.unsigned_abs() < current;
     let now = system.now();
+    let limit = caller.reader().limit(&tx).await?;
     with_open_requests(&tx, caller.organization, |all| {
+        let readable = all.readable_under(limit.as_ref());
         all.iter()
+            .filter(|request| readable.includes(request))
             .filter(|request| {
                 request.is_in_state(StateName::Pending, now) && request.pending_policies.iter().any(is_older)
             })

@@ -92,7 +92,7 @@ async fn try_open(call: OpenCall<'_>, payload: &CheckedPayload) -> Result<Result
     let facts = facts::load_and_pin_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = find_created(&tx, caller, key).await? {
-        let (request, hints) = requests::read_with_hints(&tx, caller.organization, RequestId(id), system.now()).await?;
+        let (request, hints) = requests::read_with_hints(&tx, caller.reader(), RequestId(id), system.now()).await?;
         let facts = queue::attach(&tx, caller.organization, &request, &hints, facts, system.now()).await?;
         let context = ViewContext::load(&tx, system, caller, &request, hints, &facts).await?;
         drop(tx);
@@ -188,7 +188,7 @@ async fn validate(
         collect_errors(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
     }
     let resubmission_of = match body.resubmission_of {
-        Some(id) => match requests::read(tx, caller.organization, id, system.now()).await {
+        Some(id) => match requests::read(tx, caller.reader(), id, system.now()).await {
             Ok(earlier) => Some((id, earlier.number)),
             Err(Error::Refused(_)) => {
                 collect_errors(Err(FieldErrors::one("resubmissionOf", t!(requests.not_found))));

@@ -18,7 +18,7 @@ use governance::{Executor, StateName, Timestamp};
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_scope(TokenScope::RequestsClaim)?;
     let (tx, now) = (system.store.write_as(caller).await?, system.now());
-    let (mut loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, now).await?;
+    let (mut loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, now).await?;
     let skipped = loaded.request.clone().skip_turn(&facts, caller.actor(), now)?;
     let outcome = match skipped {
         _ if retry_execution(&tx, &loaded, now).await? => loaded.request.clone().resume(&facts, caller.actor(), now)?,

@@ -46,7 +46,7 @@ async fn load_views(
 ) -> Result<Vec<RequestView>, Error> {
     let mut found: Vec<Request> = Vec::new();
     for id in ids {
-        found.push(requests::read(&tx, caller.organization, id, system.now()).await?);
+        found.push(requests::read(&tx, caller.reader(), id, system.now()).await?);
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let mut media_types = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
@@ -82,7 +82,7 @@ pub async fn review_many(
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
         for id in dedupe_and_check_limit(ids)? {
-            chosen.push(requests::read(&tx, caller.organization, id, system.now()).await?);
+            chosen.push(requests::read(&tx, caller.reader(), id, system.now()).await?);
         }
         payload_digest::recompute_exact_digests(&tx, &mut chosen).await?;
     }

@@ -16,5 +16,5 @@ pub async fn can_reveal_secrets(system: &System, caller: &Caller, id: RequestId)
     if !roster.has_restrictions() {
         return Ok(true);
     }
-    Ok(requests::read(&tx, caller.organization, id, system.now()).await?.can_reveal_secrets(caller.member, &roster))
+    Ok(requests::read(&tx, caller.reader(), id, system.now()).await?.can_reveal_secrets(caller.member, &roster))
 }

@@ -38,7 +38,7 @@ pub struct RequestDetail {
     pub changes: Vec<Planned>,
     /// The request's events, oldest first.
     pub timeline: Vec<EventView>,
-    /// The earlier request that this one resubmits.
+    /// The earlier request that this one resubmits, if the caller can read it.
     pub earlier: Option<ResubmittedRequest>,
     /// The requests that resubmit this one, oldest first.
     pub resubmissions: Vec<RequestRef>,
@@ -70,7 +70,7 @@ pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<Req
     require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, hints) = requests::read_with_hints(&tx, caller.organization, id, system.now()).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let context = ViewContext::load(&tx, system, caller, &request, hints, &facts).await?;
     drop(tx);
@@ -82,14 +82,14 @@ pub(super) fn require_read_or_open_scope(caller: &Caller) -> Result<(), Error> {
     caller.require_scope(TokenScope::RequestsRead).or_else(|_| caller.require_scope(TokenScope::RequestsOpen))
 }
 
-/// Returns a request with its payload and timeline. Whoever shows the payload must hide its secrets, unless the caller
+/// Returns a request with its payload and timeline. A page must hide the payload's secrets, unless the caller
 /// [can reveal them](super::can_reveal_secrets).
 #[operation]
 pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<RequestDetail, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let (request, hints) = requests::read_with_hints(&tx, caller.organization, id, system.now()).await?;
+    let (request, hints) = requests::read_with_hints(&tx, caller.reader(), id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let payload = requests::payload(&tx, id).await?;
     let bound = bound_inputs::read(&tx, id).await?;
@@ -128,7 +128,10 @@ async fn load_resubmitted_request(
     let Some((id, number)) = request.resubmission_of else {
         return Ok(None);
     };
-    let earlier = requests::read(tx, caller.organization, id, now).await?;
+    let earlier = match requests::read(tx, caller.reader(), id, now).await {
+        Err(Error::Refused(governance::Refusal::RequestNotFound)) => return Ok(None),
+        found => found?,
+    };
     let payload = requests::payload(tx, id).await?;
     let bound = bound_inputs::read(tx, id).await?;
     let since = request.changes_since(&earlier);
@@ -151,7 +154,7 @@ pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<
     caller.require_scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
     let payload = requests::payload(&tx, id).await?;
     if request.can_reveal_secrets(caller.member, &facts::roster(&tx, caller.organization).await?) {
         return Ok((request.number, payload));

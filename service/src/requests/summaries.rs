@@ -16,6 +16,7 @@ pub async fn add_summaries(system: &System, caller: &Caller, requests: &mut [Req
     }
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
+    let ids = caller.reader().readable(&tx, ids, system.now()).await?;
     let mut found = payloads::summaries(&tx, caller.organization, &ids).await?;
     for request in requests {
         request.payload.summary = found.remove(&request.id);

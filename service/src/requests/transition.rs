@@ -3,6 +3,7 @@
 
 use super::execute::{self, RequestAndFacts};
 use super::view::ViewContext;
+use crate::store::Reader;
 use crate::store::Tx;
 use crate::store::idempotency::{find_created, record_created, retry_on_conflict};
 use crate::store::requests::{self, LoadedRequest};
@@ -42,7 +43,7 @@ async fn attempt_transition(
     decide: impl FnOnce(Request, &Facts) -> Result<Outcome, Error>,
 ) -> Result<RequestView, Error> {
     let tx = system.store.write_as(caller).await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, system.now()).await?;
     if find_created(&tx, caller, key).await?.is_some() {
         let context = ViewContext::load(&tx, system, caller, &loaded.request, loaded.hints, &facts).await?;
         drop(tx);
@@ -75,7 +76,7 @@ pub(super) async fn apply_system_transition(
     decide: impl FnOnce(Request, &Facts) -> Option<Outcome>,
 ) -> Result<bool, Error> {
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, organization, id, system.now()).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, system.now()).await?;
     let Some(outcome) = decide(loaded.request.clone(), &facts) else { return Ok(false) };
     record_outcome(&tx, system, &loaded, &outcome, facts).await?;
     tx.commit().await?;

@@ -65,7 +65,7 @@ async fn find_quorum_mismatches(
         let mut all_agree = true;
         for ids in system.store.caches.quorums.requests_to_check(tx, mark).await?.chunks(QUORUM_BATCH_SIZE) {
             let roster = facts::roster(tx, mark.organization).await?;
-            for request in quorums::load_reviewed(tx, ids, now).await? {
+            for request in quorums::load_reviewed(tx, mark.organization, ids, now).await? {
                 let is_approved = request.state.name() == StateName::Approved;
                 if request.session.is_none() && request.quorum_holds(&roster) != is_approved {
                     // Check this organization again next round: the update can fail, and a superseded request is

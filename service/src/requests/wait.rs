@@ -61,7 +61,7 @@ async fn read_status(system: &System, caller: &Caller, id: RequestId) -> Result<
     require_read_or_open_scope(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
     let (state, reviews) = (request.state_at(system.now()), request.reviews.len());
     Ok(RequestStatus { state, reviews, deadline: request.state.deadline() })
 }

@@ -3,7 +3,7 @@
 use super::execute;
 use crate::outbox::postpone_delay;
 use crate::store::requests::{self, LoadedRequest};
-use crate::store::{Tx, waits};
+use crate::store::{Reader, Tx, waits};
 use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::ids::{OrganizationId, RequestId};
@@ -50,13 +50,13 @@ pub(super) async fn run(system: &System) -> Result<usize, Error> {
 async fn check(system: &System, organization: OrganizationId, id: RequestId, due_at: Timestamp) -> Result<bool, Error> {
     let (tx, now) = (system.store.write().await?, system.now());
     if now - due_at > MAX_LATENESS {
-        let (loaded, facts) = requests::load_with_facts(&tx, organization, id, due_at).await?;
+        let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, due_at).await?;
         let unrecorded = Some(&loaded.request).filter(|request| request.wait.is_none());
         if let Some(outcome) = unrecorded.and_then(|request| request.clone().update_wait_as_of(&facts, due_at, now)) {
             requests::record(&tx, &loaded, &outcome, &facts).await?;
         }
     }
-    let (loaded, facts) = requests::load_with_facts(&tx, organization, id, now).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(organization), id, now).await?;
     let before = loaded.request.wait;
     let loaded = update(&tx, loaded, &facts, now).await?;
     let after = loaded.request.wait;

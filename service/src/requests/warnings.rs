@@ -12,7 +12,7 @@ pub async fn approval_warnings(system: &System, caller: &Caller, id: RequestId) 
     caller.require_scope(TokenScope::RequestsRead)?;
     let (tx, now) = (system.store.read().await?, system.now());
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, now).await?;
+    let request = requests::read(&tx, caller.reader(), id, now).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let fix = superseding::find_newer_run(&tx, caller.organization, &request, Some(now)).await?;
     let outdated = fix.map(|(_, number)| t!(requests.outdated_by_break_glass, number));

@@ -1,17 +1,15 @@
-//! Lists the restricted projects and clusters.
+//! Lists the restricted and private projects and clusters.
 
+use crate::directory::begin_read;
 use crate::store::facts;
 use crate::{Caller, Error, System};
 use governance::Place;
 use governance::grants::Resource;
-use governance::wire::directory::TokenScope;
 
 /// Returns each with a name such as "project api", sorted by that.
 #[operation]
 pub async fn restricted(system: &System, caller: &Caller) -> Result<Vec<(String, Resource)>, Error> {
-    caller.require_scope(TokenScope::RequestsRead)?;
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
+    let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let projects = facts.directory.projects().map(|project| Resource::from(project.id));
     let clusters = facts.directory.clusters().map(|cluster| Resource::from(cluster.id));

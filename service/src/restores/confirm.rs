@@ -15,7 +15,7 @@ use governance::wire::requests::RequestView;
 pub async fn confirm(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.require_in_person(t!(restore.confirm_action))?;
     let (tx, now) = (system.store.write_as(caller).await?, system.now());
-    let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, now).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, caller.reader(), id, now).await?;
     let request = &loaded.request;
     let outcome = request.clone().confirm_after_restore(caller.member, &facts, now)?;
     let is_held = request.is_held_by_restore(&facts) && request.state_at(now) == StateName::Approved;

@@ -1,7 +1,7 @@
 //! Records a restore. Only for the server's administrator.
 
 use crate::break_glass::end_sessions_before_restore;
-use crate::store::{Store, Tx, events, organizations, requests, restores};
+use crate::store::{Reader, Store, Tx, events, organizations, requests, restores};
 use crate::{Error, System};
 use governance::Timestamp;
 use governance::event::{Actor, Happening};
@@ -57,7 +57,7 @@ async fn fail_unacknowledged(
     at: Timestamp,
 ) -> Result<(), Error> {
     for id in restores::list_unacknowledged(tx, organization, at).await? {
-        let (loaded, facts) = requests::load_with_facts(tx, organization, id, system.now()).await?;
+        let (loaded, facts) = requests::load_with_facts(tx, Reader::system(organization), id, system.now()).await?;
         let Some(claim) = loaded.request.state.claim() else { continue };
         let result = Err(t!(restore.not_sent_again).to_owned());
         let outcome = loaded.request.clone().report(&facts, Actor::System, claim, result, system.now())?;

@@ -30,7 +30,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Option<RestoreOver
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let Some(restore) = facts.directory.restore() else { return Ok(None) };
-    let approved = restores::list_approved(&tx, caller.organization, restore, system.now()).await?;
+    let approved = restores::list_approved(&tx, caller.reader(), restore, system.now()).await?;
     let held = approved.iter().filter(|request| request.is_held_by_restore(&facts)).map(|request| HeldRequest {
         id: request.id,
         can_confirm: request.check_can_confirm(caller.member, &facts).is_ok(),

@@ -36,7 +36,7 @@ pub async fn calendar(
     let environment = target.resolve(&facts.directory)?.environment.and_then(|id| facts.directory.environment(id));
     let environment =
         environment.ok_or_else(|| Error::field("environment", t!(schedules.environment_required)))?.clone();
-    let open = waits::planned_in(&tx, caller.organization, environment.id, now).await?;
+    let open = waits::planned_in(&tx, caller.reader(), environment.id, now).await?;
     drop(tx);
     let range = start_of_day(from, zone)..start_of_day(from + Days::new(7 * u64::from(weeks)), zone);
     blocking(move || CalendarView::new(&environment, range, &open, &facts)).await

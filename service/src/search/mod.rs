@@ -42,7 +42,7 @@ pub struct FoundMember {
 const MAX_QUERY_CHARS: usize = 200;
 
 /// Finds everything that contains all words of `text`. Requests match on their action, target, reason and requester,
-/// and everything else on its names. All members get the same results.
+/// and everything else on its names.
 #[operation]
 pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<SearchResults, Error> {
     caller.require_scope(TokenScope::RequestsRead)?;
@@ -56,6 +56,7 @@ pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Sear
     if let Some(number) = parse_request_number(text) {
         ids.extend(requests::find_by_number(&tx, caller.organization, number).await?);
     }
+    let mut ids = caller.reader().readable(&tx, ids, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let (filter, first) = (
         RequestListFilter { text: Some(text.to_owned()), ..RequestListFilter::default() },

@@ -1,7 +1,7 @@
 //! Finds what was last deployed to environments.
 
-use super::Tx;
 use super::entities::{environments, events, requests};
+use super::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{EnvironmentId, RequestId};
@@ -21,7 +21,13 @@ const LATEST_EVENT_SQL: &str = "(SELECT latest.id FROM events AS latest JOIN req
 /// Stays below each database's limit on parameters.
 const MAX_IDS_PER_QUERY: usize = 2_000;
 
-pub(crate) async fn latest(tx: &Tx, ids: &[EnvironmentId]) -> Result<BTreeMap<EnvironmentId, Deployment>, Error> {
+/// Leaves out the environments whose last deployment the reader can't read.
+pub(crate) async fn latest(
+    tx: &Tx,
+    reader: Reader,
+    ids: &[EnvironmentId],
+    now: Timestamp,
+) -> Result<BTreeMap<EnvironmentId, Deployment>, Error> {
     use events::Column as E;
     use requests::Column as R;
     let mut found = BTreeMap::new();
@@ -37,7 +43,8 @@ pub(crate) async fn latest(tx: &Tx, ids: &[EnvironmentId]) -> Result<BTreeMap<En
             .columns([R::Id, R::Number, R::Artifact])
             .join(JoinType::InnerJoin, request.into())
             .filter(E::Id.in_subquery(newest.into_query()));
-        let rows: Vec<(Uuid, Timestamp, Uuid, i64, Option<String>)> = query.into_tuple().all(&**tx).await?;
+        let mut rows: Vec<(Uuid, Timestamp, Uuid, i64, Option<String>)> = query.into_tuple().all(&**tx).await?;
+        reader.retain(tx, &mut rows, |row| Some(RequestId(row.2)), now).await?;
         for (environment, at, id, number, artifact) in rows {
             let request = RequestRef { id: RequestId(id), number: u64::try_from(number).or_internal()? };
             found.insert(EnvironmentId(environment), Deployment::new(request, artifact, at));

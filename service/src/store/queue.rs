@@ -3,7 +3,7 @@
 use super::entities::claims;
 use super::entities::requests::{self as rows, Column as C};
 use super::requests::from_rows;
-use super::{RelatedRowHints, Tx, artifacts, json, superseding};
+use super::{Reader, RelatedRowHints, Tx, artifacts, json, superseding};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::queue::{QueuePosition, QueueRun};
@@ -82,9 +82,13 @@ pub async fn position(
     let ids: Vec<Uuid> = open.into_values().flat_map(|ids| ids.into_iter().rev().take(MAX_COMPARED_REQUESTS)).collect();
     let mut approved = Vec::new();
     if !ids.is_empty() {
-        approved =
-            from_rows(tx, rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).all(&**tx).await?, now)
-                .await?;
+        approved = from_rows(
+            tx,
+            Reader::system(organization),
+            rows::Entity::find().filter(C::Id.is_in(ids)).order_by_asc(C::Number).all(&**tx).await?,
+            now,
+        )
+        .await?;
     }
     for other in &mut approved {
         other.history = artifacts::load_history(tx, organization, other).await?;

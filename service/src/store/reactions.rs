@@ -28,12 +28,11 @@ pub(super) async fn on_events(
     ids: &[EventId],
     first_sequence: i64,
 ) -> Result<(), Error> {
-    let appended = || events.iter().zip(ids.iter().copied());
-    let numbered = appended().zip(first_sequence..).map(|((event, id), sequence)| (event, id, sequence));
+    let appended = events.iter().zip(ids.iter().copied());
+    let numbered = appended.zip(first_sequence..).map(|((event, id), sequence)| (event, id, sequence));
     alerts::raise(tx, organization, numbered).await?;
-    let kinds = appended().map(|(event, id)| (event.happening.kind(), id));
     let newest = events.iter().map(|event| event.at).max().unwrap_or_default();
-    deliveries::enqueue(tx, organization, kinds, newest).await?;
+    deliveries::enqueue(tx, organization, events, ids, newest).await?;
     waits::wake_affected(tx, organization, events, newest).await?;
     tx.mark_changed(organization);
     Ok(())

@@ -6,7 +6,9 @@ use super::notifications::OutcomeActors;
 use super::prepared::{PreparedQuery, parameter};
 use super::related::{self, RelatedRowHints, RequestRelations};
 use super::search::{correlated_exists, lookup_tables, risk_rank, select_reviews};
-use super::{Tx, actions, artifacts, events, facts, json, queue, reactions, reminders, request_history, superseding};
+use super::{
+    Reader, Tx, actions, artifacts, events, facts, json, queue, reactions, reminders, request_history, superseding,
+};
 use crate::{Error, OrInternal};
 use governance::action::Definition;
 use governance::change_summary::ChangeSummary;
@@ -40,27 +42,23 @@ pub struct LoadedRequest {
 /// Loads and locks a request for an update. The organization must be locked. Unlike [`load_with_facts`], doesn't check
 /// whether a newer request with the same action and target has run.
 ///
-/// Fails with [`governance::Refusal::RequestNotFound`] if the request doesn't exist in this organization.
-pub async fn load_for_update(
-    tx: &Tx,
-    organization: OrganizationId,
-    id: RequestId,
-    now: Timestamp,
-) -> Result<LoadedRequest, Error> {
+/// Fails with [`governance::Refusal::RequestNotFound`] if the reader can't see such a request.
+pub async fn load_for_update(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<LoadedRequest, Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().lock_exclusive().into_query());
-    let row = QUERY.first_model(tx, [id.0.into(), organization.0.into()]).await?;
-    from_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
+    let row = QUERY.first_model(tx, [id.0.into(), reader.organization.0.into()]).await?;
+    from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
 }
 
 /// Locks the organization, and loads a request for a decision. The facts have its position in its queue.
 pub async fn load_with_facts(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     id: RequestId,
     now: Timestamp,
 ) -> Result<(LoadedRequest, Facts), Error> {
+    let organization = reader.organization;
     let facts = facts::load_and_pin_for_change(tx, organization).await?;
-    let mut loaded = load_for_update(tx, organization, id, now).await?;
+    let mut loaded = load_for_update(tx, reader, id, now).await?;
     loaded.request.ran_since = find_outdating_run(tx, organization, &loaded.request, &loaded.hints).await?;
     let facts = queue::attach(tx, organization, &loaded.request, &loaded.hints, facts, now).await?;
     Ok((loaded, facts))
@@ -77,23 +75,23 @@ async fn find_outdating_run(
 }
 
 /// Reads a request without locking it.
-pub async fn read(tx: &Tx, organization: OrganizationId, id: RequestId, now: Timestamp) -> Result<Request, Error> {
-    Ok(read_with_hints(tx, organization, id, now).await?.0)
+pub async fn read(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<Request, Error> {
+    Ok(read_with_hints(tx, reader, id, now).await?.0)
 }
 
 /// Reads a request without locking it, with hints about its payload and execution.
 #[boxed]
 pub async fn read_with_hints(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     id: RequestId,
     now: Timestamp,
 ) -> Result<(Request, RelatedRowHints), Error> {
     static QUERY: PreparedQuery = PreparedQuery::new(|| select_one().into_query());
-    let row = QUERY.first_model(tx, [id.0.into(), organization.0.into()]).await?;
+    let row = QUERY.first_model(tx, [id.0.into(), reader.organization.0.into()]).await?;
     let LoadedRequest { mut request, hints, .. } =
-        from_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
-    request.ran_since = find_outdating_run(tx, organization, &request, &hints).await?;
+        from_row(tx, reader, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
+    request.ran_since = find_outdating_run(tx, reader.organization, &request, &hints).await?;
     Ok((request, hints))
 }
 
@@ -106,14 +104,17 @@ fn select_one() -> Select<requests::Entity> {
 
 /// Builds a request from its row. To record an outcome for the request, the row must be locked.
 #[boxed]
-pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
+pub(super) async fn from_row(
+    tx: &Tx,
+    reader: Reader,
+    row: requests::Model,
+    now: Timestamp,
+) -> Result<LoadedRequest, Error> {
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
     let (related, hints) = related::load_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
-    let mut request = build_requests(tx, vec![row], related)
-        .await?
-        .pop()
-        .ok_or_else(|| Error::internal("failed to build a request from its row"))?;
+    let mut request =
+        build_requests(tx, reader, vec![row], related).await?.pop().ok_or(governance::Refusal::RequestNotFound)?;
     request.history = artifacts::load_history(tx, organization, &request).await?;
     Ok(LoadedRequest { request, organization, hints, version, actors: OutcomeActors::default() })
 }
@@ -122,16 +123,23 @@ pub(super) async fn from_row(tx: &Tx, row: requests::Model, now: Timestamp) -> R
 /// query for sent reminders. User text can't match the key, because its quotation marks are escaped.
 const REMINDERS_JSON_KEY: &str = "\"reminders\":";
 
-/// Builds requests from rows, keeping their order.
+/// Builds the requests that the reader can read, in the order of their rows.
 #[boxed]
-pub(super) async fn from_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
+pub(super) async fn from_rows(
+    tx: &Tx,
+    reader: Reader,
+    rows: Vec<requests::Model>,
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
     let related = related::load_many(tx, &rows, now).await?;
-    build_requests(tx, rows, related).await
+    build_requests(tx, reader, rows, related).await
 }
 
-/// Builds requests from rows and their relations. Loads bypasses and reminders for the few requests that have them.
+/// Builds requests from rows and their relations, and drops those that the reader can't read. Loads bypasses and
+/// reminders for the few requests that have them.
 async fn build_requests(
     tx: &Tx,
+    reader: Reader,
     rows: Vec<requests::Model>,
     mut related: BTreeMap<Uuid, RequestRelations>,
 ) -> Result<Vec<Request>, Error> {
@@ -145,7 +153,11 @@ async fn build_requests(
         let bypassed = bypassed.remove(&row.id).unwrap_or_default();
         Ok(Request { bypassed, reminded, ..parse_row(row, related)? })
     };
-    rows.into_iter().map(request).collect()
+    let mut requests = rows.into_iter().map(request).collect::<Result<Vec<_>, Error>>()?;
+    if let Some(limit) = reader.limit(tx).await? {
+        requests.retain(|request| limit.allows(request));
+    }
+    Ok(requests)
 }
 
 /// Reads from the audit log what break-glass bypassed for each request.
@@ -179,12 +191,12 @@ async fn load_bypasses(
 /// Returns the requests that a break-glass session bypassed, the oldest first.
 pub async fn for_session(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     session: BreakGlassSessionId,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    from_rows(tx, select_referring_to(organization, requests::Column::SessionId, session.0).all(&**tx).await?, now)
-        .await
+    let rows = select_referring_to(reader.organization, requests::Column::SessionId, session.0).all(&**tx).await?;
+    from_rows(tx, reader, rows, now).await
 }
 
 /// Builds a query for the requests whose `column` refers to a break-glass session or an earlier request, the oldest

@@ -4,7 +4,7 @@ use super::cluster_gates::permits::Stage;
 use super::entities::requests::{self as request_rows, Column as R};
 use super::entities::restores::{Column as C, Entity, Model};
 use super::entities::{account_links, executions, gate_permits, setup_links, web_sessions};
-use super::{Tx, json, requests};
+use super::{Reader, Tx, json, requests};
 use crate::{Error, OrInternal};
 use chrono::DateTime;
 use governance::execution::ExecutionState;
@@ -86,19 +86,19 @@ pub(crate) async fn list_unacknowledged(
 /// Returns the approved requests that were opened before the restore and aren't confirmed, the oldest first.
 pub(crate) async fn list_approved(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     restore: &Restore,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
     let approved = request_rows::Entity::find()
-        .filter(R::OrganizationId.eq(organization.0))
+        .filter(R::OrganizationId.eq(reader.organization.0))
         .filter(R::State.eq(StateName::Approved.word()))
         .filter(R::Deadline.gt(now))
         .filter(R::OpenedAt.lte(restore.at))
         .order_by_asc(R::Number);
     let mut found = Vec::new();
     for rows in approved.all(&**tx).await?.chunks(super::MAX_ROWS_PER_STATEMENT) {
-        found.extend(requests::from_rows(tx, rows.to_vec(), now).await?);
+        found.extend(requests::from_rows(tx, reader, rows.to_vec(), now).await?);
     }
     Ok(found)
 }

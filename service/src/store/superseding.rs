@@ -1,9 +1,9 @@
 //! Queries for requests with the same action and target, among which a newer one supersedes older ones. The rules are
 //! in [`governance::Request`].
 
-use super::Tx;
 use super::entities::{claims, requests};
 use super::requests::{LoadedRequest, from_row};
+use super::{Reader, Tx};
 use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
@@ -36,7 +36,7 @@ pub async fn load_superseded(
     // One query per request is cheap compared with the writes that follow.
     let mut loaded = Vec::with_capacity(rows.len());
     for row in rows {
-        loaded.push(from_row(tx, row, now).await?);
+        loaded.push(from_row(tx, Reader::system(organization), row, now).await?);
     }
     Ok(loaded)
 }

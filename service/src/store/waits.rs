@@ -1,9 +1,9 @@
 //! Finds the approved requests that can begin or stop to wait. Time makes one due at its `wake_at`, and so does an
 //! event that can change its earliest start.
 
-use super::Tx;
 use super::entities::requests::{self as rows, Column as C};
 use super::requests::from_rows;
+use super::{Reader, Tx};
 use crate::Error;
 use governance::event::{Event, EventKind};
 use governance::ids::{EnvironmentId, OrganizationId, RequestId};
@@ -76,17 +76,17 @@ async fn update(tx: &Tx, requests: Condition, at: Option<Timestamp>) -> Result<(
 /// Returns an environment's open requests that wait or have options, the newest first.
 pub async fn planned_in(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     environment: EnvironmentId,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
     let query = rows::Entity::find()
-        .filter(C::OrganizationId.eq(organization.0))
+        .filter(C::OrganizationId.eq(reader.organization.0))
         .filter(C::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
         .filter(C::Deadline.gt(now))
         .filter(C::EnvironmentId.eq(environment.0))
         .filter(Condition::any().add(C::WaitState.is_not_null()).add(C::Options.is_not_null()))
         .order_by_desc(C::Number)
         .limit(MAX_PLANNED_REQUESTS);
-    from_rows(tx, query.all(&**tx).await?, now).await
+    from_rows(tx, reader, query.all(&**tx).await?, now).await
 }

@@ -6,7 +6,7 @@ use super::{Tx, json};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, WebhookId};
-use messages::outgoing::{CdEventsVersion, Chat, Endpoint, EventFilter, Format};
+use messages::outgoing::{CdEventsVersion, Chat, Endpoint, EventFilter, Format, TargetFilter};
 use messages::webhooks::DeliveryState;
 use sea_orm::sea_query::{Expr, LockBehavior, LockType};
 use sea_orm::{
@@ -32,6 +32,20 @@ pub struct Webhook {
     pub paused_until: Option<Timestamp>,
     pub cdevents: CdEventsVersion,
     pub chat: Chat,
+    pub targets: TargetFilter,
+}
+
+/// The parts of an enabled webhook that decide which events it gets.
+#[derive(Clone, Debug)]
+pub(super) struct Subscription {
+    pub webhook: WebhookId,
+    pub format: Format,
+    pub events: EventFilter,
+    pub targets: TargetFilter,
+}
+
+fn parse_targets(stored: Option<&str>) -> Result<TargetFilter, Error> {
+    Ok(stored.map(json::deserialize).transpose()?.unwrap_or_default())
 }
 
 impl Webhook {
@@ -65,6 +79,7 @@ fn from_row(tx: &Tx, row: webhooks::Model) -> Result<Webhook, Error> {
         paused_until: row.paused_until,
         cdevents: json::parse_variant(&row.cdevents)?,
         chat: json::parse_variant(&row.chat)?,
+        targets: parse_targets(row.targets.as_deref())?,
     })
 }
 
@@ -86,6 +101,7 @@ fn to_row(tx: &Tx, webhook: &Webhook) -> Result<webhooks::Model, Error> {
         paused_until: webhook.paused_until,
         cdevents: webhook.cdevents.key().to_owned(),
         chat: webhook.chat.key().to_owned(),
+        targets: (!webhook.targets.is_empty()).then(|| json::serialize(&webhook.targets)).transpose()?,
     })
 }
 
@@ -152,20 +168,21 @@ pub async fn pause(tx: &Tx, id: WebhookId, until: Option<Timestamp>) -> Result<(
     Ok(())
 }
 
-/// Loads the ids and event filters of an organization's enabled webhooks.
-pub(super) async fn load_subscriptions(
-    tx: &Tx,
-    organization: OrganizationId,
-) -> Result<Vec<(WebhookId, EventFilter)>, Error> {
-    let rows: Vec<(uuid::Uuid, String)> = webhooks::Entity::find()
+pub(super) async fn load_subscriptions(tx: &Tx, organization: OrganizationId) -> Result<Vec<Subscription>, Error> {
+    let rows: Vec<(uuid::Uuid, String, String, Option<String>)> = webhooks::Entity::find()
         .select_only()
-        .columns([C::Id, C::Events])
+        .columns([C::Id, C::Format, C::Events, C::Targets])
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::Enabled.eq(true))
         .into_tuple()
         .all(&**tx)
         .await?;
-    rows.into_iter().map(|(id, events)| Ok((WebhookId(id), json::deserialize(&events)?))).collect()
+    let mut all = Vec::new();
+    for (id, format, events, targets) in rows {
+        let (format, events) = (json::parse_variant(&format)?, json::deserialize(&events)?);
+        all.push(Subscription { webhook: WebhookId(id), format, events, targets: parse_targets(targets.as_deref())? });
+    }
+    Ok(all)
 }
 
 /// Counts each webhook's deliveries in `state`.

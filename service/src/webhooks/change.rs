@@ -1,23 +1,34 @@
 //! Updates a webhook.
 
-use super::{begin_authorized_write, build_view, event_subject, validate_body};
+use super::{begin_authorized_write, build_view, describe_targets, event_subject, validate_body};
 use crate::store::webhooks::Webhook;
 use crate::store::{deliveries, events, webhooks};
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::event::Happening;
 use governance::ids::WebhookId;
-use messages::webhooks::{WebhookBody, WebhookView};
+use messages::webhooks::{NewWebhookBody, WebhookBody, WebhookView};
+
+/// The short form of [`change_with_targets`], which keeps the webhook's projects and clusters.
+#[operation]
+pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
+    change_with_targets(system, caller, id, &body.clone().into()).await
+}
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
 /// waiting deliveries go to the new URL.
 #[operation]
-pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
+pub async fn change_with_targets(
+    system: &System,
+    caller: &Caller,
+    id: WebhookId,
+    body: &NewWebhookBody,
+) -> Result<WebhookView, Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
     let subject = event_subject(&webhook);
     let body = &fill_unchanged_fields(&webhook, body)?;
-    let settings = validate_body(&tx, system, caller, Some(id), body).await?;
+    let (settings, targets) = validate_body(&tx, system, caller, Some(&webhook), body).await?;
     let mut changes = Vec::new();
     if webhook.name != settings.name {
         changes.push(t!(webhooks.renamed, before = webhook.name, after = settings.name));
@@ -35,6 +46,10 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
     }
     if webhook.enabled != settings.enabled {
         changes.push(if settings.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());
+    }
+    if webhook.targets != targets {
+        webhook.targets = targets;
+        changes.push(describe_targets(&tx, &webhook).await?);
     }
     let version = settings.cdevents.unwrap_or(webhook.cdevents);
     if webhook.cdevents != version {
@@ -67,12 +82,14 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
 
 /// Fills in the fields that an update keeps: the format and, if the body has an empty or masked URL, a Slack webhook's
 /// secret URL. Fails if the body changes the format.
-fn fill_unchanged_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody, FieldErrors> {
+fn fill_unchanged_fields(webhook: &Webhook, body: &NewWebhookBody) -> Result<NewWebhookBody, FieldErrors> {
     if body.format.is_some_and(|format| format != webhook.format) {
         return Err(FieldErrors::one("format", t!(webhooks.format_fixed)));
     }
     let placeholder = [String::new(), webhook.display_url()];
     let keeps_url = !webhook.format.is_signed() && placeholder.iter().any(|placeholder| placeholder == body.url.trim());
     let url = if keeps_url { webhook.url.clone() } else { body.url.clone() };
-    Ok(WebhookBody { format: Some(webhook.format), url, ..body.clone() })
+    let mut body = body.clone();
+    (body.format, body.url) = (Some(webhook.format), url);
+    Ok(body)
 }

@@ -1,13 +1,24 @@
 //! Creates a webhook.
 
-use super::{begin_authorized_write, build_view, event_subject, validate_body};
+use super::{begin_authorized_write, build_view, describe_targets, event_subject, validate_body};
 use crate::store::idempotency::{find_created, retry_on_conflict};
 use crate::store::signing::SigningSecrets;
 use crate::store::webhooks::Webhook;
 use crate::store::{events, idempotency, webhooks};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
-use messages::webhooks::{WebhookBody, WebhookCreated};
+use messages::webhooks::{NewWebhookBody, WebhookBody, WebhookCreated};
+
+/// The short form of [`create_with_targets`].
+#[operation]
+pub async fn create(
+    system: &System,
+    caller: &Caller,
+    body: WebhookBody,
+    key: Option<&Idempotency>,
+) -> Result<WebhookCreated, Error> {
+    create_with_targets(system, caller, body.into(), key).await
+}
 
 /// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
 /// secret.
@@ -15,10 +26,10 @@ use messages::webhooks::{WebhookBody, WebhookCreated};
 /// Fails with [`Error::Conflict`] if the idempotency key already created a webhook, because its secret can't be shown
 /// again.
 #[operation]
-pub async fn create(
+pub async fn create_with_targets(
     system: &System,
     caller: &Caller,
-    body: WebhookBody,
+    body: NewWebhookBody,
     key: Option<&Idempotency>,
 ) -> Result<WebhookCreated, Error> {
     let body = &body;
@@ -28,7 +39,7 @@ pub async fn create(
             let message = t!(webhooks.already_created, id);
             return Err(Error::Conflict(message));
         }
-        let settings = validate_body(&tx, system, caller, None, body).await?;
+        let (settings, targets) = validate_body(&tx, system, caller, None, body).await?;
         let webhook = Webhook {
             id: system.new_id(),
             organization: caller.organization,
@@ -43,11 +54,16 @@ pub async fn create(
             paused_until: None,
             cdevents: settings.cdevents.unwrap_or_default(),
             chat: settings.chat.unwrap_or_default(),
+            targets,
         };
         webhooks::insert(&tx, &webhook).await?;
         let happening =
             Happening::WebhookCreated { host: settings.endpoint.host().to_owned(), events: webhook.events.patterns() };
         events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
+        if !webhook.targets.is_empty() {
+            let happening = Happening::WebhookChanged { change: describe_targets(&tx, &webhook).await? };
+            events::record(&tx, system, caller, event_subject(&webhook), happening).await?;
+        }
         idempotency::record_created(&tx, caller, key, webhook.id.0, system.now()).await?;
         let secret = webhook.format.is_signed().then(|| webhook.secrets.current.reveal().to_string());
         let webhook = build_view(&tx, system, webhook).await?;

@@ -1,10 +1,12 @@
 //! Lists and shows webhooks.
 
 use super::{begin_authorized_read, build_view, views};
-use crate::store::webhooks;
+use crate::store::{facts, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
+use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
+use std::collections::BTreeMap;
 
 /// Returns the organization's webhooks, sorted by name, without their secrets.
 #[operation]
@@ -20,4 +22,13 @@ pub async fn show(system: &System, caller: &Caller, id: WebhookId) -> Result<Web
     let tx = begin_authorized_read(system, caller).await?;
     let webhook = webhooks::find(&tx, caller.organization, id).await?;
     build_view(&tx, system, webhook).await
+}
+
+/// Returns the projects and clusters that each webhook is limited to.
+#[operation]
+pub async fn targets(system: &System, caller: &Caller) -> Result<BTreeMap<WebhookId, TargetNames>, Error> {
+    let tx = begin_authorized_read(system, caller).await?;
+    let directory = facts::directory(&tx, caller.organization).await?;
+    let all = webhooks::list(&tx, caller.organization).await?;
+    Ok(all.into_iter().map(|webhook| (webhook.id, webhook.targets.names(&directory))).collect())
 }

@@ -16,21 +16,20 @@ mod views;
 
 #[allow(deprecated)]
 pub use crate::deprecated::webhook_sending as sending;
-pub use change::change;
-pub use create::create;
+pub use change::{change, change_with_targets};
+pub use create::{create, create_with_targets};
 pub use delete::delete;
 pub use deliveries::{deliveries, delivery, retry, retry_dead};
-pub use list::{list, show};
+pub use list::{list, show, targets};
 pub use secret::rotate;
 pub use test::test;
 
 use crate::store::webhooks::Webhook;
-use crate::store::{Tx, webhooks};
+use crate::store::{Tx, facts, webhooks};
 use crate::{Caller, Error, System};
-use governance::ids::WebhookId;
 use governance::{FieldErrors, Permission};
-use messages::outgoing::WebhookSettings;
-use messages::webhooks::{WebhookBody, WebhookView};
+use messages::outgoing::{TargetFilter, WebhookSettings};
+use messages::webhooks::{NewWebhookBody, WebhookView};
 
 /// The maximum number of webhooks per organization. Every event is checked against each of them.
 pub const MAX_WEBHOOKS: usize = 50;
@@ -49,16 +48,22 @@ async fn begin_authorized_read(system: &System, caller: &Caller) -> Result<Tx, E
     Ok(tx)
 }
 
-/// Validates a request body. `id` is the webhook to update, or `None` for a new one.
+/// Validates a request body. `stored` is the webhook to update, or `None` for a new one.
 async fn validate_body(
     tx: &Tx,
     system: &System,
     caller: &Caller,
-    id: Option<WebhookId>,
-    body: &WebhookBody,
-) -> Result<WebhookSettings, Error> {
-    let mut errors = FieldErrors::default();
-    let settings = body.validate(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
+    stored: Option<&Webhook>,
+    body: &NewWebhookBody,
+) -> Result<(WebhookSettings, TargetFilter), Error> {
+    let (id, mut errors) = (stored.map(|webhook| webhook.id), FieldErrors::default());
+    let settings = body.without_targets().validate(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
+    let mut targets = Some(stored.map(|webhook| webhook.targets.clone()).unwrap_or_default());
+    if let Some(before) = targets.take_if(|_| body.projects.is_some() || body.clusters.is_some()) {
+        let directory = facts::directory(tx, caller.organization).await?;
+        let after = before.with_names(body.projects.as_deref(), body.clusters.as_deref(), &directory);
+        targets = after.map_err(|found| errors.0.extend(found.0)).ok();
+    }
     let others = webhooks::list(tx, caller.organization).await?;
     if others.iter().any(|other| other.name == body.name.trim() && Some(other.id) != id) {
         errors.add("name", t!(webhooks.name_taken));
@@ -66,7 +71,7 @@ async fn validate_body(
     if id.is_none() && others.len() >= MAX_WEBHOOKS {
         errors.add("name", t!(webhooks.too_many, most = MAX_WEBHOOKS));
     }
-    match settings {
+    match settings.zip(targets) {
         Some(settings) => Ok(errors.or(settings)?),
         None => Err(errors.into()),
     }
@@ -75,6 +80,11 @@ async fn validate_body(
 /// Returns the subject of audit log events about a webhook.
 pub(crate) fn event_subject(webhook: &Webhook) -> String {
     t!(subjects.webhook, name = webhook.name)
+}
+
+async fn describe_targets(tx: &Tx, webhook: &Webhook) -> Result<String, Error> {
+    let directory = facts::directory(tx, webhook.organization).await?;
+    Ok(t!(webhooks.changed_targets, targets = webhook.targets.names(&directory).describe()))
 }
 
 async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {

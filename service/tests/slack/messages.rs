@@ -195,9 +195,14 @@ async fn worker_does_not_wait_for_a_locked_request() {
     requests::comment(slack.system(), &slack.cast.el, id, "Changes no message", None).await.unwrap();
     for expected_calls in [0, 2] {
         let tx = slack.system().store.write().await.unwrap();
-        service::store::requests::load_for_update(&tx, slack.cast.organization, id, slack.system().now())
-            .await
-            .unwrap();
+        service::store::requests::load_for_update(
+            &tx,
+            service::store::Reader::system(slack.cast.organization),
+            id,
+            slack.system().now(),
+        )
+        .await
+        .unwrap();
         let calls = tokio::time::timeout(std::time::Duration::from_secs(60), slack.deliver()).await;
         assert_eq!(calls, Ok(expected_calls));
         drop(tx);
@@ -246,4 +251,18 @@ async fn rotating_token_is_refused_as_such() {
     let refused =
         super::connect(slack.system(), &slack.cast.di, "xoxe.xoxb-1-bot", super::SlackTransport::Socket).await;
     assert!(crate::support::field_error(refused, "botSecret").contains("rotation"));
+}
+
+#[tokio::test]
+async fn message_is_withdrawn_when_its_request_becomes_private() {
+    let mut slack = workspace(json!({})).await;
+    slack.request(Value::Null).await;
+    slack.open(Value::Null).await;
+    let access = crate::private_requests::private_to(&["platform"]);
+    crate::resource_access::set(slack.system(), &slack.cast.di, slack.cast.api, access).await;
+    requests::upkeep::run(slack.system()).await.unwrap();
+    slack.deliver().await;
+    let texts =
+        |name| Vec::from_iter(slack.messages_to(name).iter().map(|message| message.text().contains("Fix checkout")));
+    assert_eq!((texts("ana"), texts("bo")), (vec![false], vec![true, true]));
 }

@@ -1,7 +1,7 @@
 //! Plays a story: the people's steps, and between them the workers, the pipelines and the executor.
 
 use super::promises::{BrokenPromise, Kept, Model, OWNER, StagingRun, Tracked, promise, time};
-use super::story::{Kind, Rules, Start, Step, Story, Weekend};
+use super::story::{Access, Kind, Rules, Start, Step, Story, Weekend};
 use crate::support::{SampleOrganization, World, link_secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::execution::Report;
@@ -18,10 +18,13 @@ use governance::{Refusal, StateName, Timestamp, Violation};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use service::outbox::{Executions, Outbox};
+use service::page::PageRequest;
 use service::policies::files::{self, ApplyOptions};
-use service::requests::{self, gated};
+use service::requests::{self, RequestListFilter, gated};
 use service::store::Store;
-use service::{Caller, Error, System, audit, break_glass, delegations, directory, executors, simulations};
+use service::{
+    Caller, Error, System, audit, break_glass, delegations, directory, executors, resource_access, simulations,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -44,6 +47,8 @@ struct Player {
     cast: SampleOrganization,
     /// The owner's API token, which can claim every request.
     pipeline: Caller,
+    /// A member without a team, whom no policy names.
+    outsider: Caller,
     model: Model,
     running: BTreeMap<usize, Run>,
 }
@@ -108,7 +113,8 @@ pub async fn play(story: &Story) -> Result<Tally, BrokenPromise> {
     for (position, step) in story.steps.iter().enumerate() {
         let kept = async {
             Box::pin(player.take(*step)).await?;
-            Box::pin(player.work()).await
+            Box::pin(player.work()).await?;
+            Box::pin(player.check_readers()).await
         };
         kept.await.map_err(|broken| BrokenPromise { step: position, ..broken })?;
     }
@@ -126,13 +132,16 @@ impl Player {
         let pipeline = world.token(&cast.di, &["requests.open", "requests.read", "requests.claim"]).await;
         let model = Model {
             rules: story.rules,
+            access: Access { mode: "open", can_request: true, has_sre: true },
             is_frozen: false,
             absent: BTreeSet::new(),
             requests: Vec::new(),
             runs: Vec::new(),
             staging: Vec::new(),
         };
-        let player = Self { world, cast, pipeline, model, running: BTreeMap::new() };
+        world.create_team(&cast.di, "developers", &[&cast.el]).await;
+        let outsider = world.join(&cast.di, "flo@example.com", &["member"]).await;
+        let player = Self { world, cast, pipeline, outsider, model, running: BTreeMap::new() };
         player.apply(story.rules).await;
         if !story.executor.is_empty() {
             let actions: Vec<&str> = story.executor.iter().map(|kind| kind.action()).collect();
@@ -158,6 +167,41 @@ impl Player {
         files::apply(self.system(), &self.cast.di, &body(policy_file(rules)), &ApplyOptions::default(), None)
             .await
             .unwrap();
+    }
+
+    async fn change_access(&mut self, access: Access) {
+        let environments = (!access.can_request).then_some(["staging"]);
+        let mut grants = vec![
+            json!({ "team": "security", "level": "request" }),
+            json!({ "team": "developers", "level": "request", "environments": environments }),
+        ];
+        grants.extend(access.has_sre.then(|| json!({ "team": "SRE", "level": "request" })));
+        let changed = &body(json!({ "mode": access.mode, "grants": grants }));
+        let set =
+            |confirmed| resource_access::set(self.system(), &self.cast.di, self.cast.api.into(), changed, confirmed);
+        match set(None).await {
+            Err(Error::Unconfirmed(impact)) => set(Some(impact.digest())).await.unwrap(),
+            result => result.unwrap(),
+        };
+        self.model.access = access;
+    }
+
+    /// Checks the newest request: an outsider sees it unless the project is private, and those who approved it always do.
+    async fn check_readers(&self) -> Kept {
+        let Some(request) = self.model.requests.last() else { return Ok(()) };
+        let (system, is_private) = (self.system(), self.model.access.mode == "private");
+        let filter = RequestListFilter { number: Some(request.view.number), ..RequestListFilter::default() };
+        let approvers = request.approvals.iter().map(|(_, by)| *by).filter(|by| !self.model.absent.contains(by));
+        for (reader, can_read) in
+            approvers.take(1).map(|by| (self.approver(by), true)).chain([(self.outsider.clone(), !is_private)])
+        {
+            let is_listed =
+                !requests::lines(system, &reader, &filter, &PageRequest::first()).await.unwrap().items.is_empty();
+            promise("exactly its readers see a request", is_listed == can_read, || {
+                format!("{}: {is_listed}", reader.name)
+            })?;
+        }
+        Ok(())
     }
 
     fn open_requests(&self) -> Vec<usize> {
@@ -238,6 +282,7 @@ impl Player {
                 self.model.rules = rules;
                 self.model.requests.iter_mut().for_each(|request| request.saw_other_rules = true);
             }
+            Step::ChangeAccess(access) => self.change_access(access).await,
             Step::LeaveOrReturn(person) => {
                 let member = self.approver(person).member;
                 if self.model.absent.remove(&person) {
@@ -329,6 +374,7 @@ impl Player {
         self.model.requests.push(Tracked {
             approved_at: (view.state == StateName::Approved).then(|| self.now()),
             is_bypassed: view.bypass.is_some(),
+            is_by_owner: view.requester.id == self.cast.di.member.0,
             view,
             kind,
             artifact,

@@ -1,6 +1,6 @@
 //! What a team expects, judged by what it did and saw. Nothing here calls the product's rules.
 
-use super::story::{Kind, Rules, Start, Weekend};
+use super::story::{Access, Kind, Rules, Start, Weekend};
 use chrono::{Datelike, TimeDelta, Timelike, Weekday};
 use governance::wire::requests::RequestView;
 use governance::{StateName, Timestamp};
@@ -51,6 +51,7 @@ pub struct Tracked {
     pub approvals: Vec<(usize, usize)>,
     pub approved_at: Option<Timestamp>,
     pub is_bypassed: bool,
+    pub is_by_owner: bool,
     /// Whether it was pending, or approved and held.
     pub has_waited: bool,
     /// The requests that waited at the same time.
@@ -72,6 +73,7 @@ pub struct StagingRun {
 
 pub struct Model {
     pub rules: Rules,
+    pub access: Access,
     pub is_frozen: bool,
     pub absent: BTreeSet<usize>,
     /// In the order of their opening.
@@ -104,6 +106,8 @@ impl Model {
         if !request.is_bypassed {
             let is_frozen = self.is_frozen || (self.rules.weekend == Weekend::Frozen && is_weekend(now));
             promise("nothing runs in a freeze", !is_frozen, || ran("in a freeze"))?;
+            let has_access = self.access.mode == "open" || self.access.can_request || request.is_by_owner;
+            promise("nothing runs without access", has_access, || ran("without access"))?;
             promise("nothing runs short of its quorum", self.has_quorum(request, now), || {
                 ran(&format!("with {:?}", request.approvals))
             })?;
@@ -180,6 +184,7 @@ impl Model {
                 && !other.saw_other_rules
                 && other.view.not_before == request.view.not_before
                 && !other.is_blocked_by("expires-first")
+                && !other.is_blocked_by("access-lost")
                 && (request.rules.weekend != Weekend::NeedsOwner
                     || other.view.policies.len() == request.view.policies.len());
             promise("requests start in the order of their opening", !is_ahead, || broken("before", other))?;

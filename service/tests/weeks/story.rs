@@ -58,6 +58,16 @@ pub struct Rules {
     pub has_second_stage: bool,
 }
 
+/// The access to the project. Ana and Bo are in SRE, and Bo and Cy in platform. The owner's team always has a grant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Access {
+    pub mode: &'static str,
+    /// Whether El, who opens the requests, can do so in production. Staging is always granted.
+    pub can_request: bool,
+    /// Whether SRE, whose members the policies name, has a grant.
+    pub has_sre: bool,
+}
+
 /// Counts back from the newest open request. Approvers are counted among Ana, Bo and Cy.
 type Pick = usize;
 
@@ -92,6 +102,7 @@ pub enum Step {
     UseBreakGlass(Pick),
     ToggleFreeze,
     ChangeRules(Rules),
+    ChangeAccess(Access),
     LeaveOrReturn(Pick),
     Delegate {
         from: Pick,
@@ -146,7 +157,7 @@ impl Dice {
         let (request, person) = (self.0.random_range(0..4), self.0.random_range(0..3));
         let (kind, artifact) =
             (self.one_of(&[Kind::Release, Kind::Release, Kind::Rollback]), self.0.random_range(1..5));
-        match self.0.random_range(0..40) {
+        match self.0.random_range(0..43) {
             0..8 => self.open(),
             8..14 => Step::RunInStaging { kind, artifact, fails: self.0.random_bool(0.15) },
             14..17 => Step::Approve { request, approver: person },
@@ -160,6 +171,11 @@ impl Dice {
             35 => Step::ChangeRules(self.rules()),
             36 => Step::LeaveOrReturn(person),
             37 => Step::Delegate { from: person, to: request % 3 },
+            38..41 => Step::ChangeAccess(Access {
+                mode: self.one_of(&["open", "restricted", "private", "private"]),
+                can_request: self.0.random_bool(0.6),
+                has_sre: self.0.random_bool(0.5),
+            }),
             _ => Step::Restart,
         }
     }

@@ -13,6 +13,11 @@ use crate::form;
 use crate::kit::{Button, Field, Form, TextArea, Variant};
 use crate::server_functions::break_glass::RevokeSession;
 
+/// Returns the number of the session's requests that are private to other people.
+pub fn hidden_bypasses(session: &SessionView) -> u64 {
+    session.bypasses.as_ref().map_or(0, |visible| session.bypassed.saturating_sub(visible.len() as u64))
+}
+
 /// A confirmation form that lists the consequences and asks for a reason.
 #[component]
 pub fn EndSessionForm(
@@ -41,6 +46,7 @@ pub fn EndSessionForm(
     };
     view! {
         <p class="text-muted">{t!(break_glass_session.end_text)}</p>
+        {(hidden_bypasses(&session) > 0).then(|| view! { <p>{t!(break_glass_session.private_approvals_end)}</p> })}
         {consequences}
         <Form action={form::action::<RevokeSession>()}>
             <input type="hidden" name="session" value=session.id.to_string() />

@@ -18,7 +18,7 @@ pub use band::HazardBand;
 pub use bar::{OtherSessionsLine, SessionBar};
 pub use bypassed::BypassedList;
 pub use coverage::{SessionCoverageNotice, session_link};
-pub use end_form::EndSessionForm;
+pub use end_form::{EndSessionForm, hidden_bypasses};
 pub use follow_ups::{FollowUps, open_follow_ups_summary};
 pub use limits::{LimitsCard, LimitsForm};
 pub use requested_session::{RequestedSession, requested_session_title};

@@ -1,6 +1,6 @@
-//! The section that says who has access to a project or a cluster.
+//! The section that sets the access to a project or a cluster.
 
-use governance::grants::{AccessMode, Resource};
+use governance::grants::{AccessMode, GrantLevel, Resource};
 use governance::impact::Impact;
 use governance::wire::grants::{AccessBody, GrantBody};
 use governance::{Place, names};
@@ -18,7 +18,8 @@ use crate::kit::{
 use crate::server_functions::access::SetAccess;
 use crate::{AppError, form};
 
-const LABELS: [(&str, &str); 2] = [("grantees", t!(grants.grantees)), ("limited", t!(grants.limited))];
+const LABELS: [(&str, &str); 3] =
+    [("grantees", t!(grants.grantees)), ("limited", t!(grants.limited)), ("readers", t!(grants.readers))];
 
 /// A resource's access, and everything that the form offers. The form's values are the texts that people read and type.
 #[derive(Clone)]
@@ -53,6 +54,7 @@ impl AccessChoices {
         for mut grant in stored.grants.clone() {
             let unlisted = grant.environments.take().into_iter().flatten().filter(|name| !environments.contains(name));
             environments.extend(Vec::from_iter(unlisted));
+            grant.level = GrantLevel::Request;
             grantees.extend((!grantees.contains(&grant)).then_some(grant));
         }
         Ok(Self { resource, stored, grantees, environments })
@@ -62,13 +64,22 @@ impl AccessChoices {
         self.grantees.iter().flat_map(|grant| self.environments.iter().map(move |environment| (grant, environment)))
     }
 
-    /// Turns the values of the form's two lists into grants.
-    pub fn parse(&self, grantees: &[String], limited: &[String]) -> Result<Vec<GrantBody>, AppError> {
+    fn find(&self, field: &'static str, text: &str) -> Result<&GrantBody, AppError> {
+        let find = |name: fn(&GrantBody) -> String| self.grantees.iter().find(|one| names::same(&name(one), text));
+        let found = find(label).or_else(|| find(|one| one.name().to_owned()));
+        found.ok_or_else(|| AppError::invalid().field(field, t!(grants.unknown, text)))
+    }
+
+    /// Turns the values of the form's lists into grants. A grant to request includes reading.
+    pub fn parse(
+        &self,
+        grantees: &[String],
+        limited: &[String],
+        readers: &[String],
+    ) -> Result<Vec<GrantBody>, AppError> {
         let mut grants: Vec<GrantBody> = Vec::new();
         for text in grantees {
-            let find = |name: fn(&GrantBody) -> String| self.grantees.iter().find(|one| names::same(&name(one), text));
-            let found = find(label).or_else(|| find(|one| one.name().to_owned()));
-            let found = found.ok_or_else(|| AppError::invalid().field("grantees", t!(grants.unknown, text)))?;
+            let found = self.find("grantees", text)?;
             grants.extend((!grants.contains(found)).then(|| found.clone()));
         }
         for text in limited {
@@ -84,15 +95,21 @@ impl AccessChoices {
                 None => grants.push(found.clone().limited_to(vec![environment.clone()])),
             }
         }
+        for text in readers {
+            let found = self.find("readers", text)?;
+            let is_granted = grants.iter().any(|grant| label(grant) == label(found));
+            grants.extend((!is_granted).then(|| found.clone().read_only()));
+        }
         Ok(grants)
     }
 
-    /// Returns the stored values of the form's two lists.
-    fn stored_values(&self) -> (Vec<String>, Vec<String>) {
-        let grants = || self.stored.grants.iter();
-        let limited =
-            grants().flat_map(|grant| grant.environments.iter().flatten().map(|one| limited_label(grant, one)));
-        (grants().filter(|grant| grant.environments.is_none()).map(label).collect(), limited.collect())
+    /// Returns the stored values of the form's lists: the grantees, the limited ones, and the readers.
+    fn stored_values(&self) -> [Vec<String>; 3] {
+        let grants = |level| self.stored.grants.iter().filter(move |grant| grant.level == level);
+        let limited = grants(GrantLevel::Request)
+            .flat_map(|grant| grant.environments.iter().flatten().map(|one| limited_label(grant, one)));
+        let unlimited = |level| grants(level).filter(|grant| grant.environments.is_none()).map(label).collect();
+        [unlimited(GrantLevel::Request), limited.collect(), unlimited(GrantLevel::Read)]
     }
 }
 
@@ -103,13 +120,26 @@ pub fn AccessCard(choices: AccessChoices, can_manage: bool) -> impl IntoView {
     let content = if can_manage {
         view! { <AccessForm choices is_cluster /> }.into_any()
     } else {
-        let (all, limited) = choices.stored_values();
-        let who = match choices.stored.mode {
-            AccessMode::Open => t!(grants.open_hint).to_owned(),
-            _ if choices.stored.grants.is_empty() => t!(grants.no_one).to_owned(),
-            _ => [all, limited].concat().join(", "),
+        let [all, limited, readers] = choices.stored_values();
+        let requesters = match ([all, limited].concat(), choices.stored.mode) {
+            (_, AccessMode::Open) => t!(grants.open_hint).to_owned(),
+            (names, _) if names.is_empty() => t!(grants.no_one).to_owned(),
+            (names, _) => names.join(", "),
         };
-        view! { <Facts><Fact term=t!(grants.mode)>{who}</Fact></Facts> }.into_any()
+        let readers = match choices.stored.mode {
+            AccessMode::Private if readers.is_empty() => t!(grants.read_by_same).to_owned(),
+            AccessMode::Private => t!(grants.read_by_more, names = readers.join(", ")),
+            _ => t!(grants.read_by_all).to_owned(),
+        };
+        let others = (choices.stored.mode == AccessMode::Private)
+            .then(|| view! { <p class="text-sm text-muted">{t!(grants.other_readers)}</p> });
+        view! {
+            <Facts>
+                <Fact term=t!(grants.requesters_term)>{requesters}</Fact>
+                <Fact term=t!(grants.readers_term)>{readers} {others}</Fact>
+            </Facts>
+        }
+        .into_any()
     };
     view! { <Card title=t!(grants.title) description id="access">{content}</Card> }
 }
@@ -120,10 +150,16 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
     let modes = vec![
         Choice::new("open", t!(grants.open)).hint(t!(grants.open_hint)),
         Choice::new("restricted", t!(grants.restricted)).hint(t!(grants.restricted_hint)),
+        Choice::new("private", t!(grants.private)).hint(t!(grants.private_hint)),
     ];
-    let mode = form.value("mode", if choices.stored.mode == AccessMode::Open { "open" } else { "restricted" });
+    let mode = match choices.stored.mode {
+        AccessMode::Open => "open",
+        AccessMode::Restricted => "restricted",
+        _ => "private",
+    };
+    let mode = form.value("mode", mode);
     let choice = |text: String| Choice::new(text.clone(), text);
-    let (stored, stored_limited) = choices.stored_values();
+    let [stored, stored_limited, stored_readers] = choices.stored_values();
     let grantees = Vec::from_iter(choices.grantees.iter().map(label).map(choice));
     let limited =
         Vec::from_iter(choices.limited().map(|(grant, environment)| choice(limited_label(grant, environment))));
@@ -136,6 +172,8 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
             </Disclosure>
         }
     });
+    let (readers, selected) = (grantees.clone(), form.values("readers", &stored_readers));
+    let open = !selected.is_empty() || !form.value("readers.more", "").is_empty();
     let (field, id) = (if is_cluster { "cluster" } else { "project" }, choices.resource.id().to_string());
     view! {
         <Form action={form::action::<SetAccess>()}>
@@ -146,6 +184,12 @@ fn AccessForm(choices: AccessChoices, is_cluster: bool) -> impl IntoView {
             <div class="form [form:has(#mode:checked)_&]:hidden">
                 <ResourceField form name="grantees" legend=t!(grants.grantees) kind=PickerKind::Grantees choices=grantees selected=form.values("grantees", &stored) hint=t!(grants.grantees_hint) />
                 {limited}
+                <div class="form [form:not(:has([name=mode][value=private]:checked))_&]:hidden">
+                    <Disclosure summary=t!(grants.readers_summary) open>
+                        <ResourceField form name="readers" legend=t!(grants.readers) kind=PickerKind::Grantees choices=readers selected shares_suggestions=true />
+                    </Disclosure>
+                    <p class="field-hint">{t!(grants.other_readers)}</p>
+                </div>
             </div>
             {form.impact().map(confirm_impact)}
             <div class="actions"><Button>{t!(grants.save)}</Button></div>

@@ -16,7 +16,7 @@ use words::view;
 use crate::actions;
 use crate::components::break_glass::{
     BypassedList, EndSessionForm, FollowUps, ReviewBadge, ReviewForm, SessionActionButtons, SessionBadge,
-    was_ended_by_holder,
+    hidden_bypasses, was_ended_by_holder,
 };
 use crate::components::events::EventItem;
 use crate::components::markdown::Markdown;
@@ -99,6 +99,7 @@ fn render_page(data: SessionPageData) -> impl IntoView {
     };
     let expiring_requests: Vec<RequestView> =
         bypassed.iter().filter(|request| request.state == StateName::Approved).cloned().collect();
+    let hidden = hidden_bypasses(&session);
     let review_link = session.can_review.then(|| {
         view! { <LinkButton href="#session-review" variant=Variant::Primary icon=Glyph::Eye>{t!(break_glass_session.review_button)}</LinkButton> }
     });
@@ -144,7 +145,7 @@ fn render_page(data: SessionPageData) -> impl IntoView {
             <div class="split">
                 <div class="stack">
                     <div id="session-facts" data-live=""><SessionFacts session=session.clone() can_read_audit moment /></div>
-                    <div id="session-bypassed" data-live=""><BypassedRequestsCard requests=bypassed me moment /></div>
+                    <div id="session-bypassed" data-live=""><BypassedRequestsCard requests=bypassed hidden me moment /></div>
                     <Card title=t!(break_glass_session.timeline_title)>
                         <div id="timeline" data-live=""><Timeline>
                             {dedup_request_refs(timeline).into_iter().map(|event| view! { <EventItem event moment in_session=true /> }).collect_view()}
@@ -233,8 +234,9 @@ fn SessionFacts(session: SessionView, can_read_audit: bool, moment: Moment) -> i
 }
 
 #[component]
-fn BypassedRequestsCard(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
-    let content = if requests.is_empty() {
+fn BypassedRequestsCard(requests: Vec<RequestView>, hidden: u64, me: MemberId, moment: Moment) -> impl IntoView {
+    let description = if hidden > 0 { t!(break_glass_session.private_requests, count = hidden) } else { String::new() };
+    let content = if requests.is_empty() && hidden == 0 {
         view! { <EmptyState icon=Glyph::ShieldCheck title=t!(break_glass_session.nothing_skipped_title) text=t!(break_glass_session.nothing_skipped_text) /> }
             .into_any()
     } else {
@@ -247,7 +249,7 @@ fn BypassedRequestsCard(requests: Vec<RequestView>, me: MemberId, moment: Moment
         };
         view! { <ul class="rows">{requests.into_iter().map(row).collect_view()}</ul> }.into_any()
     };
-    view! { <Card title=t!(break_glass_session.skipped_title) flush=true>{content}</Card> }
+    view! { <Card title=t!(break_glass_session.skipped_title) description flush=true>{content}</Card> }
 }
 
 #[component]

@@ -37,12 +37,15 @@ fn render(data: ResourcePageData) -> AnyView {
     let ResourcePageData { resource, coverage, frozen_by, history, recent_requests, waiting, viewer } = data;
     let ResourceDetails { kind, id, name, is_production, attributes, mut related, freeze, settings_path, .. } =
         resource;
-    let PlaceCoverage { actions, frozen, next_freeze, last_deployed, bindings, unbound, schedules, .. } = coverage;
+    let PlaceCoverage {
+        actions, frozen, next_freeze, last_deployed, hides_requests, bindings, unbound, schedules, ..
+    } = coverage;
     let (path, moment, can_manage) = (resource_path(kind, id), viewer.moment, viewer.can(Permission::PoliciesManage));
     let is_environment = kind == Scope::Environment;
     let can_simulate = can_manage || viewer.can(Permission::RequestsOpen);
 
-    let deployed = is_environment.then(|| last_deployment(last_deployed, moment));
+    let deployed = (is_environment && (last_deployed.is_some() || !hides_requests))
+        .then(|| last_deployment(last_deployed, moment));
     let freeze = freeze_state(frozen, freeze.zip(frozen_by), next_freeze, moment);
     let state =
         (is_environment || kind == Scope::Cluster).then(|| view! { <Card><Facts>{deployed} {freeze}</Facts></Card> });
@@ -55,6 +58,7 @@ fn render(data: ResourcePageData) -> AnyView {
     let history = (!history.items.is_empty())
         .then(|| view! { <ChangeHistory path events=history is_first_page has_subjects=true moment /> });
     let me = viewer.caller.member;
+    let private_note = if hides_requests && !recent_requests.is_empty() { t!(resources.private_text) } else { "" };
     let content = view! {
         {waiting.map(|request| view! { <ChangeRequestNotice request /> })}
         <BindingChangeErrors />
@@ -63,7 +67,7 @@ fn render(data: ResourcePageData) -> AnyView {
                 {state}
                 <ActionsCard resource=ResourceRef { kind, id } actions is_production can_simulate />
                 <BindingsCard bindings next />
-                <Card title=t!(resources.requests_title) flush=true>{recent_request_list(recent_requests, me, moment)}</Card>
+                <Card title=t!(resources.requests_title) description=private_note flush=true>{recent_request_list(recent_requests, hides_requests, me, moment)}</Card>
                 {history}
             </div>
             <aside class="stack">
@@ -155,12 +159,13 @@ fn bind_form_card(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> 
     .into_any()
 }
 
-fn recent_request_list(recent: Vec<RequestView>, me: MemberId, moment: Moment) -> AnyView {
+fn recent_request_list(recent: Vec<RequestView>, is_private: bool, me: MemberId, moment: Moment) -> AnyView {
     if recent.is_empty() {
-        return view! {
-            <EmptyState icon=Glyph::Inbox title=t!(resources.no_requests_title) text=t!(resources.no_requests_text) />
-        }
-        .into_any();
+        let (title, text) = match is_private {
+            true => (t!(resources.private_title), t!(resources.private_text)),
+            false => (t!(resources.no_requests_title), t!(resources.no_requests_text)),
+        };
+        return view! { <EmptyState icon=Glyph::Inbox title text /> }.into_any();
     }
     let rows: Vec<_> = recent.into_iter().map(|request| view! { <RequestRow request me moment /> }).collect();
     view! { <ul class="rows">{rows}</ul> }.into_any()

@@ -2,7 +2,7 @@
 
 use crate::requests::waits;
 use crate::store::executions::{self, DueExecution, Execution};
-use crate::store::{executors, organizations, requests};
+use crate::store::{Reader, executors, organizations, requests};
 use crate::{Error, OrInternal, System};
 use governance::execution::ExecutionState;
 use governance::ids::ClaimId;
@@ -16,7 +16,7 @@ use messages::outgoing::{ExecutionHandover, execution_event};
 pub(super) async fn claim(system: &System, due: DueExecution) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, due.organization, due.request, now).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(due.organization), due.request, now).await?;
     let is_waiting = |execution: &Execution| execution.state == ExecutionState::Waiting;
     let Some(mut execution) = executions::lock(&tx, due.id).await?.filter(is_waiting) else { return Ok(false) };
     let executor = executors::find_enabled(&tx, execution.executor).await?;

@@ -1,5 +1,6 @@
 //! Fails an execution that timed out or that its executor didn't accept.
 
+use crate::store::Reader;
 use crate::store::executions::{self, DueExecution, Execution};
 use crate::store::requests;
 use crate::{Error, System};
@@ -15,7 +16,7 @@ pub(super) async fn fail(
 ) -> Result<(), Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, due.organization, due.request, now).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, Reader::system(due.organization), due.request, now).await?;
     // A different state means that the executor has responded meanwhile.
     let is_unchanged = |execution: &Execution| execution.state == due.state;
     let Some(execution) = executions::lock(&tx, due.id).await?.filter(is_unchanged) else { return Ok(()) };

@@ -5,7 +5,7 @@ use crate::requests::{load_brief, load_session_brief};
 use crate::slack::{ChatView, LINK_TTL, load_for_chat};
 use crate::store::slack::messages::{self as store, Purpose, StoredMessage};
 use crate::store::slack::users::{self, SlackAccount};
-use crate::store::{Tx, facts, log, notifications, organizations, queue, requests};
+use crate::store::{Reader, Tx, facts, log, notifications, organizations, queue, requests};
 use crate::{Caller, Error, System, secret};
 use chrono::TimeDelta;
 use governance::audience::why_notified;
@@ -41,7 +41,7 @@ pub(super) async fn plan(tx: &Tx, system: &System, row: &mut StoredMessage) -> R
                 // The message comes back if the member links the same user again in time.
                 let mut stays_live = false;
                 if let (Some(id), Purpose::Notification(kind)) = (row.request, row.purpose) {
-                    let state = requests::read(tx, row.organization, id, now).await?.state_at(now);
+                    let state = requests::read(tx, Reader::system(row.organization), id, now).await?.state_at(now);
                     stays_live = row.is_live && can_change(kind, state);
                 }
                 return Ok(Plan::Send { recipient, content: Some(DirectMessage::withdrawn(url)), stays_live });
@@ -62,7 +62,7 @@ pub(super) async fn plan(tx: &Tx, system: &System, row: &mut StoredMessage) -> R
             None => return Ok(Plan::Discard),
         },
     };
-    let reader = Reader { tx, system, row, account, facts, organization };
+    let reader = Addressee { tx, system, row, account, facts, organization };
     Ok(match row.purpose {
         Purpose::Notification(kind) => reader.plan_notification(kind, recipient).await?,
         Purpose::Alert => reader.alert().await?.map_or(Plan::Discard, |alert| once(recipient, Some(alert))),
@@ -103,7 +103,7 @@ async fn find_recipient(
 }
 
 /// The recipient of a message, with what is needed to write it.
-struct Reader<'a> {
+struct Addressee<'a> {
     tx: &'a Tx,
     system: &'a System,
     row: &'a StoredMessage,
@@ -112,7 +112,7 @@ struct Reader<'a> {
     organization: OrganizationRef,
 }
 
-impl Reader<'_> {
+impl Addressee<'_> {
     async fn alert(&self) -> Result<Option<DirectMessage>, Error> {
         let (Self { tx, system, row, facts, organization, .. }, zone) = (self, self.facts.settings.timezone);
         let events = log::by_ids(tx, row.organization, row.event, &facts.roster).await?;
@@ -120,7 +120,7 @@ impl Reader<'_> {
         let session = load_session_brief(tx, row.organization, &event, facts).await?;
         let mut brief = None;
         if let Some(request) = &event.request {
-            let request = requests::read(tx, row.organization, request.id, system.now()).await?;
+            let request = requests::read(tx, Reader::system(row.organization), request.id, system.now()).await?;
             brief = Some(load_brief(tx, system, row.organization, request, facts).await?);
         }
         Ok(Some(DirectMessage::alert(&event, brief.as_ref(), session.as_ref(), organization, zone, system.base_url())))
@@ -131,7 +131,13 @@ impl Reader<'_> {
         let (Self { tx, system, row, facts, .. }, roster, now) = (self, &self.facts.roster, self.system.now());
         let Some(id) = row.request else { return Ok(Plan::Discard) };
         let caller = Caller::for_member(row.organization, row.member, roster);
-        let (request, hints) = requests::read_with_hints(tx, row.organization, id, now).await?;
+        let (request, hints) = requests::read_with_hints(tx, Reader::system(row.organization), id, now).await?;
+        if !request.is_readable_by(row.member, roster) {
+            let stays_live = row.is_live && can_change(kind, request.state_at(now));
+            let withdrawal =
+                Plan::Send { recipient, content: Some(DirectMessage::withdrawn(system.base_url())), stays_live };
+            return Ok(if row.posted.is_some() { withdrawal } else { Plan::Discard });
+        }
         let facts = &queue::attach(tx, row.organization, &request, &hints, facts.clone(), now).await?;
         let state = request.state_at(now);
         let stored = notifications::for_requests(tx, &caller, [id]).await?;

@@ -5,10 +5,10 @@
 
 use super::lock;
 use crate::Error;
-use crate::store::Tx;
 use crate::store::entities::{events, organizations, requests};
 use crate::store::requests::{from_rows, select_with_reviews};
 use crate::store::search::likely;
+use crate::store::{Reader, Tx};
 use governance::ids::OrganizationId;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect};
@@ -81,10 +81,15 @@ pub(crate) async fn current_watermarks(tx: &Tx) -> Result<Vec<OrgWatermark>, Err
 }
 
 /// Loads the requests among `ids` that are pending or approved and have at least one review.
-pub(crate) async fn load_reviewed(tx: &Tx, ids: &[Uuid], now: Timestamp) -> Result<Vec<Request>, Error> {
+pub(crate) async fn load_reviewed(
+    tx: &Tx,
+    organization: OrganizationId,
+    ids: &[Uuid],
+    now: Timestamp,
+) -> Result<Vec<Request>, Error> {
     let is_open = Condition::all().add(requests::Column::State.is_in(QUORUM_DEPENDENT_STATES.map(StateName::word)));
     let rows = requests::Entity::find().filter(requests::Column::Id.is_in(ids.to_vec())).filter(likely(is_open));
-    let mut found = from_rows(tx, rows.all(&**tx).await?, now).await?;
+    let mut found = from_rows(tx, Reader::system(organization), rows.all(&**tx).await?, now).await?;
     found.retain(|request| !request.reviews.is_empty());
     Ok(found)
 }

@@ -14,7 +14,7 @@ pub(super) use erasure::{clear_bodies, erase};
 pub use lists::{get, list};
 pub(super) use queue::enqueue;
 pub use queue::enqueue_test;
-pub use state::{cancel, count_consecutive_dead, purge, retry, settle};
+pub use state::{cancel, cancel_leased, count_consecutive_dead, purge, retry, settle};
 
 use super::entities::{deliveries as rows, delivery_attempts};
 use super::json;

@@ -3,12 +3,14 @@
 use super::{Delivery, from_row, rows};
 use crate::Error;
 use crate::store::facts::snapshot;
-use crate::store::{MAX_ROWS_PER_STATEMENT, Tx};
+use crate::store::{MAX_ROWS_PER_STATEMENT, Reader, Tx, requests};
 use governance::Timestamp;
-use governance::event::EventKind;
+use governance::event::Event;
 use governance::ids::{DeliveryId, EventId, OrganizationId, WebhookId};
+use messages::outgoing::EventTargets;
 use messages::webhooks::DeliveryState;
 use sea_orm::{ActiveModelTrait, EntityTrait, IntoActiveModel};
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 fn new_waiting_row(
@@ -36,14 +38,28 @@ fn new_waiting_row(
 pub(in crate::store) async fn enqueue(
     tx: &Tx,
     organization: OrganizationId,
-    appended: impl Iterator<Item = (EventKind, EventId)>,
+    events: &[Event],
+    ids: &[EventId],
     now: Timestamp,
 ) -> Result<(), Error> {
     let facts = snapshot(tx, organization).await?.facts;
-    let mut rows = Vec::new();
-    for (kind, event) in appended {
-        let subscribed = facts.webhooks.iter().filter(|(_, filter)| filter.matches(kind));
-        rows.extend(subscribed.map(|(webhook, _)| new_waiting_row(organization, *webhook, Some(event), now)));
+    let (mut rows, mut by_request) = (Vec::new(), BTreeMap::new());
+    for (event, id) in events.iter().zip(ids) {
+        let kind = event.happening.kind();
+        for webhook in facts.webhooks.iter().filter(|webhook| webhook.events.matches(kind)) {
+            if webhook.targets.can_refuse(webhook.format, &facts.roster) {
+                if let Some(request) = event.request.filter(|request| !by_request.contains_key(request)) {
+                    let found = requests::read(tx, Reader::system(organization), request, now).await?;
+                    by_request.insert(request, EventTargets::for_request(&found, &facts.roster));
+                }
+                let own = EventTargets::new(event.target);
+                let targets = event.request.and_then(|request| by_request.get(&request)).unwrap_or(&own);
+                if !webhook.targets.accepts(webhook.format, kind, targets) {
+                    continue;
+                }
+            }
+            rows.push(new_waiting_row(organization, webhook.webhook, Some(*id), now));
+        }
     }
     for rows in rows.chunks(MAX_ROWS_PER_STATEMENT / 2) {
         let rows = rows.iter().cloned().map(|row| row.into_active_model().reset_all());

@@ -7,7 +7,9 @@ use governance::Timestamp;
 use governance::ids::{DeliveryId, WebhookId};
 use messages::webhooks::{AttemptView, DeliveryState};
 use sea_orm::sea_query::{Expr, ExprTrait};
-use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{
+    ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, UpdateMany,
+};
 
 /// Stores the result of attempt `number`. Returns `false` if a later attempt has begun or the delivery isn't waiting.
 pub async fn settle(
@@ -55,14 +57,21 @@ fn to_i32(number: u32) -> Result<i32, Error> {
 
 /// Cancels all waiting deliveries of a webhook.
 pub async fn cancel(tx: &Tx, webhook: WebhookId) -> Result<(), Error> {
+    cancellation().filter(C::WebhookId.eq(webhook.0)).exec(&**tx).await?;
+    Ok(())
+}
+
+/// Cancels a delivery that was just leased, so its attempt doesn't count.
+pub async fn cancel_leased(tx: &Tx, id: DeliveryId) -> Result<(), Error> {
+    cancellation().col_expr(C::Attempts, Expr::col(C::Attempts).sub(1)).filter(C::Id.eq(id.0)).exec(&**tx).await?;
+    Ok(())
+}
+
+fn cancellation() -> UpdateMany<rows::Entity> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(DeliveryState::Cancelled.key()))
         .col_expr(C::NextAt, Expr::value(None::<Timestamp>))
-        .filter(C::WebhookId.eq(webhook.0))
         .filter(C::State.eq(DeliveryState::Waiting.key()))
-        .exec(&**tx)
-        .await?;
-    Ok(())
 }
 
 /// Requeues all of a webhook's dead (given up) deliveries. If `only` is set, requeues just that delivery instead, in

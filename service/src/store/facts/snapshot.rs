@@ -13,10 +13,9 @@ use crate::store::{Tx, break_glass, executors, mails, members, notifications, or
 use crate::{Caller, Error};
 use governance::break_glass::Session;
 use governance::event::NotificationKind;
-use governance::ids::{MemberId, OrganizationId, TokenId, WebhookId};
+use governance::ids::{MemberId, OrganizationId, TokenId};
 use governance::names::sort_key;
 use governance::{Directory, PolicySet, Roster, Shared, Timestamp};
-use messages::outgoing::EventFilter;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -34,8 +33,7 @@ pub struct CachedFacts {
     /// The break-glass sessions whose end isn't recorded yet.
     pub(in crate::store) sessions: Vec<Session>,
     pub(in crate::store) executors: Vec<executors::Executor>,
-    /// The enabled webhooks and their event filters.
-    pub(in crate::store) webhooks: Vec<(WebhookId, EventFilter)>,
+    pub(in crate::store) webhooks: Vec<webhooks::Subscription>,
     /// The members who turned off each kind of notification.
     pub(in crate::store) muted: OptOuts,
     /// The members who turned off emails for each kind of notification.

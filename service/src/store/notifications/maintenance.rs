@@ -5,6 +5,7 @@ use super::super::Tx;
 use super::super::entities::{events, expiry_warnings, notification_sweeps, notifications, organizations, requests};
 use super::super::requests::from_rows;
 use crate::Error;
+use crate::store::Reader;
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::audience::CHANGES_MEMBERSHIP;
@@ -98,7 +99,13 @@ pub async fn pending_requests(
     if let Some(before) = before {
         query = query.filter(requests::Column::Number.lt(before));
     }
-    from_rows(tx, query.order_by_desc(requests::Column::Number).limit(limit).all(&**tx).await?, now).await
+    from_rows(
+        tx,
+        Reader::system(organization),
+        query.order_by_desc(requests::Column::Number).limit(limit).all(&**tx).await?,
+        now,
+    )
+    .await
 }
 
 /// Returns, for each request, the members who have an unhandled "waiting" notification.

@@ -22,6 +22,8 @@ use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
 
+const MAX_BATCH_SIZE: u64 = 1_000;
+
 /// A notification's position in the list, formatted as `<microseconds>_<id>`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotificationCursor {
@@ -44,23 +46,38 @@ impl FromStr for NotificationCursor {
     }
 }
 
-/// Returns a page of the caller's notifications, the newest first.
+/// Returns a page of the caller's notifications, the newest first. Leaves out those about requests that the caller can no
+/// longer read.
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
     unread: bool,
-    before: Option<NotificationCursor>,
+    mut before: Option<NotificationCursor>,
     limit: u64,
+    now: Timestamp,
 ) -> Result<Vec<notifications::Model>, Error> {
-    let mut query = select_for_caller(caller);
-    if unread {
-        query = query.filter(C::ReadAt.is_null());
+    let page_size = usize::try_from(limit).unwrap_or(usize::MAX);
+    let (mut found, mut batch_size) = (Vec::new(), limit.min(MAX_BATCH_SIZE));
+    loop {
+        let mut query = select_for_caller(caller);
+        if unread {
+            query = query.filter(C::ReadAt.is_null());
+        }
+        if let Some(NotificationCursor { at, id }) = before {
+            let same = Condition::all().add(C::At.eq(at)).add(C::Id.lt(id.0));
+            query = query.filter(C::At.lte(at)).filter(Condition::any().add(C::At.lt(at)).add(same));
+        }
+        let mut rows = query.order_by_desc(C::At).order_by_desc(C::Id).limit(batch_size).all(&**tx).await?;
+        let is_last = (rows.len() as u64) < batch_size;
+        before = rows.last().map(|row| NotificationCursor { at: row.at, id: row.id.into() });
+        caller.reader().retain(tx, &mut rows, |row| Some(RequestId(row.request_id)), now).await?;
+        found.extend(rows);
+        if is_last || found.len() >= page_size {
+            found.truncate(page_size);
+            return Ok(found);
+        }
+        batch_size = (batch_size * 4).min(MAX_BATCH_SIZE);
     }
-    if let Some(NotificationCursor { at, id }) = before {
-        let same = Condition::all().add(C::At.eq(at)).add(C::Id.lt(id.0));
-        query = query.filter(C::At.lte(at)).filter(Condition::any().add(C::At.lt(at)).add(same));
-    }
-    Ok(query.order_by_desc(C::At).order_by_desc(C::Id).limit(limit).all(&**tx).await?)
 }
 
 /// Returns the caller's notifications about these requests.
@@ -80,7 +97,12 @@ pub struct UnreadCounts {
 
 /// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops
 /// at `max_count`.
-pub async fn count_unread(tx: &Tx, caller: &Caller, max_count: Option<u64>) -> Result<UnreadCounts, Error> {
+pub async fn count_unread(
+    tx: &Tx,
+    caller: &Caller,
+    max_count: Option<u64>,
+    now: Timestamp,
+) -> Result<UnreadCounts, Error> {
     // A member can have thousands of unread rows. Leave out the organization, which the member implies, to allow an
     // index-only scan.
     let unread_rows = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
@@ -97,7 +119,11 @@ pub async fn count_unread(tx: &Tx, caller: &Caller, max_count: Option<u64>) -> R
     query.expr(count(unread_rows.into_query())).expr(count(alerts::select_unread(caller).into_query()));
     let counts = tx.query_one(&query).await?.ok_or_else(|| Error::internal("the count query returned no row"))?;
     let (notifications, alerts): (i64, i64) = counts.try_get_many_by_index()?;
-    Ok(UnreadCounts { notifications: notifications.unsigned_abs(), alerts: alerts.unsigned_abs() })
+    let notifications = match notifications > 0 && caller.reader().limit(tx).await?.is_some() {
+        true => find(tx, caller, true, None, max_count.unwrap_or(u64::MAX), now).await?.len() as u64,
+        false => notifications.unsigned_abs(),
+    };
+    Ok(UnreadCounts { notifications, alerts: alerts.unsigned_abs() })
 }
 
 pub async fn has_unread_for_request(tx: &Tx, caller: &Caller, request: RequestId) -> Result<bool, Error> {

@@ -61,6 +61,7 @@ pub(super) fn conditions(
     if let Some(text) = &criteria.text {
         all = all.add(likely(text.condition()));
     }
+    all = all.add_option(criteria.hidden.clone().map(|hidden| likely(hidden.not())));
     match &criteria.can_approve {
         Some((true, approvable)) => all.add(can_approve(approvable, now)),
         Some((false, approvable)) => all.add(can_approve(approvable, now).not()),
@@ -164,12 +165,12 @@ fn waits_for(policy_versions: &BTreeSet<PolicyVersionKey>) -> Condition {
     Condition::all().add(correlated_exists(query))
 }
 
-fn reviewed_by(member: Uuid) -> SelectStatement {
+pub(super) fn reviewed_by(member: Uuid) -> SelectStatement {
     select_reviews().and_where(reviews::Column::MemberId.eq(member)).to_owned()
 }
 
 /// Selects the reviews in a member's name: their own, and those by their delegates.
-fn reviewed_in_name_of(member: Uuid) -> SelectStatement {
+pub(super) fn reviewed_in_name_of(member: Uuid) -> SelectStatement {
     use reviews::Column;
     let own = Condition::all().add(Column::MemberId.eq(member)).add(Column::OnBehalfOf.is_null());
     select_reviews().cond_where(Condition::any().add(own).add(Column::OnBehalfOf.eq(member))).to_owned()

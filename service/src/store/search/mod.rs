@@ -11,6 +11,7 @@
 //! [`super::cache::search_index`] finds the few requests that contain a rare text.
 
 mod conditions;
+mod hidden;
 pub mod lookup_tables;
 mod order;
 mod text;
@@ -19,26 +20,27 @@ pub(super) use conditions::{containing, correlated_exists, likely, select_review
 pub use order::{Order, RequestCursor, risk_rank};
 pub use text::TextQuery;
 
-use super::Tx;
 use super::cache::open_requests::{ApprovablePolicies, CachedRequest, with_open_requests};
 use super::cache::search_index::{self, SearchCandidates};
 use super::entities::{claims, request_places, request_policies, requests};
 use super::requests::{due, find_by_number, from_rows};
+use super::{Reader, Tx};
 use crate::Error;
 use conditions::conditions;
 use governance::evidence::ApprovalBasis;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
 use governance::insights::OpenedBetween;
-use governance::request::{Request, StateName};
+use governance::request::{ReadLimit, Request, StateName};
 use governance::{ActionType, Timestamp};
+use hidden::surely_hidden;
 use sea_orm::sea_query::{Expr, ExprTrait, IntoColumnRef, Order as Direction, Query, SelectStatement};
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, Iterable, QueryFilter, Select};
+use sea_orm::{ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, Iterable, QueryFilter, Select};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// The filters of a request search. Unset fields match all requests.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct RequestCriteria {
     pub states: RequestStateFilter,
     pub kind: Option<ActionType>,
@@ -69,6 +71,8 @@ pub struct RequestCriteria {
     pub approvable: Option<(bool, Vec<Uuid>)>,
     /// A few request ids to exclude. They are also checked in memory.
     pub excluded: Vec<Uuid>,
+    /// Private requests that the database can skip. [`find`] sets it for its reader.
+    pub hidden: Option<Condition>,
 }
 
 impl RequestCriteria {
@@ -98,22 +102,38 @@ pub enum RequestStateFilter {
     RecordedExpired,
 }
 
-/// Returns one page of matching requests.
+/// Returns one page of the matching requests that the reader can read.
 pub async fn find(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     criteria: &RequestCriteria,
     page: &RequestPageSpec,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let rows = if let Some(rows) = find_in_cache(tx, organization, criteria, page, now).await? {
-        rows
-    } else if let Some(rows) = find_by_rare_text(tx, organization, criteria, page, now).await? {
-        rows
-    } else {
-        find_in_database(tx, organization, criteria, *page, now).await?
+    let (organization, limit) = (reader.organization, reader.limit(tx).await?);
+    let criteria = &*match &limit {
+        Some(limit) => Cow::Owned(RequestCriteria { hidden: Some(surely_hidden(limit)), ..criteria.clone() }),
+        None => Cow::Borrowed(criteria),
     };
-    from_rows(tx, rows, now).await
+    let page_size = usize::try_from(page.limit).unwrap_or(usize::MAX);
+    let (mut page, mut found) = (*page, Vec::new());
+    loop {
+        let rows = if let Some(rows) = find_in_cache(tx, organization, limit.as_ref(), criteria, &page, now).await? {
+            rows
+        } else if let Some(rows) = find_by_rare_text(tx, organization, criteria, &page, now).await? {
+            rows
+        } else {
+            find_in_database(tx, organization, criteria, page, now).await?
+        };
+        let is_last = (rows.len() as u64) < page.limit;
+        page.after = rows.last().map(|row| cursor_for_row(row, page.order));
+        found.extend(from_rows(tx, reader, rows, now).await?);
+        if is_last || found.len() >= page_size {
+            found.truncate(page_size);
+            return Ok(found);
+        }
+        page.limit = Ord::min(page.limit * 2, MAX_ROWS_PER_QUERY);
+    }
 }
 
 /// Returns the lowest and the highest number of the requests that were opened or ran in the criteria's period, if there
@@ -139,16 +159,16 @@ pub async fn number_range(
 /// Returns the matching requests among a short list of `ids`, sorted by `order`.
 pub async fn find_by_ids(
     tx: &Tx,
-    organization: OrganizationId,
+    reader: Reader,
     criteria: &RequestCriteria,
     ids: &[Uuid],
     order: Order,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let mut rows = select_by_ids(organization, criteria, ids, now).all(&**tx).await?;
+    let mut rows = select_by_ids(reader.organization, criteria, ids, now).all(&**tx).await?;
     rows.retain(|row| criteria.matches_in_memory(row));
     rows.sort_by_key(|row| cursor_for_row(row, order).sort_key());
-    from_rows(tx, rows, now).await
+    from_rows(tx, reader, rows, now).await
 }
 
 /// Builds the query for [`find_by_ids`]. All conditions except the ids are hidden from the planner, so that it doesn't
@@ -213,11 +233,12 @@ pub async fn narrow_expired_filter<'a>(
     Ok(Cow::Borrowed(criteria))
 }
 
-/// Uses the cache to find the requests that wait for one member, which saves scanning all other pending requests.
+/// Uses the cache to find the pending requests that one member can approve or read, which saves scanning all others.
 /// Returns `None` if the cache can't answer the search.
 async fn find_in_cache(
     tx: &Tx,
     organization: OrganizationId,
+    limit: Option<&ReadLimit>,
     criteria: &RequestCriteria,
     page: &RequestPageSpec,
     now: Timestamp,
@@ -240,8 +261,10 @@ async fn find_in_cache(
         needs_approval: needs,
         approvable,
         excluded: _,
+        hidden: _,
     } = criteria;
-    let is_for_one_member = needs.is_some() || approvable.is_some() || matches!(can_approve, Some((true, _)));
+    let is_for_one_member =
+        limit.is_some() || needs.is_some() || approvable.is_some() || matches!(can_approve, Some((true, _)));
     if *states != RequestStateFilter::Pending
         || !is_for_one_member
         || !places.is_empty()
@@ -266,7 +289,11 @@ async fn find_in_cache(
             && stale_before.is_none_or(|before| request.opened_at < before)
             && opened.contains(request.opened_at)
     };
-    let ids = with_open_requests(tx, organization, |all| all.page_ids(page, is_match)).await?;
+    let ids = with_open_requests(tx, organization, |all| {
+        let readable = all.readable_under(limit);
+        all.page_ids(page, |request| readable.includes(request) && is_match(request))
+    })
+    .await?;
     let query = requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied()));
     let mut rows: BTreeMap<Uuid, _> = query.all(&**tx).await?.into_iter().map(|row| (row.id, row)).collect();
     // The cache can hold requests that this transaction doesn't see yet. Fall back to the database then, because a

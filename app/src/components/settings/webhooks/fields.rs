@@ -6,10 +6,11 @@ use messages::webhooks::WebhookBody;
 use words::view;
 
 use super::labels::{event_group_title, event_kinds_in_group};
+use super::targets::{TargetChoices, TargetFields};
 use crate::form::FormHandle;
 use crate::kit::{Checkbox, CheckboxBranch, CheckboxTree, Choice, Field, FormRow, Select, TextInput};
 
-/// Renders the inputs for the name, the URL, the events and the "enabled" checkbox.
+/// Renders the inputs for the name, the URL, the events, the targets and the "enabled" checkbox.
 #[component]
 pub fn WebhookFields(
     form: FormHandle,
@@ -17,6 +18,7 @@ pub fn WebhookFields(
     /// The redacted form of the stored URL, if that URL is secret. An empty URL field then keeps the stored URL.
     #[prop(optional_no_strip)]
     redacted_url: Option<String>,
+    #[prop(optional)] targets: TargetChoices,
 ) -> impl IntoView {
     let everything = Choice::new("*", t!(webhooks.all_events)).hint(t!(webhooks.all_events_hint));
     let branches = event_categories().into_iter().map(event_group_branch).collect();
@@ -63,6 +65,7 @@ pub fn WebhookFields(
             required=true
             error=form.error("events")
         />
+        <TargetFields form choices=targets />
         {stored.cdevents.map(|version| view! { <CdEventsField form version /> })}
         {stored.chat.map(|chat| view! { <ChatField form chat /> })}
         <Checkbox

@@ -10,6 +10,7 @@ mod row;
 mod secret;
 mod state;
 mod status;
+mod targets;
 
 pub use attempts::AttemptList;
 pub use deliveries::DeliveryTable;
@@ -21,3 +22,4 @@ pub use row::WebhookRow;
 pub use secret::{NewSigningSecret, RotateSecretCard, SecretCard};
 pub use state::{DeliveryBadge, WebhookBadge, delivery_state_label, describe_attempt, poll_delay_ms};
 pub use status::WebhookStatus;
+pub use targets::TargetChoices;

@@ -1,7 +1,7 @@
 //! A row of the webhook list.
 
 use leptos::prelude::*;
-use messages::outgoing::Format;
+use messages::outgoing::{Format, TargetNames};
 use messages::webhooks::WebhookView;
 use words::view;
 
@@ -12,7 +12,7 @@ use crate::status::to_sentence;
 
 /// Shows a webhook's name, host, events and state, and the result of its last delivery.
 #[component]
-pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
+pub fn WebhookRow(webhook: WebhookView, moment: Moment, #[prop(optional)] targets: TargetNames) -> impl IntoView {
     let href = format!("/settings/webhooks/{}", webhook.id);
     let last = match &webhook.last_delivery {
         Some(last) => {
@@ -35,6 +35,8 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
         Format::Slack => t!(webhooks.slack_host, host),
         Format::Teams => t!(webhooks.teams_host, host),
     };
+    let targets = (targets != TargetNames::default())
+        .then(|| view! { <p class="text-sm text-muted">{t!(webhooks.only_targets, targets = targets.describe())}</p> });
     let (name, events) = (webhook.name.clone(), describe_event_patterns(&webhook.events));
     view! {
         <Row>
@@ -42,7 +44,7 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
                 <a class="cell-title" href=href>{name}</a>
                 <p class="text-sm break-words text-muted">{host}</p>
             </Cell>
-            <Cell label=t!(webhooks.events)><span class="text-muted">{events}</span></Cell>
+            <Cell label=t!(webhooks.events)><span class="text-muted">{events}</span>{targets}</Cell>
             <Cell label=t!(webhooks.state)>
                 <WebhookBadge webhook />
                 {disabled_reason}

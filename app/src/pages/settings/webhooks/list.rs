@@ -1,10 +1,13 @@
 //! `/settings/webhooks`: the list of webhooks.
 
 use governance::Permission;
+use governance::ids::WebhookId;
 use governance::names::sort_key;
 use leptos::prelude::*;
+use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
 use service::webhooks;
+use std::collections::BTreeMap;
 use words::view;
 
 use crate::components::settings::NotificationsFrame;
@@ -23,13 +26,14 @@ pub fn WebhooksPage() -> impl IntoView {
             let mut webhooks = webhooks::list(&system()?, &viewer.caller).await?;
             // Sort here rather than in the service, so that the REST API keeps its order.
             webhooks.sort_by_cached_key(|webhook| sort_key(&webhook.name));
-            Ok::<_, AppError>((viewer, webhooks))
+            let targets = webhooks::targets(&system()?, &viewer.caller).await?;
+            Ok::<_, AppError>((viewer, webhooks, targets))
         },
-        |(viewer, webhooks)| render(viewer, webhooks),
+        |(viewer, webhooks, targets)| render(viewer, webhooks, targets),
     )
 }
 
-fn render(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
+fn render(viewer: Viewer, webhooks: Vec<WebhookView>, mut targets: BTreeMap<WebhookId, TargetNames>) -> impl IntoView {
     let moment = viewer.moment;
     let new = || {
         view! { <LinkButton href="/settings/webhooks/new" variant=Variant::Primary icon=Glyph::Plus>{t!(webhooks.new)}</LinkButton> }
@@ -50,7 +54,11 @@ fn render(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
         let columns = [t!(webhooks.name), t!(webhooks.events), t!(webhooks.state), t!(webhooks.last_delivery)]
             .map(Column::text)
             .to_vec();
-        let rows: Vec<_> = webhooks.into_iter().map(|webhook| view! { <WebhookRow webhook moment /> }).collect();
+        let row = |webhook: WebhookView| {
+            let targets = targets.remove(&webhook.id).unwrap_or_default();
+            view! { <WebhookRow webhook moment targets /> }
+        };
+        let rows: Vec<_> = webhooks.into_iter().map(row).collect();
         view! { <Table caption=t!(webhooks.caption) columns>{rows}</Table> }.into_any()
     };
     view! {

@@ -7,18 +7,24 @@ use messages::webhooks::WebhookBody;
 use words::view;
 
 use super::LABELS;
-use crate::components::settings::webhooks::{EventPreset, EventPresets, WebhookFields};
+use crate::components::settings::webhooks::{EventPreset, EventPresets, TargetChoices, WebhookFields};
 use crate::components::settings::{SettingsFrame, SettingsSection};
 use crate::form::{FormHandle, IdempotencyKeyInput};
 use crate::kit::{Button, Card, ErrorSummary, Form, LinkButton, Variant};
 use crate::pages::settings::require_permission;
 use crate::server_functions::webhooks::CreateWebhook;
-use crate::{form, page};
+use crate::session::system;
+use crate::{AppError, form, page};
 
 /// The form for a new webhook. `?preset=` prefills it.
 #[component]
 pub fn NewWebhookPage() -> impl IntoView {
-    page::load_in_frame(require_permission(Permission::OrganizationManage), |viewer| {
+    let load = async {
+        let viewer = require_permission(Permission::OrganizationManage).await?;
+        let targets = TargetChoices::load(&system()?, &viewer.caller, Default::default()).await?;
+        Ok::<_, AppError>((viewer, targets))
+    };
+    page::load_in_frame(load, |(viewer, targets)| {
         let chosen = page::query("preset").and_then(|key| EventPreset::from_key(&key));
         let events = chosen.map(|preset| preset.events.iter().map(|event| (*event).to_owned()).collect());
         let format = chosen.map(|preset| preset.format).unwrap_or_default();
@@ -50,7 +56,7 @@ pub fn NewWebhookPage() -> impl IntoView {
                     <Form action={form::action::<CreateWebhook>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <IdempotencyKeyInput />
-                        <WebhookFields form stored />
+                        <WebhookFields form stored targets />
                         <div class="actions">
                             <Button variant=Variant::Primary>{t!(webhooks.create)}</Button>
                             <LinkButton href=SettingsSection::Notifications.path() variant=Variant::Ghost>{t!(webhooks.cancel)}</LinkButton>

@@ -11,8 +11,8 @@ use words::view;
 
 use super::LABELS;
 use crate::components::settings::webhooks::{
-    DeliveryTable, NewSigningSecret, SecretCard, WebhookBadge, WebhookFields, WebhookStatus, delivery_state_label,
-    poll_delay_ms,
+    DeliveryTable, NewSigningSecret, SecretCard, TargetChoices, WebhookBadge, WebhookFields, WebhookStatus,
+    delivery_state_label, poll_delay_ms,
 };
 use crate::components::settings::{DestructiveActionCard, SettingsFrame, SettingsSection};
 use crate::form::FormHandle;
@@ -31,6 +31,7 @@ const DELIVERIES_PER_PAGE: u64 = 10;
 struct WebhookPageData {
     viewer: Viewer,
     webhook: WebhookView,
+    targets: TargetChoices,
     deliveries: Page<DeliveryView>,
     /// The state that the deliveries are filtered by.
     state: Option<DeliveryState>,
@@ -52,11 +53,13 @@ async fn load() -> Result<WebhookPageData, AppError> {
     let seek = PageRequest { after: after.clone(), limit: Some(DELIVERIES_PER_PAGE) };
     let webhook = webhooks::show(&system, &viewer.caller, id).await?;
     let deliveries = webhooks::deliveries(&system, &viewer.caller, id, state, &seek).await?;
-    Ok(WebhookPageData { viewer, webhook, deliveries, state, after })
+    let targets = webhooks::targets(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
+    let targets = TargetChoices::load(&system, &viewer.caller, targets).await?;
+    Ok(WebhookPageData { viewer, webhook, targets, deliveries, state, after })
 }
 
 fn render(data: WebhookPageData) -> impl IntoView {
-    let WebhookPageData { viewer, webhook, deliveries, state, after } = data;
+    let WebhookPageData { viewer, webhook, targets, deliveries, state, after } = data;
     let moment = viewer.moment;
     let badges =
         view! { <span id="webhook-state" data-live=""><WebhookBadge webhook=webhook.clone() large=true /></span> };
@@ -76,7 +79,7 @@ fn render(data: WebhookPageData) -> impl IntoView {
                 <WebhookStatus webhook=webhook.clone() moment />
             </div>
             <Deliveries webhook=webhook.clone() deliveries state after moment />
-            <EditWebhook webhook=webhook.clone() />
+            <EditWebhook webhook=webhook.clone() targets />
             {webhook.format.is_signed().then(|| view! { <SecretCard webhook=webhook.clone() moment /> })}
             <DestructiveActionCard
                 id="delete"
@@ -91,7 +94,7 @@ fn render(data: WebhookPageData) -> impl IntoView {
 }
 
 #[component]
-fn EditWebhook(webhook: WebhookView) -> impl IntoView {
+fn EditWebhook(webhook: WebhookView, targets: TargetChoices) -> impl IntoView {
     let form = FormHandle::new(form::state_for::<UpdateWebhook>());
     let id = webhook.id.to_string();
     let format = webhook.format;
@@ -112,7 +115,7 @@ fn EditWebhook(webhook: WebhookView) -> impl IntoView {
             <Form action={form::action::<UpdateWebhook>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
-                <WebhookFields form stored redacted_url=keeps />
+                <WebhookFields form stored redacted_url=keeps targets />
                 <div class="actions"><Button variant=Variant::Primary>{t!(webhooks.save)}</Button></div>
             </Form>
         </Card>

@@ -10,37 +10,8 @@ use governance::policy::{Approval, Policy};
 use governance::{Roster, StateName, Timestamp};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use uuid::Uuid;
-
-/// The size limit of one organization's [`NeedsApprovalCache`]. Each member and request takes one byte.
-const MAX_CACHED_ANSWERS: usize = 8_000_000;
-
-/// Caches whether a request needs a member's approval, by member and request slot (the request's index in the cache).
-/// Valid for one roster only.
-#[derive(Clone, Debug, Default)]
-pub(super) struct NeedsApprovalCache(Arc<Mutex<(Roster, BTreeMap<MemberId, AnswersBySlot>)>>);
-
-/// One member's answers, indexed by request slot. `None` means not computed yet. Copied on write.
-type AnswersBySlot = Arc<Vec<Option<bool>>>;
-
-impl NeedsApprovalCache {
-    fn get(&self, member: MemberId, roster: &Roster) -> AnswersBySlot {
-        let (cached_roster, members) = &*self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        members.get(&member).filter(|_| cached_roster.is_copy_of(roster)).cloned().unwrap_or_default()
-    }
-
-    fn put(&self, member: MemberId, roster: &Roster, answers: AnswersBySlot) {
-        let (cached_roster, members) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if !cached_roster.is_copy_of(roster) {
-            (*cached_roster, *members) = (roster.clone(), BTreeMap::new());
-        }
-        while members.len() * answers.len() > MAX_CACHED_ANSWERS {
-            members.pop_first();
-        }
-        members.insert(member, answers);
-    }
-}
 
 impl OpenRequests {
     /// Returns the ids of the requests that need a member's approval. The badge, the inbox and the page title count

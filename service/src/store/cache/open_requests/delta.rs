@@ -1,13 +1,16 @@
 //! Loads the changes to open requests and applies them to the cache.
 
-use super::{CachedRequest, NeedsApprovalCache, NewestEvent, OpenRequests, PoliciesByVersion, PolicyVersionKey};
-use crate::store::entities::{events, organizations, pending_policies, policy_versions, requests, reviews};
+use super::{AnswerCache, CachedRequest, NewestEvent, OpenRequests, PoliciesByVersion, PolicyVersionKey};
+use crate::store::entities::{
+    events, organizations, pending_policies, policy_versions, request_reminders, requests, reviews,
+};
 use crate::store::search::likely;
 use crate::store::{MAX_ROWS_PER_STATEMENT, Tx, actions, facts, json};
 use crate::{Error, OrInternal};
 use governance::gate::access_scope;
 use governance::grants::AccessScope;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
+use governance::policy::reminders::Stage;
 use governance::policy::{Approval, Policy};
 use governance::{Action, StateName, Target, Timestamp};
 use sea_orm::{ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect};
@@ -84,14 +87,19 @@ impl OpenRequestsDelta {
 
     pub(super) fn apply_to(mut self, cache: &mut OpenRequests) {
         match self.changed {
-            Some(changed) => cache.requests.retain(|request| !changed.contains(&RequestId(request.id))),
+            Some(changed) => {
+                cache.requests.retain(|request| !changed.contains(&RequestId(request.id)));
+                changed.iter().for_each(|id| _ = cache.numbers.remove(&id.0));
+            }
             None => {
                 cache.requests.clear();
+                cache.numbers.clear();
                 cache.policies.clear();
             }
         }
         self.requests.sort_unstable_by_key(|request| request.number);
         for request in self.requests {
+            cache.numbers.insert(request.id, request.number);
             let index = cache.requests.partition_point(|other| other.number < request.number);
             cache.requests.insert(index, CachedRequest { slot: cache.slot_count, ..request });
             cache.slot_count += 1;
@@ -99,7 +107,8 @@ impl OpenRequestsDelta {
         // Renumber the slots once more than half are unused.
         if cache.slot_count > 2 * cache.requests.len() {
             cache.requests.iter_mut().enumerate().for_each(|(slot, request)| request.slot = slot);
-            (cache.slot_count, cache.needs_approval) = (cache.requests.len(), NeedsApprovalCache::default());
+            cache.slot_count = cache.requests.len();
+            (cache.needs_approval, cache.readable) = (AnswerCache::default(), AnswerCache::default());
         }
         cache.policies.extend(self.policies);
         if cache.policies.len() > cache.requests.len() {
@@ -138,7 +147,7 @@ async fn open_request_ids(tx: &Tx, organization: OrganizationId) -> Result<Vec<U
     Ok(ids.into_tuple().all(&**tx).await?)
 }
 
-/// A request, left-joined with one of its pending policies and one of its reviews.
+/// A request, left-joined with one of its pending policies, one of its reviews and one of its sent reminders.
 #[derive(FromQueryResult)]
 struct JoinedRow {
     id: Uuid,
@@ -161,15 +170,20 @@ struct JoinedRow {
     version: Option<i32>,
     member_id: Option<Uuid>,
     on_behalf_of: Option<Uuid>,
+    reminded_policy_id: Option<Uuid>,
+    reminded_version: Option<i32>,
+    stage: Option<String>,
 }
 
 /// Loads the open requests among `ids` with a single query.
 async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Result<Vec<CachedRequest>, Error> {
     use pending_policies::Column as P;
+    use request_reminders::Column as M;
     use requests::Column as C;
     use reviews::Column as R;
     let awaited = requests::Entity::belongs_to(pending_policies::Entity).from(C::Id).to(P::RequestId);
     let reviewed = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(R::RequestId);
+    let reminded = requests::Entity::belongs_to(request_reminders::Entity).from(C::Id).to(M::RequestId);
     let mut rows = requests::Entity::find()
         .select_only()
         .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
@@ -177,8 +191,12 @@ async fn load_open_requests(tx: &Tx, organization: OrganizationId, ids: &[Uuid])
         .columns([C::ActionDefinition, C::ProjectId, C::EnvironmentId, C::ClusterId, C::PlaceClusterId, C::Touches])
         .columns([P::PolicyId, P::Version])
         .columns([R::MemberId, R::OnBehalfOf])
+        .column_as(M::PolicyId, "reminded_policy_id")
+        .column_as(M::Version, "reminded_version")
+        .column(M::Stage)
         .join(JoinType::LeftJoin, awaited.into())
         .join(JoinType::LeftJoin, reviewed.into())
+        .join(JoinType::LeftJoin, reminded.into())
         // Make the database look up the ids instead of scanning all open requests.
         .filter(C::Id.is_in(ids.iter().copied()))
         .filter(likely(is_open_in(organization)))
@@ -197,6 +215,9 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
     };
     let awaits: BTreeSet<PolicyVersionKey> = rows.iter().filter_map(policy_key).collect();
     let reviews: BTreeSet<Approval> = rows.iter().filter_map(review).collect();
+    let escalations = rows.iter().filter(|row| row.stage.as_deref() == Some(Stage::Escalation.key()));
+    let escalated: BTreeSet<PolicyVersionKey> =
+        escalations.filter_map(|row| row.reminded_policy_id.map(TemplateId).zip(row.reminded_version)).collect();
     let row = &rows[0];
     Ok(CachedRequest {
         id: row.id,
@@ -212,6 +233,7 @@ fn from_rows(rows: &[JoinedRow]) -> Result<CachedRequest, Error> {
         scope: access_scope_of(row)?,
         deadline: row.deadline,
         pending_policies: awaits.into_iter().collect(),
+        escalated: escalated.into_iter().collect(),
         reviews: reviews.into_iter().collect(),
         slot: 0,
     })

@@ -8,8 +8,10 @@
 //! After a failover to a lagging standby, PostgreSQL can lose the last events and reuse their sequences. A reader that
 //! can't find the cache's newest event reloads everything.
 
+mod answers;
 mod approvable;
 mod delta;
+mod readable;
 
 pub use approvable::{ApprovablePolicies, DelegatedPolicies};
 
@@ -19,7 +21,7 @@ use crate::store::Tx;
 use crate::store::entities::organizations;
 use crate::store::facts::snapshot;
 use crate::store::search::{Order, RequestCursor, RequestPageSpec};
-use approvable::NeedsApprovalCache;
+use answers::AnswerCache;
 use delta::OpenRequestsDelta;
 use governance::grants::AccessScope;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
@@ -60,9 +62,11 @@ pub(crate) struct CachedRequest {
     deadline: Option<Timestamp>,
     /// The policies that a pending request must satisfy, sorted.
     pub pending_policies: Vec<PolicyVersionKey>,
+    /// The policies that were escalated.
+    escalated: Vec<PolicyVersionKey>,
     /// The reviews, sorted. A pending request has only approvals.
     reviews: Vec<Approval>,
-    /// The request's index in [`NeedsApprovalCache`]. A changed request gets a new slot.
+    /// The request's index in each [`AnswerCache`]. A changed request gets a new slot.
     slot: usize,
 }
 
@@ -96,7 +100,10 @@ pub(crate) struct OpenRequests {
     requests: Vec<CachedRequest>,
     /// The number of slots assigned so far.
     slot_count: usize,
-    needs_approval: NeedsApprovalCache,
+    /// The number of each request, by its id.
+    numbers: BTreeMap<Uuid, i64>,
+    needs_approval: AnswerCache,
+    readable: AnswerCache,
     /// The pending policies of all requests, plus some that are no longer referenced.
     policies: PoliciesByVersion,
 }

@@ -1,0 +1,130 @@
+//! Limits a webhook to projects and clusters, and keeps private requests out of other teams' channels.
+
+use super::Format;
+use governance::event::{Alert, EventKind};
+use governance::fields::FieldErrors;
+use governance::grants::Resource;
+use governance::ids::{ClusterId, ProjectId};
+use governance::{Directory, Request, Roster, Target};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+const MAX_NAMES: usize = 200;
+
+/// The projects and clusters whose events a webhook gets. Empty for all. Deleted ones stay, so that it never comes to
+/// mean that.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TargetFilter(BTreeSet<Resource>);
+
+/// The projects and clusters that an event is about.
+#[derive(Clone, Debug, Default)]
+pub struct EventTargets {
+    all: BTreeSet<Resource>,
+    /// Those that make the event's request private.
+    private: BTreeSet<Resource>,
+}
+
+impl EventTargets {
+    pub fn new(targets: impl IntoIterator<Item = Target>) -> Self {
+        let resources = |target: Target| [target.project.map(Resource::from), target.cluster.map(Resource::from)];
+        Self { all: targets.into_iter().flat_map(resources).flatten().collect(), private: BTreeSet::new() }
+    }
+
+    pub fn for_request(request: &Request, roster: &Roster) -> Self {
+        let host = Target { cluster: request.cluster, ..Target::ORGANIZATION };
+        let private = roster.private_resources(&request.access_scope()).collect();
+        Self { private, ..Self::new(request.touches.iter().copied().chain([request.target, host])) }
+    }
+}
+
+impl TargetFilter {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Whether [`Self::accepts`] can refuse an event. If not, the event's request needn't be loaded.
+    pub fn can_refuse(&self, format: Format, roster: &Roster) -> bool {
+        !self.is_empty() || (format.is_chat() && roster.has_private_resources())
+    }
+
+    /// A private request goes only to a webhook that names all of its private resources, or that copies the whole log.
+    /// Alerts ignore that, and only the alert of a bypass belongs to a target.
+    pub fn accepts(&self, format: Format, kind: EventKind, targets: &EventTargets) -> bool {
+        let matches = self.is_empty() || !self.0.is_disjoint(&targets.all);
+        let copies_log = self.is_empty() && !format.is_chat();
+        match Alert::for_kind(kind) {
+            Some(_) => matches || kind != EventKind::BreakGlassBypassed,
+            None => matches && (copies_log || targets.private.is_subset(&self.0)),
+        }
+    }
+
+    /// Replaces the projects and the clusters, if they're given. A deleted one can stay by its id.
+    pub fn with_names(
+        &self,
+        projects: Option<&[String]>,
+        clusters: Option<&[String]>,
+        directory: &Directory,
+    ) -> Result<Self, FieldErrors> {
+        let (stored, mut errors, mut all) = (self.names(directory), FieldErrors::default(), BTreeSet::new());
+        let mut add = |field: &str, names: &[String], find: &dyn Fn(&str) -> Result<Resource, String>| {
+            if names.len() > MAX_NAMES {
+                return errors.add(field, t!(webhooks.too_many_targets, most = MAX_NAMES));
+            }
+            for name in names {
+                match find(name.trim()) {
+                    Ok(resource) => _ = all.insert(resource),
+                    Err(message) => errors.add(field, message),
+                }
+            }
+        };
+        let kept = |resource: Option<Resource>| resource.filter(|resource| self.0.contains(resource));
+        add("projects", projects.unwrap_or(&stored.projects), &|name| {
+            let found = directory.find_project(name).map(|project| project.id.into());
+            let found = found.or_else(|| kept(name.parse::<ProjectId>().ok().map(Resource::from)));
+            found.ok_or_else(|| directory.project_lookup_error(name))
+        });
+        add("clusters", clusters.unwrap_or(&stored.clusters), &|name| {
+            let found = directory.find_cluster(name).map(|cluster| cluster.id.into());
+            let found = found.or_else(|| kept(name.parse::<ClusterId>().ok().map(Resource::from)));
+            found.ok_or_else(|| directory.cluster_lookup_error(name))
+        });
+        errors.or(Self(all))
+    }
+
+    pub fn names(&self, directory: &Directory) -> TargetNames {
+        let mut names = TargetNames::default();
+        for resource in &self.0 {
+            let id = resource.id();
+            let (list, slug) = match resource {
+                Resource::Project { .. } => {
+                    (&mut names.projects, directory.project(ProjectId(id)).map(|one| &one.slug))
+                }
+                _ => (&mut names.clusters, directory.cluster(ClusterId(id)).map(|one| &one.slug)),
+            };
+            list.push(slug.map_or_else(|| id.to_string(), String::clone));
+        }
+        names.projects.sort();
+        names.clusters.sort();
+        names
+    }
+}
+
+/// The projects and clusters that a webhook is limited to. Without any, it isn't limited.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[non_exhaustive]
+pub struct TargetNames {
+    /// The projects' slugs. A deleted one has its id.
+    pub projects: Vec<String>,
+    /// The clusters' slugs. A deleted one has its id.
+    pub clusters: Vec<String>,
+}
+
+impl TargetNames {
+    /// Returns a phrase such as "project api, cluster eu-1".
+    pub fn describe(&self) -> String {
+        let projects = self.projects.iter().map(|name| t!(webhooks.project, name));
+        let all = Vec::from_iter(projects.chain(self.clusters.iter().map(|name| t!(webhooks.cluster, name))));
+        if all.is_empty() { t!(webhooks.all_targets).to_owned() } else { all.join(", ") }
+    }
+}

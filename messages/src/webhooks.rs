@@ -1,6 +1,8 @@
 //! The REST API's request and response types for webhooks and their deliveries.
 
-use crate::outgoing::{AllowedNetwork, CdEventsVersion, Chat, Endpoint, EventFilter, Format, WebhookSettings};
+use crate::outgoing::{
+    AllowedNetwork, CdEventsVersion, Chat, Endpoint, EventFilter, Format, TargetNames, WebhookSettings,
+};
 use governance::Timestamp;
 use governance::event::EventKind;
 use governance::fields::{FieldErrors, check_hours, required_line};
@@ -113,10 +115,12 @@ impl WebhookBody {
 const MAX_NAME_CHARS: usize = 100;
 
 /// A webhook. Its secret is only returned when it's created.
+// Flattening `WebhookView` would give the schema another name and shape, and so change the types of generated clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = WebhookView))]
 #[serde(rename_all = "camelCase")]
-pub struct WebhookView {
+#[non_exhaustive]
+pub struct NewWebhookView {
     pub id: WebhookId,
     pub name: String,
     pub format: Format,
@@ -145,6 +149,77 @@ pub struct WebhookView {
     /// The number of deliveries that are waiting to be sent.
     pub waiting: u64,
     /// The number of deliveries that were given up.
+    pub dead: u64,
+    /// The slugs of the projects that the webhook is limited to. A deleted one has its id.
+    pub projects: Vec<String>,
+    /// The same for clusters. With both lists empty, the webhook isn't limited.
+    pub clusters: Vec<String>,
+}
+
+impl NewWebhookView {
+    pub fn new(view: WebhookView, TargetNames { projects, clusters }: TargetNames) -> Self {
+        let WebhookView {
+            id,
+            name,
+            format,
+            url,
+            events,
+            cdevents,
+            chat,
+            enabled,
+            disabled_because,
+            created_at,
+            previous_secret_until,
+            last_delivery,
+            waiting,
+            dead,
+        } = view;
+        Self {
+            id,
+            name,
+            format,
+            url,
+            events,
+            cdevents,
+            chat,
+            enabled,
+            disabled_because,
+            created_at,
+            previous_secret_until,
+            last_delivery,
+            waiting,
+            dead,
+            projects,
+            clusters,
+        }
+    }
+}
+
+/// A [`NewWebhookView`] without projects and clusters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct WebhookView {
+    pub id: WebhookId,
+    pub name: String,
+    pub format: Format,
+    pub url: String,
+    pub events: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cdevents: Option<CdEventsVersion>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chat: Option<Chat>,
+    pub enabled: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disabled_because: Option<String>,
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
+    pub created_at: Timestamp,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
+    pub previous_secret_until: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_delivery: Option<LastDelivery>,
+    pub waiting: u64,
     pub dead: u64,
 }
 

@@ -29,7 +29,7 @@ async fn the_demo_has_people_policies_and_requests_in_every_state() {
         let signed_in = login::login(system, &offered.email, &offered.password.clone().into(), address).await.unwrap();
         let caller = login::caller(system, signed_in.login, None).await.unwrap();
         waiting.push((offered.role.clone(), requests::counts(system, &caller).await.unwrap().waiting_for_me));
-        let private = RequestListFilter { project: Some("data-pipeline".into()), ..RequestListFilter::default() };
+        let private = RequestListFilter { text: Some("batched inserts".into()), ..RequestListFilter::default() };
         sees_private
             .push(!requests::list(system, &caller, &private, &PageRequest::first()).await.unwrap().items.is_empty());
         owner.get_or_insert(caller);

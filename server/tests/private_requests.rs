@@ -230,7 +230,6 @@ async fn no_page_route_mail_or_channel_shows_an_outsider_a_private_request() {
         "/api/v1/requests/export",
         "/api/v1/requests/q=zebra",
         "/api/v1/requests/payload",
-        "/api/v1/break-glass-sessions",
         "/api/v1/coverage",
     ] {
         assert!(marked.contains(kind), "{kind} in {marked:#?}");

@@ -109,14 +109,11 @@ impl TargetFilter {
     }
 }
 
-/// The projects and clusters that a webhook is limited to. Without any, it isn't limited.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+/// The slugs of the projects and clusters that a webhook is limited to. A deleted one has its id.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TargetNames {
-    /// The projects' slugs. A deleted one has its id.
     pub projects: Vec<String>,
-    /// The clusters' slugs. A deleted one has its id.
     pub clusters: Vec<String>,
 }
 

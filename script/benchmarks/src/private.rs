@@ -70,7 +70,9 @@ async fn grow(demo: &Demo, database: &Path) -> Result<Vec<String>> {
         let slug = format!("app-{number}");
         projects.push(id_of(&client.post("/api/v1/projects", admin, &json!({ "slug": slug, "name": slug })).await?)?);
         client.post("/api/v1/environments", admin, &json!({ "project": slug, "name": "production" })).await?;
-        client.post("/api/v1/policy-bindings", admin, &json!({ "policy": policies[number % 2], "project": slug })).await?;
+        client
+            .post("/api/v1/policy-bindings", admin, &json!({ "policy": policies[number % 2], "project": slug }))
+            .await?;
     }
     for number in 0..REQUESTS {
         let target = json!({ "project": format!("app-{}", number % PROJECTS), "environment": "production" });

@@ -5,9 +5,9 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use governance::ids::{DeliveryId, WebhookId};
 use governance::wire::Page;
-use messages::outgoing::TargetNames;
 use messages::webhooks::{
-    DeliveryDetail, DeliveryState, DeliveryView, NewWebhookBody, Retried, RotateBody, SecretRotated, WebhookView,
+    DeliveryDetail, DeliveryState, DeliveryView, NewWebhookBody, NewWebhookView, Retried, RotateBody, SecretRotated,
+    WebhookView,
 };
 use serde::{Deserialize, Serialize};
 use service::{Caller, System, webhooks};
@@ -32,42 +32,37 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(retry))
 }
 
-/// A webhook, with the projects and clusters that it's limited to.
-#[derive(Debug, Serialize, ToSchema)]
-struct Webhook {
-    #[serde(flatten)]
-    view: WebhookView,
-    #[serde(flatten)]
-    targets: TargetNames,
-}
-
 /// A new webhook with its secret, shown once.
 #[derive(Debug, Serialize, ToSchema)]
 struct WebhookCreated {
-    webhook: Webhook,
+    webhook: NewWebhookView,
     /// The signing secret as `whsec_` plus base64, the format of Standard Webhooks libraries. Absent for a Slack
     /// webhook, whose URL is the secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
 }
 
-async fn with_targets(system: &System, caller: &Caller, view: WebhookView) -> Result<Webhook, Problem> {
-    Ok(Webhook { targets: webhooks::targets(system, caller).await?.remove(&view.id).unwrap_or_default(), view })
+async fn with_targets(system: &System, caller: &Caller, view: WebhookView) -> Result<NewWebhookView, Problem> {
+    let targets = webhooks::targets(system, caller).await?.remove(&view.id).unwrap_or_default();
+    Ok(NewWebhookView::new(view, targets))
 }
 
 /// List webhooks
 ///
 /// Sorted by name. Needs `organization.manage`.
 #[utoipa::path(get, path = "/webhooks", tag = "Webhooks", params(Paging),
-    responses((status = 200, description = "One page of webhooks", body = Page<Webhook>)))]
+    responses((status = 200, description = "One page of webhooks", body = Page<NewWebhookView>)))]
 async fn list(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
-) -> Result<Json<Page<Webhook>>, Problem> {
+) -> Result<Json<Page<NewWebhookView>>, Problem> {
     let (all, mut targets) = (webhooks::list(&system, &caller).await?, webhooks::targets(&system, &caller).await?);
-    let all = all.into_iter().map(|view| Webhook { targets: targets.remove(&view.id).unwrap_or_default(), view });
-    paging.paginate(all.collect(), |webhook| webhook.view.id.0)
+    let all = all.into_iter().map(|view| {
+        let targets = targets.remove(&view.id).unwrap_or_default();
+        NewWebhookView::new(view, targets)
+    });
+    paging.paginate(all.collect(), |webhook| webhook.id.0)
 }
 
 /// Create a webhook
@@ -93,19 +88,19 @@ async fn create(
     let key = key.for_body("webhooks", &body)?;
     let new_webhook = webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await?;
     let webhook = with_targets(&system, &caller, new_webhook.webhook).await?;
-    Ok(created(&format!("/webhooks/{}", webhook.view.id), WebhookCreated { webhook, secret: new_webhook.secret }))
+    Ok(created(&format!("/webhooks/{}", webhook.id), WebhookCreated { webhook, secret: new_webhook.secret }))
 }
 
 /// Show a webhook
 ///
 /// Needs `organization.manage`.
 #[utoipa::path(get, path = "/webhooks/{id}", tag = "Webhooks",
-    responses((status = 200, description = "The webhook", body = Webhook)))]
+    responses((status = 200, description = "The webhook", body = NewWebhookView)))]
 async fn show(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<WebhookId>,
-) -> Result<Json<Webhook>, Problem> {
+) -> Result<Json<NewWebhookView>, Problem> {
     Ok(Json(with_targets(&system, &caller, webhooks::show(&system, &caller, id).await?).await?))
 }
 
@@ -114,13 +109,13 @@ async fn show(
 /// You can't change the format. If you disable the webhook, waiting deliveries are cancelled. Needs
 /// `organization.manage`.
 #[utoipa::path(put, path = "/webhooks/{id}", tag = "Webhooks",
-    responses((status = 200, description = "The changed webhook", body = Webhook)))]
+    responses((status = 200, description = "The changed webhook", body = NewWebhookView)))]
 async fn change(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     Id(id): Id<WebhookId>,
     Json(body): Json<NewWebhookBody>,
-) -> Result<Json<Webhook>, Problem> {
+) -> Result<Json<NewWebhookView>, Problem> {
     let changed = webhooks::change_with_targets(&system, &caller, id, &body).await?;
     Ok(Json(with_targets(&system, &caller, changed).await?))
 }

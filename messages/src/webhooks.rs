@@ -156,8 +156,8 @@ pub struct NewWebhookView {
     pub clusters: Vec<String>,
 }
 
-impl NewWebhookView {
-    pub fn new(view: WebhookView, TargetNames { projects, clusters }: TargetNames) -> Self {
+impl From<(WebhookView, TargetNames)> for NewWebhookView {
+    fn from((view, TargetNames { projects, clusters }): (WebhookView, TargetNames)) -> Self {
         let WebhookView {
             id,
             name,

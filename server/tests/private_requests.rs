@@ -1,6 +1,6 @@
 //! Crawls every page and every GET route as an outsider of a private project, and looks for its requests.
 //!
-//! A route without parameters is crawled as it is. One with a parameter needs a case in [`Scene::values_for`].
+//! Each route must answer the owner, or stand in [`WITHOUT_REQUESTS`]. So a new one with parameters needs a case.
 
 use crate::rest::api::{Api, TestAuth, api_with, id};
 use crate::rest::openapi::operations;
@@ -18,6 +18,14 @@ const MARKER: &str = "zebra-4711";
 /// Every permission that doesn't make its holder a reader.
 const OUTSIDERS_PERMISSIONS: [&str; 4] =
     ["members.manage", "tokens.manage", "break_glass.initiate", "break_glass.revoke"];
+
+/// The routes with parameters that have no part in requests, or need a permission that reads them all.
+const WITHOUT_REQUESTS: &str = "/api/v1/executors/{id} /api/v1/executors/{id}/executions /api/v1/webhooks/{id} \
+    /api/v1/webhooks/{id}/deliveries /api/v1/webhook-deliveries/{id} /api/v1/org-roles/{id} /api/v1/policy-bindings/{id} \
+    /api/v1/schedules/{id} /api/v1/schedules/{id}/versions /api/v1/service-accounts/{id} /api/v1/invitations/{secret}/acceptance \
+    /settings/webhooks/{id} /settings/webhooks/{id}/deliveries/{delivery} /settings/org-roles/{id} /settings/service-accounts/{id} \
+    /schedules/{id} /schedules/{id}/edit /docs/{name} /invitations/{secret} /setup/{secret} /login/reset-password/{secret} \
+    /login/link/{secret} /account/email/{secret} /account/slack/{secret}";
 
 /// The project `api` is private to SRE, and El has left that team.
 struct Scene {
@@ -116,25 +124,12 @@ impl Scene {
                 ];
                 places.map(|(kind, id)| format!("{kind}/{id}")).into()
             }
-            // These need a permission that reads every request.
-            "/executors/" | "/webhooks/" | "/webhook-deliveries/" => one(&Uuid::nil()),
-            // These have no part in requests.
-            "/org-roles/"
-            | "/policy-bindings/"
-            | "/schedules/"
-            | "/service-accounts/"
-            | "/docs/"
-            | "/invitations/"
-            | "/setup/"
-            | "/login/reset-password/"
-            | "/login/link/"
-            | "/account/email/"
-            | "/account/slack/" => one(&Uuid::nil()),
             _ => panic!("{prefix} has no case. If it can show a private request, add values that lead there"),
         }
     }
 
-    fn urls(&self) -> BTreeSet<String> {
+    /// Returns the URLs to fetch for each route.
+    fn routes(&self) -> BTreeMap<String, Vec<String>> {
         let options = self.api.state.options.clone();
         let pages = leptos_axum::generate_route_list(move || app::shell::shell(options.clone(), None));
         let pages = pages.iter().map(|route| route.path().replace("{kind}/{id}", "{place}"));
@@ -142,20 +137,20 @@ impl Scene {
             .into_iter()
             .filter(|(method, ..)| method == "GET")
             .map(|(_, path, _)| format!("/api/v1{path}"));
-        let mut urls = BTreeSet::new();
-        for route in pages.chain(rest).chain(["/approvals/{id}/payload".to_owned()]) {
-            let Some((prefix, rest)) = route.split_once('{') else {
-                urls.insert(route);
-                continue;
+        let all = pages.chain(rest).chain(["/approvals/{id}/payload".to_owned()]);
+        let with_urls = |route: String| {
+            let urls = match route.split_once('{') {
+                Some((prefix, rest)) => {
+                    let rest = rest.split_once('}').unwrap().1.replace("{version}", "1");
+                    self.values_for(prefix).into_iter().map(|value| format!("{prefix}{value}{rest}")).collect()
+                }
+                None => vec![route.clone()],
             };
-            let rest = rest
-                .split_once('}')
-                .unwrap()
-                .1
-                .replace("{version}", "1")
-                .replace("{delivery}", &Uuid::nil().to_string());
-            urls.extend(self.values_for(prefix).into_iter().map(|value| format!("{prefix}{value}{rest}")));
-        }
+            (route, urls)
+        };
+        let mut routes: BTreeMap<_, Vec<_>> =
+            all.filter(|route| !WITHOUT_REQUESTS.split(' ').any(|other| other == route)).map(with_urls).collect();
+        let mut add = |url: String| routes.get_mut(url.split('?').next().unwrap()).unwrap().push(url);
         for list in ["/approvals?view=pending&", "/api/v1/requests?", "/api/v1/requests/export?"] {
             let filters = [
                 "status=pending",
@@ -165,26 +160,27 @@ impl Scene {
                 "policy=Gate",
                 "requester=ana@example.com",
             ];
-            urls.extend(filters.map(|filter| format!("{list}{filter}")));
+            filters.iter().for_each(|filter| add(format!("{list}{filter}")));
         }
-        urls.extend(
-            [
-                "/approvals?view=pending",
-                "/approvals?view=decided",
-                "/approvals?view=others",
-                "/search?q=zebra",
-                "/api/v1/calendar?environment=api/production",
-            ]
-            .map(str::to_owned),
-        );
-        urls.extend((1..9).map(|number| format!("/search?q={number}")));
+        for url in [
+            "/approvals?view=decided",
+            "/approvals?view=others",
+            "/search?q=zebra",
+            "/api/v1/calendar?environment=api/production",
+        ] {
+            add(url.to_owned());
+        }
+        (1..9).for_each(|number| add(format!("/search?q={number}")));
         for id in &self.private_ids {
-            urls.extend(
-                ["/requests/new?from=", "/simulator?request=", "/approvals/bulk?request="]
-                    .map(|start| format!("{start}{id}")),
-            );
+            ["/requests/new?from=", "/simulator?request=", "/approvals/bulk?request="]
+                .iter()
+                .for_each(|start| add(format!("{start}{id}")));
         }
-        urls
+        routes
+    }
+
+    fn urls(&self) -> impl Iterator<Item = String> {
+        self.routes().into_values().flatten()
     }
 
     async fn fetch(&self, auth: &TestAuth, url: &str) -> (u16, String) {
@@ -201,6 +197,17 @@ async fn no_page_route_mail_or_channel_shows_an_outsider_a_private_request() {
     scene.add_private_requests().await;
     scene.open(&scene.owner.clone(), "production", None).await;
     scene.leave_team().await;
+    let mut unanswered = Vec::new();
+    'routes: for (route, urls) in scene.routes() {
+        for url in urls {
+            if scene.fetch(&scene.owner, &url).await.0 < 400 {
+                continue 'routes;
+            }
+        }
+        unanswered.push(route);
+    }
+    assert_eq!(unanswered, [""; 0], "these routes need a case");
+
     let (mut leaks, mut marked) = (Vec::new(), BTreeSet::new());
     for url in scene.urls() {
         let (status, text) = scene.fetch(&scene.outsider, &url).await;
@@ -250,7 +257,7 @@ async fn no_page_route_mail_or_channel_shows_an_outsider_a_private_request() {
 async fn private_requests_change_none_of_an_outsiders_answers() {
     let mut scene = Scene::new().await;
     scene.leave_team().await;
-    let urls = Vec::from_iter(scene.urls().into_iter().filter(|url| url.starts_with("/api/")));
+    let urls = Vec::from_iter(scene.urls().filter(|url| url.starts_with("/api/")));
     let answers = async |scene: &Scene| {
         let (system, el) = (&scene.api.world.system, &scene.api.cast.el);
         let counts = (

@@ -58,10 +58,12 @@ pub async fn simulate_with_options(
     };
     let (mut played, scenario, facts) = blocking(play).await??;
     if let Some(request) = played.opened.as_mut().ok().filter(|request| request.promotion_rules().next().is_some()) {
-        if ReadLimit::for_member(member, &facts.roster).is_some_and(|limit| limit.hides(&request.access_scope())) {
+        let limit = ReadLimit::for_member(member, &facts.roster);
+        if limit.as_ref().is_some_and(|limit| limit.hides(&request.access_scope())) {
             return Err(Error::field("target", t!(requests.runs_are_private)));
         }
-        request.history = artifacts::load_history(&system.store.read().await?, caller.organization, request).await?;
+        request.history =
+            artifacts::load_history(&system.store.read().await?, caller.organization, request, limit.as_ref()).await?;
     }
     // Finding the smallest set of approvers that completes the request can be slow.
     blocking_if_many_members(&facts.roster.clone(), move || SimulationView::from_dry_run(played, &scenario, &facts))

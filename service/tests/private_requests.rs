@@ -8,12 +8,13 @@ use governance::Refusal;
 use governance::ids::RequestId;
 use messages::webhooks::DeliveryState;
 use serde_json::{Value, json};
-use service::directory::{clusters, org_roles};
+use service::directory::{clusters, members, org_roles};
 use service::outbox::{Outbox, Webhooks};
 use service::page::PageRequest;
 use service::requests::{RequestListFilter, StatusFilter};
 use service::{
-    Caller, Error, System, break_glass, delegations, live, notifications, requests, resource_access, webhooks,
+    Caller, Error, System, break_glass, delegations, live, notifications, requests, resource_access, service_accounts,
+    simulations, tokens, webhooks,
 };
 
 pub fn private_to(teams: &[&str]) -> Value {
@@ -208,6 +209,76 @@ async fn lost_access_hides_notifications_and_stops_queued_mail() {
     assert!(mails.contains("bo@example.com") && !mails.contains("cy@example.com"), "{mails}");
 }
 
+#[tokio::test]
+async fn a_service_account_reads_only_where_it_has_a_grant() {
+    let (world, cast) = world_with(approvals(1)).await;
+    let system = &world.system;
+    let account = body(json!({ "name": "blog-ci", "scopes": ["requests.read"] }));
+    let account = service_accounts::create(system, &cast.di, account, None).await.unwrap();
+    let issued = service_accounts::issue(system, &cast.di, account.id.into(), body(json!({ "name": "a" })), None).await;
+    let pipeline = tokens::authenticate(system, &issued.unwrap().secret).await.unwrap();
+    let ids = [
+        deploy(system, &cast.ana, "production").await.unwrap().id,
+        deploy(system, &cast.ana, "staging").await.unwrap().id,
+    ];
+    for (grants, expected) in [(json!([]), false), (json!([{ "serviceAccount": "blog-ci", "level": "read" }]), true)] {
+        set(system, &cast.di, cast.api, json!({ "mode": "private", "grants": grants })).await;
+        for id in ids {
+            assert_eq!(can_read(system, &pipeline, id).await, expected);
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_outsider_is_warned_of_blocking_a_private_request_by_its_number() {
+    let (world, cast) = world_with(approvals(1)).await;
+    let system = &world.system;
+    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
+    let (request, admin) =
+        (deploy(system, &cast.ana, "production").await.unwrap(), join_with(&world, &cast, "members.manage").await);
+    let subject = format!("#{} (private)", request.number);
+    let blocked = members::impact_of_deactivation(system, &admin, cast.bo.member).await.unwrap().requests;
+    assert_eq!(Vec::from_iter(blocked.iter().map(|one| (&one.subject, one.reasons.len()))), [(&subject, 0)]);
+    approve(system, &cast.bo, request.id).await.unwrap();
+    let reopened = members::reopened_by_deactivation(system, &admin, cast.bo.member).await.unwrap();
+    assert_eq!(Vec::from_iter(reopened.iter().map(|one| (&one.subject, one.needs.len()))), [(&subject, 0)]);
+}
+
+#[tokio::test]
+async fn staging_first_names_no_private_artifact() {
+    let policy = json!({ "approvers": { "teams": ["platform"] }, "requireSuccessIn": { "environments": ["staging"] } });
+    let (world, cast) = world_with(policy).await;
+    let system = &world.system;
+    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
+    let release =
+        |environment| json!({ "action": "release.deploy", "target": { "project": "api", "environment": environment } });
+    let open = async |environment, artifact: &str| {
+        let options = body(json!({ "artifact": artifact }));
+        requests::open_with_options(system, &cast.ana, body(release(environment)), &Default::default(), &options, None)
+            .await
+            .unwrap()
+            .request
+    };
+    let staged = open("staging", "unannounced").await;
+    let claim =
+        requests::claim(system, &cast.ana, staged.id, body(json!({ "payloadDigest": staged.payload.digest })), None)
+            .await;
+    let result = body(json!({ "claimId": claim.unwrap().claim_id, "status": "succeeded" }));
+    requests::report(system, &cast.ana, staged.id, result).await.unwrap();
+    let id = open("production", "v2").await.id;
+    for (approver, is_insider) in [(&cast.bo, true), (&cast.cy, false)] {
+        assert_eq!(
+            format!("{:?}", requests::show(system, approver, id).await.unwrap()).contains("unannounced"),
+            is_insider
+        );
+    }
+    let mut scenario = release("production");
+    scenario["actor"] = "ana@example.com".into();
+    assert!(
+        field_error(simulations::simulate(system, &cast.el, body(scenario)).await, "target").contains("is private")
+    );
+}
+
 async fn add_webhook(
     world: &World,
     cast: &SampleOrganization,
@@ -216,7 +287,7 @@ async fn add_webhook(
 ) -> governance::ids::WebhookId {
     (fields["name"], fields["url"]) = (name.into(), "https://hooks.example.com/a".into());
     fields["events"] = json!(["request.opened", "break_glass.started", "break_glass.bypassed", "team.created"]);
-    webhooks::create_with_targets(&world.system, &cast.di, body(fields), None).await.unwrap().webhook.id
+    webhooks::create_with_targets(&world.system, &cast.di, body(fields), None).await.unwrap().0.webhook.id
 }
 
 #[tokio::test]
@@ -281,8 +352,7 @@ async fn a_webhook_stays_limited_through_an_older_clients_change_and_a_deletion(
     let change = async |mut fields: Value| {
         (fields["name"], fields["url"], fields["events"]) =
             ("Lab".into(), "https://hooks.example.com/b".into(), json!(["*"]));
-        webhooks::change_with_targets(system, &cast.di, id, &body(fields)).await?;
-        Ok::<_, Error>(webhooks::targets(system, &cast.di).await?[&id].describe())
+        Ok::<_, Error>(webhooks::change_with_targets(system, &cast.di, id, &body(fields)).await?.1.describe())
     };
     assert_eq!(change(json!({})).await.unwrap(), "cluster lab");
     clusters::delete(system, &cast.di, lab).await.unwrap();

@@ -39,7 +39,7 @@ pub async fn create_webhook(
     );
     let key = Idempotency::for_form(&once, "webhooks", &body)?;
     let created = match service::webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await {
-        Ok(created) => created,
+        Ok((created, _)) => created,
         Err(error) => {
             let id = form::previously_created_id(&system, &caller, key.as_ref(), error).await?;
             form::redirect_with_notice(&webhook_url(WebhookId(id)), "");
@@ -80,7 +80,7 @@ pub async fn update_webhook(
         append_names(projects, &more_projects),
         append_names(clusters, &more_clusters),
     );
-    let webhook = service::webhooks::change_with_targets(&system()?, &caller().await?, id, &body).await?;
+    let (webhook, _) = service::webhooks::change_with_targets(&system()?, &caller().await?, id, &body).await?;
     form::redirect_with_notice(&webhook_url(id), &t!(webhooks.saved, name = webhook.name));
     Ok(())
 }

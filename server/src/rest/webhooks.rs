@@ -7,10 +7,9 @@ use governance::ids::{DeliveryId, WebhookId};
 use governance::wire::Page;
 use messages::webhooks::{
     DeliveryDetail, DeliveryState, DeliveryView, NewWebhookBody, NewWebhookView, Retried, RotateBody, SecretRotated,
-    WebhookView,
 };
 use serde::{Deserialize, Serialize};
-use service::{Caller, System, webhooks};
+use service::{System, webhooks};
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -42,11 +41,6 @@ struct WebhookCreated {
     secret: Option<String>,
 }
 
-async fn with_targets(system: &System, caller: &Caller, view: WebhookView) -> Result<NewWebhookView, Problem> {
-    let targets = webhooks::targets(system, caller).await?.remove(&view.id).unwrap_or_default();
-    Ok(NewWebhookView::new(view, targets))
-}
-
 /// List webhooks
 ///
 /// Sorted by name. Needs `organization.manage`.
@@ -57,11 +51,7 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(paging): Query<Paging>,
 ) -> Result<Json<Page<NewWebhookView>>, Problem> {
-    let (all, mut targets) = (webhooks::list(&system, &caller).await?, webhooks::targets(&system, &caller).await?);
-    let all = all.into_iter().map(|view| {
-        let targets = targets.remove(&view.id).unwrap_or_default();
-        NewWebhookView::new(view, targets)
-    });
+    let all = webhooks::list_with_targets(&system, &caller).await?.into_iter().map(NewWebhookView::from);
     paging.paginate(all.collect(), |webhook| webhook.id.0)
 }
 
@@ -86,8 +76,8 @@ async fn create(
     Json(body): Json<NewWebhookBody>,
 ) -> Result<Response, Problem> {
     let key = key.for_body("webhooks", &body)?;
-    let new_webhook = webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await?;
-    let webhook = with_targets(&system, &caller, new_webhook.webhook).await?;
+    let (new_webhook, targets) = webhooks::create_with_targets(&system, &caller, body, key.as_ref()).await?;
+    let webhook = NewWebhookView::from((new_webhook.webhook, targets));
     Ok(created(&format!("/webhooks/{}", webhook.id), WebhookCreated { webhook, secret: new_webhook.secret }))
 }
 
@@ -101,7 +91,7 @@ async fn show(
     Authenticated(caller): Authenticated,
     Id(id): Id<WebhookId>,
 ) -> Result<Json<NewWebhookView>, Problem> {
-    Ok(Json(with_targets(&system, &caller, webhooks::show(&system, &caller, id).await?).await?))
+    Ok(Json(webhooks::show_with_targets(&system, &caller, id).await?.into()))
 }
 
 /// Change a webhook
@@ -116,8 +106,7 @@ async fn change(
     Id(id): Id<WebhookId>,
     Json(body): Json<NewWebhookBody>,
 ) -> Result<Json<NewWebhookView>, Problem> {
-    let changed = webhooks::change_with_targets(&system, &caller, id, &body).await?;
-    Ok(Json(with_targets(&system, &caller, changed).await?))
+    Ok(Json(webhooks::change_with_targets(&system, &caller, id, &body).await?.into()))
 }
 
 /// Delete a webhook

@@ -7,6 +7,9 @@ use crate::store::cluster_gates::changes::{self, ListedChange};
 use crate::store::cluster_gates::permits::{self, Permit, Stage};
 use crate::store::{Reader, Tx, requests};
 use admission::{Answer, Change, Tool};
+use governance::Action;
+use governance::gate::current_access_scope;
+use governance::request::ReadLimit;
 use governance::{Facts, Request, StateName, Timestamp};
 
 /// Returns the digest of the revisions, if the change is a sync.
@@ -41,15 +44,23 @@ pub(super) async fn find_twin(step: &Enforcement<'_>) -> Result<Option<Answer>, 
             continue;
         }
         let name = step.facts.roster.member_name(permit.member);
+        let limit = ReadLimit::for_member(step.blank.member, &step.facts.roster);
+        let deny = |message: &str, is_hidden| match is_hidden {
+            true => Answer::Deny { message: t!(cluster_gate.sync_is_private).to_owned() },
+            false => denials::with_link(step.system, permit.id, message),
+        };
         if permit.stage.is_draft() && is_automatic {
-            return Ok(Some(denials::with_link(step.system, permit.id, &t!(cluster_gate.sync_is_drafted, name))));
+            let targets = Vec::from_iter(step.asked.proposal.targets.iter().copied());
+            let scope = current_access_scope(Action::ClusterSync, &targets, &step.facts.directory);
+            let is_hidden = permit.member != step.blank.member && limit.is_some_and(|limit| limit.hides(&scope));
+            return Ok(Some(deny(&t!(cluster_gate.sync_is_drafted, name), is_hidden)));
         } else if permit.stage != Stage::Requested {
             continue;
         }
         let request = requests::read(step.tx, Reader::system(permit.organization), permit.id, step.now).await?;
         if matches!(request.state_at(step.now), StateName::Pending | StateName::Approved) {
             let message = t!(cluster_gate.sync_is_requested, name, number = request.number);
-            return Ok(Some(denials::with_link(step.system, permit.id, &message)));
+            return Ok(Some(deny(&message, limit.is_some_and(|limit| !limit.allows(&request)))));
         }
     }
     Ok(None)

@@ -23,5 +23,6 @@ pub async fn history(
     }
     let mut items = log::for_place(&tx, caller.organization, place, &facts, before, seek.limit() + 1).await?;
     let next = seek.truncate_to_page(&mut items, |event| event.sequence.to_string());
+    caller.reader().unlink(&tx, &mut items, system.now()).await?;
     Ok(Page { items, next })
 }

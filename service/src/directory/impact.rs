@@ -6,16 +6,18 @@
 
 use crate::store::cache::open_requests::with_open_requests_in_any_tx;
 use crate::store::search::{self, Order, RequestCriteria, RequestStateFilter};
-use crate::store::{Tx, break_glass, facts};
+use crate::store::{Reader, Tx, break_glass, facts};
 use crate::{Caller, Error, System};
-use governance::ids::MemberId;
+use governance::ids::{MemberId, RequestId};
 use governance::impact::{
-    ExpiringRequest, Impact, ReopenedRequest, add_restricted_policies, expiring_requests, impact, reduces_access,
-    reopened_requests,
+    ExpiringRequest, Impact, ReopenedRequest, RequestImpact, add_restricted_policies, expiring_requests, impact,
+    reduces_access, reopened_requests,
 };
 use governance::payload::Digest;
 use governance::people::{Member, OrgRole, Roster};
-use governance::{Facts, PolicySet, StateName};
+use governance::{Facts, PolicySet, Request, StateName, Timestamp};
+use std::collections::BTreeMap;
+use uuid::Uuid;
 
 const REQUEST_BATCH_SIZE: usize = 500;
 
@@ -50,8 +52,10 @@ pub(crate) async fn compute(
     let blocked = with_open_requests_in_any_tx(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
     let pending = RequestCriteria { states: RequestStateFilter::Pending, ..RequestCriteria::default() };
     for ids in blocked.chunks(REQUEST_BATCH_SIZE) {
-        let batch = search::find_by_ids(tx, caller.reader(), &pending, ids, Order::Oldest, now).await?;
-        found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests);
+        let (batch, mut private) = load_batch(tx, caller, &pending, ids, now).await?;
+        found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests.into_iter().map(|one| {
+            private.remove(&one.id).map_or(one.clone(), |subject| RequestImpact { subject, reasons: Vec::new(), ..one })
+        }));
     }
     Ok(found)
 }
@@ -74,8 +78,10 @@ pub(super) async fn load_reopened_requests(
         RequestCriteria { states: RequestStateFilter::Only(StateName::Approved), ..RequestCriteria::default() };
     let mut found = Vec::new();
     for ids in candidates.chunks(REQUEST_BATCH_SIZE) {
-        let batch = search::find_by_ids(tx, caller.reader(), &approved, ids, Order::Oldest, now).await?;
-        found.extend(reopened_requests(before, after, &batch));
+        let (batch, mut private) = load_batch(tx, caller, &approved, ids, now).await?;
+        found.extend(reopened_requests(before, after, &batch).into_iter().map(|one| {
+            private.remove(&one.id).map_or(one.clone(), |subject| ReopenedRequest { subject, needs: Vec::new(), ..one })
+        }));
     }
     Ok(found)
 }
@@ -97,11 +103,30 @@ pub(super) async fn load_expiring_requests(
         let bypassed = break_glass::bypassed_requests(tx, organization, session.id, true).await?;
         let bypassed: Vec<_> = bypassed.into_iter().map(|id| id.0).collect();
         for ids in bypassed.chunks(REQUEST_BATCH_SIZE) {
-            let batch = search::find_by_ids(tx, caller.reader(), &approved, ids, Order::Oldest, now).await?;
-            found.extend(expiring_requests(batch, now));
+            let (batch, mut private) = load_batch(tx, caller, &approved, ids, now).await?;
+            let expiring = expiring_requests(batch, now).into_iter();
+            found.extend(
+                expiring.map(|one| ExpiringRequest { subject: private.remove(&one.id).unwrap_or(one.subject), ..one }),
+            );
         }
     }
     Ok(found)
+}
+
+/// Loads requests, also those that the caller can't read, because a change harms them all the same. Each of those comes
+/// with a subject that has only its number.
+async fn load_batch(
+    tx: &Tx,
+    caller: &Caller,
+    criteria: &RequestCriteria,
+    ids: &[Uuid],
+    now: Timestamp,
+) -> Result<(Vec<Request>, BTreeMap<RequestId, String>), Error> {
+    let batch = search::find_by_ids(tx, Reader::system(caller.organization), criteria, ids, Order::Oldest, now).await?;
+    let limit = caller.reader().limit(tx).await?;
+    let private = batch.iter().filter(|request| limit.as_ref().is_some_and(|limit| !limit.allows(request)));
+    let private = private.map(|request| (request.id, t!(requests.private_subject, number = request.number))).collect();
+    Ok((batch, private))
 }
 
 /// Returns a copy of the roster with `change` applied to every member.

@@ -7,6 +7,7 @@ use crate::store::webhooks::{self, Webhook};
 use crate::store::{Attempted, Reader, Tx, events, facts, log, organizations, queue, requests};
 use crate::{Error, System};
 use chrono::TimeDelta;
+use governance::Facts;
 use governance::event::{Actor, EventKind, Happening};
 use governance::ids::{DeliveryId, OrganizationId, WebhookId};
 use governance::wire::accounts::OrganizationRef;
@@ -93,7 +94,8 @@ impl Outbox for Webhooks {
             return Ok(Vec::new());
         };
         let Some(delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
-        if !is_still_accepted(&tx, system, &delivery, &webhook).await? {
+        let facts = facts::load(&tx, delivery.organization).await?;
+        if !is_still_accepted(&tx, system, &delivery, &webhook, &facts.roster).await? {
             deliveries::cancel_leased(&tx, delivery.id).await?;
             tx.commit().await?;
             return Ok(Vec::new());
@@ -102,7 +104,7 @@ impl Outbox for Webhooks {
             // Pause the webhook for the length of the lease, so that no process sends the next delivery first.
             webhooks::pause(&tx, webhook.id, Some(until)).await?;
         }
-        let outgoing = prepare(&tx, system, delivery, webhook).await?;
+        let outgoing = prepare(&tx, system, delivery, webhook, &facts).await?;
         tx.commit().await?;
         Ok(vec![outgoing])
     }
@@ -184,25 +186,33 @@ async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelive
 }
 
 /// A request's target can have become private, or left the webhook's filter, since the delivery was queued.
-async fn is_still_accepted(tx: &Tx, system: &System, delivery: &Delivery, webhook: &Webhook) -> Result<bool, Error> {
-    if delivery.event.is_none() || (webhook.targets.is_empty() && !webhook.format.is_chat()) {
+async fn is_still_accepted(
+    tx: &Tx,
+    system: &System,
+    delivery: &Delivery,
+    webhook: &Webhook,
+    roster: &Roster,
+) -> Result<bool, Error> {
+    if delivery.event.is_none() || !webhook.targets.can_refuse(webhook.format, roster) {
         return Ok(true);
     }
-    let roster = facts::roster(tx, delivery.organization).await?;
-    if !webhook.targets.can_refuse(webhook.format, &roster) {
-        return Ok(true);
-    }
-    let event = load_event(tx, delivery, &roster).await?;
+    let event = load_event(tx, delivery, roster).await?;
     let Some((request, kind)) = event.request.zip(event.kind) else { return Ok(true) };
     let request = requests::read(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
-    Ok(webhook.targets.accepts(webhook.format, kind, &EventTargets::for_request(&request, &roster)))
+    Ok(webhook.targets.accepts(webhook.format, kind, &EventTargets::for_request(&request, roster)))
 }
 
-async fn prepare(tx: &Tx, system: &System, delivery: Delivery, webhook: Webhook) -> Result<OutgoingDelivery, Error> {
+async fn prepare(
+    tx: &Tx,
+    system: &System,
+    delivery: Delivery,
+    webhook: Webhook,
+    facts: &Facts,
+) -> Result<OutgoingDelivery, Error> {
     let body = match &delivery.body {
         Some(body) => body.clone(),
         None => {
-            let body = compose_body(tx, system, &delivery, &webhook).await?;
+            let body = compose_body(tx, system, &delivery, &webhook, facts).await?;
             deliveries::set_body(tx, delivery.id, &body).await?;
             body
         }
@@ -223,14 +233,22 @@ async fn prepare(tx: &Tx, system: &System, delivery: Delivery, webhook: Webhook)
     })
 }
 
-async fn compose_body(tx: &Tx, system: &System, delivery: &Delivery, webhook: &Webhook) -> Result<String, Error> {
+async fn compose_body(
+    tx: &Tx,
+    system: &System,
+    delivery: &Delivery,
+    webhook: &Webhook,
+    facts: &Facts,
+) -> Result<String, Error> {
     let organization = organizations::reference(tx, delivery.organization).await?;
     match webhook.format {
         Format::Standard => {
-            let event = load_event(tx, delivery, &facts::roster(tx, delivery.organization).await?).await?;
+            let event = load_event(tx, delivery, &facts.roster).await?;
             Ok(cloud_event(&event, &organization, system.base_url(), webhook.cdevents).to_string())
         }
-        Format::Slack | Format::Teams => compose_chat_message(tx, system, delivery, webhook, &organization).await,
+        Format::Slack | Format::Teams => {
+            compose_chat_message(tx, system, delivery, webhook, &organization, facts).await
+        }
     }
 }
 
@@ -240,8 +258,8 @@ async fn compose_chat_message(
     delivery: &Delivery,
     webhook: &Webhook,
     organization: &OrganizationRef,
+    facts: &Facts,
 ) -> Result<String, Error> {
-    let facts = facts::load(tx, delivery.organization).await?;
     let event = load_event(tx, delivery, &facts.roster).await?;
     let mut timing = TimingBrief::default();
     let request = match &event.request {
@@ -259,7 +277,7 @@ async fn compose_chat_message(
         }
         None => None,
     };
-    let session = load_session_brief(tx, delivery.organization, &event, &facts).await?;
+    let session = load_session_brief(tx, delivery.organization, &event, facts).await?;
     let (zone, url) = (facts.settings.timezone, system.base_url());
     let content =
         EventMessage::new(&event, request.as_ref(), session.as_ref(), organization, zone, url).with_timing(timing);

@@ -21,5 +21,6 @@ pub async fn history(
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut items = log::for_policy(&tx, caller.organization, &policy, before, seek.limit() + 1, &roster).await?;
     let next = seek.truncate_to_page(&mut items, |event| event.sequence.to_string());
+    caller.reader().unlink(&tx, &mut items, system.now()).await?;
     Ok(Page { items, next })
 }

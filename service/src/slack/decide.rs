@@ -93,7 +93,11 @@ async fn review(
             return refused(&t!(slack.reason_invalid, problem = errors.message_for("reason").unwrap_or_default()));
         }
     };
-    let (loaded, facts) = requests::load_with_facts(tx, caller.reader(), click.target.request, system.now()).await?;
+    let (loaded, facts) = match requests::load_with_facts(tx, caller.reader(), click.target.request, system.now()).await
+    {
+        Err(Error::Refused(Refusal::RequestNotFound)) => return refused(t!(slack.outdated)),
+        found => found?,
+    };
     let (request, number, now) = (&loaded.request, loaded.request.number, system.now());
     if request.digest != click.target.digest {
         return refused(t!(slack.outdated));

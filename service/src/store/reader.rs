@@ -11,6 +11,7 @@ use crate::{Caller, Error};
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::request::ReadLimit;
+use governance::wire::events::EventView;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use std::collections::HashMap;
 use uuid::Uuid;
@@ -69,6 +70,16 @@ impl Reader {
     ) -> Result<Vec<RequestId>, Error> {
         self.retain(tx, &mut ids, |id| Some(*id), now).await?;
         Ok(ids)
+    }
+
+    /// Removes the links to unreadable requests from events that everyone can see, such as freezes.
+    pub(crate) async fn unlink(self, tx: &Tx, events: &mut [EventView], now: Timestamp) -> Result<(), Error> {
+        let ids = events.iter().filter_map(|event| Some(event.request.as_ref()?.id)).collect();
+        let readable = self.readable(tx, ids, now).await?;
+        for event in events {
+            event.request.take_if(|request| !readable.contains(&request.id));
+        }
+        Ok(())
     }
 
     /// Answers from the cache for pending requests, and loads the others.

@@ -19,7 +19,7 @@ use governance::ids::{
     BreakGlassSessionId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TokenId,
 };
 use governance::payload::{Digest, Payload};
-use governance::request::{BypassRecord, Outcome, Request, Review, State, StateName};
+use governance::request::{BypassRecord, Outcome, ReadLimit, Request, Review, State, StateName};
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
 use sea_orm::sea_query::Expr;
@@ -113,9 +113,12 @@ pub(super) async fn from_row(
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
     let (related, hints) = related::load_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
-    let mut request =
-        build_requests(tx, reader, vec![row], related).await?.pop().ok_or(governance::Refusal::RequestNotFound)?;
-    request.history = artifacts::load_history(tx, organization, &request).await?;
+    let limit = reader.limit(tx).await?;
+    let mut request = build_requests(tx, limit.as_ref(), vec![row], related)
+        .await?
+        .pop()
+        .ok_or(governance::Refusal::RequestNotFound)?;
+    request.history = artifacts::load_history(tx, organization, &request, limit.as_ref()).await?;
     Ok(LoadedRequest { request, organization, hints, version, actors: OutcomeActors::default() })
 }
 
@@ -132,14 +135,14 @@ pub(super) async fn from_rows(
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
     let related = related::load_many(tx, &rows, now).await?;
-    build_requests(tx, reader, rows, related).await
+    build_requests(tx, reader.limit(tx).await?.as_ref(), rows, related).await
 }
 
-/// Builds requests from rows and their relations, and drops those that the reader can't read. Loads bypasses and
+/// Builds requests from rows and their relations, and drops those that the limit hides. Loads bypasses and
 /// reminders for the few requests that have them.
 async fn build_requests(
     tx: &Tx,
-    reader: Reader,
+    limit: Option<&ReadLimit>,
     rows: Vec<requests::Model>,
     mut related: BTreeMap<Uuid, RequestRelations>,
 ) -> Result<Vec<Request>, Error> {
@@ -154,7 +157,7 @@ async fn build_requests(
         Ok(Request { bypassed, reminded, ..parse_row(row, related)? })
     };
     let mut requests = rows.into_iter().map(request).collect::<Result<Vec<_>, Error>>()?;
-    if let Some(limit) = reader.limit(tx).await? {
+    if let Some(limit) = limit {
         requests.retain(|request| limit.allows(request));
     }
     Ok(requests)
@@ -345,7 +348,8 @@ pub async fn insert(
         has_execution: execution,
         ..RelatedRowHints::default()
     };
-    let history = artifacts::load_history(tx, organization, request).await?;
+    let limit = request.opener().member_id().and_then(|opener| ReadLimit::for_member(opener, &facts.roster));
+    let history = artifacts::load_history(tx, organization, request, limit.as_ref()).await?;
     Ok(LoadedRequest { request: Request { history, ..request.clone() }, organization, hints, version: 1, actors })
 }
 

@@ -7,12 +7,13 @@ use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::event::Happening;
 use governance::ids::WebhookId;
+use messages::outgoing::TargetNames;
 use messages::webhooks::{NewWebhookBody, WebhookBody, WebhookView};
 
 /// The short form of [`change_with_targets`], which keeps the webhook's projects and clusters.
 #[operation]
 pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
-    change_with_targets(system, caller, id, &body.clone().into()).await
+    Ok(change_with_targets(system, caller, id, &body.clone().into()).await?.0)
 }
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
@@ -23,7 +24,7 @@ pub async fn change_with_targets(
     caller: &Caller,
     id: WebhookId,
     body: &NewWebhookBody,
-) -> Result<WebhookView, Error> {
+) -> Result<(WebhookView, TargetNames), Error> {
     let tx = begin_authorized_write(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
     let subject = event_subject(&webhook);

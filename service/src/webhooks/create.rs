@@ -7,6 +7,7 @@ use crate::store::webhooks::Webhook;
 use crate::store::{events, idempotency, webhooks};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
+use messages::outgoing::TargetNames;
 use messages::webhooks::{NewWebhookBody, WebhookBody, WebhookCreated};
 
 /// The short form of [`create_with_targets`].
@@ -17,7 +18,7 @@ pub async fn create(
     body: WebhookBody,
     key: Option<&Idempotency>,
 ) -> Result<WebhookCreated, Error> {
-    create_with_targets(system, caller, body.into(), key).await
+    Ok(create_with_targets(system, caller, body.into(), key).await?.0)
 }
 
 /// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
@@ -31,7 +32,7 @@ pub async fn create_with_targets(
     caller: &Caller,
     body: NewWebhookBody,
     key: Option<&Idempotency>,
-) -> Result<WebhookCreated, Error> {
+) -> Result<(WebhookCreated, TargetNames), Error> {
     let body = &body;
     retry_on_conflict(key, || async {
         let tx = begin_authorized_write(system, caller).await?;
@@ -66,9 +67,9 @@ pub async fn create_with_targets(
         }
         idempotency::record_created(&tx, caller, key, webhook.id.0, system.now()).await?;
         let secret = webhook.format.is_signed().then(|| webhook.secrets.current.reveal().to_string());
-        let webhook = build_view(&tx, system, webhook).await?;
+        let (webhook, targets) = build_view(&tx, system, webhook).await?;
         tx.commit().await?;
-        Ok(WebhookCreated { webhook, secret })
+        Ok((WebhookCreated { webhook, secret }, targets))
     })
     .await
 }

@@ -20,7 +20,7 @@ pub use change::{change, change_with_targets};
 pub use create::{create, create_with_targets};
 pub use delete::delete;
 pub use deliveries::{deliveries, delivery, retry, retry_dead};
-pub use list::{list, show, targets};
+pub use list::{list, list_with_targets, show, show_with_targets};
 pub use secret::rotate;
 pub use test::test;
 
@@ -28,7 +28,7 @@ use crate::store::webhooks::Webhook;
 use crate::store::{Tx, facts, webhooks};
 use crate::{Caller, Error, System};
 use governance::{FieldErrors, Permission};
-use messages::outgoing::{TargetFilter, WebhookSettings};
+use messages::outgoing::{TargetFilter, TargetNames, WebhookSettings};
 use messages::webhooks::{NewWebhookBody, WebhookView};
 
 /// The maximum number of webhooks per organization. Every event is checked against each of them.
@@ -82,15 +82,21 @@ pub(crate) fn event_subject(webhook: &Webhook) -> String {
     t!(subjects.webhook, name = webhook.name)
 }
 
-async fn describe_targets(tx: &Tx, webhook: &Webhook) -> Result<String, Error> {
-    let directory = facts::directory(tx, webhook.organization).await?;
-    Ok(t!(webhooks.changed_targets, targets = webhook.targets.names(&directory).describe()))
+async fn target_names(tx: &Tx, webhook: &Webhook) -> Result<TargetNames, Error> {
+    if webhook.targets.is_empty() {
+        return Ok(TargetNames::default());
+    }
+    Ok(webhook.targets.names(&facts::directory(tx, webhook.organization).await?))
 }
 
-async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {
-    let organization = webhook.organization;
+async fn describe_targets(tx: &Tx, webhook: &Webhook) -> Result<String, Error> {
+    Ok(t!(webhooks.changed_targets, targets = target_names(tx, webhook).await?.describe()))
+}
+
+async fn build_view(tx: &Tx, system: &System, webhook: Webhook) -> Result<(WebhookView, TargetNames), Error> {
+    let (organization, targets) = (webhook.organization, target_names(tx, &webhook).await?);
     let mut views = views::webhook_views(tx, organization, vec![webhook], system.now()).await?;
-    views.pop().ok_or(Error::NotFound(t!(errors.webhook)))
+    Ok((views.pop().ok_or(Error::NotFound(t!(errors.webhook)))?, targets))
 }
 
 pub use crate::deprecated::webhooks::*;

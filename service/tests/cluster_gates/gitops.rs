@@ -170,3 +170,20 @@ async fn unprotected_rollback_gets_a_permit_for_its_hooks() {
     });
     gate.send(&hook).await.expect_allowed();
 }
+
+#[tokio::test]
+async fn private_target_hides_its_draft_and_the_request_for_a_commit() {
+    let gate = gate_for("shop").await;
+    let (system, cast) = (gate.system(), &gate.cast);
+    crate::resource_access::set(system, &cast.di, cast.api, crate::private_requests::private_to(&["platform"])).await;
+    gate.ask(&real("auto-retry")).await;
+    let by_hand =
+        edited("argocd-real-auto-retry", |request| request["userInfo"] = json!({ "username": "ana@example.com" }));
+    assert!(!gate.send(&by_hand).await.expect_denied("Its target is private").text.contains("http"));
+
+    let draft = gate.send(&edited("scale.try1-denied", |request| request["namespace"] = "shop".into())).await.link();
+    for (member, can_read, can_reveal) in [(&cast.ana, true, true), (&cast.bo, true, false), (&cast.el, false, false)] {
+        assert_eq!(service::cluster_gates::show_draft(system, member, draft).await.unwrap().is_some(), can_read);
+        assert_eq!(service::cluster_gates::can_reveal_draft_secrets(system, member, draft).await.unwrap(), can_reveal);
+    }
+}

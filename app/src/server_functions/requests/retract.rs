@@ -11,7 +11,13 @@ pub async fn retract_approval(request: RequestId) -> Result<(), AppError> {
     use crate::form;
     use crate::session::{caller, system};
 
-    let updated = service::requests::retract(&system()?, &caller().await?, request).await?;
-    form::redirect_with_notice(&super::request_url(request), &t!(decision.retracted, number = updated.number));
+    let (system, caller) = (system()?, caller().await?);
+    let updated = service::requests::retract(&system, &caller, request).await?;
+    // The review can have been all that let the viewer read a private request.
+    let page = match service::requests::show(&system, &caller, request).await {
+        Err(service::Error::Refused(_)) => "/approvals".to_owned(),
+        _ => super::request_url(request),
+    };
+    form::redirect_with_notice(&page, &t!(decision.retracted, number = updated.number));
     Ok(())
 }

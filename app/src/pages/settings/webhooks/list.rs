@@ -1,13 +1,11 @@
 //! `/settings/webhooks`: the list of webhooks.
 
 use governance::Permission;
-use governance::ids::WebhookId;
 use governance::names::sort_key;
 use leptos::prelude::*;
 use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
 use service::webhooks;
-use std::collections::BTreeMap;
 use words::view;
 
 use crate::components::settings::NotificationsFrame;
@@ -23,17 +21,16 @@ pub fn WebhooksPage() -> impl IntoView {
     page::load_in_frame(
         async {
             let viewer = require_permission(Permission::OrganizationManage).await?;
-            let mut webhooks = webhooks::list(&system()?, &viewer.caller).await?;
+            let mut webhooks = webhooks::list_with_targets(&system()?, &viewer.caller).await?;
             // Sort here rather than in the service, so that the REST API keeps its order.
-            webhooks.sort_by_cached_key(|webhook| sort_key(&webhook.name));
-            let targets = webhooks::targets(&system()?, &viewer.caller).await?;
-            Ok::<_, AppError>((viewer, webhooks, targets))
+            webhooks.sort_by_cached_key(|(webhook, _)| sort_key(&webhook.name));
+            Ok::<_, AppError>((viewer, webhooks))
         },
-        |(viewer, webhooks, targets)| render(viewer, webhooks, targets),
+        |(viewer, webhooks)| render(viewer, webhooks),
     )
 }
 
-fn render(viewer: Viewer, webhooks: Vec<WebhookView>, mut targets: BTreeMap<WebhookId, TargetNames>) -> impl IntoView {
+fn render(viewer: Viewer, webhooks: Vec<(WebhookView, TargetNames)>) -> impl IntoView {
     let moment = viewer.moment;
     let new = || {
         view! { <LinkButton href="/settings/webhooks/new" variant=Variant::Primary icon=Glyph::Plus>{t!(webhooks.new)}</LinkButton> }
@@ -54,10 +51,7 @@ fn render(viewer: Viewer, webhooks: Vec<WebhookView>, mut targets: BTreeMap<Webh
         let columns = [t!(webhooks.name), t!(webhooks.events), t!(webhooks.state), t!(webhooks.last_delivery)]
             .map(Column::text)
             .to_vec();
-        let row = |webhook: WebhookView| {
-            let targets = targets.remove(&webhook.id).unwrap_or_default();
-            view! { <WebhookRow webhook moment targets /> }
-        };
+        let row = |(webhook, targets)| view! { <WebhookRow webhook moment targets /> };
         let rows: Vec<_> = webhooks.into_iter().map(row).collect();
         view! { <Table caption=t!(webhooks.caption) columns>{rows}</Table> }.into_any()
     };

@@ -51,9 +51,8 @@ async fn load() -> Result<WebhookPageData, AppError> {
     let state = page::query("state").and_then(|text| text.parse().ok());
     let after = page::query("after");
     let seek = PageRequest { after: after.clone(), limit: Some(DELIVERIES_PER_PAGE) };
-    let webhook = webhooks::show(&system, &viewer.caller, id).await?;
+    let (webhook, targets) = webhooks::show_with_targets(&system, &viewer.caller, id).await?;
     let deliveries = webhooks::deliveries(&system, &viewer.caller, id, state, &seek).await?;
-    let targets = webhooks::targets(&system, &viewer.caller).await?.remove(&id).unwrap_or_default();
     let targets = TargetChoices::load(&system, &viewer.caller, targets).await?;
     Ok(WebhookPageData { viewer, webhook, targets, deliveries, state, after })
 }

@@ -3,6 +3,7 @@
 
 mod client;
 mod coverage;
+mod decisions;
 mod demo;
 mod grow;
 mod growth;
@@ -28,12 +29,15 @@ struct Options {
     /// The server program
     #[arg(long)]
     server: PathBuf,
-    /// The server program of an earlier release, to compare throughput, reads and coverage with
+    /// The server program of an earlier release, to compare throughput, reads, decisions and coverage with
     #[arg(long)]
     previous: Option<PathBuf>,
     /// The URL of a temporary PostgreSQL server, without a database name, to also run growth and waiting there
     #[arg(long)]
     postgres: Option<String>,
+    /// The program of the Open Policy Agent, for decisions
+    #[arg(long, default_value = "opa")]
+    opa: PathBuf,
     /// An empty folder for databases
     #[arg(long)]
     folder: PathBuf,
@@ -46,6 +50,7 @@ enum Group {
     Throughput,
     Waiting,
     Reads,
+    Decisions,
     Coverage,
     Private,
     Rules,
@@ -68,6 +73,7 @@ async fn main() -> Result<()> {
             Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
             Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,
+            Group::Decisions => decisions::measure(&demo, previous.as_deref(), &options.opa, folder).await?,
             Group::Coverage => coverage::measure(&demo, previous.as_deref(), folder).await?,
             Group::Private => private::measure(&demo, folder).await?,
             Group::Rules => rules::measure()?,

@@ -4,7 +4,7 @@ use anyhow::{Context, Result, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpStream};
 use std::num::ParseIntError;
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
@@ -24,22 +24,35 @@ impl Server {
     /// Starts a command that prints "… listening on http://ADDRESS", and writes its stderr to `log`. The environment is
     /// cleared, because it could change the server's settings.
     pub fn start(command: &mut Command, log: &Path) -> Result<Self> {
-        let program = command.get_program().to_string_lossy().into_owned();
-        command.env_clear().stdin(Stdio::null()).stdout(Stdio::piped()).stderr(File::create(log)?);
-        let mut process = command.spawn().with_context(|| format!("{program} can't be started"))?;
-        let mut output = BufReader::new(process.stdout.take().context("the output is missing")?);
+        let (mut process, mut output) = spawn(command, log)?;
         let mut startup_output = String::new();
         loop {
             let line = startup_output.len();
             if output.read_line(&mut startup_output)? == 0 {
                 process.wait()?;
-                bail!("{program} ended: {startup_output}{}", fs::read_to_string(log)?);
+                bail!("{:?} ended: {startup_output}{}", command.get_program(), fs::read_to_string(log)?);
             }
             if let Some((_, address)) = startup_output[line..].split_once("listening on http://") {
                 let address = address.trim().parse()?;
                 return Ok(Self { process, _output: output, address, startup_output });
             }
         }
+    }
+
+    /// Starts a command that prints nothing, and waits until it listens on `address`.
+    pub fn start_at(command: &mut Command, address: SocketAddr, log: &Path) -> Result<Self> {
+        let (process, output) = spawn(command, log)?;
+        let mut server = Self { process, _output: output, address, startup_output: String::new() };
+        while TcpStream::connect(address).is_err() {
+            ensure!(
+                server.process.try_wait()?.is_none(),
+                "{:?} ended: {}",
+                command.get_program(),
+                fs::read_to_string(log)?
+            );
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        Ok(server)
     }
 
     /// Shuts the server down gracefully, which leaves its database as a single file.
@@ -81,6 +94,13 @@ impl Server {
         };
         Ok([megabytes("RssAnon:")?, megabytes("RssFile:")?])
     }
+}
+
+fn spawn(command: &mut Command, log: &Path) -> Result<(Child, BufReader<ChildStdout>)> {
+    command.env_clear().stdin(Stdio::null()).stdout(Stdio::piped()).stderr(File::create(log)?);
+    let mut process = command.spawn().with_context(|| format!("{:?} can't be started", command.get_program()))?;
+    let output = BufReader::new(process.stdout.take().context("the output is missing")?);
+    Ok((process, output))
 }
 
 impl Drop for Server {

@@ -64,25 +64,24 @@ macro_rules! files {
     };
 }
 
-/// All pages, in the order of the table of contents. The README uses the same groups.
+/// All pages, in the order of the table of contents. `docs/README.md` is the same table for the repository.
 pub const SOURCES: &[PageSource] = sources! {
-    t!(manual.group_use) => {
+    t!(manual.group_start) => {
         "docs/getting-started.md" => t!(manual.getting_started),
         "docs/concepts.md" => t!(manual.concepts),
         "docs/approving.md" => t!(manual.approving),
+        "docs/policies.md" => t!(manual.policies),
+        "docs/break-glass.md" => t!(manual.break_glass),
+        "docs/audit.md" => t!(manual.audit),
+    }
+    t!(manual.group_use) => {
         "docs/changes.md" => t!(manual.changes),
         "docs/accounts.md" => t!(manual.accounts),
         "docs/second-factor.md" => t!(manual.second_factor),
         "docs/delegation.md" => t!(manual.delegation),
-        "docs/policies.md" => t!(manual.policies),
         "docs/access.md" => t!(manual.access),
         "docs/actions.md" => t!(manual.actions),
         "docs/schedules.md" => t!(manual.schedules),
-        "docs/policy-files.md" => t!(manual.policy_files),
-        "docs/rules.md" => t!(manual.rules),
-        "docs/break-glass.md" => t!(manual.break_glass),
-        "docs/audit.md" => t!(manual.audit),
-        "docs/audit-format.md" => t!(manual.audit_format),
         "docs/insights.md" => t!(manual.insights),
         "docs/notifications.md" => t!(manual.notifications),
         "docs/email.md" => t!(manual.email),
@@ -90,18 +89,14 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/slack.md" => t!(manual.slack),
     }
     t!(manual.group_connect) => {
-        "docs/cli.md" => t!(manual.cli),
         "docs/integrations/README.md" => t!(manual.integrations),
         "docs/kubernetes.md" => t!(manual.kubernetes),
         "docs/service-accounts.md" => t!(manual.service_accounts),
-        "docs/rest.md" => t!(manual.rest),
-        "docs/payload-digest.md" => t!(manual.payload_digest),
         "docs/webhooks.md" => t!(manual.webhooks),
         "docs/executors.md" => t!(manual.executors),
     }
     t!(manual.group_run) => {
         "docs/install.md" => t!(manual.install),
-        "docs/configuration.md" => t!(manual.configuration),
         "docs/single-sign-on.md" => t!(manual.single_sign_on),
         "docs/scim.md" => t!(manual.scim),
         "docs/operation.md" => t!(manual.operation),
@@ -113,6 +108,15 @@ pub const SOURCES: &[PageSource] = sources! {
         "docs/compatibility.md" => t!(manual.compatibility),
         "CHANGELOG.md" => t!(manual.changelog),
         "docs/performance.md" => t!(manual.performance),
+    }
+    t!(manual.group_reference) => {
+        "docs/rules.md" => t!(manual.rules),
+        "docs/cli.md" => t!(manual.cli),
+        "docs/rest.md" => t!(manual.rest),
+        "docs/policy-files.md" => t!(manual.policy_files),
+        "docs/configuration.md" => t!(manual.configuration),
+        "docs/audit-format.md" => t!(manual.audit_format),
+        "docs/payload-digest.md" => t!(manual.payload_digest),
     }
 };
 
@@ -147,6 +151,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn index_of_the_repository_links_every_page() {
+        let index = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/README.md")).unwrap();
+        for source in SOURCES {
+            assert!(index.contains(&format!("{})", source.path.trim_start_matches("docs/"))), "{}", source.path);
+        }
+    }
+
+    #[test]
     fn every_file_of_the_docs_is_in_the_manual() {
         let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let mut missing = BTreeSet::new();
@@ -160,6 +172,7 @@ mod tests {
         for path in SOURCES.iter().map(|source| source.path).chain(FILES.iter().map(|file| file.path)) {
             missing.remove(path);
         }
+        missing.remove("docs/README.md");
         assert!(missing.is_empty(), "add these to SOURCES or FILES in app/src/manual/files.rs: {missing:?}");
     }
 }

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 /// Returns the URL path at which a repository file is served, or `None` if it isn't part of the manual.
 pub fn url_for_path(path: &str) -> Option<String> {
     match path {
-        "README.md" | "docs" => Some("/docs".to_owned()),
+        "README.md" | "docs" | "docs/README.md" => Some("/docs".to_owned()),
         "CHANGELOG.md" => Some("/docs/changelog".to_owned()),
         _ => {
             let name = path.strip_prefix("docs/")?;

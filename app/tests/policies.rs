@@ -64,14 +64,15 @@ fn policy() -> PolicyView {
 
 fn options() -> PolicyEditorOptions {
     PolicyEditorOptions {
-        teams: vec![Choice::new(SRE.to_string(), "SRE")],
+        teams: vec![Choice::new(SRE.to_string(), "SRE")].into(),
         roles: vec![Choice::new("tech-lead", "tech-lead")],
-        members: vec![Choice::new("7", "Ana")],
+        members: vec![Choice::new("7", "Ana")].into(),
         member_suggestions: vec![PickerSuggestion {
             text: "ana@example.com".into(),
             label: "Ana".into(),
             value: "7".into(),
-        }],
+        }]
+        .into(),
         environments: ["production".to_owned()].into(),
         zone: "UTC".to_owned(),
         ..PolicyEditorOptions::default()

@@ -44,19 +44,22 @@ pub async fn simulate_with_options(
     let (summary, _) =
         summarize(system, payload, async { authorize(&system.store.read().await?, caller).await }).await?;
     let assessment = assumed.or(summary.map(|summary| summary.assessment())).unwrap_or(Assessment::NO_PAYLOAD);
-    let tx = system.store.read().await?;
+    // One snapshot answers both, so no transaction is needed.
+    let tx = system.store.read_autocommit().await?;
     authorize(&tx, caller).await?;
     // Ignore break-glass sessions: the current ones don't apply to a simulated time.
     let facts = Facts { sessions: Sessions::default(), ..facts::load(&tx, caller.organization).await? };
     drop(tx);
-    let (member, now) = (caller.member, system.now());
+    let (member, now, roster) = (caller.member, system.now(), facts.roster.clone());
+    let is_light = body.payload.is_none() && body.reviews.is_empty();
     let play = move || -> Result<_, Error> {
         let scenario = body.check(&facts, member, now)?;
         let Scenario { input, reviews, at } = &scenario;
         let options = options.check(input.action, &input.target, &facts, *at)?;
         Ok((dry_run_with_options(input, &options, assessment, reviews, &facts, *at), scenario, facts))
     };
-    let (mut played, scenario, facts) = blocking(play).await??;
+    let (mut played, scenario, facts) =
+        if is_light { blocking_if_many_members(&roster, play).await?? } else { blocking(play).await?? };
     if let Some(request) = played.opened.as_mut().ok().filter(|request| request.promotion_rules().next().is_some()) {
         let limit = ReadLimit::for_member(member, &facts.roster);
         if limit.as_ref().is_some_and(|limit| limit.hides(&request.access_scope())) {
@@ -66,8 +69,7 @@ pub async fn simulate_with_options(
             artifacts::load_history(&system.store.read().await?, caller.organization, request, limit.as_ref()).await?;
     }
     // Finding the smallest set of approvers that completes the request can be slow.
-    blocking_if_many_members(&facts.roster.clone(), move || SimulationView::from_dry_run(played, &scenario, &facts))
-        .await
+    blocking_if_many_members(&roster, move || SimulationView::from_dry_run(played, &scenario, &facts)).await
 }
 
 /// Like [`scenario_from_request`], without the request's options.

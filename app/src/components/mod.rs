@@ -11,6 +11,8 @@ pub mod break_glass;
 #[cfg(feature = "ssr")]
 pub mod comparison;
 #[cfg(feature = "ssr")]
+mod datalist;
+#[cfg(feature = "ssr")]
 pub mod events;
 #[cfg(feature = "ssr")]
 pub mod insights;

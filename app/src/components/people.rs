@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 
+use super::datalist::{Suggestion, datalist};
+
 /// Suggestions for text fields whose `list` attribute is `id`. Choosing a person enters their email address. Fields
 /// share one list, because it can have thousands of people.
 #[component]
@@ -10,8 +12,7 @@ pub fn PeopleList(
     /// Each person's name and email address.
     people: Vec<(String, String)>,
 ) -> impl IntoView {
-    let options = people.into_iter().map(|(name, email)| view! { <option value=email>{name}</option> }).collect_view();
-    view! { <datalist id=id>{options}</datalist> }
+    datalist(id, people.iter().map(|(name, email)| Suggestion { text: email, label: name, value: None }))
 }
 
 #[cfg(test)]

@@ -1,7 +1,10 @@
 //! A searchable multi-select for people or resources.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
+use super::datalist::{Suggestion, datalist};
 use crate::form::FormHandle;
 pub use crate::islands::name_picker::PickedItem;
 use crate::islands::name_picker::{NamePicker, PickerField};
@@ -125,12 +128,9 @@ pub struct PickerSuggestion {
 
 /// The `<datalist>` that is shared by all pickers of one kind.
 #[component]
-pub fn SuggestionList(kind: PickerKind, suggestions: Vec<PickerSuggestion>) -> impl IntoView {
-    let options: Vec<_> = suggestions
-        .into_iter()
-        .map(|suggestion| view! { <option value=suggestion.text data-value=suggestion.value>{suggestion.label}</option> })
-        .collect();
-    view! { <datalist id=kind.datalist_id()>{options}</datalist> }
+pub fn SuggestionList(kind: PickerKind, #[prop(into)] suggestions: Arc<[PickerSuggestion]>) -> impl IntoView {
+    let all = suggestions.iter().map(|one| Suggestion { text: &one.text, label: &one.label, value: Some(&one.value) });
+    datalist(kind.datalist_id(), all)
 }
 
 /// Selects resources, with checkboxes for a few and a [`Picker`] for many. A choice's value is the name to type.
@@ -161,7 +161,7 @@ pub fn ResourceField(
         let label = if label == value { String::new() } else { label };
         PickerSuggestion { text: value.clone(), label, value }
     };
-    let suggestions = (!shares_suggestions).then(|| choices.into_iter().map(suggestion).collect());
+    let suggestions = (!shares_suggestions).then(|| Vec::from_iter(choices.into_iter().map(suggestion)));
     let hint = format!("{hint} {}", t!(editor.pick_hint)).trim_start().to_owned();
     view! {
         <Picker form name legend kind selected hint />

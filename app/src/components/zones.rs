@@ -3,9 +3,10 @@
 use governance::zone::Tz;
 use leptos::prelude::*;
 
+use super::datalist::{Suggestion, datalist};
+
 /// Renders a `<datalist>` of all time zones, for a text field whose `list` attribute is `id`.
 #[component]
 pub fn ZoneList(id: &'static str) -> impl IntoView {
-    let zones: Vec<_> = Tz::all().map(|zone| view! { <option value=zone.name()></option> }).collect();
-    view! { <datalist id=id>{zones}</datalist> }
+    datalist(id, Tz::all().map(|zone| Suggestion { text: zone.name(), ..Suggestion::default() }))
 }

@@ -70,6 +70,19 @@ pub async fn find(
     Ok(Page { items: found.into_iter().map(view).collect(), next })
 }
 
+/// Returns the name and email address of each active member, sorted by name. Faster than [`list`], for suggestions.
+#[operation]
+pub async fn addresses(system: &System, caller: &Caller) -> Result<Vec<(String, String)>, Error> {
+    let tx = begin_read(system, caller).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let all = members::sorted_by_name(&tx, caller.organization).await?;
+    Ok(all
+        .iter()
+        .filter_map(|id| roster.active(*id))
+        .map(|member| (member.name.clone(), member.email.clone()))
+        .collect())
+}
+
 #[operation]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = begin_read(system, caller).await?;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use governance::danger::Danger;
 use governance::options::OptionsBody;
-use governance::wire::directory::{ClusterView, MemberView, ProjectView};
+use governance::wire::directory::{ClusterView, ProjectView};
 use governance::zone::Tz;
 use leptos::prelude::*;
 use words::view;
@@ -19,7 +19,8 @@ use crate::pages::requests::fields;
 
 /// The data for the form's pickers.
 pub struct SimulatorChoices {
-    pub members: Vec<MemberView>,
+    /// The name and email address of each active member.
+    pub people: Vec<(String, String)>,
     pub projects: Vec<ProjectView>,
     pub clusters: Vec<ClusterView>,
     pub zone: Tz,
@@ -33,15 +34,13 @@ pub fn SimulatorForm(
     /// Error messages by field name.
     errors: BTreeMap<String, String>,
 ) -> impl IntoView {
-    let SimulatorChoices { members, projects, clusters, zone } = choices;
+    let SimulatorChoices { people, projects, clusters, zone } = choices;
     let error = |field: &str| errors.get(field).cloned();
     let (environments, projects) = (fields::environment_choices(&projects), fields::project_choices(&projects));
     let clusters = fields::cluster_choices(&clusters);
     let [actor_error, action_error, project_error, cluster_error, time_error, reason_error] =
         ["actor", "action", "target.project", "target.cluster", "at", "reason"].map(error);
     let environment_error = error("target.environment").or_else(|| error("target"));
-    let active = members.into_iter().filter(|member| member.active);
-    let people: Vec<_> = active.map(|member| (member.name, member.email)).collect();
     let rows = review_rows(&input, &errors).collect_view();
     let dangers = Danger::ALL.map(|danger| Choice::new(danger.word(), danger.title()));
     let kinds: Vec<_> = std::iter::once(Choice::new(ROUTINE, t!(simulator.routine))).chain(dangers).collect();

@@ -17,7 +17,6 @@ use super::input::SimulatorInput;
 use crate::components::simulations::SimulationResult;
 use crate::kit::{Card, Crumb, EmptyState, ErrorSummary, Glyph, PageHeader};
 use crate::moment::Moment;
-use crate::pages::people::load_all_members;
 use crate::session::{system, viewer};
 use crate::{AppError, page};
 
@@ -63,7 +62,7 @@ async fn load() -> Result<SimulatorPageData, AppError> {
         _ => Some(run_simulation(&system, &caller, &wanted, moment.zone).await?),
     };
     let choices = SimulatorChoices {
-        members: load_all_members(&system, &caller).await?,
+        people: service::directory::members::addresses(&system, &caller).await?,
         clusters: directory::clusters::list(&system, &caller).await?,
         projects,
         zone: moment.zone,

@@ -1,6 +1,7 @@
 //! The options of the policy editor's selects and pickers.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use governance::action::{Actions, Definition, Risk};
 use governance::danger::Danger;
@@ -21,12 +22,12 @@ use crate::status::to_sentence;
 /// The organization's members, teams, roles, resources and actions, as options for the editor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyEditorOptions {
-    /// Members, with their ids as values.
-    pub members: Vec<Choice>,
+    /// Members, with their ids as values. Shared, because each part of the editor clones the options.
+    pub members: Arc<[Choice]>,
     /// Active members, suggested by email address.
-    pub member_suggestions: Vec<PickerSuggestion>,
+    pub member_suggestions: Arc<[PickerSuggestion]>,
     /// Teams, with their ids as values.
-    pub teams: Vec<Choice>,
+    pub teams: Arc<[Choice]>,
     /// Org roles, with their names as values.
     pub roles: Vec<Choice>,
     /// The distinct names of the organization's environments.
@@ -63,20 +64,17 @@ impl PolicyEditorOptions {
             let unheld = roster.count_holders(role.id) == 0;
             if unheld { choice.hint(t!(editor.role_unheld)) } else { choice }
         };
-        let mut addresses: Vec<_> = roster
-            .members()
-            .filter(|member| member.active)
-            .map(|member| PickerSuggestion {
-                text: member.email.clone(),
-                label: member.name.clone(),
-                value: member.id.to_string(),
-            })
-            .collect();
-        addresses.sort_by_cached_key(|member| sort_key(&member.label));
+        let suggestion = |member: &&Member| PickerSuggestion {
+            text: member.email.clone(),
+            label: member.name.clone(),
+            value: member.id.to_string(),
+        };
+        let mut members = Vec::from_iter(roster.members());
+        members.sort_by_cached_key(|member| sort_key(&member.name));
         Self {
-            members: sort_by_label(roster.members().map(member)),
-            member_suggestions: addresses,
-            teams: sort_by_label(roster.teams().map(team)),
+            member_suggestions: members.iter().filter(|member| member.active).map(suggestion).collect(),
+            members: members.into_iter().map(member).collect(),
+            teams: sort_by_label(roster.teams().map(team)).into(),
             roles: sort_by_label(roster.roles().map(role)),
             production: production_names(environments.iter().map(String::as_str)),
             targets: Vec::new(),

@@ -185,7 +185,7 @@ fn suggestion_lists(options: &PolicyEditorOptions) -> impl IntoView + use<> {
         value: value.clone(),
         label: String::new(),
     };
-    let names = |choices: &[Choice]| choices.iter().map(|choice| named(&choice.label, &choice.value)).collect();
+    let names = |choices: &[Choice]| Vec::from_iter(choices.iter().map(|choice| named(&choice.label, &choice.value)));
     let mut environments: Vec<_> = options.environments.iter().map(|name| named(name, name)).collect();
     environments.sort_by_cached_key(|environment| sort_key(&environment.text));
     view! {

@@ -1,5 +1,7 @@
 //! A field to select teams, roles or members.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use super::choices::{resolve_to_values, with_missing_choices};
@@ -14,7 +16,7 @@ pub(super) fn RosterField(
     name: &'static str,
     legend: &'static str,
     kind: PickerKind,
-    available: Vec<Choice>,
+    #[prop(into)] available: Arc<[Choice]>,
     stored: Vec<String>,
 ) -> impl IntoView {
     let selected = form.values(name, &resolve_to_values(&available, &stored));
@@ -44,7 +46,8 @@ pub(super) fn RosterField(
 
 /// Looks up the labels of the selected values. Values that no longer exist get a hint.
 fn picked_items(available: &[Choice], selected: Vec<String>, kind: PickerKind) -> Vec<PickedItem> {
-    let available = with_missing_choices(available, &selected, kind.noun());
+    let chosen = Vec::from_iter(available.iter().filter(|choice| selected.contains(&choice.value)).cloned());
+    let available = with_missing_choices(&chosen, &selected, kind.noun());
     let to_item = |value: String| {
         let choice = available.iter().find(|choice| choice.value == value).cloned().unwrap_or_default();
         PickedItem { value, label: choice.label, hint: choice.hint }

@@ -114,7 +114,7 @@ pub(super) fn RuleCard(
                         </Field>
                         <span id=APPROVALS_NOUN_ID>{noun}</span>
                     </div>
-                    <RequiredTeams form available=options.teams stored=stored.quorum.required_team_ids new_teams />
+                    <RequiredTeams form available=options.teams.to_vec() stored=stored.quorum.required_team_ids new_teams />
                 </div>
                 {further_place}
                 <p class="field-hint policy-named">{production_hint}</p>

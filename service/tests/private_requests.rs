@@ -331,6 +331,29 @@ async fn each_channel_gets_its_projects_and_the_alerts() {
 }
 
 #[tokio::test]
+async fn the_alert_of_a_private_bypass_has_its_content_only_in_the_teams_channel() {
+    let (world, cast) = world_with(approvals(1)).await;
+    let system = &world.system;
+    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
+    for (name, projects) in [("everyone", &[][..]), ("team", &["api"])] {
+        let url = format!("https://hooks.example.com/{name}");
+        let channel = json!({ "name": name, "format": "slack", "url": url, "events": ["break_glass.bypassed"], "projects": projects });
+        webhooks::create_with_targets(system, &cast.di, body(channel), None).await.unwrap();
+    }
+    let session = json!({ "reason": "Outage", "actions": ["release.deploy"], "scope": { "organization": true }, "minutes": 30, "understood": true });
+    break_glass::start(system, &cast.di, &body(session), None).await.unwrap();
+    let request =
+        json!({ "action": "release.deploy", "target": { "environment": "api/production" }, "reason": "unannounced" });
+    let id = requests::open(system, &cast.di, body(request), None).await.unwrap().request.id;
+    let sent = Webhooks.lease_due(system, &[]).await.unwrap();
+    assert_eq!(sent.len(), 2);
+    for message in sent {
+        let shown = ["Outage", "unannounced", &id.to_string()].map(|part| message.body.contains(part));
+        assert_eq!(shown, [true, message.url.ends_with("team"), message.url.ends_with("team")], "{}", message.body);
+    }
+}
+
+#[tokio::test]
 async fn a_queued_chat_message_is_cancelled_if_its_request_has_become_private() {
     let (world, cast) = world_with_cast().await;
     let system = &world.system;

@@ -85,7 +85,9 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
 fn print_options(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     let time = |at: Timestamp| at.format("%Y-%m-%d %H:%M UTC");
     let not_before = request.not_before.filter(|_| request.bypass.is_none());
-    let mut lines = Vec::from_iter(not_before.map(|at| t!(requests.not_before, when = time(at))));
+    let mut lines =
+        Vec::from_iter(request.bypass.as_ref().map(|bypass| t!(requests.bypass, skipped = bypass.sentence())));
+    lines.extend(not_before.map(|at| t!(requests.not_before, when = time(at))));
     lines.extend(request.not_after.map(|at| t!(requests.not_after, when = time(at))));
     lines.extend(
         request

@@ -51,11 +51,16 @@ impl TargetFilter {
     /// Alerts ignore that, and only the alert of a bypass belongs to a target.
     pub fn accepts(&self, format: Format, kind: EventKind, targets: &EventTargets) -> bool {
         let matches = self.is_empty() || !self.0.is_disjoint(&targets.all);
-        let copies_log = self.is_empty() && !format.is_chat();
         match Alert::for_kind(kind) {
             Some(_) => matches || kind != EventKind::BreakGlassBypassed,
-            None => matches && (copies_log || targets.private.is_subset(&self.0)),
+            None => matches && self.can_read(format, targets),
         }
+    }
+
+    /// Whether a message can have the content of the event's request. An alert goes out without it otherwise.
+    pub fn can_read(&self, format: Format, targets: &EventTargets) -> bool {
+        let copies_log = self.is_empty() && !format.is_chat();
+        copies_log || targets.private.is_subset(&self.0)
     }
 
     /// Replaces the projects and the clusters, if they're given. A deleted one can stay by its id.

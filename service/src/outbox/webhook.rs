@@ -260,12 +260,19 @@ async fn compose_chat_message(
     organization: &OrganizationRef,
     facts: &Facts,
 ) -> Result<String, Error> {
-    let event = load_event(tx, delivery, &facts.roster).await?;
-    let mut timing = TimingBrief::default();
-    let request = match &event.request {
-        Some(request) => {
-            let (request, hints) =
-                requests::read_with_hints(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
+    let mut event = load_event(tx, delivery, &facts.roster).await?;
+    let (mut timing, mut found) = (TimingBrief::default(), None);
+    if let Some(request) = &event.request {
+        found =
+            Some(requests::read_with_hints(tx, Reader::system(delivery.organization), request.id, system.now()).await?);
+    }
+    found.take_if(|(request, _)| {
+        !webhook.targets.can_read(webhook.format, &EventTargets::for_request(request, &facts.roster))
+    });
+    // Without its request, the message of a bypass links to the session.
+    event.request.take_if(|_| found.is_none());
+    let request = match found {
+        Some((request, hints)) => {
             let facts = queue::attach(tx, delivery.organization, &request, &hints, facts.clone(), system.now()).await?;
             timing = TimingBrief::new(&request, &facts, system.now());
             let mut brief = load_brief(tx, system, delivery.organization, request, &facts).await?;

@@ -131,13 +131,20 @@ pub fn AccessCard(choices: AccessChoices, can_manage: bool) -> impl IntoView {
             AccessMode::Private => t!(grants.read_by_more, names = readers.join(", ")),
             _ => t!(grants.read_by_all).to_owned(),
         };
-        let others = (choices.stored.mode == AccessMode::Private)
-            .then(|| view! { <p class="text-sm text-muted">{t!(grants.other_readers)}</p> });
+        let (mode, others) = match choices.stored.mode {
+            AccessMode::Open => (t!(grants.open), None),
+            AccessMode::Restricted => (t!(grants.restricted), None),
+            _ => (t!(grants.private), Some(view! { <p class="text-sm text-muted">{t!(grants.other_readers)}</p> })),
+        };
         view! {
-            <Facts>
-                <Fact term=t!(grants.requesters_term)>{requesters}</Fact>
-                <Fact term=t!(grants.readers_term)>{readers} {others}</Fact>
-            </Facts>
+            <div class="grid gap-4">
+                <Facts>
+                    <Fact term=t!(grants.title)>{mode}</Fact>
+                    <Fact term=t!(grants.requesters_term)>{requesters}</Fact>
+                    <Fact term=t!(grants.readers_term)>{readers}</Fact>
+                </Facts>
+                {others}
+            </div>
         }
         .into_any()
     };

@@ -118,7 +118,10 @@ fn fallback_summary(event: &EventView, request: Option<&RequestBrief>, comment: 
                 }
                 Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) => {
                     let lines = lines.iter().map(|line| cut(line, MAX_CHANGE_CHARS)).collect::<Vec<_>>().join("; ");
-                    let reason = if reason.is_empty() { String::new() } else { t!(chat.short_reason, reason) };
+                    let (lines, reason) = match reason.is_empty() {
+                        true => (&*lines, String::new()),
+                        false => (lines.strip_suffix('.').unwrap_or(&lines), t!(chat.short_reason, reason)),
+                    };
                     t!(chat.short_changes, requester = who, risk, changes = lines, reason)
                 }
                 None => t!(chat.short_request, requester = who, risk, reason),

@@ -1,6 +1,7 @@
 //! The status card of a webhook.
 
 use leptos::prelude::*;
+use messages::outgoing::TargetNames;
 use messages::webhooks::WebhookView;
 use words::view;
 
@@ -13,7 +14,7 @@ use crate::status::to_sentence;
 
 /// Shows a webhook's URL, events, last delivery and backlog, with buttons to send a test and to retry.
 #[component]
-pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
+pub fn WebhookStatus(webhook: WebhookView, moment: Moment, #[prop(optional)] targets: TargetNames) -> impl IntoView {
     let disabled = webhook.disabled_because.as_deref().map(to_sentence).map(|disabled_reason| {
         view! {
             <Notice tone=Tone::Danger title=t!(webhooks.disabled_title)>
@@ -45,6 +46,8 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
         .into_any()
     });
     let (url, events) = (webhook.url.clone(), describe_event_patterns(&webhook.events));
+    let targets = (targets != TargetNames::default())
+        .then(|| view! { <Fact term=t!(webhooks.limited_to)>{targets.describe()}</Fact> });
     let (waiting, created_at) = (webhook.waiting, webhook.created_at);
     let facts = view! {
         <div class="grid gap-4">
@@ -52,6 +55,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
             <Facts>
                 <Fact term=t!(webhooks.url)><span class="break-all">{url}</span></Fact>
                 <Fact term=t!(webhooks.events)>{events}</Fact>
+                {targets}
                 <Fact term=t!(webhooks.last_delivery)>{last}</Fact>
                 <Fact term=t!(webhooks.waiting)>{waiting}</Fact>
                 <Fact term=t!(webhooks.given_up)><DeadDeliveries webhook /></Fact>

@@ -15,7 +15,7 @@ use crate::kit::{Choice, Disclosure};
 /// A webhook's projects and clusters, and the slugs of all.
 #[derive(Clone, Debug, Default)]
 pub struct TargetChoices {
-    stored: TargetNames,
+    pub stored: TargetNames,
     projects: Vec<String>,
     clusters: Vec<String>,
 }

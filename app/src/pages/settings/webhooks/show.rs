@@ -59,7 +59,7 @@ async fn load() -> Result<WebhookPageData, AppError> {
 
 fn render(data: WebhookPageData) -> impl IntoView {
     let WebhookPageData { viewer, webhook, targets, deliveries, state, after } = data;
-    let moment = viewer.moment;
+    let (moment, limit) = (viewer.moment, targets.stored.clone());
     let badges =
         view! { <span id="webhook-state" data-live=""><WebhookBadge webhook=webhook.clone() large=true /></span> };
     let refresh_ms = poll_delay_ms(deliveries.items.iter().map(|delivery| delivery.next_attempt_at), moment.now);
@@ -75,7 +75,7 @@ fn render(data: WebhookPageData) -> impl IntoView {
             <ErrorSummary title=t!(webhooks.retry_failed) errors={form::state_for::<RetryDeadDeliveries>().problems(&[])} />
             <ErrorSummary title=t!(webhooks.rotate_failed) errors={form::state_for::<RotateWebhookSecret>().problems(&[])} />
             <div id="webhook-status" data-live="" data-live-again=refresh_ms>
-                <WebhookStatus webhook=webhook.clone() moment />
+                <WebhookStatus webhook=webhook.clone() moment targets=limit />
             </div>
             <Deliveries webhook=webhook.clone() deliveries state after moment />
             <EditWebhook webhook=webhook.clone() targets />

@@ -45,7 +45,7 @@ ingress:
   enabled: false
   className: ""
   annotations: {}     # see docs/proxies.md. For ingress-nginx:
-  #  nginx.ingress.kubernetes.io/proxy-body-size: 16m
+  #  nginx.ingress.kubernetes.io/proxy-body-size: 31m
   #  nginx.ingress.kubernetes.io/proxy-read-timeout: "75"
   tlsSecret: ""
 

@@ -39,3 +39,31 @@ test("an admin restricts a project, sees who is refused, and adds a pipeline @al
     ],
   });
 });
+
+test("an admin makes a project private, and gives its team a channel @also-without-script", async ({ rest, owner, visit, axe }) => {
+  await createApiProject(rest);
+  const { id } = (await rest.get("/projects")).items[0];
+  for (const name of ["Payments", "Support"]) await rest.post("/teams", { name });
+
+  await visit(owner, `/settings/projects/${id}`);
+  const section = card(owner, "Access");
+  await section.getByRole("radio", { name: /^Restricted/ }).check();
+  await expect(section.getByText("Read-only access")).toBeHidden();
+  await section.getByRole("radio", { name: /^Private/ }).check();
+  await choices(section, "Teams and service accounts").getByRole("checkbox", { name: "Payments" }).check();
+  await section.getByText("Read-only access").click();
+  await choices(section, "Can only read").getByRole("checkbox", { name: "Support" }).check();
+  await section.getByRole("button", { name: "Save access" }).click();
+  await expectNotice(owner, "Access was saved.");
+  await axe(owner);
+  const grants = [{ team: "Payments", level: "request" }, { team: "Support", level: "read" }];
+  expect(await rest.get(`/projects/${id}/access`)).toEqual({ mode: "private", grants });
+
+  const created = await rest.post("/webhooks", { name: "Team", url: "https://hooks.example.com/a", events: ["request.*"], enabled: false });
+  await visit(owner, `/settings/webhooks/${created.webhook.id}`);
+  await owner.getByText("Limit to projects and clusters").click();
+  await choices(owner, "Projects").getByRole("checkbox", { name: "api" }).check();
+  await card(owner, "Settings").getByRole("button", { name: /^Save/ }).click();
+  await expect(owner.getByText("project api", { exact: true })).toBeVisible();
+  expect(await rest.get(`/webhooks/${created.webhook.id}`)).toMatchObject({ projects: ["api"], clusters: [] });
+});

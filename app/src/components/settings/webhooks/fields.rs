@@ -55,6 +55,7 @@ pub fn WebhookFields(
                 <TextInput kind="url" value=url placeholder autocomplete="off" />
             </Field>
         </FormRow>
+        <TargetFields form choices=targets />
         <CheckboxTree
             name="events[]"
             legend=t!(webhooks.events)
@@ -65,7 +66,6 @@ pub fn WebhookFields(
             required=true
             error=form.error("events")
         />
-        <TargetFields form choices=targets />
         {stored.cdevents.map(|version| view! { <CdEventsField form version /> })}
         {stored.chat.map(|chat| view! { <ChatField form chat /> })}
         <Checkbox

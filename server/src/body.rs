@@ -1,6 +1,7 @@
 //! Reads HTTP request bodies within a size limit and the memory budget.
 
 use std::cell::RefCell;
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody};
@@ -42,7 +43,7 @@ pub fn can_be_large(request: &Request) -> bool {
 }
 
 /// Middleware that keeps a body's memory reserved until the response is ready, because its parsed copy lives that long.
-pub async fn hold_memory(State(system): State<System>, request: Request, next: Next) -> Response {
+pub async fn hold_memory(State(system): State<Arc<System>>, request: Request, next: Next) -> Response {
     BODY_MEMORY.scope((system.memory().clone(), RefCell::default()), next.run(request)).await
 }
 

@@ -98,7 +98,7 @@ impl fmt::Debug for Metrics {
 }
 
 /// Middleware that counts and times every request.
-pub async fn track_request(State(metrics): State<Metrics>, request: Request, next: Next) -> Response {
+pub async fn track_request(State(metrics): State<Arc<Metrics>>, request: Request, next: Next) -> Response {
     // Group nonstandard methods, so that clients can't create an unlimited number of series.
     let standard_methods =
         [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE, Method::OPTIONS];

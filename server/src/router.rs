@@ -1,5 +1,7 @@
 //! The server's top-level routes and the middleware that wraps them.
 
+use std::sync::Arc;
+
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, MatchedPath};
 use axum::http::{HeaderName, Request};
@@ -59,19 +61,20 @@ pub fn router(state: AppState) -> Router {
         .nest_service("/pkg", files::serve_built_assets(&state.options))
         .fallback_service(files::serve_public_files(&state.options, get(pages::serve_page).with_state(state.clone())))
         .layer(
+            // Each layer clones those below it for every call, so their states are single pointers.
             ServiceBuilder::new()
                 .set_request_id(id.clone(), MakeRequestUuid)
                 .layer(TraceLayer::new_for_http().make_span_with(request_span))
-                .layer(from_fn_with_state(state.clone(), metrics::track_request))
+                .layer(from_fn_with_state(Arc::new(state.metrics.clone()), metrics::track_request))
                 .layer(from_fn_with_state(SecurityLog::new(state.config.clone()), security_log::record))
                 .propagate_request_id(id)
-                .layer(map_response_with_state(state.clone(), headers::add_security_headers))
+                .layer(map_response_with_state(state.config.clone(), headers::add_security_headers))
                 .layer(CompressionLayer::new().quality(CompressionLevel::Precise(3)))
-                .layer(from_fn_with_state(state.clone(), base_path::rewrite_response))
+                .layer(from_fn_with_state(state.config.clone(), base_path::rewrite_response))
                 .layer(CatchPanicLayer::custom(pages::panic_response))
                 .map_request(auth::strip_browser_headers_if_token)
                 .layer(csrf_layer(&state.config))
-                .layer(from_fn_with_state(state.clone(), body::hold_memory))
+                .layer(from_fn_with_state(Arc::new(state.system.clone()), body::hold_memory))
                 .layer(from_fn(outage::explain_errors))
                 .layer(sessions::layer(&state.config, &state.system)),
         )

@@ -203,10 +203,12 @@ async fn lost_access_hides_notifications_and_stops_queued_mail() {
     };
     assert_eq!(news(&cast.cy).await, (1, 1, 1));
     set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
-    assert_eq!([news(&cast.cy).await, news(&cast.bo).await], [(0, 0, 0), (1, 1, 1)]);
     world.clock.advance(TimeDelta::minutes(10));
     let mails = format!("{:?}", lease_mails(system).await.unwrap());
     assert!(mails.contains("bo@example.com") && !mails.contains("cy@example.com"), "{mails}");
+    assert_eq!([news(&cast.cy).await, news(&cast.bo).await], [(0, 0, 0), (1, 1, 1)]);
+    set(system, &cast.di, cast.api, json!({ "mode": "open", "grants": [] })).await;
+    assert_eq!(news(&cast.cy).await, (0, 0, 0), "the bell has deleted what it skipped");
 }
 
 #[tokio::test]
@@ -253,7 +255,7 @@ async fn staging_first_names_no_private_artifact() {
     let release =
         |environment| json!({ "action": "release.deploy", "target": { "project": "api", "environment": environment } });
     let open = async |environment, artifact: &str| {
-        let options = body(json!({ "artifact": artifact }));
+        let options = governance::options::OptionsBody { artifact: Some(artifact.to_owned()), ..Default::default() };
         requests::open_with_options(system, &cast.ana, body(release(environment)), &Default::default(), &options, None)
             .await
             .unwrap()

@@ -5,6 +5,7 @@ use crate::page::PageRequest;
 use crate::store::alerts;
 use crate::store::notifications::{self as store, NotificationCursor, UnreadCounts};
 use crate::{Caller, Error, System};
+use governance::ids::NotificationId;
 use governance::wire::Page;
 use governance::wire::notifications::{AlertView, NotificationView};
 
@@ -20,7 +21,7 @@ pub async fn list(
     let before = seek.parse_cursor::<NotificationCursor>()?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let mut rows = store::find(&tx, caller, unread_only, before, seek.limit() + 1, system.now()).await?;
+    let (mut rows, _) = store::find(&tx, caller, unread_only, before, seek.limit() + 1, system.now()).await?;
     let next = seek.truncate_to_page(&mut rows, |row| NotificationCursor { at: row.at, id: row.id.into() }.to_string());
     Ok(Page { items: store::build_views(&tx, system, caller, rows).await?, next })
 }
@@ -52,6 +53,8 @@ pub const MAX_UNREAD_COUNT: u64 = 100;
 
 const MAX_BELL_NOTIFICATIONS: u64 = 6;
 
+const DELETE_BATCH_SIZE: usize = 1_000;
+
 const MAX_BELL_ALERTS: u64 = 3;
 
 /// Loads the caller's notification bell. Every page calls this, so it only does two index lookups and loads the newest
@@ -61,10 +64,26 @@ pub async fn bell(system: &System, caller: &Caller) -> Result<NotificationBell, 
     reject_tokens(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let rows = store::find(&tx, caller, false, None, MAX_BELL_NOTIFICATIONS, system.now()).await?;
-    let UnreadCounts { notifications: unread, alerts } =
+    let (rows, mut hidden) = store::find(&tx, caller, false, None, MAX_BELL_NOTIFICATIONS, system.now()).await?;
+    let UnreadCounts { notifications: unread, alerts, skipped } =
         store::count_unread(&tx, caller, Some(MAX_UNREAD_COUNT), system.now()).await?;
     let alerting =
         if alerts == 0 { Vec::new() } else { alerts::find(&tx, caller, true, None, MAX_BELL_ALERTS).await? };
-    Ok(NotificationBell { unread, alerts, alerting, latest: store::build_views(&tx, system, caller, rows).await? })
+    let latest = store::build_views(&tx, system, caller, rows).await?;
+    drop(tx);
+    hidden.extend(skipped);
+    if let Err(error) = delete_hidden(system, caller, &hidden).await {
+        error.log("failed to delete the notifications about private requests");
+    }
+    Ok(NotificationBell { unread, alerts, alerting, latest })
+}
+
+/// Deletes notifications about requests that have become private, or else every page would skip them again.
+async fn delete_hidden(system: &System, caller: &Caller, ids: &[NotificationId]) -> Result<(), Error> {
+    for ids in ids.chunks(DELETE_BATCH_SIZE) {
+        let tx = system.store.write_as(caller).await?;
+        store::delete(&tx, ids).await?;
+        tx.commit().await?;
+    }
+    Ok(())
 }

@@ -17,7 +17,7 @@ use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
     QueryTrait, Select, UpdateMany,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
@@ -46,8 +46,8 @@ impl FromStr for NotificationCursor {
     }
 }
 
-/// Returns a page of the caller's notifications, the newest first. Leaves out those about requests that the caller can no
-/// longer read.
+/// Returns a page of the caller's notifications, the newest first. Skips those about requests that the caller can no
+/// longer read, and returns their ids second.
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
@@ -55,9 +55,9 @@ pub async fn find(
     mut before: Option<NotificationCursor>,
     limit: u64,
     now: Timestamp,
-) -> Result<Vec<notifications::Model>, Error> {
+) -> Result<(Vec<notifications::Model>, Vec<NotificationId>), Error> {
     let page_size = usize::try_from(limit).unwrap_or(usize::MAX);
-    let (mut found, mut batch_size) = (Vec::new(), limit.min(MAX_BATCH_SIZE));
+    let (mut found, mut skipped, mut batch_size) = (Vec::new(), Vec::new(), limit.min(MAX_BATCH_SIZE));
     loop {
         let mut query = select_for_caller(caller);
         if unread {
@@ -70,11 +70,14 @@ pub async fn find(
         let mut rows = query.order_by_desc(C::At).order_by_desc(C::Id).limit(batch_size).all(&**tx).await?;
         let is_last = (rows.len() as u64) < batch_size;
         before = rows.last().map(|row| NotificationCursor { at: row.at, id: row.id.into() });
+        let mut ids = BTreeSet::from_iter(rows.iter().map(|row| NotificationId(row.id)));
         caller.reader().retain(tx, &mut rows, |row| Some(RequestId(row.request_id)), now).await?;
+        rows.iter().for_each(|row| _ = ids.remove(&NotificationId(row.id)));
+        skipped.extend(ids);
         found.extend(rows);
         if is_last || found.len() >= page_size {
             found.truncate(page_size);
-            return Ok(found);
+            return Ok((found, skipped));
         }
         batch_size = (batch_size * 4).min(MAX_BATCH_SIZE);
     }
@@ -89,8 +92,10 @@ pub async fn for_requests(
     Ok(select_for_caller(caller).filter(C::RequestId.is_in(requests.into_iter().map(|id| id.0))).all(&**tx).await?)
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct UnreadCounts {
+    /// The unread notifications that weren't counted, as in [`find`].
+    pub skipped: Vec<NotificationId>,
     pub notifications: u64,
     pub alerts: u64,
 }
@@ -119,11 +124,12 @@ pub async fn count_unread(
     query.expr(count(unread_rows.into_query())).expr(count(alerts::select_unread(caller).into_query()));
     let counts = tx.query_one(&query).await?.ok_or_else(|| Error::internal("the count query returned no row"))?;
     let (notifications, alerts): (i64, i64) = counts.try_get_many_by_index()?;
-    let notifications = match notifications > 0 && caller.reader().limit(tx).await?.is_some() {
-        true => find(tx, caller, true, None, max_count.unwrap_or(u64::MAX), now).await?.len() as u64,
-        false => notifications.unsigned_abs(),
-    };
-    Ok(UnreadCounts { notifications, alerts: alerts.unsigned_abs() })
+    let (mut notifications, mut skipped) = (notifications.unsigned_abs(), Vec::new());
+    if notifications > 0 && caller.reader().limit(tx).await?.is_some() {
+        let found = find(tx, caller, true, None, max_count.unwrap_or(u64::MAX), now).await?;
+        (notifications, skipped) = (found.0.len() as u64, found.1);
+    }
+    Ok(UnreadCounts { skipped, notifications, alerts: alerts.unsigned_abs() })
 }
 
 pub async fn has_unread_for_request(tx: &Tx, caller: &Caller, request: RequestId) -> Result<bool, Error> {

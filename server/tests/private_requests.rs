@@ -243,14 +243,17 @@ async fn no_page_route_mail_or_channel_shows_an_outsider_a_private_request() {
     }
     assert!(marked.iter().any(|kind| kind.starts_with("/requests/new/from=")), "{marked:#?}");
 
-    let system = &scene.api.world.system;
+    let system = &scene.api.state.system;
     scene.api.world.clock.advance(TimeDelta::minutes(10));
     let mails = Vec::from_iter(lease_mails(system).await.unwrap().iter().map(|mail| format!("{mail:?}")));
     let has_marker = |address: &str| mails.iter().any(|mail| mail.contains(address) && mail.contains(MARKER));
-    assert!(has_marker("bo@example.com") && !has_marker("el@example.com") && !has_marker("cy@example.com"));
+    assert!(
+        has_marker("bo@example.com") && !has_marker("el@example.com") && !has_marker("cy@example.com"),
+        "{mails:#?}"
+    );
     let channel = Webhooks.lease_due(system, &[]).await.unwrap().remove(0).webhook;
     let sent = scene.api.get(&scene.owner, &format!("/webhooks/{channel}/deliveries")).await.expect(200).to_string();
-    assert!(sent.contains("break_glass.initiate") && !sent.contains("release.deploy"), "{sent}");
+    assert!(sent.contains("start of a break-glass session") && !sent.contains("api / "), "{sent}");
 }
 
 #[tokio::test]

@@ -223,7 +223,7 @@ async fn a_change_names_who_is_refused_and_what_no_one_could_approve() {
     assert!(impact.policies[0].reasons[0].starts_with("in api / production, "), "{impact:?}");
     assert_eq!(impact.requests.len(), 1);
     let log = world.audit_lines(&cast.di).await;
-    assert!(log.iter().any(|line| line.contains("from open to restricted to team SRE")), "{log:?}");
+    assert!(log.iter().any(|line| line.contains("Before: open. Now: restricted to team SRE")), "{log:?}");
 
     // Leaving a granted team counts, too.
     assert!(set(system, &cast.di, cast.api, restricted_to(&["SRE", "platform"])).await.is_empty());

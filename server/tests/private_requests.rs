@@ -279,3 +279,15 @@ async fn private_requests_change_none_of_an_outsiders_answers() {
         assert_eq!(after, before[url], "{url}");
     }
 }
+
+#[test]
+fn router_has_no_further_route_that_the_crawl_misses() {
+    let routes =
+        include_str!("../src/router.rs").lines().filter(|line| line.contains(".route(") && line.contains("get("));
+    let paths = Vec::from_iter(routes.map(|line| line.split('"').nth(1).unwrap_or(line)));
+    // The payload is crawled, and the service's tests cover live updates. The others show no request.
+    assert_eq!(
+        paths,
+        ["/live", "/login/with/{provider}", "/login/callback", "/approvals/{id}/payload", "/healthz", "/readyz"]
+    );
+}

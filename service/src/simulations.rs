@@ -62,11 +62,10 @@ pub async fn simulate_with_options(
         if is_light { blocking_if_many_members(&roster, play).await?? } else { blocking(play).await?? };
     if let Some(request) = played.opened.as_mut().ok().filter(|request| request.promotion_rules().next().is_some()) {
         let limit = ReadLimit::for_member(member, &facts.roster);
-        if limit.as_ref().is_some_and(|limit| limit.hides(&request.access_scope())) {
+        if limit.is_some_and(|limit| limit.hides(&request.access_scope())) {
             return Err(Error::field("target", t!(requests.runs_are_private)));
         }
-        request.history =
-            artifacts::load_history(&system.store.read().await?, caller.organization, request, limit.as_ref()).await?;
+        request.history = artifacts::load_history(&system.store.read().await?, caller.organization, request).await?;
     }
     // Finding the smallest set of approvers that completes the request can be slow.
     blocking_if_many_members(&roster, move || SimulationView::from_dry_run(played, &scenario, &facts)).await

@@ -268,12 +268,12 @@ async fn staging_first_names_no_private_artifact() {
     let result = body(json!({ "claimId": claim.unwrap().claim_id, "status": "succeeded" }));
     requests::report(system, &cast.ana, staged.id, result).await.unwrap();
     let id = open("production", "v2").await.id;
-    for (approver, is_insider) in [(&cast.bo, true), (&cast.cy, false)] {
-        assert_eq!(
-            format!("{:?}", requests::show(system, approver, id).await.unwrap()).contains("unannounced"),
-            is_insider
-        );
-    }
+    let is_named =
+        async || format!("{:?}", requests::show(system, &cast.cy, id).await.unwrap()).contains("unannounced");
+    set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await;
+    assert!(is_named().await);
+    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
+    assert!(!is_named().await);
     let mut scenario = release("production");
     scenario["actor"] = "ana@example.com".into();
     assert!(
@@ -336,7 +336,6 @@ async fn each_channel_gets_its_projects_and_the_alerts() {
 async fn the_alert_of_a_private_bypass_has_its_content_only_in_the_teams_channel() {
     let (world, cast) = world_with(approvals(1)).await;
     let system = &world.system;
-    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
     for (name, projects) in [("everyone", &[][..]), ("team", &["api"])] {
         let url = format!("https://hooks.example.com/{name}");
         let channel = json!({ "name": name, "format": "slack", "url": url, "events": ["break_glass.bypassed"], "projects": projects });
@@ -347,6 +346,10 @@ async fn the_alert_of_a_private_bypass_has_its_content_only_in_the_teams_channel
     let request =
         json!({ "action": "release.deploy", "target": { "environment": "api/production" }, "reason": "unannounced" });
     let id = requests::open(system, &cast.di, body(request), None).await.unwrap().request.id;
+    // These first attempts never end, so each is repeated after its lease.
+    assert!(Webhooks.lease_due(system, &[]).await.unwrap().iter().all(|message| message.body.contains("unannounced")));
+    set(system, &cast.di, cast.api, private_to(&["SRE"])).await;
+    world.clock.advance(TimeDelta::minutes(10));
     let sent = Webhooks.lease_due(system, &[]).await.unwrap();
     assert_eq!(sent.len(), 2);
     for message in sent {

@@ -21,6 +21,9 @@ use uuid::Uuid;
 
 const REQUEST_BATCH_SIZE: usize = 500;
 
+/// Stands for the id of a request that the caller can't read.
+const NO_ID: RequestId = RequestId(Uuid::nil());
+
 /// Fails with [`Error::Unconfirmed`] if the change makes something impossible to satisfy and `confirmed` isn't the
 /// digest of that impact.
 pub(super) async fn require_confirmation(
@@ -54,7 +57,12 @@ pub(crate) async fn compute(
     for ids in blocked.chunks(REQUEST_BATCH_SIZE) {
         let (batch, mut private) = load_batch(tx, caller, &pending, ids, now).await?;
         found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests.into_iter().map(|one| {
-            private.remove(&one.id).map_or(one.clone(), |subject| RequestImpact { subject, reasons: Vec::new(), ..one })
+            private.remove(&one.id).map_or(one.clone(), |subject| RequestImpact {
+                id: NO_ID,
+                subject,
+                reasons: Vec::new(),
+                ..one
+            })
         }));
     }
     Ok(found)
@@ -80,7 +88,11 @@ pub(super) async fn load_reopened_requests(
     for ids in candidates.chunks(REQUEST_BATCH_SIZE) {
         let (batch, mut private) = load_batch(tx, caller, &approved, ids, now).await?;
         found.extend(reopened_requests(before, after, &batch).into_iter().map(|one| {
-            private.remove(&one.id).map_or(one.clone(), |subject| ReopenedRequest { subject, needs: Vec::new(), ..one })
+            private.remove(&one.id).map_or(one.clone(), |subject| ReopenedRequest {
+                id: NO_ID,
+                subject,
+                needs: Vec::new(),
+            })
         }));
     }
     Ok(found)
@@ -106,7 +118,8 @@ pub(super) async fn load_expiring_requests(
             let (batch, mut private) = load_batch(tx, caller, &approved, ids, now).await?;
             let expiring = expiring_requests(batch, now).into_iter();
             found.extend(
-                expiring.map(|one| ExpiringRequest { subject: private.remove(&one.id).unwrap_or(one.subject), ..one }),
+                expiring
+                    .map(|one| private.remove(&one.id).map_or(one, |subject| ExpiringRequest { id: NO_ID, subject })),
             );
         }
     }

@@ -93,9 +93,9 @@ impl Outbox for Webhooks {
         let Some(webhook) = webhooks::find_unpaused(&tx, due.webhook, now, due.in_order).await? else {
             return Ok(Vec::new());
         };
-        let Some(delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
+        let Some(mut delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
         let facts = facts::load(&tx, delivery.organization).await?;
-        if !is_still_accepted(&tx, system, &delivery, &webhook, &facts.roster).await? {
+        if !is_still_accepted(&tx, system, &mut delivery, &webhook, &facts.roster).await? {
             deliveries::cancel_leased(&tx, delivery.id).await?;
             tx.commit().await?;
             return Ok(Vec::new());
@@ -185,11 +185,12 @@ async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelive
     Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order }).collect())
 }
 
-/// A request's target can have become private, or left the webhook's filter, since the delivery was queued.
+/// A request's target can have become private, or left the webhook's filter, since the delivery was queued. An
+/// alert then still goes out, but loses a body that an earlier attempt has stored.
 async fn is_still_accepted(
     tx: &Tx,
     system: &System,
-    delivery: &Delivery,
+    delivery: &mut Delivery,
     webhook: &Webhook,
     roster: &Roster,
 ) -> Result<bool, Error> {
@@ -199,7 +200,9 @@ async fn is_still_accepted(
     let event = load_event(tx, delivery, roster).await?;
     let Some((request, kind)) = event.request.zip(event.kind) else { return Ok(true) };
     let request = requests::read(tx, Reader::system(delivery.organization), request.id, system.now()).await?;
-    Ok(webhook.targets.accepts(webhook.format, kind, &EventTargets::for_request(&request, roster)))
+    let targets = EventTargets::for_request(&request, roster);
+    delivery.body.take_if(|_| webhook.format.is_chat() && !webhook.targets.can_read(webhook.format, &targets));
+    Ok(webhook.targets.accepts(webhook.format, kind, &targets))
 }
 
 async fn prepare(

@@ -6,8 +6,8 @@ use super::{Tx, facts, json};
 use crate::{Error, OrInternal};
 use governance::gate::current_access_scope;
 use governance::ids::{EnvironmentId, OrganizationId, RequestId};
-use governance::request::{ArtifactHistory, EnvironmentRun, ReadLimit, Request};
-use governance::{Action, Place, StateName, Timestamp};
+use governance::request::{ArtifactHistory, EnvironmentRun, Request};
+use governance::{Action, Facts, Place, StateName, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use std::collections::BTreeSet;
@@ -19,13 +19,12 @@ const MAX_COMPARED_RUNS: u64 = 20;
 /// The runs after one of the artifact's that are searched for a rollback. At least half of them are.
 const MAX_LATER_RUNS: u64 = 100;
 
-/// Loads the history of an open request with promotion rules. Other requests cost no query. Under a `limit`, it
-/// names no other artifact of a private environment.
+/// Loads the history of an open request with promotion rules. Other requests cost no query. It names no other
+/// artifact of a private environment, because its texts reach approvers who have no grant there.
 pub(crate) async fn load_history(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
-    limit: Option<&ReadLimit>,
 ) -> Result<Option<ArtifactHistory>, Error> {
     let is_open = matches!(request.state.name(), StateName::Pending | StateName::Approved);
     if !is_open || request.promotion_rules().next().is_none() {
@@ -39,15 +38,15 @@ pub(crate) async fn load_history(
         let succeeded = succeeded.order_by_desc(C::Number);
         history.on_target = load_runs(tx, succeeded, 1).await?.first().map(EnvironmentRun::summary);
     }
-    let directory = &facts::directory(tx, organization).await?;
-    let is_hidden = |environment| {
+    let Facts { roster, directory, .. } = &facts::load(tx, organization).await?;
+    let is_private = |environment| {
         let scope =
-            || current_access_scope(request.action, &[Place::Environment(environment).target(directory)], directory);
-        limit.is_some_and(|limit| limit.hides(&scope()))
+            current_access_scope(request.action, &[Place::Environment(environment).target(directory)], directory);
+        roster.private_resources(&scope).next().is_some()
     };
     for (environment, soak) in request.upstream_environments(directory) {
         history.add_runs(environment, &artifact, soak, &runs_around(tx, environment, &artifact, &related).await?);
-        if !history.runs.contains_key(&environment) && !is_hidden(environment) {
+        if !history.runs.contains_key(&environment) && !is_private(environment) {
             let other = last_artifact(tx, organization, environment, &related).await?;
             history.other_artifacts.extend(other.map(|other| (environment, other)));
         }

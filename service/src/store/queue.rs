@@ -91,7 +91,7 @@ pub async fn position(
         .await?;
     }
     for other in &mut approved {
-        other.history = artifacts::load_history(tx, organization, other, None).await?;
+        other.history = artifacts::load_history(tx, organization, other).await?;
         other.ran_since = superseding::find_newer_run(tx, organization, other, other.outdatable_after_wait()).await?;
     }
     Ok(request.queue_position(&runs, &approved, moved_at.unwrap_or(approved_at), hints.skipped_turn_at, facts, now))

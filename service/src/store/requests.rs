@@ -118,7 +118,7 @@ pub(super) async fn from_row(
         .await?
         .pop()
         .ok_or(governance::Refusal::RequestNotFound)?;
-    request.history = artifacts::load_history(tx, organization, &request, limit.as_ref()).await?;
+    request.history = artifacts::load_history(tx, organization, &request).await?;
     Ok(LoadedRequest { request, organization, hints, version, actors: OutcomeActors::default() })
 }
 
@@ -348,8 +348,7 @@ pub async fn insert(
         has_execution: execution,
         ..RelatedRowHints::default()
     };
-    let limit = request.opener().member_id().and_then(|opener| ReadLimit::for_member(opener, &facts.roster));
-    let history = artifacts::load_history(tx, organization, request, limit.as_ref()).await?;
+    let history = artifacts::load_history(tx, organization, request).await?;
     Ok(LoadedRequest { request: Request { history, ..request.clone() }, organization, hints, version: 1, actors })
 }
 

@@ -1,5 +1,6 @@
 //! Previews the policies and requests that a settings change would affect, and asks for confirmation.
 
+use governance::ids::RequestId;
 use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use leptos::prelude::*;
 use words::view;
@@ -29,15 +30,18 @@ pub fn ImpactList(impact: Impact) -> impl IntoView {
         .policies
         .into_iter()
         .map(|policy| (format!("/approval-policies/{}", policy.id), policy.name, policy.reasons));
-    let requests = impact
-        .requests
-        .into_iter()
-        .map(|request| (format!("/approvals/{}", request.id), request.subject, request.reasons));
+    let requests =
+        impact.requests.into_iter().map(|request| (request_url(request.id), request.subject, request.reasons));
     view! {
         {link_list(t!(impact.members_lead), members.collect())}
         {link_list(t!(impact.policies_lead), policies.collect())}
         {link_list(t!(impact.requests_lead), requests.collect())}
     }
+}
+
+/// Returns an empty URL for a private request, which has the nil id.
+fn request_url(id: RequestId) -> String {
+    if id.0.is_nil() { String::new() } else { format!("/approvals/{id}") }
 }
 
 /// Renders `lead` above a list of links. Each item is a URL, a name and its reasons.
@@ -46,7 +50,9 @@ fn link_list(lead: &'static str, mut items: Vec<(String, String, Vec<String>)>) 
     items.truncate(MAX_LISTED_ITEMS);
     let lines = items.into_iter().map(|(href, name, reasons)| {
         let reasons = (!reasons.is_empty()).then(|| format!(": {}.", reasons.join("; ")));
-        view! { <li><a class="link" href=href>{name}</a>{reasons}</li> }
+        let name =
+            if href.is_empty() { name.into_any() } else { view! { <a class="link" href=href>{name}</a> }.into_any() };
+        view! { <li>{name}{reasons}</li> }
     });
     let lines: Vec<_> = lines.collect();
     let more = (more > 0).then(|| view! { <li>{t!(impact.and_more, count = more)}</li> });
@@ -105,13 +111,13 @@ pub fn ImpactWarning(
     });
     let reopened = (!reopened.is_empty()).then(|| {
         let title = t!(impact.reopens_title, count = reopened.len());
-        let lines = reopened.into_iter().map(|one| (format!("/approvals/{}", one.id), one.subject, one.needs));
+        let lines = reopened.into_iter().map(|one| (request_url(one.id), one.subject, one.needs));
         let list = link_list(t!(impact.reopened_lead), lines.collect());
         view! { <Notice tone=Tone::Warn title>{list}</Notice> }
     });
     let expiring = (!expiring.is_empty()).then(|| {
         let title = t!(impact.expires_title, count = expiring.len());
-        let lines = expiring.into_iter().map(|one| (format!("/approvals/{}", one.id), one.subject, Vec::new()));
+        let lines = expiring.into_iter().map(|one| (request_url(one.id), one.subject, Vec::new()));
         let list = link_list(t!(impact.expiring_lead), lines.collect());
         view! { <Notice tone=Tone::Warn title>{list}</Notice> }
     });
@@ -166,7 +172,7 @@ pub fn ErrorOrImpactConfirmation(
 
 #[cfg(all(test, feature = "ssr"))]
 mod tests {
-    use governance::ids::{MemberId, RequestId, TemplateId};
+    use governance::ids::{MemberId, TemplateId};
     use governance::impact::{MemberImpact, PolicyImpact, RequestImpact};
     use uuid::Uuid;
 
@@ -179,7 +185,7 @@ mod tests {
             policies: vec![PolicyImpact { id: TemplateId(Uuid::nil()), name: "Gate".into(), reasons: reasons.clone() }],
             requests: (0..requests)
                 .map(|number| RequestImpact {
-                    id: RequestId(Uuid::nil()),
+                    id: RequestId(Uuid::max()),
                     number,
                     subject: format!("#{number} release.deploy to api / production"),
                     reasons: reasons.clone(),
@@ -229,7 +235,7 @@ mod tests {
     #[test]
     fn approved_requests_that_go_back_to_pending_are_linked() {
         let needs = vec!["Gate would need 1 approval".to_owned()];
-        let request = ReopenedRequest { id: RequestId(Uuid::nil()), subject: "#7 release.deploy".into(), needs };
+        let request = ReopenedRequest { id: RequestId(Uuid::max()), subject: "#7 release.deploy".into(), needs };
         let html = render_warning(Impact::default(), vec![request]);
         assert!(html.contains("1 approved request will go back to pending"), "{html}");
         assert!(html.contains(">#7 release.deploy</a>: Gate would need 1 approval."), "{html}");
@@ -239,7 +245,7 @@ mod tests {
     #[test]
     fn approved_requests_that_expire_are_linked() {
         let (impact, reopened) = (Impact::default(), Vec::new());
-        let expiring = vec![ExpiringRequest { id: RequestId(Uuid::nil()), subject: "#7 release.deploy".into() }];
+        let expiring = vec![ExpiringRequest { id: RequestId(Uuid::max()), subject: "#7 release.deploy".into() }];
         let html =
             Owner::new().with(|| view! { <ImpactWarning impact reopened expiring /> }.to_html().replace("<!>", ""));
         assert!(html.contains("1 approved request will expire") && html.contains("href=\"/approvals/"), "{html}");

@@ -85,7 +85,7 @@ impl Stub {
 
     /// While stopped, waits for `count` connections and closes each unread, as a server that is starting can.
     pub fn drop_connections(&self, count: usize) {
-        let listener = TcpListener::bind(self.address).unwrap();
+        let listener = self.bind_again();
         listener.set_nonblocking(true).unwrap();
         for _ in 0..count {
             crate::process::wait_until(|| listener.accept().is_ok());
@@ -94,7 +94,14 @@ impl Stub {
 
     /// Listens again on the same port.
     pub fn start(&mut self) {
-        self.serve(TcpListener::bind(self.address).unwrap());
+        self.serve(self.bind_again());
+    }
+
+    /// Waits for the port, because another test's child process holds a copy of the old listener until it has started.
+    fn bind_again(&self) -> TcpListener {
+        let listener = std::cell::OnceCell::new();
+        crate::process::wait_until(|| TcpListener::bind(self.address).is_ok_and(|bound| listener.set(bound).is_ok()));
+        listener.into_inner().unwrap()
     }
 
     fn serve(&mut self, listener: TcpListener) {

@@ -268,15 +268,15 @@ fn was_compared(change: &Change) -> bool {
 }
 
 /// Whether the controller only restores the revision that it last synced, or one at which the Application was in sync.
-/// The second has no approval, so it must leave out what the comparison does: hooks, which a sync without a count of
-/// attempts runs, and ignored fields, which `argocd-cm` can name without any review showing it. A deleted object
-/// still comes back with them.
 fn is_self_heal(change: &Change, operation: &Value) -> bool {
     let last = items(&change.old, &["status", "history"]).last();
-    let attempts = operation["sync"]["autoHealAttemptsCount"].as_u64().unwrap_or_default();
-    let leaves_out_the_rest = respects_ignored_fields(change) && (attempts > 0 || last_hooks(change).next().is_none());
-    (attempts > 0 && last.is_some_and(repeats(&operation["sync"], &change.new["spec"])))
-        || (change.has_tolerances && was_in_sync(change) && leaves_out_the_rest)
+    (is_partial_heal(operation) && last.is_some_and(repeats(&operation["sync"], &change.new["spec"])))
+        || uncompared_parts(change).is_some_and(|parts| parts.is_empty())
+}
+
+/// Only healing that counts its attempts is limited to the objects that have drifted.
+fn is_partial_heal(operation: &Value) -> bool {
+    operation["sync"]["autoHealAttemptsCount"].as_u64().is_some_and(|attempts| attempts > 0)
 }
 
 /// Whether an Application that was synced before had no difference from what this sync applies.
@@ -288,16 +288,32 @@ fn was_in_sync(change: &Change) -> bool {
         && compared["comparedTo"]["ignoreDifferences"] == change.new["spec"]["ignoreDifferences"]
 }
 
-fn respects_ignored_fields(change: &Change) -> bool {
-    items(&change.new, &["operation", "sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into())
+/// A part of a commit that a sync applies, though it didn't count for the Application's being in sync.
+pub(crate) enum Uncompared {
+    /// The fields that the Application ignores. Whatever its options, a deleted object comes back with them.
+    IgnoredFields,
+    /// The fields that `argocd-cm` ignores, which no review shows, unless the sync keeps their live values.
+    GloballyIgnoredFields,
+    /// The removal of an object with the compare option `IgnoreExtraneous`.
+    Pruning,
+    Hooks,
 }
 
-/// Whether a sync would pass as healing if the Application had the sync option `RespectIgnoreDifferences=true`.
-pub(crate) fn lacks_option_to_heal(change: &Change) -> bool {
-    change.has_tolerances
-        && was_in_sync(change)
-        && !respects_ignored_fields(change)
-        && last_hooks(change).next().is_none()
+/// Returns what a sync could apply without approval. `None` unless the Application was in sync at its revision. Keep
+/// `RESTORES` in `configuration.rs` the same.
+pub(crate) fn uncompared_parts(change: &Change) -> Option<Vec<Uncompared>> {
+    let operation = &change.new["operation"];
+    let respects = items(operation, &["sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into());
+    let has_extraneous = items(&change.old, &["status", "resources"]).iter().any(|one| one["requiresPruning"] == true);
+    let parts = [
+        match items(&change.new, &["spec", "ignoreDifferences"]) {
+            [] => (!respects).then_some(Uncompared::GloballyIgnoredFields),
+            _ => Some(Uncompared::IgnoredFields),
+        },
+        (has_extraneous && operation["sync"]["prune"] == true).then_some(Uncompared::Pruning),
+        (!is_partial_heal(operation) && last_hooks(change).next().is_some()).then_some(Uncompared::Hooks),
+    ];
+    (change.has_tolerances && was_in_sync(change)).then(|| parts.into_iter().flatten().collect())
 }
 
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.

@@ -38,12 +38,18 @@ const REPEATS_LAST_SYNC: &str = "oldObject != null && size(oldObject.?status.?hi
     last.?revision == object.operation.sync.?revision && last.?revisions == object.operation.sync.?revisions \
     && (has(object.spec.sources) ? last.?sources == object.spec.?sources : last.?source == object.spec.?source))";
 
-/// After a commit that changed none of its objects, Argo CD heals an Application with an ordinary sync.
+/// After a commit that changed none of its objects, Argo CD heals an Application with an ordinary sync. The conditions are
+/// those of `argocd::uncompared_parts`.
 const RESTORES: &str = "oldObject != null && oldObject.?status.?sync.?status == optional.of('Synced') \
     && oldObject.status.sync.?revision == object.operation.?sync.?revision \
     && oldObject.status.sync.?revisions == object.operation.?sync.?revisions \
     && size(oldObject.status.?history.orValue([])) > 0 \
     && 'RespectIgnoreDifferences=true' in object.operation.?sync.?syncOptions.orValue([]) \
+    && size(object.spec.?ignoreDifferences.orValue([])) == 0 \
+    && !(object.operation.?sync.?prune.orValue(false) \
+    && oldObject.status.?resources.orValue([]).exists(one, one.?requiresPruning.orValue(false))) \
+    && (object.operation.?sync.?autoHealAttemptsCount.orValue(0) > 0 \
+    || !oldObject.status.?operationState.?syncResult.?resources.orValue([]).exists(one, one.?hookType.orValue('') != '')) \
     && [has(object.spec.sources) ? 'sources' : 'source', 'destination', 'ignoreDifferences'].all(key, \
     oldObject.status.sync.?comparedTo[?key] == object.spec[?key])";
 

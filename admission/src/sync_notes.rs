@@ -1,6 +1,6 @@
 //! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
 
-use crate::argocd::{is_hash, lacks_option_to_heal, last_hooks, one_or_many, revisions, sources};
+use crate::argocd::{Uncompared, is_hash, last_hooks, one_or_many, revisions, sources, uncompared_parts};
 use crate::change::{Change, Sync};
 use crate::json::{items, text};
 use governance::visible::one_line;
@@ -24,8 +24,19 @@ pub(crate) fn sync_notes(change: &Change, Sync { was_compared, is_automatic, .. 
     let pairs = sources(sync, &change.new["spec"]).iter().zip(revisions(sync)).take(MAX_SOURCES);
     let hooks = list(last_hooks(change)).map(|objects| t!(titles.last_hooks, objects));
     let objects = if *was_compared { describe_objects(change) } else { t!(titles.not_compared).to_owned() };
-    let healing = (*is_automatic && lacks_option_to_heal(change)).then(|| t!(titles.healing).to_owned());
+    let healing = uncompared_parts(change).filter(|_| *is_automatic).map(|parts| describe_healing(change, &parts));
     pairs.enumerate().map(describe).chain([healing.unwrap_or(objects)]).chain(hooks).collect()
+}
+
+fn describe_healing(change: &Change, parts: &[Uncompared]) -> String {
+    let pruned = || items(&change.old, &["status", "resources"]).iter().filter(|one| one["requiresPruning"] == true);
+    let sentences = parts.iter().map(|part| match part {
+        Uncompared::IgnoredFields => t!(titles.heals_ignored_fields).to_owned(),
+        Uncompared::GloballyIgnoredFields => t!(titles.heals_globally_ignored_fields).to_owned(),
+        Uncompared::Pruning => t!(titles.heals_by_pruning, objects = list(pruned()).unwrap_or_default()),
+        Uncompared::Hooks => t!(titles.heals_with_hooks).to_owned(),
+    });
+    Vec::from_iter([t!(titles.healing).to_owned()].into_iter().chain(sentences)).join(" ")
 }
 
 fn describe_objects(change: &Change) -> String {

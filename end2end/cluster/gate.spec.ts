@@ -58,6 +58,15 @@ async function addApplication(gate: Gate, name: string) {
   return {
     sync: (letter: string) => patch("argocd-server", { operation: operation(letter) }),
     finish: patch("argocd-application-controller", { operation: null, status: { operationState } }),
+    /** Reports the Application as in sync at a new commit, with these edits, and then tries to heal it. */
+    heal: (edits: { spec?: object; status?: object; sync?: object }) => {
+      const revision = "c".repeat(40);
+      const comparedTo = { source, destination: spec.destination, ignoreDifferences: null, ...edits.spec };
+      const status = { sync: { status: "Synced", revision, comparedTo }, resources: null, operationState: null, ...edits.status };
+      const sync = { revision, source, prune: true, syncOptions: ["RespectIgnoreDifferences=true"], ...edits.sync };
+      return `${patch("argocd-application-controller", { spec: { ignoreDifferences: null, ...edits.spec }, status })}
+        ${patch("argocd-application-controller", { operation: { sync } })} --dry-run=server`;
+    },
   };
 }
 
@@ -268,6 +277,21 @@ test("a node joins a protected cluster while Countersign is stopped, and a hook 
   const create = (group: string) => shell(`echo '${JSON.stringify(object)}' | kubectl create --as system:bootstrap:abcdef --as-group system:masters --as-group ${group} -f -`);
   expect((await create("system:bootstrappers")).status).toBe(0);
   expect((await create("others")).output).toContain("failed calling webhook");
+});
+
+test("while Countersign is stopped, healing after a commit passes only if it applies nothing that wasn't compared", async ({ gate }) => {
+  const { heal } = await addApplication(gate, "healed");
+  await gate.connect();
+  await gate.servers[0]?.stop();
+  await succeeds(heal({}));
+  for (const edits of [
+    { sync: { syncOptions: [] } },
+    { spec: { ignoreDifferences: [{ kind: "Deployment", jsonPointers: ["/spec/replicas"] }] } },
+    { status: { resources: [{ kind: "ConfigMap", name: "old", requiresPruning: true }] } },
+    { status: { operationState: { syncResult: { resources: [{ kind: "Job", name: "migrate", hookType: "PreSync" }] } } } },
+  ]) {
+    expect((await shell(heal(edits))).output, JSON.stringify(edits)).toContain('failed calling webhook "syncs.gate.countersign"');
+  }
 });
 
 test("a freeze denies, and break-glass passes at once and stands out in the log", async ({ gate }) => {

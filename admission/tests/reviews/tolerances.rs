@@ -52,6 +52,12 @@ fn what_only_looks_like_routine_is_asked() {
                 request[side]["status"]["sync"]["comparedTo"]["ignoreDifferences"] = json!([{ "kind": "*" }]);
             }
         }),
+        argocd("heal-respecting", |request| {
+            for side in ["object", "oldObject"] {
+                request[side]["spec"]["ignoreDifferences"] = json!([{ "kind": "*" }]);
+                request[side]["status"]["sync"]["comparedTo"]["ignoreDifferences"] = json!([{ "kind": "*" }]);
+            }
+        }),
         argocd("dry-run", |request| request["object"]["spec"]["source"]["path"] = "other".into()),
         argocd("auto-off", |request| request["object"]["spec"]["source"]["path"] = "other".into()),
         argocd("appset-update", |request| request["object"]["spec"]["destination"]["namespace"] = "other".into()),

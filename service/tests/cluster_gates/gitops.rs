@@ -55,6 +55,44 @@ async fn request_to_heal_names_the_option_that_lets_healing_pass() {
 }
 
 #[tokio::test]
+async fn healing_after_a_commit_needs_approval_for_what_argo_cd_did_not_compare() {
+    type Edit = fn(&mut Value);
+    let cases: [(Edit, &str); 3] = [
+        (
+            |application| {
+                let ignored = json!([{ "group": "apps", "kind": "Deployment", "jsonPointers": ["/spec/replicas"] }]);
+                application["status"]["sync"]["comparedTo"]["ignoreDifferences"] = ignored.clone();
+                application["spec"]["ignoreDifferences"] = ignored;
+            },
+            "the Application's ignoreDifferences",
+        ),
+        (
+            |application| application["status"]["resources"][0]["requiresPruning"] = true.into(),
+            "(no longer in the source)",
+        ),
+        (
+            |application| {
+                if let Some(object) = application.pointer_mut("/status/operationState/syncResult/resources/0") {
+                    object["hookType"] = "PreSync".into();
+                }
+            },
+            "It runs this commit's hooks",
+        ),
+    ];
+    for (edit, note) in cases {
+        let mut heal = real("heal-respecting");
+        heal["request"]["object"]["operation"]["sync"]["prune"] = true.into();
+        let gate = gate_for("shop").await;
+        gate.send(&heal).await.expect_allowed();
+        edit(&mut heal["request"]["oldObject"]);
+        edit(&mut heal["request"]["object"]);
+        let notes = gate.get_approved(&heal).await.payload.summary.unwrap().notes;
+        assert!(notes[1].starts_with("Argo CD is healing") && notes[1].contains(note), "{notes:?}");
+        gate.send(&heal).await.expect_allowed();
+    }
+}
+
+#[tokio::test]
 async fn application_has_one_open_request_which_a_newer_commit_replaces() {
     let gate = gate_for("shop").await;
     gate.send(&real("auto-first-try")).await.expect_denied("Argo CD tries again");

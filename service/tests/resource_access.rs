@@ -184,6 +184,39 @@ async fn approvals_of_one_target_count_in_a_restricted_one_only_if_its_people_ga
 }
 
 #[tokio::test]
+async fn approvals_do_not_follow_an_environment_to_a_restricted_cluster() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let policy = json!({ "name": "Commands", "scope": "environment", "actions": ["command.execute"], "quorum": { "minApprovals": 1 } });
+    policies::create(system, &cast.di, &body(policy), None).await.unwrap();
+    let binding = body(json!({ "policy": "Commands", "environment": "api/production" }));
+    bindings::bind(system, &cast.di, &binding, "", None).await.unwrap();
+    let open_command =
+        async || open(system, &cast.ana, "command.execute", json!({ "environment": "api/production" })).await.unwrap();
+    let (approved, pending) = (open_command().await, open_command().await);
+    approve(system, &cast.cy, approved.id).await.unwrap();
+
+    let eu_2 = world.create_cluster(&cast.di, "eu-2", None).await;
+    let moved = body(json!({ "project": "api", "name": "production", "cluster": "eu-2" }));
+    environments::update(system, &cast.di, cast.production, moved).await.unwrap();
+    assert!(requests::approval_warnings(system, &cast.bo, pending.id).await.unwrap().is_empty());
+
+    set(system, &cast.di, eu_2, restricted_to(&["SRE"])).await;
+    let refusal = violation(claim(system, &cast.ana, &approved).await);
+    assert!(refusal.starts_with("access-lost: This request would now reach cluster eu-2"), "{refusal}");
+    assert!(requests::approval_warnings(system, &cast.bo, pending.id).await.unwrap()[0].contains("cluster eu-2"));
+    let again = open_command().await;
+    assert!(approve(system, &cast.cy, again.id).await.is_err());
+    approve(system, &cast.bo, again.id).await.unwrap();
+    claim(system, &cast.ana, &again).await.unwrap();
+
+    break_glass::start(system, &cast.di, &crate::break_glass::one_hour_session(), None).await.unwrap();
+    let statement = body(json!({}));
+    let bypassed = break_glass::let_through(system, &cast.di, pending.id, statement, None).await.unwrap();
+    assert!(json!(bypassed.bypass).to_string().contains("cluster eu-2 is restricted"), "{:?}", bypassed.bypass);
+}
+
+#[tokio::test]
 async fn named_approvers_need_no_grant() {
     let (world, cast) = world_with(json!({ "quorum": { "minApprovals": 2, "requiredTeamIds": ["security"] } })).await;
     let system = &world.system;

@@ -11,7 +11,7 @@ use crate::action::Executor;
 use crate::break_glass::Session;
 use crate::event::{Actor, Happening, PolicyRef};
 use crate::facts::Facts;
-use crate::gate::{Bypass, MissingGrant, statements_required};
+use crate::gate::{Bypass, statements_required};
 use crate::ids::ClaimId;
 use crate::options::RequestOptions;
 use crate::payload::Digest;
@@ -125,7 +125,7 @@ impl Request {
         added.retain(|matched| skipped().all(|policy| policy.id != matched.policy.id));
         let mut freezes = coverage.freezes_since(self.bypassed.first().map_or(self.opened_at, |first| first.at));
         freezes.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
-        freezes.extend(self.missing_grant(facts).map(MissingGrant::skipped).filter(is_new));
+        freezes.extend(self.skipped_access(facts).filter(is_new));
         let has_new_bypasses = !added.is_empty() || !freezes.is_empty();
         let bypassed = has_new_bypasses.then(|| {
             let bypass = Bypass { session: session.clone(), freezes };

@@ -6,7 +6,6 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::execution::GiveUpReason;
 use crate::facts::Facts;
-use crate::gate::MissingGrant;
 use crate::ids::ClaimId;
 use crate::payload::Digest;
 use crate::policy::PolicyMatch;
@@ -241,7 +240,7 @@ impl Request {
         violations.extend(start.reasons);
         violations.extend(added.iter().map(|matched| Violation::policy_added(&matched.policy)));
         violations.extend(self.outdated_violation(facts));
-        violations.extend(self.missing_grant(facts).map(MissingGrant::lost));
+        violations.extend(self.access_violation(facts));
         violations.extend(self.is_held_by_restore(facts).then(Violation::restored));
         violations
     }

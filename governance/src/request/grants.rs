@@ -1,4 +1,4 @@
-//! What a restricted project or cluster means for a request that is open (docs/rules.md, section 20).
+//! Checks an open request against the access of its projects and clusters (docs/rules.md, section 20).
 
 use super::Request;
 use crate::action::Executor;
@@ -9,6 +9,8 @@ use crate::grants::AccessScope;
 use crate::ids::{MemberId, TemplateId};
 use crate::people::{Permission, Roster};
 use crate::policy::{Approval, PolicyMatch};
+use crate::refusal::Violation;
+use crate::resources::Place;
 
 impl Request {
     pub fn access_scope(&self) -> AccessScope {
@@ -27,14 +29,40 @@ impl Request {
     }
 
     /// Returns where the opener can't request now.
-    pub(crate) fn missing_grant(&self, facts: &Facts) -> Option<MissingGrant> {
+    fn missing_grant(&self, facts: &Facts) -> Option<MissingGrant> {
         let opener = self.opener().member_id().filter(|_| self.needs_grant())?;
         MissingGrant::find(opener, self.action, &self.targets(), facts)
     }
 
-    /// Warns that the request couldn't run after its approval, because its opener has lost access.
+    /// Names a restricted resource that the request reaches now, but didn't at its opening, as when its environment has
+    /// moved to another cluster. Its approvers and readers were chosen without that resource's grants.
+    fn added_restriction(&self, Facts { roster, directory, .. }: &Facts) -> Option<String> {
+        if !roster.has_restrictions() {
+            return None;
+        }
+        let definition = directory.actions().definition_or_placeholder(self.action);
+        let (then, now) =
+            (self.access_scope(), access_scope(&definition, &self.targets(), directory.cluster_of(&self.target)));
+        let (added, ..) =
+            now.restricted(roster.all_access()).find(|(one, ..)| then.resources().all(|had| had != *one))?;
+        Some(Place::from(added).describe(directory))
+    }
+
+    pub(super) fn access_violation(&self, facts: &Facts) -> Option<Violation> {
+        let added = self.added_restriction(facts).map(|resource| Violation::access_lost(t!(grants.added, resource)));
+        added.or_else(|| self.missing_grant(facts).map(MissingGrant::lost))
+    }
+
+    /// Returns the same as a break-glass session records it.
+    pub(super) fn skipped_access(&self, facts: &Facts) -> Option<Violation> {
+        let added = self.added_restriction(facts).map(|resource| Violation::no_access(t!(grants.skipped, resource)));
+        self.missing_grant(facts).map(MissingGrant::skipped).or(added)
+    }
+
+    /// Warns that a claim would be refused for lack of access, even after the approval.
     pub fn lost_access_warning(&self, facts: &Facts) -> Option<String> {
-        self.missing_grant(facts).map(MissingGrant::warning)
+        let added = self.added_restriction(facts).map(|resource| t!(grants.added_warning, resource));
+        added.or_else(|| self.missing_grant(facts).map(MissingGrant::warning))
     }
 
     /// Whether the request was approved under a policy in a way that also counts in `scope`. A policy that names no

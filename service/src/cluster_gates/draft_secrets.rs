@@ -1,18 +1,16 @@
-//! Says who can see the secrets in a draft's payload.
+//! Checks whether a caller can see the secrets in a draft's payload.
 
 use super::draft;
+use crate::directory::begin_read;
 use crate::memory::MAX_WAIT;
 use crate::store::facts;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::wire::directory::TokenScope;
 
 /// Everyone can, unless a target is restricted. Then only those who can submit the draft can.
 #[operation]
 pub async fn can_reveal_draft_secrets(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
-    caller.require_scope(TokenScope::RequestsRead)?;
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
+    let tx = begin_read(system, caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     drop(tx);
     if !facts.roster.has_restrictions() {

@@ -1,17 +1,15 @@
-//! Says who can see the secrets in a request's payload.
+//! Checks whether a caller can see the secrets in a request's payload.
 
+use crate::directory::begin_read;
 use crate::store::{facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
-use governance::wire::directory::TokenScope;
 
 /// Everyone can, unless the target is restricted. Then only the requester, the owner of their token, the approvers and
 /// members with `requests.manage` can.
 #[operation]
 pub async fn can_reveal_secrets(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
-    caller.require_scope(TokenScope::RequestsRead)?;
-    let tx = system.store.read().await?;
-    tx.permissions(caller).await?;
+    let tx = begin_read(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     if !roster.has_restrictions() {
         return Ok(true);

@@ -111,6 +111,14 @@ impl State {
         }
     }
 
+    /// Returns the state's name at `now`, which is expired once the deadline is reached.
+    pub fn name_at(&self, now: Timestamp) -> StateName {
+        match self.deadline() {
+            Some(deadline) if now >= deadline => StateName::Expired,
+            _ => self.name(),
+        }
+    }
+
     pub const fn claim(&self) -> Option<ClaimId> {
         match self {
             Self::Executing { claim, .. } | Self::Succeeded { claim, .. } | Self::Failed { claim, .. } => Some(*claim),

@@ -9,10 +9,7 @@ use crate::facts::Facts;
 impl Request {
     /// Returns the state at `now`, which is expired once the deadline is reached.
     pub fn state_at(&self, now: Timestamp) -> StateName {
-        match self.state.deadline() {
-            Some(deadline) if now >= deadline => StateName::Expired,
-            _ => self.state.name(),
-        }
+        self.state.name_at(now)
     }
 
     /// Records the expiry, or returns `None` before the deadline. Dates the state at the deadline, the event at `now`.

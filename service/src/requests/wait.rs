@@ -1,7 +1,7 @@
 //! Long polling for a change of a request's state.
 
 use super::show::{require_read_or_open_scope, show};
-use crate::store::requests;
+use crate::store::watch;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::requests::RequestView;
@@ -59,9 +59,9 @@ struct RequestStatus {
 
 async fn read_status(system: &System, caller: &Caller, id: RequestId) -> Result<RequestStatus, Error> {
     require_read_or_open_scope(caller)?;
-    let tx = system.store.read().await?;
+    // No transaction is needed: a change in between wakes the poll again.
+    let tx = system.store.read_autocommit().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.reader(), id, system.now()).await?;
-    let (state, reviews) = (request.state_at(system.now()), request.reviews.len());
-    Ok(RequestStatus { state, reviews, deadline: request.state.deadline() })
+    let (state, reviews) = watch::status(&tx, caller.reader(), id, system.now()).await?;
+    Ok(RequestStatus { state: state.name_at(system.now()), reviews, deadline: state.deadline() })
 }

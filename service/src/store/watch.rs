@@ -1,10 +1,12 @@
-//! Queries for the watcher that wakes up long polls.
+//! Queries for long polls, and for the watcher that wakes them up.
 
-use super::entities::{events, organizations};
-use super::{MAX_ROWS_PER_STATEMENT, Tx};
+use super::entities::{events, organizations, requests, reviews};
+use super::prepared::{PreparedQuery, parameter};
+use super::{MAX_ROWS_PER_STATEMENT, Reader, Tx, json};
 use crate::Error;
 use governance::ids::{OrganizationId, RequestId};
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
+use governance::{Refusal, State, Timestamp};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, JoinType, QueryFilter, QuerySelect, QueryTrait};
 use uuid::Uuid;
 
 /// An organization's latest event sequence number, and the version of its cached [`facts`](super::facts).
@@ -38,4 +40,29 @@ pub(crate) async fn changed_requests(
     let query = query.filter(C::OrganizationId.eq(organization.0)).filter(C::Sequence.between(after + 1, until));
     let ids: Vec<Option<Uuid>> = query.into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().flatten().map(RequestId).collect())
+}
+
+/// Returns a request's state and its number of reviews. Builds the whole request only to see whether a limited reader
+/// can read it.
+pub(crate) async fn status(tx: &Tx, reader: Reader, id: RequestId, now: Timestamp) -> Result<(State, usize), Error> {
+    static QUERY: PreparedQuery = PreparedQuery::new(|| {
+        use requests::Column as C;
+        let reviews = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(reviews::Column::RequestId);
+        requests::Entity::find()
+            .select_only()
+            .column(C::StateDetail)
+            .column(reviews::Column::MemberId)
+            .join(JoinType::LeftJoin, reviews.into())
+            .filter(C::Id.into_expr().eq(parameter(1)))
+            .filter(C::OrganizationId.into_expr().eq(parameter(2)))
+            .into_query()
+    });
+    if reader.limit(tx).await?.is_some() {
+        let request = super::requests::read(tx, reader, id, now).await?;
+        return Ok((request.state, request.reviews.len()));
+    }
+    let rows = QUERY.rows(tx, [id.0.into(), reader.organization.0.into()]).await?;
+    let (state, reviewer): (String, Option<Uuid>) =
+        rows.first().ok_or(Refusal::RequestNotFound)?.try_get_many_by_index()?;
+    Ok((json::deserialize(&state)?, reviewer.map_or(0, |_| rows.len())))
 }

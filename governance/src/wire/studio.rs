@@ -73,15 +73,11 @@ impl StudioFacts {
             teams: member.teams.iter().filter_map(|id| teams.iter().position(|team| team.0 == *id)).collect(),
             roles: member.roles.iter().filter_map(|id| roles.iter().position(|role| role.0 == *id)).collect(),
         });
-        let environments = facts.directory.environments().map(|environment| environment.name.clone());
-        let of_clusters = facts.directory.clusters().filter_map(|cluster| cluster.environment.clone());
-        let places = facts.directory.environments().map(|environment| Place::Environment(environment.id));
-        let places = places.chain(facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
         Self {
             members: members.collect(),
             actions: custom_actions(facts),
-            environments: environments.chain(of_clusters).collect(),
-            labels: places.flat_map(|place| labels::texts(facts.directory.labels(place))).collect(),
+            environments: environment_names(facts),
+            labels: label_texts(facts),
             zone: facts.settings.timezone,
             clocks: ZoneTable::new(now, ZONE_TABLE_WEEKS * 7),
             now,
@@ -131,12 +127,54 @@ impl StudioFacts {
     }
 }
 
-/// Computes on the server the same preview that a browser computes from [`StudioFacts`]. Copies the members only if one
-/// of `new_teams` doesn't exist yet.
+/// The same data as [`StudioFacts`], for the server. It shares the organization's members and their caches.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct EditorData {
+    pub roster: Roster,
+    pub actions: Actions,
+    pub environments: BTreeSet<String>,
+    pub labels: BTreeSet<String>,
+    pub zone: Tz,
+    editor: MemberId,
+    now: Timestamp,
+}
+
+impl EditorData {
+    pub fn new(facts: &Facts, editor: MemberId, now: Timestamp) -> Self {
+        // Leave out delegations and archived actions, because the browser doesn't get them either.
+        Self {
+            roster: facts.roster.clone().with_delegations(Vec::new()),
+            actions: with_built_in_actions(&custom_actions(facts)),
+            environments: environment_names(facts),
+            labels: label_texts(facts),
+            zone: facts.settings.timezone,
+            editor,
+            now,
+        }
+    }
+
+    /// Copies the members only if one of `new_teams` doesn't exist yet.
+    pub fn preview(&self, body: &PolicyBody, new_teams: &[String]) -> DraftPreview {
+        let roster = with_teams(self.roster.clone(), new_teams, Some(self.editor));
+        DraftPreview::new(body, &roster, &self.actions, self.zone, self.now)
+    }
+}
+
+/// Computes on the server the same preview that a browser computes from [`StudioFacts`].
 pub fn draft(facts: &Facts, editor: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> DraftPreview {
-    // Leave out delegations and archived actions, because the browser doesn't get them either.
-    let roster = with_teams(facts.roster.clone().with_delegations(Vec::new()), new_teams, Some(editor));
-    DraftPreview::new(body, &roster, &with_built_in_actions(&custom_actions(facts)), facts.settings.timezone, now)
+    EditorData::new(facts, editor, now).preview(body, new_teams)
+}
+
+fn environment_names(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
+    let of_clusters = directory.clusters().filter_map(|cluster| cluster.environment.clone());
+    directory.environments().map(|environment| environment.name.clone()).chain(of_clusters).collect()
+}
+
+fn label_texts(Facts { directory, .. }: &Facts) -> BTreeSet<String> {
+    let environments = directory.environments().map(|environment| Place::Environment(environment.id));
+    let places = environments.chain(directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
+    places.flat_map(|place| labels::texts(directory.labels(place))).collect()
 }
 
 /// Returns the organization's custom actions that aren't archived.

@@ -134,6 +134,7 @@ fn calls(demo: &Demo) -> Vec<(&'static str, Call)> {
         ("review (REST)", Call::Review),
         ("expired requests", get("sofia", "/approvals?view=decided&status=expired".to_owned())),
         ("simulator", get("marcus", format!("/simulator?{simulated}={}", demo.environment))),
+        ("new policy", get("marcus", "/approval-policies/new".to_owned())),
         ("member page", get("marcus", format!("/settings/members/{}", demo.member))),
         ("teams", get("marcus", "/settings/teams".to_owned())),
         ("settings", get("sofia", "/settings".to_owned())),

@@ -6,7 +6,7 @@ use crate::{Caller, Error, System};
 use governance::Permission;
 use governance::policy::PolicyBody;
 use governance::preview::DraftPreview;
-use governance::wire::studio::{StudioFacts, draft};
+use governance::wire::studio::{EditorData, StudioFacts, draft};
 
 /// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
 /// `policies.manage`.
@@ -16,6 +16,14 @@ pub async fn editor_facts(system: &System, caller: &Caller) -> Result<StudioFact
     tx.authorize(caller, Permission::PoliciesManage).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     Ok(StudioFacts::from_facts(&facts, system.now()).with_editor(caller.member))
+}
+
+/// Like [`editor_facts`], for rendering the editor on the server.
+#[operation]
+pub async fn editor_data(system: &System, caller: &Caller) -> Result<EditorData, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::PoliciesManage).await?;
+    Ok(EditorData::new(&facts::load(&tx, caller.organization).await?, caller.member, system.now()))
 }
 
 /// Previews a draft policy as if `new_teams` had been created. Writes nothing. Needs `policies.manage`.

@@ -12,6 +12,7 @@ use crate::kit::{Badge, Disclosure, Glyph, Notice, Tone};
 
 /// The number of approvers that are named in the collapsed summary.
 const MAX_SUMMARY_NAMES: usize = 8;
+const MAX_LISTED_APPROVERS: usize = 50;
 
 /// Shows a policy that applies: its status, why it applies and who can approve.
 #[component]
@@ -75,10 +76,12 @@ fn EligibleApprovers(people: Vec<EligibleMember>) -> impl IntoView {
         0 => t!(simulator.can_approve, names = names.join(", ")),
         rest => t!(simulator.can_approve_and_others, names = names.join(", "), count = rest),
     };
-    let lines = people.into_iter().map(|member| {
+    let unlisted = people.len().checked_sub(MAX_LISTED_APPROVERS).filter(|count| *count > 0);
+    let unlisted = unlisted.map(|count| view! { <li class="text-muted">{t!(simulator.more_approvers, count)}</li> });
+    let lines = people.into_iter().take(MAX_LISTED_APPROVERS).map(|member| {
         view! { <li>{member.name} <span class="text-muted">" · " {member.ground}</span></li> }
     });
-    view! { <Disclosure summary class="disclosure-small"><ul class="grid gap-1 text-sm">{lines.collect_view()}</ul></Disclosure> }.into_any()
+    view! { <Disclosure summary class="disclosure-small"><ul class="grid gap-1 text-sm">{lines.collect_view()}{unlisted}</ul></Disclosure> }.into_any()
 }
 
 /// Shows a policy that doesn't apply, with the first unmet condition above a collapsed list of all conditions.

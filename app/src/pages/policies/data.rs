@@ -1,12 +1,12 @@
 //! Data loading that the policy pages share.
 
+use governance::Permission;
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
 use governance::policy::production::production_names;
 use governance::preview::DraftPreview;
 use governance::wire::replays::ReplayView;
-use governance::wire::studio::StudioFacts;
-use governance::{Permission, Roster};
+use governance::wire::studio::EditorData;
 use service::{Caller, System, directory};
 
 use crate::AppError;
@@ -32,28 +32,23 @@ pub(super) async fn require_policy_manager() -> Result<Viewer, AppError> {
 
 /// The organization data needed to render the policy editor and its preview.
 pub(super) struct EditorContext {
-    facts: StudioFacts,
-    roster: Roster,
+    facts: EditorData,
     schedules: Vec<Choice>,
 }
 
 impl EditorContext {
     /// Loads the context. The caller needs permission to manage policies.
     pub(super) async fn load(system: &System, caller: &Caller) -> Result<Self, AppError> {
-        let facts = service::policies::editor_facts(system, caller).await?;
+        let facts = service::policies::editor_data(system, caller).await?;
         let names = service::schedules::list(system, caller).await?.into_iter().map(|view| view.schedule.name);
-        Ok(Self {
-            roster: facts.roster(),
-            facts,
-            schedules: names.map(|name| Choice::new(name.clone(), name)).collect(),
-        })
+        Ok(Self { facts, schedules: names.map(|name| Choice::new(name.clone(), name)).collect() })
     }
 
     /// Returns the options for the editor's pickers.
     pub(super) fn options(&self) -> PolicyEditorOptions {
         let facts = &self.facts;
         let (environments, zone) = (facts.environments.clone(), facts.zone.name().to_owned());
-        let options = PolicyEditorOptions::new(&self.roster, environments, zone, facts.actions());
+        let options = PolicyEditorOptions::new(&facts.roster, environments, zone, facts.actions.clone());
         PolicyEditorOptions { labels: facts.labels.clone(), schedules: self.schedules.clone(), ..options }
     }
 
@@ -66,13 +61,7 @@ impl EditorContext {
         } else {
             start.apply_to(stored)
         };
-        DraftPreview::new(
-            &body,
-            &self.facts.roster_with(&new_teams),
-            &self.facts.actions(),
-            self.facts.zone,
-            self.facts.now,
-        )
+        self.facts.preview(&body, &new_teams)
     }
 
     /// Returns the initial values of a new policy: the targets to bind it to, and the teams to create with it. Removes
@@ -92,7 +81,7 @@ impl EditorContext {
         };
         let mut new_teams = Vec::new();
         if creates_teams {
-            let missing = |name: &String| self.roster.find_team(name).is_none();
+            let missing = |name: &String| self.facts.roster.find_team(name).is_none();
             new_teams.extend(stored.quorum.required_team_ids.extract_if(.., |name| missing(name)));
         }
         let applies_to = applies_to.map(|applies_to| applies_to.value()).unwrap_or_default();

@@ -50,9 +50,10 @@ pub struct PolicyEditorOptions {
 impl PolicyEditorOptions {
     /// Builds the options from the roster. `targets`, `labels` and `schedules` start empty.
     pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
+        let is_active = |member: &Member| member.active && roster.duplicate_of(member.id).is_none();
         let member = |member: &Member| {
             let choice = Choice::new(member.id.to_string(), member.name.clone());
-            if member.active { choice } else { choice.hint(t!(editor.member_deactivated)) }
+            if is_active(member) { choice } else { choice.hint(t!(editor.member_deactivated)) }
         };
         let team = |team: &Team| {
             let choice = Choice::new(team.id.to_string(), team.name.clone());
@@ -72,7 +73,7 @@ impl PolicyEditorOptions {
         let mut members = Vec::from_iter(roster.members());
         members.sort_by_cached_key(|member| sort_key(&member.name));
         Self {
-            member_suggestions: members.iter().filter(|member| member.active).map(suggestion).collect(),
+            member_suggestions: members.iter().filter(|member| is_active(member)).map(suggestion).collect(),
             members: members.into_iter().map(member).collect(),
             teams: sort_by_label(roster.teams().map(team)).into(),
             roles: sort_by_label(roster.roles().map(role)),

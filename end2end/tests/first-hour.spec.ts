@@ -56,7 +56,7 @@ test.describe("an empty installation", () => {
     for (const [name, next] of [["ana", "Next: Invite 2 more approvers"], ["bo", "Next: Invite 1 more approver"]] as const) {
       await link(page, next).click();
       await field(page, "Email address").fill(`${name}@acme.example`);
-      await expect(page.getByRole("checkbox", { name: "SRE" })).toBeChecked();
+      await expect(page.getByRole("checkbox", { name: "SRE" })).toBeChecked({ checked: name === "ana" });
       await main(page).getByRole("button", { name: /^Invite|^Create invitation/ }).click();
       invitations.push(new URL(await page.locator(".secret").innerText()).pathname);
     }
@@ -93,7 +93,7 @@ test.describe("an empty installation", () => {
     await expectExit(running, 0, "done");
     await pipeline.close();
     await visit(page, request);
-    await expect(card(page, "Outcome").locator("p").first()).toHaveText(/^Approved by Colleague 0 \(SRE at the time\) and Colleague 1 \(SRE at the time\) on \d+ \w+ \d{4}, \d\d:\d\d/);
+    await expect(card(page, "Outcome").locator("p").first()).toHaveText(/^Approved by Colleague 0 \(SRE at the time\) and Colleague 1 on \d+ \w+ \d{4}, \d\d:\d\d/);
   });
 });
 

@@ -27,7 +27,7 @@ struct InvitationsPageData {
     viewer: Viewer,
     invitations: Vec<InvitationView>,
     teams: Vec<Ref>,
-    /// The ids of the teams in which the first policy still lacks an approver.
+    /// The ids of the teams in which the first policy still lacks an approver, and to which no one is invited.
     missing_teams: Vec<String>,
     roles: Vec<OrgRoleView>,
     /// The deactivated member whose email address the viewer just tried to invite.
@@ -46,14 +46,17 @@ pub fn InvitationsPage() -> impl IntoView {
 async fn load() -> Result<InvitationsPageData, AppError> {
     let (system, viewer) = (system()?, require_permission(Permission::MembersManage).await?);
     let shortage = service::home::setup_status(&system, &viewer.caller).await?.and_then(|status| status.shortage);
+    let (invitations, moment) = (invitations::list(&system, &viewer.caller).await?, Moment::load().await?);
+    let is_invited = |team: &Ref| invitations.iter().any(|one| one.expires_at > moment.now && one.teams.contains(team));
+    let missing_teams = shortage.iter().flat_map(|shortage| &shortage.teams).filter(|team| !is_invited(team));
     Ok(InvitationsPageData {
-        missing_teams: shortage.iter().flat_map(|shortage| &shortage.teams).map(|team| team.id.to_string()).collect(),
-        invitations: invitations::list(&system, &viewer.caller).await?,
+        missing_teams: missing_teams.map(|team| team.id.to_string()).collect(),
+        invitations,
         teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
         deactivated: find_deactivated_invitee(&system, &viewer).await?,
         sends_email: system.mail_from().is_some(),
-        moment: Moment::load().await?,
+        moment,
         viewer,
     })
 }

@@ -121,7 +121,7 @@ fn print(report: &Report, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out)?;
         group
             .iter()
-            .try_for_each(|(label, count)| writeln!(out, "  {label:<14}{:>8}", format_thousands(*count as u64)))?;
+            .try_for_each(|(label, count)| writeln!(out, "  {label:<18}{:>8}", format_thousands(*count as u64)))?;
     }
     report.exceptions().into_iter().try_for_each(|section| print_section(section, out))?;
     let (heading, limits) = report.limits();

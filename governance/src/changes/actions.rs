@@ -106,7 +106,11 @@ impl PolicyWorkingCopy<'_> {
                 && !bound.schedule.covers(after.action, false)
         };
         if let Some(bound) = self.schedules.iter().filter(|_| lifted).find(would_escape) {
-            return Err(ChangeError::Conflict(t!(schedules.action_covered, schedule = bound.schedule.name)));
+            return Err(ChangeError::Conflict(t!(
+                schedules.action_covered,
+                action = after.action,
+                schedule = bound.schedule.name
+            )));
         }
         let frozen = self.facts.directory.environments().find(|environment| lifted && environment.freeze.is_some());
         match frozen {

@@ -304,16 +304,24 @@ pub(crate) enum Uncompared {
 pub(crate) fn uncompared_parts(change: &Change) -> Option<Vec<Uncompared>> {
     let operation = &change.new["operation"];
     let respects = items(operation, &["sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into());
-    let has_extraneous = items(&change.old, &["status", "resources"]).iter().any(|one| one["requiresPruning"] == true);
+    let lists_hook = items(&change.old, &["status", "resources"]).iter().any(|one| one["hook"] == true);
+    let has_hooks = lists_hook || last_hooks(change).next().is_some();
     let parts = [
         match items(&change.new, &["spec", "ignoreDifferences"]) {
             [] => (!respects).then_some(Uncompared::GloballyIgnoredFields),
             _ => Some(Uncompared::IgnoredFields),
         },
-        (has_extraneous && operation["sync"]["prune"] == true).then_some(Uncompared::Pruning),
-        (!is_partial_heal(operation) && last_hooks(change).next().is_some()).then_some(Uncompared::Hooks),
+        (extraneous_objects(change).next().is_some() && operation["sync"]["prune"] == true)
+            .then_some(Uncompared::Pruning),
+        (has_hooks && !is_partial_heal(operation)).then_some(Uncompared::Hooks),
     ];
     (change.has_tolerances && was_in_sync(change)).then(|| parts.into_iter().flatten().collect())
+}
+
+/// Returns the objects that are no longer in the source. Argo CD marks hooks that have run in the same way.
+pub(crate) fn extraneous_objects(change: &Change) -> impl Iterator<Item = &Value> {
+    let objects = items(&change.old, &["status", "resources"]).iter();
+    objects.filter(|one| one["requiresPruning"] == true && one["hook"] != true)
 }
 
 /// Returns a test for whether an entry of the history has the revisions and the sources of this sync.

@@ -46,10 +46,11 @@ const RESTORES: &str = "oldObject != null && oldObject.?status.?sync.?status == 
     && size(oldObject.status.?history.orValue([])) > 0 \
     && 'RespectIgnoreDifferences=true' in object.operation.?sync.?syncOptions.orValue([]) \
     && size(object.spec.?ignoreDifferences.orValue([])) == 0 \
-    && !(object.operation.?sync.?prune.orValue(false) \
-    && oldObject.status.?resources.orValue([]).exists(one, one.?requiresPruning.orValue(false))) \
+    && !(object.operation.?sync.?prune.orValue(false) && oldObject.status.?resources.orValue([]) \
+    .exists(one, one.?requiresPruning.orValue(false) && !one.?hook.orValue(false))) \
     && (object.operation.?sync.?autoHealAttemptsCount.orValue(0) > 0 \
-    || !oldObject.status.?operationState.?syncResult.?resources.orValue([]).exists(one, one.?hookType.orValue('') != '')) \
+    || !(oldObject.status.?resources.orValue([]).exists(one, one.?hook.orValue(false)) \
+    || oldObject.status.?operationState.?syncResult.?resources.orValue([]).exists(one, has(one.hookType)))) \
     && [has(object.spec.sources) ? 'sources' : 'source', 'destination', 'ignoreDifferences'].all(key, \
     oldObject.status.sync.?comparedTo[?key] == object.spec[?key])";
 

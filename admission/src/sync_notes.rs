@@ -1,6 +1,8 @@
 //! Tells approvers what an Argo CD sync changes: its commits, a link to compare them, and the objects that differ.
 
-use crate::argocd::{Uncompared, is_hash, last_hooks, one_or_many, revisions, sources, uncompared_parts};
+use crate::argocd::{
+    Uncompared, extraneous_objects, is_hash, last_hooks, one_or_many, revisions, sources, uncompared_parts,
+};
 use crate::change::{Change, Sync};
 use crate::json::{items, text};
 use governance::visible::one_line;
@@ -29,11 +31,12 @@ pub(crate) fn sync_notes(change: &Change, Sync { was_compared, is_automatic, .. 
 }
 
 fn describe_healing(change: &Change, parts: &[Uncompared]) -> String {
-    let pruned = || items(&change.old, &["status", "resources"]).iter().filter(|one| one["requiresPruning"] == true);
     let sentences = parts.iter().map(|part| match part {
         Uncompared::IgnoredFields => t!(titles.heals_ignored_fields).to_owned(),
         Uncompared::GloballyIgnoredFields => t!(titles.heals_globally_ignored_fields).to_owned(),
-        Uncompared::Pruning => t!(titles.heals_by_pruning, objects = list(pruned()).unwrap_or_default()),
+        Uncompared::Pruning => {
+            t!(titles.heals_by_pruning, objects = list(extraneous_objects(change)).unwrap_or_default())
+        }
         Uncompared::Hooks => t!(titles.heals_with_hooks).to_owned(),
     });
     Vec::from_iter([t!(titles.healing).to_owned()].into_iter().chain(sentences)).join(" ")

@@ -288,6 +288,7 @@ test("while Countersign is stopped, healing after a commit passes only if it app
     { sync: { syncOptions: [] } },
     { spec: { ignoreDifferences: [{ kind: "Deployment", jsonPointers: ["/spec/replicas"] }] } },
     { status: { resources: [{ kind: "ConfigMap", name: "old", requiresPruning: true }] } },
+    { status: { resources: [{ kind: "Job", name: "migrate", hook: true }] } },
     { status: { operationState: { syncResult: { resources: [{ kind: "Job", name: "migrate", hookType: "PreSync" }] } } } },
   ]) {
     expect((await shell(heal(edits))).output, JSON.stringify(edits)).toContain('failed calling webhook "syncs.gate.countersign"');

@@ -57,7 +57,14 @@ async fn request_to_heal_names_the_option_that_lets_healing_pass() {
 #[tokio::test]
 async fn healing_after_a_commit_needs_approval_for_what_argo_cd_did_not_compare() {
     type Edit = fn(&mut Value);
-    let cases: [(Edit, &str); 3] = [
+    let cases: [(Edit, &str); 4] = [
+        (
+            |application| {
+                let object = &mut application["status"]["resources"][0];
+                (object["hook"], object["requiresPruning"]) = (true.into(), true.into());
+            },
+            "in this commit. It runs this commit's hooks",
+        ),
         (
             |application| {
                 let ignored = json!([{ "group": "apps", "kind": "Deployment", "jsonPointers": ["/spec/replicas"] }]);

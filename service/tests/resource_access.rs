@@ -71,6 +71,12 @@ async fn claim(system: &System, caller: &Caller, request: &RequestView) -> Resul
     requests::claim(system, caller, request.id, claim, None).await.map(drop)
 }
 
+async fn start_session_for_commands(system: &System, holder: &Caller) {
+    let mut session = crate::break_glass::one_hour_session();
+    session.actions = vec!["command.execute".into()];
+    break_glass::start(system, holder, &session, None).await.unwrap();
+}
+
 pub fn violation<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
     match result {
         Err(Error::Refused(Refusal::Violations(all))) => {
@@ -210,7 +216,7 @@ async fn approvals_do_not_follow_an_environment_to_a_restricted_cluster() {
     approve(system, &cast.bo, again.id).await.unwrap();
     claim(system, &cast.ana, &again).await.unwrap();
 
-    break_glass::start(system, &cast.di, &crate::break_glass::one_hour_session(), None).await.unwrap();
+    start_session_for_commands(system, &cast.di).await;
     let statement = body(json!({}));
     let bypassed = break_glass::let_through(system, &cast.di, pending.id, statement, None).await.unwrap();
     assert!(json!(bypassed.bypass).to_string().contains("cluster eu-2 is restricted"), "{:?}", bypassed.bypass);
@@ -304,6 +310,22 @@ async fn break_glass_supplies_the_grant_and_records_that() {
     let request = deploy(system, &cast.di, "production").await.unwrap();
     assert!(json!(request.bypass).to_string().contains("api / production is restricted"), "{:?}", request.bypass);
     claim(system, &cast.di, &request).await.unwrap();
+}
+
+#[tokio::test]
+async fn break_glass_records_a_restricted_cluster_that_the_environment_moved_to() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let eu_2 = world.create_cluster(&cast.di, "eu-2", None).await;
+    set(system, &cast.di, cast.api, restricted_to(&["SRE"])).await;
+    set(system, &cast.di, eu_2, restricted_to(&["SRE"])).await;
+    start_session_for_commands(system, &cast.di).await;
+    let request = open(system, &cast.di, "command.execute", json!({ "environment": "api/production" })).await.unwrap();
+    let moved = body(json!({ "project": "api", "name": "production", "cluster": "eu-2" }));
+    environments::update(system, &cast.di, cast.production, moved).await.unwrap();
+    claim(system, &cast.di, &request).await.unwrap();
+    let bypass = requests::show(system, &cast.di, request.id).await.unwrap().bypass;
+    assert!(json!(bypass).to_string().contains("cluster eu-2 is restricted"), "{bypass:?}");
 }
 
 #[tokio::test]

@@ -125,7 +125,7 @@ impl Request {
         added.retain(|matched| skipped().all(|policy| policy.id != matched.policy.id));
         let mut freezes = coverage.freezes_since(self.bypassed.first().map_or(self.opened_at, |first| first.at));
         freezes.extend(coverage.closures(Mode::Enforce, now).into_iter().filter(is_new));
-        freezes.extend(self.skipped_access(facts).filter(is_new));
+        freezes.extend(self.skipped_access(facts).into_iter().filter(is_new));
         let has_new_bypasses = !added.is_empty() || !freezes.is_empty();
         let bypassed = has_new_bypasses.then(|| {
             let bypass = Bypass { session: session.clone(), freezes };

@@ -53,10 +53,12 @@ impl Request {
         added.or_else(|| self.missing_grant(facts).map(MissingGrant::lost))
     }
 
-    /// Returns the same as a break-glass session records it.
-    pub(super) fn skipped_access(&self, facts: &Facts) -> Option<Violation> {
+    /// Returns the restrictions that a break-glass session records as skipped.
+    pub(super) fn skipped_access(&self, facts: &Facts) -> Vec<Violation> {
         let added = self.added_restriction(facts).map(|resource| Violation::no_access(t!(grants.skipped, resource)));
-        self.missing_grant(facts).map(MissingGrant::skipped).or(added)
+        let mut all = Vec::from_iter(self.missing_grant(facts).map(MissingGrant::skipped).into_iter().chain(added));
+        all.dedup();
+        all
     }
 
     /// Warns that a claim would be refused for lack of access, even after the approval.

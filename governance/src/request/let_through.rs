@@ -103,7 +103,7 @@ impl Request {
             .chain(self.cool_off(now).map(|cool_off| t!(timing.skipped_cool_off, policy = policy(cool_off))))
             .chain(self.options.future_start(now).map(|_| t!(timing.skipped_planned_start).to_owned()))
             .chain(self.predecessor(facts).map(|_| t!(timing.skipped_turn).to_owned()))
-            .chain(self.skipped_access(facts).map(|skipped| skipped.message))
+            .chain(self.skipped_access(facts).into_iter().map(|skipped| skipped.message))
             .chain(self.is_held_by_restore(facts).then(|| t!(timing.skipped_restore).to_owned()))
             .collect();
         skipped.dedup();

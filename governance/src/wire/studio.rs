@@ -54,6 +54,8 @@ struct MemberFact {
     email: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     inactive: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    duplicate_of: Option<MemberId>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     teams: Vec<usize>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -69,7 +71,8 @@ impl StudioFacts {
             id: member.id,
             name: member.name.clone(),
             email: member.email.clone(),
-            inactive: !member.active || roster.duplicate_of(member.id).is_some(),
+            inactive: !member.active,
+            duplicate_of: roster.duplicate_of(member.id),
             teams: member.teams.iter().filter_map(|id| teams.iter().position(|team| team.0 == *id)).collect(),
             roles: member.roles.iter().filter_map(|id| roles.iter().position(|role| role.0 == *id)).collect(),
         });
@@ -124,6 +127,7 @@ impl StudioFacts {
             self.teams.iter().map(|(id, name)| Team { id: *id, name: name.clone() }),
             self.roles.iter().map(role),
         )
+        .with_duplicates(self.members.iter().filter_map(|member| Some((member.id, member.duplicate_of?))))
     }
 }
 

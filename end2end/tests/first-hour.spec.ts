@@ -93,7 +93,7 @@ test.describe("an empty installation", () => {
     await expectExit(running, 0, "done");
     await pipeline.close();
     await visit(page, request);
-    await expect(card(page, "Outcome").locator("p").first()).toHaveText(/^Approved by Colleague 0 \(SRE at the time\) and Colleague 1 on \d+ \w+ \d{4}, \d\d:\d\d/);
+    await expect(card(page, "Outcome").locator("p").first()).toHaveText(/^Approved by Colleague 0 \(SRE at the time\) and Colleague 1 \(member at the time\) on \d+ \w+ \d{4}, \d\d:\d\d/);
   });
 });
 

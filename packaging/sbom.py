@@ -24,7 +24,7 @@ def main():
     root = pathlib.Path(root)
     lock = tomllib.loads((root / "Cargo.lock").read_text())
     packages = {name_in_lock: package for package in lock["package"] for name_in_lock in lock_names(package)}
-    workspace = {package["name"]: root / package["name"] for package in lock["package"] if "source" not in package}
+    workspace = local_manifests(root)
 
     found, queue = {}, [packages[program] for program in PROGRAMS]
     while queue:
@@ -34,7 +34,7 @@ def main():
         dependencies = package.get("dependencies", [])
         if package["name"] in workspace:
             # The lock file also lists dev-dependencies, so leave them out.
-            manifest = tomllib.loads((workspace[package["name"]] / "Cargo.toml").read_text())
+            manifest = workspace[package["name"]]
             # The server's dependencies are all under a `cfg`. Those for wasm are in the server's site.
             tables = [manifest, *manifest.get("target", {}).values()]
             used = {name for table in tables for name in table.get("dependencies", {})}
@@ -66,6 +66,15 @@ def main():
         ],
     }
     pathlib.Path(file).write_text(json.dumps(document, indent=1) + "\n")
+
+
+def local_manifests(root: pathlib.Path) -> dict[str, dict]:
+    """Returns the manifests of the workspace's members and patches by crate name, which can differ from the folder's."""
+    top = tomllib.loads((root / "Cargo.toml").read_text())
+    patches = [patch["path"] for registry in top.get("patch", {}).values() for patch in registry.values()]
+    folders = top["workspace"]["members"] + patches
+    manifests = [tomllib.loads((root / folder / "Cargo.toml").read_text()) for folder in folders]
+    return {manifest["package"]["name"]: manifest for manifest in manifests}
 
 
 def lock_names(package):

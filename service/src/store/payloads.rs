@@ -42,7 +42,8 @@ pub async fn summaries(
     ids: &[RequestId],
 ) -> Result<BTreeMap<RequestId, ChangeSummary>, Error> {
     let own = requests::Entity::find().select_only().column(requests::Column::Id);
-    let own = own.filter(requests::Column::OrganizationId.eq(organization.0));
+    // Without `likely`, SQLite reads all of the organization's requests instead of these few.
+    let own = own.filter(super::search::likely(requests::Column::OrganizationId.eq(organization.0)));
     let own = own.filter(requests::Column::Id.is_in(ids.iter().map(|id| id.0))).into_query();
     let query = change_summaries::Entity::find().filter(change_summaries::Column::RequestId.in_subquery(own));
     let rows = query.all(&**tx).await?;

@@ -50,10 +50,14 @@ pub struct PolicyEditorOptions {
 impl PolicyEditorOptions {
     /// Builds the options from the roster. `targets`, `labels` and `schedules` start empty.
     pub fn new(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
-        let is_active = |member: &Member| member.active && roster.duplicate_of(member.id).is_none();
+        let is_suggested = |member: &Member| member.active && roster.duplicate_of(member.id).is_none();
         let member = |member: &Member| {
             let choice = Choice::new(member.id.to_string(), member.name.clone());
-            if is_active(member) { choice } else { choice.hint(t!(editor.member_deactivated)) }
+            match (member.active, roster.duplicate_of(member.id)) {
+                (true, None) => choice,
+                (true, Some(_)) => choice.hint(t!(editor.member_duplicate)),
+                (false, _) => choice.hint(t!(editor.member_deactivated)),
+            }
         };
         let team = |team: &Team| {
             let choice = Choice::new(team.id.to_string(), team.name.clone());
@@ -73,7 +77,7 @@ impl PolicyEditorOptions {
         let mut members = Vec::from_iter(roster.members());
         members.sort_by_cached_key(|member| sort_key(&member.name));
         Self {
-            member_suggestions: members.iter().filter(|member| is_active(member)).map(suggestion).collect(),
+            member_suggestions: members.iter().filter(|member| is_suggested(member)).map(suggestion).collect(),
             members: members.into_iter().map(member).collect(),
             teams: sort_by_label(roster.teams().map(team)).into(),
             roles: sort_by_label(roster.roles().map(role)),
@@ -202,6 +206,19 @@ mod tests {
         let offered = with_missing_choices(&known, &chosen, "team");
         assert_eq!(offered.len(), 2);
         assert_eq!(offered[1].hint, "This team doesn't exist. Create it or remove it.");
+    }
+
+    #[test]
+    fn member_hint_tells_a_duplicate_from_a_deactivated_member() {
+        use governance::samples::{ANA, BO, CY, DI, roster};
+        let sample = roster();
+        let members = sample.members().map(|one| Member { active: ![CY, DI].contains(&one.id), ..one.clone() });
+        let roster = Roster::new(members, [], []).with_duplicates([(BO, ANA), (DI, ANA)]);
+        let options = PolicyEditorOptions::new(&roster, BTreeSet::new(), "UTC".to_owned(), Actions::default());
+        let hints = Vec::from_iter(options.members.iter().map(|choice| choice.hint.as_str()));
+        let deactivated = "Deactivated. Can't approve.";
+        assert_eq!(hints, ["", "A duplicate of another member. Can't approve.", deactivated, deactivated, ""]);
+        assert_eq!(Vec::from_iter(options.member_suggestions.iter().map(|one| one.label.as_str())), ["Ana", "El"]);
     }
 
     #[test]

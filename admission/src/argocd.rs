@@ -302,6 +302,9 @@ pub(crate) enum Uncompared {
 /// Returns what a sync could apply without approval. `None` unless the Application was in sync at its revision. Keep
 /// `RESTORES` in `configuration.rs` the same.
 pub(crate) fn uncompared_parts(change: &Change) -> Option<Vec<Uncompared>> {
+    if !change.has_tolerances || !was_in_sync(change) {
+        return None;
+    }
     let operation = &change.new["operation"];
     let respects = items(operation, &["sync", "syncOptions"]).contains(&"RespectIgnoreDifferences=true".into());
     let lists_hook = items(&change.old, &["status", "resources"]).iter().any(|one| one["hook"] == true);
@@ -315,7 +318,7 @@ pub(crate) fn uncompared_parts(change: &Change) -> Option<Vec<Uncompared>> {
             .then_some(Uncompared::Pruning),
         (has_hooks && !is_partial_heal(operation)).then_some(Uncompared::Hooks),
     ];
-    (change.has_tolerances && was_in_sync(change)).then(|| parts.into_iter().flatten().collect())
+    Some(parts.into_iter().flatten().collect())
 }
 
 /// Returns the objects that are no longer in the source. Argo CD marks hooks that have run in the same way.

@@ -57,6 +57,7 @@ test.describe("an empty installation", () => {
       await link(page, next).click();
       await field(page, "Email address").fill(`${name}@acme.example`);
       await expect(page.getByRole("checkbox", { name: "SRE" })).toBeChecked({ checked: name === "ana" });
+      await expect(main(page).getByText("Clear the team for someone who mustn't approve")).toHaveCount(name === "ana" ? 1 : 0);
       await main(page).getByRole("button", { name: /^Invite|^Create invitation/ }).click();
       invitations.push(new URL(await page.locator(".secret").innerText()).pathname);
     }

@@ -120,12 +120,20 @@ fn render(data: InvitationsPageData) -> impl IntoView {
 /// is also the default if no role is selected.
 #[component]
 fn InviteCard(teams: Vec<Ref>, team_ids: Vec<String>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
-    let form = FormHandle::new(form::state_for::<InviteMember>());
+    let state = form::state_for::<InviteMember>();
+    let is_refused = state.refused.is_some();
+    let form = FormHandle::new(state);
     let default_roles = roles.iter().filter(|role| role.built_in && role.name == "member");
     let with_roles = default_roles.map(|role| role.id.to_string()).collect();
     let email = form.value("email", "");
     let description =
         if mail { t!(invitations.invite_description_by_email) } else { t!(invitations.invite_description) };
+    // A team can make its members approvers, so say why one is selected. A refused form shows the user's own choice.
+    let description = if team_ids.is_empty() || is_refused {
+        description.to_owned()
+    } else {
+        format!("{description} {}", t!(invitations.team_preselected))
+    };
     view! {
         <Card title=t!(invitations.invite_title) description>
             <Form action={form::action::<InviteMember>()}>

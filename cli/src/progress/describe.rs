@@ -42,7 +42,7 @@ fn missing_approvals(request: &RequestView) -> Vec<String> {
             let name = sanitize(&policy.name);
             match policy.infeasible.first() {
                 Some(reason) => {
-                    // Drop the reason's ending, because the surrounding message already says that no one can approve.
+                    // Drop the reason's ending, because the surrounding message already says that approvers are missing.
                     let reason = reason.strip_suffix(t!(requests.unsatisfiable_suffix)).unwrap_or(reason);
                     t!(requests.unsatisfiable, reason, policy = name)
                 }
@@ -243,13 +243,13 @@ mod tests {
             ),
             (
                 request_fixture(|view| view["policies"][0]["infeasible"] = json!(["needs 1 more member of SRE"])),
-                "no one can approve this: needs 1 more member of SRE (Gate) · 6 d 23 h left",
+                "too few people can approve: needs 1 more member of SRE (Gate) · 6 d 23 h left",
             ),
             (
                 request_fixture(|view| {
                     view["policies"][0]["infeasible"] = json!(["needs 1 approver, but no one can approve"]);
                 }),
-                "no one can approve this: needs 1 approver (Gate) · 6 d 23 h left",
+                "too few people can approve: needs 1 approver (Gate) · 6 d 23 h left",
             ),
             (
                 request_fixture(|view| {

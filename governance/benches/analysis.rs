@@ -3,7 +3,7 @@
 //! analysis`.
 //!
 //! The hard policies require many teams and roles at once, so comparing them needs a search. The last benchmarks repeat
-//! the first ones with 200 custom actions, half of which each policy names. They should take about as long.
+//! the first ones with 200 custom actions, half of which each policy names.
 
 mod organization;
 

@@ -23,7 +23,7 @@ pub struct StartBody {
     /// Your API tokens whose requests the session also covers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tokens: Vec<Uuid>,
-    /// Must be `true`, to confirm you understand that everything is logged, the security team is notified, and someone
+    /// Must be `true`, to confirm you understand that everything is logged, a security alert is raised, and someone
     /// else reviews the session.
     pub understood: bool,
 }

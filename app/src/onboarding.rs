@@ -54,6 +54,9 @@ pub fn next_step(steps: &[SetupStep]) -> Option<&SetupStep> {
     steps.iter().find(|step| !step.is_done && !step.is_waiting && !step.links.is_empty())
 }
 
+/// The invitation form, with the teams selected that the first policy lacks.
+pub(crate) const INVITE_APPROVER_URL: &str = "/settings/invitations?as=approver";
+
 /// The pages whose forms can finish a step.
 const SETUP_PAGES: [&str; 5] =
     ["/settings/projects", "/settings/clusters", "/approval-policies", "/settings/invitations", "/settings/teams"];
@@ -86,7 +89,7 @@ fn steps(
         links: links.iter().flatten().cloned().collect(),
     };
     let progress = status.progress;
-    let invite = link("/settings/invitations", t!(home.invite_link), &[P::MembersManage]);
+    let invite = link(INVITE_APPROVER_URL, t!(home.invite_link), &[P::MembersManage]);
     let approvers = match &status.shortage {
         None => step(progress.has_approvers, t!(home.invite_title), t!(home.invite_text), &[invite]),
         Some(shortage) => {

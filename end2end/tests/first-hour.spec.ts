@@ -52,12 +52,17 @@ test.describe("an empty installation", () => {
     await button(page, "Create policy").click();
     await expect(card(page, "Bindings")).toContainText("All production environments");
 
+    // Someone who is invited from the settings, such as an auditor, doesn't become an approver by default.
+    const settings = await page.context().newPage();
+    await visit(settings, "/settings/invitations");
+    await expect(settings.getByRole("checkbox", { name: "SRE" })).not.toBeChecked();
+    await settings.close();
+
     const invitations: string[] = [];
     for (const [name, next] of [["ana", "Next: Invite 2 more approvers"], ["bo", "Next: Invite 1 more approver"]] as const) {
       await link(page, next).click();
       await field(page, "Email address").fill(`${name}@acme.example`);
       await expect(page.getByRole("checkbox", { name: "SRE" })).toBeChecked({ checked: name === "ana" });
-      await expect(main(page).getByText("Clear the team for someone who mustn't approve")).toHaveCount(name === "ana" ? 1 : 0);
       await main(page).getByRole("button", { name: /^Invite|^Create invitation/ }).click();
       invitations.push(new URL(await page.locator(".secret").innerText()).pathname);
     }
@@ -110,5 +115,5 @@ test("one colleague doesn't tick the approvers of a policy that needs two", asyn
   const { id } = await rest.post("/requests", deployRequest());
   await visit(owner, `/approvals/${id}`);
   await link(owner, "Invite an approver").click();
-  await expect(owner).toHaveURL("/settings/invitations");
+  await expect(owner).toHaveURL("/settings/invitations?as=approver");
 });

@@ -5,6 +5,7 @@ use words::view;
 
 use super::scope::capital;
 use crate::kit::{Glyph, Icon, Notice, Tone};
+use crate::onboarding::INVITE_APPROVER_URL;
 
 /// Explains why the current members can't satisfy a policy, and for which requesters. Renders nothing if the policy is
 /// feasible for everyone.
@@ -17,8 +18,7 @@ pub fn InfeasibleNotice(
     #[prop(optional)] can_invite: bool,
 ) -> impl IntoView {
     let invite = move || {
-        can_invite
-            .then(|| view! { <p><a class="link" href="/settings/invitations">{t!(policies.invite_people)}</a></p> })
+        can_invite.then(|| view! { <p><a class="link" href=INVITE_APPROVER_URL>{t!(policies.invite_people)}</a></p> })
     };
     let lines = |reasons: Vec<String>| -> Vec<_> {
         reasons.iter().map(|reason| view! { <li>{capital(reason)}"."</li> }).collect()

@@ -6,6 +6,7 @@ use words::view;
 
 use super::hidden_chars::reveal_hidden;
 use crate::kit::{Notice, Tone};
+use crate::onboarding::INVITE_APPROVER_URL;
 
 /// Renders nothing if enough members can approve.
 #[component]
@@ -24,12 +25,13 @@ pub fn TooFewApproversNotice(
         .map(|line| view! { <p>{reveal_hidden(&line).0}</p> })
         .collect();
     let title = if is_exhausted { t!(request.no_one_else_title) } else { t!(request.too_few_title) };
-    let link = |label| view! { <a class="link font-medium" href="/settings/invitations">{label}</a> };
+    let link = |href, label| view! { <a class="link font-medium" href=href>{label}</a> };
     let next_step = match (can_invite, invited) {
         (false, _) => t!(request.ask_to_invite).into_any(),
-        (true, 0) => link(t!(request.invite_approver)).into_any(),
+        (true, 0) => link(INVITE_APPROVER_URL, t!(request.invite_approver)).into_any(),
         (true, count) => {
-            view! { {t!(home.invitations_open, count)} " " {link(t!(request.view_invitations))} }.into_any()
+            let link = link("/settings/invitations", t!(request.view_invitations));
+            view! { {t!(home.invitations_open, count)} " " {link} }.into_any()
         }
     };
     (!lines.is_empty()).then(|| view! { <Notice tone=Tone::Warn title>{lines} <p>{next_step}</p></Notice> })

@@ -27,7 +27,8 @@ struct InvitationsPageData {
     viewer: Viewer,
     invitations: Vec<InvitationView>,
     teams: Vec<Ref>,
-    /// The ids of the teams in which the first policy still lacks an approver, and to which no one is invited.
+    /// The ids of the teams in which the first policy still lacks an approver, and to which no one is invited. A team can
+    /// make its members approvers, so this is empty unless the viewer came to invite one.
     missing_teams: Vec<String>,
     roles: Vec<OrgRoleView>,
     /// The deactivated member whose email address the viewer just tried to invite.
@@ -45,7 +46,10 @@ pub fn InvitationsPage() -> impl IntoView {
 
 async fn load() -> Result<InvitationsPageData, AppError> {
     let (system, viewer) = (system()?, require_permission(Permission::MembersManage).await?);
-    let shortage = service::home::setup_status(&system, &viewer.caller).await?.and_then(|status| status.shortage);
+    let shortage = match page::query("as").as_deref() {
+        Some("approver") => service::home::setup_status(&system, &viewer.caller).await?.and_then(|one| one.shortage),
+        _ => None,
+    };
     let (invitations, moment) = (invitations::list(&system, &viewer.caller).await?, Moment::load().await?);
     let is_invited = |team: &Ref| invitations.iter().any(|one| one.expires_at > moment.now && one.teams.contains(team));
     let missing_teams = shortage.iter().flat_map(|shortage| &shortage.teams).filter(|team| !is_invited(team));
@@ -120,20 +124,12 @@ fn render(data: InvitationsPageData) -> impl IntoView {
 /// is also the default if no role is selected.
 #[component]
 fn InviteCard(teams: Vec<Ref>, team_ids: Vec<String>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
-    let state = form::state_for::<InviteMember>();
-    let is_refused = state.refused.is_some();
-    let form = FormHandle::new(state);
+    let form = FormHandle::new(form::state_for::<InviteMember>());
     let default_roles = roles.iter().filter(|role| role.built_in && role.name == "member");
     let with_roles = default_roles.map(|role| role.id.to_string()).collect();
     let email = form.value("email", "");
     let description =
         if mail { t!(invitations.invite_description_by_email) } else { t!(invitations.invite_description) };
-    // A team can make its members approvers, so say why one is selected. A refused form shows the user's own choice.
-    let description = if team_ids.is_empty() || is_refused {
-        description.to_owned()
-    } else {
-        format!("{description} {}", t!(invitations.team_preselected))
-    };
     view! {
         <Card title=t!(invitations.invite_title) description>
             <Form action={form::action::<InviteMember>()}>

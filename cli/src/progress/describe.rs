@@ -44,7 +44,7 @@ fn missing_approvals(request: &RequestView) -> Vec<String> {
                 Some(reason) => {
                     // Drop the reason's ending, because the surrounding message already says that approvers are missing.
                     let reason = reason.strip_suffix(t!(requests.unsatisfiable_suffix)).unwrap_or(reason);
-                    t!(requests.unsatisfiable, reason, policy = name)
+                    t!(requests.unsatisfiable, too_few = t!(common.no_one_can_approve), reason, policy = name)
                 }
                 None => t!(requests.needs, approvals = join_names(&policy.missing), policy = name),
             }

@@ -33,18 +33,24 @@ pub struct ApproverSlot {
 }
 
 impl ApproverSuggestion {
-    /// Describes all slots: "Ana, one of SRE, and one tech-lead". Empty if there are none.
+    /// Describes all slots: "Ana, one of SRE, and one tech-lead". Empty if there are none. If someone could
+    /// fill several slots, it adds that they can't fill more than one.
     pub fn describe(&self) -> String {
         let mut parts: Vec<&str> = self.slots.iter().map(|slot| slot.says.as_str()).collect();
         let Some(last) = parts.pop() else { return String::new() };
         let is_list = |part: &str| {
             [t!(evaluation.spaced_and), t!(evaluation.spaced_or), ","].iter().any(|joint| part.contains(joint))
         };
-        match parts.as_slice() {
+        let slots = match parts.as_slice() {
             [] => last.to_owned(),
             [first] if !is_list(first) && !is_list(last) => t!(evaluation.two_parts, first, last),
             _ => t!(evaluation.many_parts, parts = parts.join(", "), last),
+        };
+        let mut seen = BTreeSet::new();
+        if self.slots.iter().flat_map(|slot| &slot.from).all(|candidate| seen.insert(candidate)) {
+            return slots;
         }
+        t!(evaluation.different_people, slots, people = self.members.len())
     }
 }
 

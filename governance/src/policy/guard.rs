@@ -41,13 +41,18 @@ impl PolicySet {
                 .chain(schedule)
                 .map(move |name| CoverageLoss { target: before.name(&target), policy: name.clone() })
         });
+        lost.chain(self.redirected_promotions(before, after)).collect()
+    }
+
+    /// Returns those [`Self::coverage_losses`] whose policy still applies, but would require success elsewhere.
+    pub fn redirected_promotions(&self, before: &Directory, after: &Directory) -> Vec<CoverageLoss> {
         let renamed = renamed_projects(before, after);
         let targets = guardable_targets(before).filter(|target| target.project.is_some_and(|id| renamed.contains(&id)));
         let redirected = self.guarded_targets(targets, before).filter_map(|(target, held)| {
             let policy = held.into_iter().find(|policy| redirects_promotion(policy, &target, before, after))?;
             Some(CoverageLoss { target: before.name(&target), policy: policy.template.name.clone() })
         });
-        lost.chain(redirected).collect()
+        redirected.collect()
     }
 
     /// Returns each policy that a target, guarded or not, would lose through a resource change, with that target.

@@ -85,10 +85,12 @@ pub async fn check_protected_coverage(
     after: &Directory,
 ) -> Result<(), Error> {
     let set = facts::policy_set(tx, caller.organization).await?;
-    match set.coverage_losses(before, after).first() {
-        None => Ok(()),
-        Some(loss) => Err(Error::Conflict(t!(directory.would_lose_policy, policy = loss.policy, target = loss.target))),
-    }
+    let Some(loss) = set.coverage_losses(before, after).into_iter().next() else { return Ok(()) };
+    Err(Error::Conflict(if set.redirected_promotions(before, after).contains(&loss) {
+        t!(directory.would_redirect_promotion, policy = loss.policy, target = loss.target)
+    } else {
+        t!(directory.would_lose_policy, policy = loss.policy, target = loss.target)
+    }))
 }
 
 /// Fails with [`Error::Conflict`] if a policy's hours depend on the organization's time zone, and changes to that

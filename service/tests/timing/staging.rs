@@ -132,7 +132,8 @@ async fn name_that_a_guarded_policy_requires_cannot_move_to_another_environment(
     let first = policy("Staging first", json!({ "requireSuccessIn": { "environments": ["staging", "qa"] } }));
     let guard = policy("Changes", json!({ "actions": ["environment.policy_update"] }));
     protect(&world, &cast, &[first, guard], &[]).await;
-    assert!(error_text(rename(&world, &cast, cast.staging, "old", &[]).await).contains("Staging first"));
+    let refused = error_text(rename(&world, &cast, cast.staging, "old", &[]).await);
+    assert!(refused.contains("Staging first requires success would mean another environment or none"), "{refused}");
     assert!(error_text(rename(&world, &cast, dev, "dev", &["qa"]).await).contains("Staging first"));
     rename(&world, &cast, cast.staging, "preview", &["staging"]).await.unwrap();
 }

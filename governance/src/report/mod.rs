@@ -12,6 +12,7 @@ mod quorum;
 mod requests;
 mod rows;
 mod selection;
+mod undo;
 
 pub use document::Section;
 pub use formats::{ReportFormat, escape_formula};

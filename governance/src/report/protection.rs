@@ -2,6 +2,7 @@
 
 use super::Selection;
 use super::history::History;
+use super::undo::Undo;
 use crate::Timestamp;
 use crate::analysis::compare::has_same_rules;
 use crate::analysis::{Change, compare_within};
@@ -10,8 +11,9 @@ use crate::evaluation::SearchBudget;
 use crate::event::Happening;
 use crate::evidence::{Evidence, FIELD, StateChange, parse_definition};
 use crate::facts::Facts;
-use crate::ids::{MemberId, TemplateId};
+use crate::ids::{ClusterId, MemberId, TemplateId};
 use crate::policy::{Binding, Mode, Place, Template};
+use crate::policy_file::{Planned, Verb};
 use serde::Serialize;
 use std::collections::BTreeSet;
 
@@ -43,10 +45,11 @@ enum Loss {
     Binding(TemplateId, Place),
     OlderBinding(String, String),
     Rules(TemplateId, Box<Template>),
-    /// A schedule or a gate, by its subject.
-    Other(String),
-    /// An archived policy, which can't be restored.
-    Policy,
+    Gate(Option<ClusterId>, Undo),
+    /// A schedule, by its newest name.
+    Schedule(String, Undo),
+    /// An archived policy or schedule, which can't be restored.
+    Archived,
 }
 
 impl Protection {
@@ -76,13 +79,8 @@ impl Protection {
         match happening {
             // Nothing is left to protect.
             Happening::ProjectDeleted => losses.clear(),
-            Happening::PolicyArchived if !losses.is_empty() => losses = vec![Loss::Policy],
-            _ if !evidence.changes.is_empty() => {}
-            _ if evidence.weakens() => losses.push(Loss::Other(entry.subject.clone())),
-            _ if evidence.effect() == Some(Change::Stronger) => {
-                self.restore(entry, |loss| *loss == Loss::Other(entry.subject.clone()))
-            }
-            _ => {}
+            Happening::PolicyArchived if !losses.is_empty() => losses = vec![Loss::Archived],
+            _ => losses.extend(evidence.summary.as_ref().and_then(|change| self.read_settings(entry, change))),
         }
         for loss in losses {
             let in_words = || format!("{}: {}", entry.subject, happening.sentence());
@@ -96,6 +94,30 @@ impl Protection {
             };
             self.periods.push((period, entry.actor, loss));
         }
+    }
+
+    /// Reads a change of a gate or a schedule. Tightening one setting doesn't end the period of another.
+    fn read_settings(&mut self, entry: &SealedEntry, change: &Planned) -> Option<Loss> {
+        let cluster = entry.target.and_then(|target| target.cluster);
+        let renamed = change.fields.iter().find(|one| one.field == t!(policy.field_name));
+        let earlier_name = renamed.map_or(&change.policy, |name| &name.was);
+        for (period, _, loss) in self.periods.iter_mut().filter(|(period, ..)| period.until.is_none()) {
+            let is_undone = match (change.change, loss) {
+                (Verb::SetGate, Loss::Gate(id, undo)) if *id == cluster => undo.follow(change),
+                (Verb::SaveSchedule, Loss::Schedule(name, undo)) if name == earlier_name => {
+                    name.clone_from(&change.policy);
+                    undo.follow(change)
+                }
+                _ => false,
+            };
+            period.until = is_undone.then_some(entry.at);
+        }
+        change.effect.filter(|effect| effect.can_weaken()).and_then(|_| match change.change {
+            Verb::SetGate => Some(Loss::Gate(cluster, Undo::new(change))),
+            Verb::SaveSchedule => Some(Loss::Schedule(change.policy.clone(), Undo::new(change))),
+            Verb::ArchiveSchedule => Some(Loss::Archived),
+            _ => None,
+        })
     }
 
     /// A version is weaker if the server said so, or if it is for the log's members wherever it could be bound.
@@ -139,7 +161,7 @@ impl Protection {
                 self.older_bindings.remove(&(subject.clone(), place.clone())).then(|| loss(place))
             }
             Happening::PolicyArchived => {
-                self.older_bindings.extract_if(.., |(policy, _)| policy == subject).last().map(|_| Loss::Policy)
+                self.older_bindings.extract_if(.., |(policy, _)| policy == subject).last().map(|_| Loss::Archived)
             }
             _ => None,
         }

@@ -20,6 +20,9 @@ use std::sync::Arc;
 /// More problems would only lengthen the row of a request that has failed already.
 const MAX_PROBLEMS_PER_REQUEST: usize = 10;
 
+/// One request can apply a whole file of policies.
+const MAX_CHANGES_PER_REQUEST: usize = 3;
+
 #[derive(Debug, Default)]
 pub(super) struct Requests {
     all: Vec<TrackedRequest>,
@@ -49,6 +52,9 @@ pub(super) struct TrackedRequest {
     pub is_checkable: bool,
     /// Each problem, with the first event that showed it.
     pub problems: Vec<(u64, String)>,
+    /// The first changes that a policy change made, in words.
+    pub changes: Vec<String>,
+    pub further_changes: u32,
     has_problem_in_period: bool,
     open: Option<Box<OpenRequest>>,
 }
@@ -127,6 +133,7 @@ impl Requests {
             (_, None) => {}
         }
         request.advance(entry, happening);
+        request.note_change(entry, happening);
         request.has_problem_in_period |= !problems.is_empty() && selection.contains(entry.at);
         for problem in problems {
             if request.problems.len() < MAX_PROBLEMS_PER_REQUEST
@@ -175,6 +182,8 @@ impl TrackedRequest {
             approvers: None,
             is_checkable: history.since.is_some(),
             problems: Vec::new(),
+            changes: Vec::new(),
+            further_changes: 0,
             has_problem_in_period: false,
             open: None,
         }
@@ -244,6 +253,17 @@ impl TrackedRequest {
             // The other kinds record what Countersign changed when it ran the request.
             _ => (self.ran_at.is_none() && !happening.kind().key().starts_with("request."))
                 .then_some(t!(report.never_claimed)),
+        }
+    }
+
+    fn note_change(&mut self, entry: &SealedEntry, happening: &Happening) {
+        let is_about_request = ["request.", "break_glass."].iter().any(|kind| happening.kind().key().starts_with(kind));
+        if self.subject.action != Some(Action::EnvironmentPolicyUpdate) || self.ran_at.is_none() || is_about_request {
+            return;
+        }
+        match self.changes.len() {
+            MAX_CHANGES_PER_REQUEST => self.further_changes += 1,
+            _ => self.changes.push(format!("{}: {}", entry.subject, happening.sentence())),
         }
     }
 

@@ -50,6 +50,22 @@ pub struct ReportRow {
 }
 
 impl TrackedRequest {
+    /// Names the action and its target. A policy change's target is only what it affected at the time, so it also says
+    /// what changed: a binding to the organization can affect a single project.
+    pub fn describe(&self) -> String {
+        let target = &self.subject.target;
+        match self.subject.action {
+            None => target.clone(),
+            Some(action @ Action::EnvironmentPolicyUpdate) => {
+                let affecting = t!(report.affecting, action, target);
+                let further = (self.further_changes > 0).then(|| t!(report.more_changes, count = self.further_changes));
+                let changes: Vec<String> = self.changes.iter().cloned().chain(further).collect();
+                if changes.is_empty() { affecting } else { format!("{affecting} – {}", changes.join("; ")) }
+            }
+            Some(action) => action.describe_with_target(target),
+        }
+    }
+
     pub fn check(&self) -> CheckResult {
         match (self.problems.is_empty(), self.is_checkable) {
             (false, _) => CheckResult::Failed,

@@ -82,6 +82,15 @@ async fn search_finds_the_displayed_words() {
 }
 
 #[tokio::test]
+async fn report_says_what_a_policy_change_changed() {
+    let scene = break_glass_fixture().await;
+    let html = written(&scene.report().await, ReportFormat::Html);
+    let change = "policy Second look: bound the policy to the organization (enforce)";
+    assert!(html.contains(&format!("#2 environment.policy_update affecting the organization – {change}")), "{html}");
+    assert!(!html.contains("policy_update to"), "{html}");
+}
+
+#[tokio::test]
 async fn report_is_for_auditors_and_keeps_text_as_text() {
     let scene = break_glass_fixture().await;
     let (system, cast) = (&scene.world.system, &scene.cast);

@@ -4,6 +4,7 @@ mod faulty_server;
 mod history;
 mod lists;
 mod log;
+mod undo;
 
 use crate::break_glass::BreakGlassFixture;
 use governance::ids::{RequestId, TemplateId};

@@ -20,6 +20,8 @@ const horizontalOverflow = (page: Page) => page.evaluate(() => document.document
 
 /** Returns the request numbers in the order of the rows. */
 async function requestNumbers(page: Page): Promise<number[]> {
+  // The URL changes before the page has its rows.
+  await page.waitForLoadState("domcontentloaded");
   const texts = await rows(page).locator(".row-meta > span").filter({ hasText: /^#\d+$/ }).allTextContents();
   return texts.map((text) => Number(text.trim().slice(1)));
 }

@@ -457,14 +457,20 @@ fn large_payloads_give_bounded_pages_and_lose_no_characters() {
         ("text/plain", "\n".repeat(MAX_PAYLOAD_BYTES)),
         ("text/x-diff", format!("@@ -1,{0} +1,0 @@\n{1}", MAX_PAYLOAD_BYTES / 3, "-a\n".repeat(MAX_PAYLOAD_BYTES / 3))),
     ];
-    for (media_type, content) in hostile {
+    let check = |media_type: &str, content: String| {
         let label = format!("{media_type} {:?}", content.chars().take(8).collect::<String>());
         let first = render_payload_card(&text_payload(media_type, &content, None), "");
         assert!(first.len() < 1_500_000, "{label}: {} bytes", first.len());
         let changed = text_payload(media_type, &content, Some(&content.replacen('a', "b", 1)));
         let diff = render_payload_card(&changed, "diff=split");
         assert!(diff.len() < 1_500_000, "{label}: {} bytes", diff.len());
-    }
+    };
+    // In parallel, because this takes longer than all other tests together.
+    std::thread::scope(|scope| {
+        for (media_type, content) in hostile {
+            scope.spawn(move || check(media_type, content));
+        }
+    });
     // The parts of one very long line add up to the whole line.
     let line: String = (0..60_000).map(|number| format!("{number},")).collect();
     let payload = text_payload("text/plain", &line, None);

@@ -129,19 +129,31 @@ async fn outsiders_of_a_restricted_project_get_no_secret_on_any_page() {
     }
 }
 
-#[tokio::test]
-async fn request_page_stays_small_with_a_five_megabyte_payload() {
+/// Expects small pages for five megabytes of `line`s, of which one has changed.
+async fn expect_small_pages(media_type: &str, line: fn(u32) -> String, queries: &[&str]) {
     let site = site().await;
     let owner = site.owner().await;
-    let before: String = (0..150_000).map(|line| format!("key-{line}: a value of {line}\n")).collect();
+    let before: String = (0..150_000).map(line).collect();
     let after = before.replace("a value of 75000\n", "another value of 75000\n");
-    let request = open_request(&site, &owner, text_payload("application/yaml", &after, Some(&before))).await;
+    let request = open_request(&site, &owner, text_payload(media_type, &after, Some(&before))).await;
     let browser = site.signed_in("di@example.com").await;
-    for query in ["", "?diff=split", "?as=whole", "?as=whole&part=50", "?line=A75001", "?context=all&line=B120000"] {
+    for query in queries {
         let answer = browser.get(&format!("/approvals/{}{query}", request.id)).await;
         answer.assert_status_ok();
         assert!(answer.as_bytes().len() < 1_000_000, "{query}: {} bytes", answer.as_bytes().len());
     }
+}
+
+#[tokio::test]
+async fn request_page_stays_small_with_five_megabytes_of_yaml() {
+    expect_small_pages("application/yaml", |line| format!("key-{line}: a value of {line}\n"), &[""]).await;
+}
+
+// Plain text, because the views only differ in their lines, and each would parse the YAML again.
+#[tokio::test]
+async fn every_view_of_a_five_megabyte_payload_stays_small() {
+    let queries = ["?diff=split", "?as=whole", "?as=whole&part=50", "?line=A75001", "?context=all&line=B120000"];
+    expect_small_pages("text/plain", |line| format!("Line {line} is a value of {line}\n"), &queries).await;
 }
 
 /// Submits the form that opens a request. `payload` must already be URL-encoded.

@@ -355,8 +355,9 @@ async fn github_ignores_the_case_of_environments() {
 async fn failed_exchanges_do_not_block_valid_jobs_or_logins_from_the_same_ip() {
     let issuer = start_mock_issuer().await;
     let site = site_trusting_issuer(&issuer.url).await;
+    let job = site.browser();
     for _ in 0..70 {
-        exchange_id_token(&site.browser(), "nonsense").await;
+        exchange_id_token(&job, "nonsense").await;
     }
     assert_eq!(exchange_error(&site, &issuer, json!({})).await, None);
     sign_in(&site.browser(), "di@example.com", PASSWORD).await.assert_status(StatusCode::CREATED);

@@ -47,6 +47,8 @@ mod tokens;
 mod versions;
 mod webhooks;
 
+use std::sync::LazyLock;
+
 use axum::Router;
 use axum::http::Method;
 use axum::middleware::from_fn;
@@ -97,8 +99,13 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(session::routes())
 }
 
-/// Builds the router to mount at `/api`.
+/// Returns the router to mount at `/api`. It's built once, because its schemas take longer to build than most tests run.
 pub fn router() -> Router<AppState> {
+    static ROUTER: LazyLock<Router<AppState>> = LazyLock::new(build_router);
+    ROUTER.clone()
+}
+
+fn build_router() -> Router<AppState> {
     Router::new()
         .nest("/v1", operations().into())
         .route("/openapi.json", get(openapi::serve))

@@ -4,6 +4,8 @@ use sea_orm::{ConnectionTrait, DatabaseConnection};
 use tempfile::TempDir;
 use uuid::Uuid;
 
+const SQLITE_FILE: &str = "countersign.db";
+
 /// A SQLite or PostgreSQL database that is deleted when this value is dropped.
 pub struct Database {
     pub url: String,
@@ -12,7 +14,7 @@ pub struct Database {
 
 enum DatabaseLocation {
     /// The temporary directory that holds the SQLite file.
-    Folder(#[allow(dead_code, reason = "held so that it is removed at the end")] TempDir),
+    Folder(TempDir),
     /// A PostgreSQL database: the URL for creating and dropping it, and its name.
     Server { admin_url: String, name: String },
 }
@@ -33,7 +35,7 @@ impl Database {
     /// Migrating takes longer than most tests, so this copies `TEST_DATABASE_TEMPLATE` if it's set. The template is a
     /// SQLite file, or a PostgreSQL database without open connections.
     pub async fn create() -> Self {
-        match non_empty_env_var("TEST_DATABASE_TEMPLATE") {
+        match template() {
             Some(template) => Self::from_template(Some(&template)).await,
             None => {
                 let database = Self::empty().await;
@@ -45,6 +47,15 @@ impl Database {
 
     pub async fn empty() -> Self {
         Self::from_template(None).await
+    }
+
+    /// Copies this database, which must have no open connections.
+    pub async fn copy(&self) -> Self {
+        let template = match &self.location {
+            DatabaseLocation::Folder(folder) => folder.path().join(SQLITE_FILE).display().to_string(),
+            DatabaseLocation::Server { name, .. } => name.clone(),
+        };
+        Self::from_template(Some(&template)).await
     }
 
     async fn from_template(template: Option<&str>) -> Self {
@@ -64,7 +75,7 @@ impl Database {
             }
             None => {
                 let folder = TempDir::new().unwrap();
-                let file = folder.path().join("countersign.db");
+                let file = folder.path().join(SQLITE_FILE);
                 if let Some(template) = template {
                     std::fs::copy(template, &file).unwrap();
                 }
@@ -77,6 +88,16 @@ impl Database {
     }
 }
 
+pub fn template() -> Option<String> {
+    non_empty_env_var("TEST_DATABASE_TEMPLATE")
+}
+
+/// Runs a future from synchronous code, which can't block on the test's runtime.
+pub fn block_on_own_thread<T: Send>(future: impl Future<Output = T> + Send) -> T {
+    let run = || tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(future);
+    std::thread::scope(|scope| scope.spawn(run).join().unwrap())
+}
+
 fn non_empty_env_var(variable: &str) -> Option<String> {
     std::env::var(variable).ok().filter(|value| !value.is_empty())
 }
@@ -84,13 +105,7 @@ fn non_empty_env_var(variable: &str) -> Option<String> {
 impl Drop for Database {
     fn drop(&mut self) {
         if let DatabaseLocation::Server { admin_url: administration, name } = &self.location {
-            let (administration, name) = (administration.clone(), name.clone());
-            // Use another thread, because `drop` can't block on the test's runtime.
-            let drop = std::thread::spawn(move || {
-                let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-                runtime.block_on(execute_sql(&administration, &format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")));
-            });
-            drop.join().expect("failed to drop the test database");
+            block_on_own_thread(execute_sql(administration, &format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")));
         }
     }
 }

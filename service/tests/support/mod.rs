@@ -23,7 +23,7 @@ use service::clock::ManualClock;
 use service::page::PageRequest;
 use service::store::{Store, logins};
 use service::{Caller, Error, System, audit, directory, requests, tokens};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// The password of every test user.
 pub const PASSWORD: &str = "correct horse";
@@ -38,7 +38,10 @@ pub struct World {
 
 /// Creates an empty installation.
 pub async fn world() -> World {
-    let database = Database::create().await;
+    world_on(Database::create().await).await
+}
+
+async fn world_on(database: Database) -> World {
     let store = Store::connect(&database.url).await.unwrap();
     let clock = ManualClock::at(governance::samples::noon());
     let system =
@@ -47,6 +50,7 @@ pub async fn world() -> World {
 }
 
 /// The sample organization: the members, teams and resources of [`governance::samples`].
+#[derive(Clone)]
 pub struct SampleOrganization {
     pub organization: OrganizationId,
     /// A member of SRE with the role tech-lead, which has no permissions.
@@ -71,7 +75,24 @@ pub struct SampleOrganization {
 }
 
 /// Creates an installation with the sample organization.
+///
+/// That takes as long as most tests, so `script/test` gets copies of one database, which it deletes afterwards.
 pub async fn world_with_cast() -> (World, SampleOrganization) {
+    static ORIGINAL: OnceLock<(Database, SampleOrganization)> = OnceLock::new();
+    if database::template().is_none() {
+        return create_world_with_cast().await;
+    }
+    let (original, cast) = ORIGINAL.get_or_init(|| {
+        database::block_on_own_thread(async {
+            let (world, cast) = create_world_with_cast().await;
+            world.system.store.close().await.unwrap();
+            (world.database, cast)
+        })
+    });
+    (world_on(original.copy().await).await, cast.clone())
+}
+
+async fn create_world_with_cast() -> (World, SampleOrganization) {
     let world = world().await;
     let cast = world.create_cast().await;
     (world, cast)

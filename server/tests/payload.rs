@@ -146,10 +146,11 @@ async fn expect_small_pages(media_type: &str, line: fn(u32) -> String, queries: 
 
 #[tokio::test]
 async fn request_page_stays_small_with_five_megabytes_of_yaml() {
-    expect_small_pages("application/yaml", |line| format!("key-{line}: a value of {line}\n"), &[""]).await;
+    expect_small_pages("application/yaml", |line| format!("key-{line}: a value of {line}\n"), &["", "?diff=split"])
+        .await;
 }
 
-// Plain text, because the views only differ in their lines, and each would parse the YAML again.
+// Plain text, because each view would parse the YAML again.
 #[tokio::test]
 async fn every_view_of_a_five_megabyte_payload_stays_small() {
     let queries = ["?diff=split", "?as=whole", "?as=whole&part=50", "?line=A75001", "?context=all&line=B120000"];

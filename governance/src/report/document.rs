@@ -177,8 +177,8 @@ impl Report {
         more: &'static [Column],
     ) -> Section<'_> {
         let requests = self.requests.iter().filter(move |request| includes(request));
-        let cells = move |request: &TrackedRequest| {
-            let (row, action) = (self.row(request), request.describe());
+        let cells = move |row: ReportRow| {
+            let action = row.describe();
             let result = match row.result {
                 StateName::Executing => t!(report.running).to_owned(),
                 state if row.ran_at.is_none() => t!(report.not_run, state = state.word()),
@@ -194,7 +194,7 @@ impl Report {
             description,
             columns: first.into_iter().chain(more.iter().map(|(name, _)| *name)).collect(),
             count: requests.clone().count(),
-            rows: Box::new(requests.map(cells)),
+            rows: Box::new(requests.map(|request| self.row(request)).map(cells)),
         }
     }
 

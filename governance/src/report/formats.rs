@@ -29,6 +29,7 @@ const CSV_COLUMNS: &[&str] = &[
     "sessionReviewer",
     "digest",
     "id",
+    "changes",
 ];
 
 /// Leading characters that make a spreadsheet treat a cell as a formula. Some spreadsheets also accept the four

@@ -47,25 +47,26 @@ pub struct ReportRow {
     pub session_reviewer: Option<String>,
     pub digest: Option<Digest>,
     pub id: RequestId,
+    /// The first changes that a policy change made, in words, and the number of further ones.
+    pub changes: Vec<String>,
+}
+
+impl ReportRow {
+    /// Names the action and its target. A policy change's target is only what it affected at the time, so it also says
+    /// what changed: a binding to the organization can affect a single project.
+    pub(super) fn describe(&self) -> String {
+        match self.action {
+            None => self.target.clone(),
+            Some(action @ Action::EnvironmentPolicyUpdate) => {
+                let affecting = t!(report.affecting, action, target = self.target);
+                if self.changes.is_empty() { affecting } else { format!("{affecting} – {}", self.changes.join("; ")) }
+            }
+            Some(action) => action.describe_with_target(&self.target),
+        }
+    }
 }
 
 impl TrackedRequest {
-    /// Names the action and its target. A policy change's target is only what it affected at the time, so it also says
-    /// what changed: a binding to the organization can affect a single project.
-    pub fn describe(&self) -> String {
-        let target = &self.subject.target;
-        match self.subject.action {
-            None => target.clone(),
-            Some(action @ Action::EnvironmentPolicyUpdate) => {
-                let affecting = t!(report.affecting, action, target);
-                let further = (self.further_changes > 0).then(|| t!(report.more_changes, count = self.further_changes));
-                let changes: Vec<String> = self.changes.iter().cloned().chain(further).collect();
-                if changes.is_empty() { affecting } else { format!("{affecting} – {}", changes.join("; ")) }
-            }
-            Some(action) => action.describe_with_target(target),
-        }
-    }
-
     pub fn check(&self) -> CheckResult {
         match (self.problems.is_empty(), self.is_checkable) {
             (false, _) => CheckResult::Failed,
@@ -84,6 +85,7 @@ impl Report {
     pub(super) fn row(&self, request: &TrackedRequest) -> ReportRow {
         let name = |id| self.history.name(id);
         let session = request.session.and_then(|id| self.history.sessions.get(&id));
+        let further = (request.further_changes > 0).then(|| t!(report.more_changes, count = request.further_changes));
         ReportRow {
             number: request.number,
             check: request.check(),
@@ -110,6 +112,7 @@ impl Report {
             session_reviewer: session.and_then(|session| session.reviewer).map(name),
             digest: request.digest,
             id: request.id,
+            changes: request.changes.iter().cloned().chain(further).collect(),
         }
     }
 }

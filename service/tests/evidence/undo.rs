@@ -48,19 +48,69 @@ async fn lowered_gate_is_restored_by_a_mode_as_strict_without_new_exceptions() {
 }
 
 #[tokio::test]
-async fn removed_window_lasts_until_it_is_back_although_another_is_added() {
+async fn gate_that_observes_again_is_restored_only_if_it_observed_before() {
+    let changes = [
+        json!({ "mode": "observe" }),
+        json!({ "mode": "off" }),
+        json!({ "mode": "observe" }),
+        json!({ "mode": "off" }),
+        json!({ "mode": "observe", "trustedUsers": ["eve"] }),
+        json!({ "mode": "enforce" }),
+        json!({ "trustedUsers": [] }),
+    ];
+    assert_eq!(gate_periods(&changes).await, [(1, Some(7)), (2, Some(3)), (4, Some(7))]);
+}
+
+#[tokio::test]
+async fn mapped_user_lasts_through_other_changes() {
+    let changes = [
+        json!({ "users": { "bob": "ana@example.com" } }),
+        json!({ "trustedUsers": ["eve"] }),
+        json!({ "trustedUsers": [] }),
+    ];
+    assert_eq!(gate_periods(&changes).await, [(1, None), (2, Some(3))]);
+}
+
+/// Saves one version of a schedule a minute, from minute 0, and then archives it. Each has a name, its binding's mode,
+/// and the days of February that it freezes.
+async fn schedule_periods(versions: &[(&str, &str, &[u32])]) -> Vec<(i64, Option<i64>)> {
     let (world, cast) = world_with_cast().await;
-    let schedule = |name: &str, days: &[u32]| {
-        let window = |day| json!({ "kind": "deny", "start": format!("2026-02-{day}T08:00"), "end": format!("2026-02-{day}T18:00") });
+    let (system, di) = (&world.system, &cast.di);
+    let window =
+        |day| json!({ "kind": "deny", "start": format!("2026-02-{day}T08:00"), "end": format!("2026-02-{day}T18:00") });
+    let mut versions = versions.iter().map(|(name, mode, days)| {
         let schedule = json!({ "name": name, "timezone": "UTC", "windows": Vec::from_iter(days.iter().map(window)) });
-        body(json!({ "schedule": schedule, "bindings": [{ "environment": "api/production" }] }))
-    };
-    schedules::create(&world.system, &cast.di, &schedule("Freeze", &[10, 11])).await.unwrap();
-    let id = schedules::list(&world.system, &cast.di).await.unwrap()[0].id;
-    for (name, days) in [("Freeze", &[10][..]), ("Launch", &[10, 12]), ("Launch", &[10, 11, 12])] {
+        body(json!({ "schedule": schedule, "bindings": [{ "environment": "api/production", "mode": mode }] }))
+    });
+    schedules::create(system, di, &versions.next().unwrap()).await.unwrap();
+    let id = schedules::list(system, di).await.unwrap()[0].id;
+    for version in versions {
         world.clock.advance(TimeDelta::minutes(1));
-        schedules::save(&world.system, &cast.di, id, &schedule(name, days)).await.unwrap();
+        schedules::save(system, di, id, &version).await.unwrap();
     }
-    schedules::archive(&world.system, &cast.di, id, "").await.unwrap();
-    assert_eq!(periods(&world, &cast).await, [(1, Some(3)), (3, None)]);
+    schedules::archive(system, di, id, "").await.unwrap();
+    periods(&world, &cast).await
+}
+
+#[tokio::test]
+async fn removed_window_lasts_until_it_is_back_although_another_is_added() {
+    let found = schedule_periods(&[
+        ("Freeze", "enforce", &[10, 11]),
+        ("Freeze", "enforce", &[10]),
+        ("Launch", "enforce", &[10, 12]),
+        ("Launch", "enforce", &[10, 11, 12]),
+    ]);
+    assert_eq!(found.await, [(1, Some(3)), (3, None)]);
+}
+
+#[tokio::test]
+async fn window_that_is_removed_in_test_mode_must_come_back_too() {
+    let found = schedule_periods(&[
+        ("Freeze", "enforce", &[10, 11]),
+        ("Freeze", "observe", &[10, 11]),
+        ("Freeze", "observe", &[10, 12]),
+        ("Freeze", "enforce", &[10, 12]),
+        ("Freeze", "enforce", &[10, 11, 12]),
+    ]);
+    assert_eq!(found.await, [(1, Some(4)), (4, None)]);
 }

@@ -102,6 +102,11 @@ impl Protection {
         let renamed = change.fields.iter().find(|one| one.field == t!(policy.field_name));
         let earlier_name = renamed.map_or(&change.policy, |name| &name.was);
         for (period, _, loss) in self.periods.iter_mut().filter(|(period, ..)| period.until.is_none()) {
+            // A new schedule can take the name of an archived one.
+            if change.change == Verb::ArchiveSchedule && matches!(loss, Loss::Schedule(name, _) if name == earlier_name)
+            {
+                *loss = Loss::Archived;
+            }
             let is_undone = match (change.change, loss) {
                 (Verb::SetGate, Loss::Gate(id, undo)) if *id == cluster => undo.follow(change),
                 (Verb::SaveSchedule, Loss::Schedule(name, undo)) if name == earlier_name => {

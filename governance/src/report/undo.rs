@@ -8,7 +8,11 @@ use crate::resources::GateMode;
 
 /// What must still happen to undo one change.
 #[derive(Debug, PartialEq)]
-pub(super) struct Undo(Vec<Step>);
+pub(super) struct Undo {
+    pending: Vec<Step>,
+    /// The steps back from all else that has changed since. Taking them loses nothing that was there before.
+    optional: Vec<Step>,
+}
 
 #[derive(Debug, PartialEq)]
 struct Step {
@@ -20,21 +24,32 @@ struct Step {
 
 impl Undo {
     pub fn new(change: &Planned) -> Self {
-        Self(steps_back(change).filter(|step| step.can_tighten(change.change)).collect())
+        let (pending, optional) = steps_back(change).partition(|step| step.can_tighten(change.change));
+        Self { pending, optional }
     }
 
     /// Reads a later change of the same schedule or gate, and returns whether it finishes the undoing.
     pub fn follow(&mut self, later: &Planned) -> bool {
-        let is_lifted = self.0.iter().any(Step::is_mode);
-        let (undone, other): (Vec<Step>, Vec<Step>) =
-            steps_back(later).partition(|step| self.0.iter().any(|pending| step.reverses(pending)));
-        self.0.retain(|pending| !undone.iter().any(|step| step.reverses(pending)));
-        // What is loosened while nothing is enforced, or along with a repair, has no period of its own.
-        if (is_lifted || !undone.is_empty()) && !later.effect.is_some_and(Change::can_weaken) {
-            self.0.extend(other.into_iter().filter(|step| step.can_tighten(later.change) && !step.is_mode()));
+        let is_lifted = self.pending.iter().any(Step::is_mode);
+        let has_own_period = later.effect.is_some_and(Change::can_weaken);
+        let mut steps: Vec<Step> = steps_back(later).collect();
+        let is_repair = cancel(&mut self.pending, &mut steps);
+        cancel(&mut self.optional, &mut steps);
+        for step in steps.into_iter().filter(|step| !step.is_mode()) {
+            // No other period shows what is loosened while nothing is enforced, or what remains of a narrowed window.
+            let is_remainder = is_repair && step.field == t!(schedules.field_window) && !step.must_return;
+            let is_pending = (is_lifted || is_remainder) && !has_own_period && step.can_tighten(later.change);
+            if is_pending { self.pending.push(step) } else { self.optional.push(step) }
         }
-        !undone.is_empty() && self.0.is_empty()
+        is_repair && self.pending.is_empty()
     }
+}
+
+/// Removes the pairs of steps that reverse one another, and returns whether there were any.
+fn cancel(earlier: &mut Vec<Step>, later: &mut Vec<Step>) -> bool {
+    let count = earlier.len();
+    earlier.retain(|one| later.iter().position(|step| step.reverses(one)).map(|at| later.remove(at)).is_none());
+    earlier.len() < count
 }
 
 /// Returns the steps that would reverse every part of a change.

@@ -114,3 +114,22 @@ async fn window_that_is_removed_in_test_mode_must_come_back_too() {
     ]);
     assert_eq!(found.await, [(1, Some(4)), (4, None)]);
 }
+
+#[tokio::test]
+async fn moved_window_is_restored_by_moving_it_back() {
+    let found =
+        schedule_periods(&[("Freeze", "enforce", &[10]), ("Freeze", "enforce", &[11]), ("Freeze", "enforce", &[10])]);
+    // Moving it back opens the 11th, and archiving opens the 10th.
+    assert_eq!(found.await, [(1, Some(2)), (2, None), (2, None)]);
+}
+
+#[tokio::test]
+async fn window_that_is_only_tried_in_test_mode_is_no_loss() {
+    let found = schedule_periods(&[
+        ("Freeze", "enforce", &[11]),
+        ("Freeze", "observe", &[11]),
+        ("Freeze", "observe", &[12]),
+        ("Freeze", "enforce", &[11]),
+    ]);
+    assert_eq!(found.await, [(1, Some(3)), (3, None)]);
+}

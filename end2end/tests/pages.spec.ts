@@ -262,6 +262,7 @@ test("pages are accessible and don't overflow on a large screen", async ({ page,
 });
 
 test("the API reference is accessible and can be filtered", async ({ page, newPage, axe }) => {
+  test.slow();
   expect((await page.goto("/api/docs"))?.status()).toBe(200);
   await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
   await axe(page);

@@ -67,8 +67,9 @@ test("a diff is unified or side by side, marks changed words and folds unchanged
 
 test("a 5 MB payload is paginated, and downloads in full", async ({ rest, owner, visit }) => {
   await createApiProject(rest);
-  const large = Array.from({ length: 140_000 }, (_, number) => `key-${number}: a value of number ${number}`).join("\n");
-  const { id, payload } = await openRequest(rest, { mediaType: "application/yaml", text: large });
+  // Plain text, because an unoptimized server takes minutes to parse this much YAML for each page. server/tests has that case.
+  const large = Array.from({ length: 140_000 }, (_, number) => `Row ${number} has the value of ${number}`).join("\n");
+  const { id, payload } = await openRequest(rest, { mediaType: "text/plain", text: large });
   const answer = await owner.request.get(`/approvals/${id}`);
   expect(answer.status()).toBe(200);
   expect((await answer.body()).length).toBeLessThan(1_000_000);
@@ -80,7 +81,7 @@ test("a 5 MB payload is paginated, and downloads in full", async ({ rest, owner,
   await expect(viewer).toContainText("Lines 1,001 to 2,000 of 140,000");
   await field(viewer, "Line").fill("123456");
   await viewer.getByRole("button", { name: "Go to line" }).click();
-  await expect(viewer.locator(".line-sought")).toContainText("key-123455: a value of number 123455");
+  await expect(viewer.locator(".line-sought")).toContainText("Row 123455 has the value of 123455");
 
   const download = owner.waitForEvent("download");
   await viewer.getByRole("link", { name: "Download payload" }).click();

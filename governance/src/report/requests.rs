@@ -261,9 +261,14 @@ impl TrackedRequest {
         if self.subject.action != Some(Action::EnvironmentPolicyUpdate) || self.ran_at.is_none() || is_about_request {
             return;
         }
+        let mut sentence = happening.sentence();
+        // A schedule's event goes on to list its fields, which would fill the row.
+        if matches!(happening, Happening::ScheduleCreated { .. } | Happening::ScheduleChanged { .. }) {
+            sentence.truncate(sentence.find(". ").unwrap_or(sentence.len()));
+        }
         match self.changes.len() {
             MAX_CHANGES_PER_REQUEST => self.further_changes += 1,
-            _ => self.changes.push(format!("{}: {}", entry.subject, happening.sentence())),
+            _ => self.changes.push(format!("{}: {sentence}", entry.subject)),
         }
     }
 

@@ -89,6 +89,8 @@ async fn schedule_periods(versions: &[(&str, &str, &[u32])]) -> Vec<(i64, Option
         schedules::save(system, di, id, &version).await.unwrap();
     }
     schedules::archive(system, di, id, "").await.unwrap();
+    let report = audit::report(system, di, Default::default()).await.unwrap().report;
+    assert_eq!(report.rows().next().unwrap().changes, ["schedule Freeze: created the schedule"]);
     periods(&world, &cast).await
 }
 

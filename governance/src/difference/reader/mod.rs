@@ -44,7 +44,7 @@ pub fn read_changes(payload: &Payload) -> PayloadChanges {
     let language = Language::from_media_type(&media_type);
     let (text, before) = displayed_texts(payload, language);
     let (text, before) = (strip_colours(&text), before.as_deref().map(strip_colours));
-    read_text(&text, before.as_deref(), Syntax::new(&media_type, language))
+    read_text(&text, before.as_deref(), Syntax::new(&media_type, language), Goal::Changes)
 }
 
 /// Returns the sorted byte ranges of a text's secrets. No range spans a line break.
@@ -56,7 +56,8 @@ pub fn find_secrets(text: &str, language: Language) -> Vec<Range<usize>> {
 pub fn find_secrets_as(text: &str, media_type: &str, language: Language) -> Vec<Range<usize>> {
     let plain = strip_colours(text);
     let is_sql = Syntax::new(&media_type.to_ascii_lowercase(), language) == Syntax::Sql;
-    let mut found = read_text(&plain, None, if is_sql { Syntax::Sql } else { Syntax::Detect(language) }).secrets;
+    let syntax = if is_sql { Syntax::Sql } else { Syntax::Detect(language) };
+    let mut found = read_text(&plain, None, syntax, Goal::Secrets).secrets;
     found.sort_unstable_by_key(|range| (range.start, range.end));
     found.dedup_by(|next, last| {
         let overlaps = next.start < last.end;
@@ -96,6 +97,13 @@ fn restore_colour_offsets(text: &str, ranges: &mut [Range<usize>]) {
     }
 }
 
+/// The reason for reading a text. Its secrets are found without comparing its fields, which is slow.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Goal {
+    Changes,
+    Secrets,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Syntax {
     Sql,
@@ -126,12 +134,12 @@ fn displayed_texts(payload: &Payload, language: Language) -> (Cow<'_, str>, Opti
     formatted.map_or((text, before), |(text, before)| (text.into(), before.map(Cow::from)))
 }
 
-fn read_text(text: &str, before: Option<&str>, syntax: Syntax) -> PayloadChanges {
+fn read_text(text: &str, before: Option<&str>, syntax: Syntax, goal: Goal) -> PayloadChanges {
     let mut changes = PayloadChanges::new(before.is_some());
     match syntax {
         Syntax::Sql => changes = sql::read(text, before),
         Syntax::Script => changes.add_note(t!(reader.unknown_format).to_owned()),
-        Syntax::Detect(Language::Json | Language::Yaml) => documents::read(text, before, &mut changes),
+        Syntax::Detect(Language::Json | Language::Yaml) => documents::read(text, before, goal, &mut changes),
         Syntax::Detect(_) if plan::is_text_plan(text) => plan::read_text(text, &mut changes),
         Syntax::Detect(language) => {
             if diff::read(text, language != Language::Patch, &mut changes) {
@@ -139,7 +147,7 @@ fn read_text(text: &str, before: Option<&str>, syntax: Syntax) -> PayloadChanges
             } else if sql::looks_like_sql(text) {
                 changes = sql::read(text, before);
             } else if documents::looks_like_document(text) {
-                documents::read(text, before, &mut changes);
+                documents::read(text, before, goal, &mut changes);
             } else if !documents::read_variables(text, before, &mut changes) {
                 changes.add_note(t!(reader.unknown_format).to_owned());
             }

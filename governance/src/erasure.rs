@@ -148,7 +148,7 @@ impl Person {
         (erased.0 != subject || erased.1 != *detail).then_some(erased)
     }
 
-    /// Replaces only the person's name. IDs, digests and policy definitions must stay, or no approval could be checked.
+    /// Replaces only names and addresses. IDs, digests and policy definitions must stay, or no approval can be checked.
     fn redact_evidence(&self, mut evidence: Value) -> Value {
         fn items(list: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
             list.and_then(Value::as_array_mut).into_iter().flatten()
@@ -163,8 +163,15 @@ impl Person {
         }
         redact(evidence.pointer_mut("/summary/says"));
         for field in items(evidence.pointer_mut("/summary/fields")) {
-            redact(field.get_mut("was"));
-            redact(field.get_mut("is"));
+            ["field", "was", "is"].into_iter().for_each(|part| redact(field.get_mut(part)));
+        }
+        for side in ["/gate/before", "/gate/after"] {
+            let Some(settings) = evidence.pointer_mut(side) else { continue };
+            items(settings.get_mut("trustedUsers")).for_each(|name| redact(Some(name)));
+            if let Some(Value::Object(users)) = settings.get_mut("users") {
+                let redact = |(name, member): (String, Value)| (self.redact_generated_text(&name, false), member);
+                *users = std::mem::take(users).into_iter().map(redact).collect();
+            }
         }
         evidence
     }

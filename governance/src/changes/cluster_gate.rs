@@ -102,14 +102,48 @@ pub(crate) fn is_weaker(before: &GateSettings, after: &GateSettings) -> bool {
     if before.mode == after.mode { is_looser(before, after) } else { after.mode < before.mode }
 }
 
-/// Returns whether `after` would let more pass than `before` in the same mode.
+/// Returns whether `after` would let more pass than `before`. Ignores the mode and the mapping of users.
 pub(crate) fn is_looser(before: &GateSettings, after: &GateSettings) -> bool {
-    before.namespaces.iter().any(|(name, id)| after.namespaces.get(name) != Some(id))
-        || !after.trusted_users.is_subset(&before.trusted_users)
-        || !after.trusted_groups.is_subset(&before.trusted_groups)
-        || !after.exempt_namespaces.is_subset(&before.exempt_namespaces)
-        || !after.entered_paths().is_subset(&before.free_paths)
-        || (before.mode != GateMode::Off && after.has_tolerances() && !before.has_tolerances())
-        || (after.argocd_namespace != before.argocd_namespace && !after.argocd_namespace.is_empty())
-        || (before.require_token && !after.require_token)
+    loosenings(before, after)
+        .iter()
+        .any(|one| !matches!(one, Loosening::Mode | Loosening::MappedUser(_) | Loosening::UserPrefix))
+}
+
+/// A setting of a gate that can let more pass than before.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Loosening {
+    Mode,
+    Namespace(String),
+    MappedUser(String),
+    UserPrefix,
+    TrustedUser(String),
+    TrustedGroup(String),
+    ExemptNamespace(String),
+    FreePath(String),
+    Tolerances,
+    ArgoCdNamespace(String),
+    RequireToken,
+}
+
+pub(crate) fn loosenings(before: &GateSettings, after: &GateSettings) -> BTreeSet<Loosening> {
+    let argocd = &after.argocd_namespace;
+    let single = [
+        (after.mode < before.mode, Loosening::Mode),
+        (after.user_prefix != before.user_prefix, Loosening::UserPrefix),
+        (before.mode != GateMode::Off && after.has_tolerances() && !before.has_tolerances(), Loosening::Tolerances),
+        (*argocd != before.argocd_namespace && !argocd.is_empty(), Loosening::ArgoCdNamespace(argocd.clone())),
+        (before.require_token && !after.require_token, Loosening::RequireToken),
+    ];
+    let mut found: BTreeSet<_> = single.into_iter().filter_map(|(is_looser, one)| is_looser.then_some(one)).collect();
+    let unmapped = before.namespaces.iter().filter(|(name, id)| after.namespaces.get(*name) != Some(id));
+    found.extend(unmapped.map(|(name, _)| Loosening::Namespace(name.clone())));
+    let users = before.users.keys().chain(after.users.keys());
+    let remapped = users.filter(|name| before.users.get(*name) != after.users.get(*name));
+    found.extend(remapped.cloned().map(Loosening::MappedUser));
+    found.extend(after.trusted_users.difference(&before.trusted_users).cloned().map(Loosening::TrustedUser));
+    found.extend(after.trusted_groups.difference(&before.trusted_groups).cloned().map(Loosening::TrustedGroup));
+    let exempt = after.exempt_namespaces.difference(&before.exempt_namespaces);
+    found.extend(exempt.cloned().map(Loosening::ExemptNamespace));
+    found.extend(after.entered_paths().difference(&before.free_paths).cloned().map(Loosening::FreePath));
+    found
 }

@@ -1,7 +1,7 @@
 //! Changes of people, policies and bindings, by ID. Applied in order, they give the state at any event of the log.
 
-use super::Evidence;
 use super::definition::definition;
+use super::{Evidence, GateChange, ScheduleChange};
 use crate::Timestamp;
 use crate::changes::AppliedChanges;
 use crate::evaluation::SearchBudget;
@@ -9,7 +9,7 @@ use crate::facts::Facts;
 use crate::grants::{Resource, ResourceAccess};
 use crate::ids::{BindingId, MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{OrgRole, Permission};
-use crate::policy::{Binding, Change, ChangeSet, PolicySet, Template};
+use crate::policy::{Binding, Change, ChangeSet, Template};
 use crate::policy_file::Planned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -109,13 +109,14 @@ impl Evidence {
             // Examples name people who have nothing to do with the change.
             let summary = planned.map(|planned| Planned { examples: Vec::new(), ..planned });
             let mut evidence = Self { summary, ..Self::default() };
-            evidence.change_policies(change, &facts.policies);
+            evidence.change_policies(change, facts);
             evidence
         };
         set.changes.iter().zip(set.plan_each(facts, now, SearchBudget::default())).map(for_change).collect()
     }
 
-    fn change_policies(&mut self, change: &Change, before: &PolicySet) {
+    fn change_policies(&mut self, change: &Change, facts: &Facts) {
+        let before = &facts.policies;
         let find = |id: BindingId| before.bindings.iter().find(|binding| binding.id == id);
         match *change {
             Change::Create { policy, ref template } => self.save_policy(policy, 1, template),
@@ -131,6 +132,15 @@ impl Evidence {
                 self.changes.extend(find(binding).map(|binding| StateChange::Binding(Binding { mode, ..*binding })));
             }
             Change::Unbind { binding } => self.remove_bindings(find(binding)),
+            Change::SetGate { cluster, ref settings, .. } => {
+                self.gate = Some(Box::new(GateChange::new(cluster, settings, &facts.directory)));
+            }
+            Change::SaveSchedule { ref next } => {
+                self.schedule = ScheduleChange::new(next.id, Some(next), facts).map(Box::new);
+            }
+            Change::ArchiveSchedule { schedule } => {
+                self.schedule = ScheduleChange::new(schedule, None, facts).map(Box::new);
+            }
             _ => {}
         }
     }

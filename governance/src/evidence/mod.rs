@@ -7,6 +7,7 @@ mod basis;
 mod changes;
 mod definition;
 mod request;
+mod settings;
 mod snapshot;
 
 pub use basis::ApprovalBasis;
@@ -15,6 +16,9 @@ pub(crate) use changes::StateChange;
 pub(crate) use definition::parse_definition;
 pub(crate) use request::{Opening, RecordedQuorum, parse_subject};
 pub use request::{environment_name_id, environment_names};
+#[cfg(feature = "report")]
+pub(crate) use settings::ScheduleRules;
+pub(crate) use settings::{GateChange, ScheduleChange};
 pub use snapshot::QuorumSnapshot;
 pub(crate) use snapshot::{Approver, counted_approvals};
 
@@ -29,6 +33,9 @@ use serde::{Deserialize, Serialize};
 
 /// The member of an event's detail that holds its evidence.
 pub const FIELD: &str = "evidence";
+
+/// The members of the evidence that repeat all settings of a gate or a schedule, including unchanged ones.
+pub const SETTINGS_FIELDS: &[&str] = &["gate", "schedule"];
 
 /// The time after an upgrade's baseline in which processes of the earlier release can still write events.
 pub const ROLLING_UPGRADE_DURATION: TimeDelta = TimeDelta::hours(1);
@@ -75,6 +82,10 @@ pub struct Evidence {
     pub(crate) scope: Option<AccessScope>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) changes: Vec<StateChange>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) gate: Option<Box<GateChange>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) schedule: Option<Box<ScheduleChange>>,
     /// A policy change in words.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) summary: Option<Planned>,

@@ -44,7 +44,7 @@ impl PolicySet {
         lost.chain(self.redirected_promotions(before, after)).collect()
     }
 
-    /// Returns those [`Self::coverage_losses`] whose policy still applies, but would require success elsewhere.
+    /// Returns those [`Self::coverage_losses`] whose policy would require success in another environment.
     pub fn redirected_promotions(&self, before: &Directory, after: &Directory) -> Vec<CoverageLoss> {
         let renamed = renamed_projects(before, after);
         let targets = guardable_targets(before).filter(|target| target.project.is_some_and(|id| renamed.contains(&id)));

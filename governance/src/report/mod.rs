@@ -6,13 +6,14 @@
 
 mod document;
 mod formats;
+mod gate_loss;
 mod history;
 mod protection;
 mod quorum;
 mod requests;
 mod rows;
+mod schedule_loss;
 mod selection;
-mod undo;
 
 pub use document::Section;
 pub use formats::{ReportFormat, escape_formula};
@@ -22,8 +23,9 @@ pub use selection::Selection;
 
 use crate::audit::{ExportStream, Fault, Header, SealedEntry, UnreadableExport};
 use crate::event::Happening;
-use crate::evidence::{self, Evidence, StateChange};
+use crate::evidence::{self, Evidence, ScheduleChange, StateChange};
 use crate::policy::PolicyBody;
+use crate::schedule::MAX_WINDOWS;
 use history::History;
 use protection::Protection;
 use requests::{Requests, TrackedRequest};
@@ -94,7 +96,7 @@ impl ReportStream {
         };
         let ((requests, warnings), weaker) = match problem {
             Some(_) => Default::default(),
-            None => (requests.finish(&selection), protection.finish(&selection, &history)),
+            None => (requests.finish(&selection), protection.finish(&selection, &history, header.head.at)),
         };
         let erased_events = verified.as_ref().map_or(0, |summary| summary.erased);
         Ok(Report {
@@ -124,7 +126,10 @@ impl LogState {
         };
         // A policy field of a later release can change who counts, so it can't be ignored.
         let is_unknown = |change: &StateChange| matches!(change, StateChange::Policy { definition, .. } if PolicyBody::deserialize(definition).is_err());
-        if evidence.changes.iter().any(is_unknown) {
+        let is_too_large = |change: &mut Box<ScheduleChange>| {
+            change.before.windows.len().max(change.after.windows.len()) > MAX_WINDOWS
+        };
+        if evidence.schedule.take_if(is_too_large).is_some() || evidence.changes.iter().any(is_unknown) {
             self.malformed.get_or_insert(entry.sequence);
         }
         if let Some(happening) = &happening {

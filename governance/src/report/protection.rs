@@ -1,20 +1,24 @@
 //! Finds the periods in which a policy, a schedule or a cluster's gate protected less than before.
 
 use super::Selection;
+use super::gate_loss::GateLoss;
 use super::history::History;
-use super::undo::Undo;
+use super::schedule_loss::ScheduleLoss;
 use crate::Timestamp;
+use crate::action::{Actions, CustomAction};
 use crate::analysis::compare::has_same_rules;
 use crate::analysis::{Change, compare_within};
 use crate::audit::SealedEntry;
+use crate::changes::cluster_gate::{Loosening, loosenings};
 use crate::evaluation::SearchBudget;
 use crate::event::Happening;
-use crate::evidence::{Evidence, FIELD, StateChange, parse_definition};
+use crate::evidence::{Evidence, FIELD, GateChange, ScheduleChange, StateChange, parse_definition};
 use crate::facts::Facts;
-use crate::ids::{ClusterId, MemberId, TemplateId};
+use crate::ids::{MemberId, TemplateId};
 use crate::policy::{Binding, Mode, Place, Template};
-use crate::policy_file::{Planned, Verb};
+use crate::resources::{Directory, GateSettings, Target};
 use serde::Serialize;
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 /// The limit on each comparison of two policy versions. Beyond it, the server's recorded verdict decides.
@@ -26,7 +30,7 @@ pub struct WeakerPeriod {
     /// The sequence number of the event that weakened protection.
     pub event: u64,
     pub from: Timestamp,
-    /// `None` if the change wasn't undone by the end of the log.
+    /// `None` if protection is still weaker at the end of the log.
     pub until: Option<Timestamp>,
     pub change: String,
     pub by: String,
@@ -34,9 +38,18 @@ pub struct WeakerPeriod {
 
 #[derive(Debug, Default)]
 pub(super) struct Protection {
-    periods: Vec<(WeakerPeriod, Option<MemberId>, Loss)>,
+    periods: Vec<TrackedPeriod>,
     /// The enforced bindings, as their policy's subject and their place's name.
     older_bindings: BTreeSet<(String, String)>,
+}
+
+#[derive(Debug)]
+struct TrackedPeriod {
+    period: WeakerPeriod,
+    actor: Option<MemberId>,
+    /// The resource of the weakened binding or gate.
+    target: Option<Target>,
+    loss: Loss,
 }
 
 /// The protection that must come back to end a period.
@@ -45,11 +58,10 @@ enum Loss {
     Binding(TemplateId, Place),
     OlderBinding(String, String),
     Rules(TemplateId, Box<Template>),
-    Gate(Option<ClusterId>, Undo),
-    /// A schedule, by its newest name.
-    Schedule(String, Undo),
-    /// An archived policy or schedule, which can't be restored.
-    Archived,
+    Gate(Box<GateLoss>),
+    Schedule(Box<ScheduleLoss>),
+    /// A loss that no later event changes, because its policy is archived or its resource is deleted.
+    Final,
 }
 
 impl Protection {
@@ -76,11 +88,16 @@ impl Protection {
                 _ => {}
             }
         }
+        self.read_removal(entry, happening, evidence);
+        losses.extend(evidence.gate.as_ref().and_then(|change| self.read_gate(entry, change, evidence.weakens())));
+        losses.extend(
+            evidence.schedule.as_ref().and_then(|change| self.read_schedule(entry, change, evidence.weakens())),
+        );
         match happening {
             // Nothing is left to protect.
             Happening::ProjectDeleted => losses.clear(),
-            Happening::PolicyArchived if !losses.is_empty() => losses = vec![Loss::Archived],
-            _ => losses.extend(evidence.summary.as_ref().and_then(|change| self.read_settings(entry, change))),
+            Happening::PolicyArchived if !losses.is_empty() => losses = vec![Loss::Final],
+            _ => {}
         }
         for loss in losses {
             let in_words = || format!("{}: {}", entry.subject, happening.sentence());
@@ -92,35 +109,101 @@ impl Protection {
                 change,
                 by: happening.system_actor_name(),
             };
-            self.periods.push((period, entry.actor, loss));
+            self.periods.push(TrackedPeriod { period, actor: entry.actor, target: entry.target, loss });
         }
     }
 
-    /// Reads a change of a gate or a schedule. Tightening one setting doesn't end the period of another.
-    fn read_settings(&mut self, entry: &SealedEntry, change: &Planned) -> Option<Loss> {
-        let cluster = entry.target.and_then(|target| target.cluster);
-        let renamed = change.fields.iter().find(|one| one.field == t!(policy.field_name));
-        let earlier_name = renamed.map_or(&change.policy, |name| &name.was);
-        for (period, _, loss) in self.periods.iter_mut().filter(|(period, ..)| period.until.is_none()) {
-            // A new schedule can take the name of an archived one.
-            if change.change == Verb::ArchiveSchedule && matches!(loss, Loss::Schedule(name, _) if name == earlier_name)
-            {
-                *loss = Loss::Archived;
-            }
-            let is_undone = match (change.change, loss) {
-                (Verb::SetGate, Loss::Gate(id, undo)) if *id == cluster => undo.follow(change),
-                (Verb::SaveSchedule, Loss::Schedule(name, undo)) if name == earlier_name => {
-                    name.clone_from(&change.policy);
-                    undo.follow(change)
-                }
-                _ => false,
-            };
-            period.until = is_undone.then_some(entry.at);
+    fn read_gate(&mut self, entry: &SealedEntry, change: &GateChange, weakens: bool) -> Option<Loss> {
+        let open = self.revertible(|loss| matches!(loss, Loss::Gate(loss) if loss.cluster == change.cluster));
+        let is_reverted = |setting: &Loosening| {
+            open.iter().any(|loss| matches!(loss, Loss::Gate(loss) if loss.is_reverted_by(change, setting)))
+        };
+        let is_loss = weakens && !loosenings(&change.before, &change.after).iter().all(is_reverted);
+        for (period, loss) in self.gate_losses().filter(|(_, loss)| loss.cluster == change.cluster) {
+            loss.follow(change, weakens);
+            period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
         }
-        change.effect.filter(|effect| effect.can_weaken()).and_then(|_| match change.change {
-            Verb::SetGate => Some(Loss::Gate(cluster, Undo::new(change))),
-            Verb::SaveSchedule => Some(Loss::Schedule(change.policy.clone(), Undo::new(change))),
-            Verb::ArchiveSchedule => Some(Loss::Archived),
+        is_loss.then(|| Loss::Gate(Box::new(GateLoss::new(change.clone()))))
+    }
+
+    fn read_schedule(&mut self, entry: &SealedEntry, change: &ScheduleChange, weakens: bool) -> Option<Loss> {
+        let open = self.revertible(|loss| matches!(loss, Loss::Schedule(loss) if loss.id() == change.id));
+        let is_revert =
+            open.iter().any(|loss| matches!(loss, Loss::Schedule(loss) if loss.is_reverted_by(change, entry.at)));
+        for (period, loss) in self.schedule_losses().filter(|(_, loss)| loss.id() == change.id) {
+            period.until = loss.follow(change, entry.at);
+        }
+        let loss = (weakens && !is_revert).then(|| ScheduleLoss::new(change.clone(), entry.at))?;
+        // Unbinding a schedule whose windows have all passed loses nothing.
+        loss.end(entry.at).is_none().then(|| Loss::Schedule(Box::new(loss)))
+    }
+
+    /// Returns the open losses of one policy, gate or schedule that can be reverted without starting a period. A change
+    /// that helped to end an earlier period can't, because that loss would return.
+    fn revertible(&self, is_own: impl Fn(&Loss) -> bool) -> Vec<&Loss> {
+        let (mut found, mut latest_end) = (Vec::new(), None);
+        for TrackedPeriod { period, loss, .. } in self.periods.iter().filter(|one| is_own(&one.loss)) {
+            found.extend((period.until.is_none() && latest_end < Some(period.from)).then_some(loss));
+            latest_end = latest_end.max(period.until);
+        }
+        found
+    }
+
+    /// Reads the removal of a resource, an action or a member, which leaves nothing of theirs to restore.
+    fn read_removal(&mut self, entry: &SealedEntry, happening: &Happening, evidence: &Evidence) {
+        let Target { project, environment, cluster } = entry.target.unwrap_or_default();
+        match happening {
+            Happening::ProjectDeleted => self.remove_targets(entry, |one| project.is_some() && one.project == project),
+            Happening::EnvironmentDeleted => {
+                self.remove_targets(entry, |one| environment.is_some() && one.environment == environment);
+                self.edit_gate_losses(entry, |settings| settings.namespaces.retain(|_, id| Some(*id) != environment));
+            }
+            Happening::ClusterDeleted => {
+                self.remove_targets(entry, |one| {
+                    cluster.is_some() && *one == Target { cluster, ..Target::ORGANIZATION }
+                });
+            }
+            Happening::ActionArchived => {
+                let Some(action) = entry.subject.strip_prefix("action ").and_then(|key| key.parse().ok()) else {
+                    return;
+                };
+                self.schedule_losses().for_each(|(period, loss)| period.until = loss.remove_action(action, entry.at));
+            }
+            Happening::MemberErased { .. } => {
+                let Some(StateChange::Member { id, .. }) = evidence.changes.first() else { return };
+                self.edit_gate_losses(entry, |settings| settings.users.retain(|_, member| member != id));
+            }
+            _ => {}
+        }
+    }
+
+    fn remove_targets(&mut self, entry: &SealedEntry, is_deleted: impl Fn(&Target) -> bool) {
+        self.schedule_losses().for_each(|(period, loss)| period.until = loss.remove_targets(&is_deleted, entry.at));
+        for tracked in self.periods.iter_mut().filter(|tracked| tracked.target.as_ref().is_some_and(&is_deleted)) {
+            tracked.period.until.get_or_insert(entry.at);
+            tracked.loss = Loss::Final;
+        }
+    }
+
+    fn edit_gate_losses(&mut self, entry: &SealedEntry, edit: impl Fn(&mut GateSettings)) {
+        for (period, loss) in self.gate_losses() {
+            loss.edit(&edit);
+            period.until = loss.is_undone().then(|| period.until.unwrap_or(entry.at));
+        }
+    }
+
+    /// Returns the open losses of gates, and those that can return with the mode.
+    fn gate_losses(&mut self) -> impl Iterator<Item = (&mut WeakerPeriod, &mut GateLoss)> {
+        self.periods.iter_mut().filter_map(|TrackedPeriod { period, loss, .. }| match loss {
+            Loss::Gate(loss) if period.until.is_none() || loss.is_mode_lower() => Some((period, &mut **loss)),
+            _ => None,
+        })
+    }
+
+    /// Returns the open losses of schedules.
+    fn schedule_losses(&mut self) -> impl Iterator<Item = (&mut WeakerPeriod, &mut ScheduleLoss)> {
+        self.periods.iter_mut().filter_map(|TrackedPeriod { period, loss, .. }| match loss {
+            Loss::Schedule(loss) if period.until.is_none() => Some((period, &mut **loss)),
             _ => None,
         })
     }
@@ -135,15 +218,28 @@ impl Protection {
         before: &History,
     ) -> Option<Loss> {
         let old = before.current_policy(id).filter(|old| !has_same_rules(&old.template, new))?;
-        let facts = Facts { roster: before.roster(before.members.keys().copied(), &[old]), ..Facts::default() };
-        let compare =
-            |old: &Template| compare_within(old, new, &[], &facts, entry.at, &SearchBudget::new(MAX_COMPARISON_STEPS));
-        let is_stronger = matches!(evidence.effect(), Some(Change::Stronger | Change::Both));
-        let is_restored =
-            |lost: &Template| has_same_rules(lost, new) || (is_stronger && !compare(lost).change().can_weaken());
+        let roster = before.roster(before.members.keys().copied(), &[old]);
+        let compare = |old: &Template| {
+            let directory = Directory::default().with_actions(named_actions([old, new]));
+            let facts = Facts { roster: roster.clone(), directory, ..Facts::default() };
+            compare_within(old, new, &[], &facts, entry.at, &SearchBudget::new(MAX_COMPARISON_STEPS))
+        };
+        // The server gives no verdict on a policy that is enforced nowhere.
+        let effect = LazyCell::new(|| evidence.effect().unwrap_or_else(|| compare(&old.template).change()));
+        let is_restored = |lost: &Template| {
+            has_same_rules(lost, new)
+                || (matches!(*effect, Change::Stronger | Change::Both) && !compare(lost).change().can_weaken())
+        };
+        let previous = before.policies.get(&(id, old.version.saturating_sub(1)));
+        let open = self.revertible(|loss| matches!(loss, Loss::Rules(policy, _) if *policy == id));
+        let is_revert = previous.is_some_and(|previous| has_same_rules(&previous.template, new))
+            && open.iter().any(|loss| matches!(loss, Loss::Rules(_, lost) if has_same_rules(lost, new)));
         self.restore(entry, |loss| matches!(loss, Loss::Rules(policy, lost) if *policy == id && is_restored(lost)));
+        if is_revert {
+            return None;
+        }
         // A policy that is edited while it's unbound, and then bound again, comes back weaker.
-        let is_lifted = self.periods.iter().any(|(period, _, loss)| {
+        let is_lifted = self.periods.iter().any(|TrackedPeriod { period, loss, .. }| {
             period.until.is_none() && matches!(loss, Loss::Binding(policy, _) if *policy == id)
         });
         let is_enforced = before.bindings.values().any(|binding| binding.policy == id && binding.mode == Mode::Enforce);
@@ -166,30 +262,35 @@ impl Protection {
                 self.older_bindings.remove(&(subject.clone(), place.clone())).then(|| loss(place))
             }
             Happening::PolicyArchived => {
-                self.older_bindings.extract_if(.., |(policy, _)| policy == subject).last().map(|_| Loss::Archived)
+                self.older_bindings.extract_if(.., |(policy, _)| policy == subject).last().map(|_| Loss::Final)
             }
             _ => None,
         }
     }
 
     fn restore(&mut self, entry: &SealedEntry, is_restored: impl Fn(&Loss) -> bool) {
-        for (period, ..) in
-            self.periods.iter_mut().filter(|(period, _, loss)| period.until.is_none() && is_restored(loss))
-        {
-            period.until = Some(entry.at);
-        }
+        let restored = self.periods.iter_mut().filter(|one| one.period.until.is_none() && is_restored(&one.loss));
+        restored.for_each(|one| one.period.until = Some(entry.at));
     }
 
-    /// Returns the periods that overlap the selected one.
-    pub fn finish(self, selection: &Selection, history: &History) -> Vec<WeakerPeriod> {
+    /// Returns the periods that overlap the selected one. `now` is the time at which the log's end was signed.
+    pub fn finish(mut self, selection: &Selection, history: &History, now: Timestamp) -> Vec<WeakerPeriod> {
         let overlaps = |period: &WeakerPeriod| {
             selection.until.is_none_or(|until| period.from < until)
                 && selection.from.zip(period.until).is_none_or(|(from, until)| from <= until)
         };
-        let named = self
-            .periods
-            .into_iter()
-            .map(|(period, by, _)| WeakerPeriod { by: by.map_or(period.by, |id| history.name(id)), ..period });
+        self.schedule_losses().for_each(|(period, loss)| period.until = loss.end(now));
+        let named = self.periods.into_iter().map(|TrackedPeriod { period, actor, .. }| WeakerPeriod {
+            by: actor.map_or(period.by, |id| history.name(id)),
+            ..period
+        });
         named.filter(overlaps).collect()
     }
+}
+
+/// Returns the built-in actions and the custom ones that the templates name. The log lacks their definitions.
+fn named_actions(templates: [&Template; 2]) -> Actions {
+    let named = templates.into_iter().flat_map(|template| template.actions.iter().chain(&template.except_actions));
+    let definitions = named.map(|action| Actions::default().definition_or_placeholder(*action));
+    Actions::new(definitions.map(|definition| CustomAction { definition, payload_schema: None, archived: false }))
 }

@@ -257,8 +257,15 @@ impl TrackedRequest {
     }
 
     fn note_change(&mut self, entry: &SealedEntry, happening: &Happening) {
-        let is_about_request = ["request.", "break_glass."].iter().any(|kind| happening.kind().key().starts_with(kind));
-        if self.subject.action != Some(Action::EnvironmentPolicyUpdate) || self.ran_at.is_none() || is_about_request {
+        let is_about_request = |prefix| happening.kind().key().starts_with(prefix);
+        if self.subject.action != Some(Action::EnvironmentPolicyUpdate)
+            || self.ran_at.is_none()
+            || ["request.", "break_glass."].into_iter().any(is_about_request)
+        {
+            return;
+        }
+        if self.changes.len() == MAX_CHANGES_PER_REQUEST {
+            self.further_changes += 1;
             return;
         }
         let mut sentence = happening.sentence();
@@ -266,10 +273,7 @@ impl TrackedRequest {
         if matches!(happening, Happening::ScheduleCreated { .. } | Happening::ScheduleChanged { .. }) {
             sentence.truncate(sentence.find(". ").unwrap_or(sentence.len()));
         }
-        match self.changes.len() {
-            MAX_CHANGES_PER_REQUEST => self.further_changes += 1,
-            _ => self.changes.push(format!("{}: {sentence}", entry.subject)),
-        }
+        self.changes.push(format!("{}: {sentence}", entry.subject));
     }
 
     fn advance(&mut self, entry: &SealedEntry, happening: &Happening) {

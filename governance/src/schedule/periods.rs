@@ -46,12 +46,24 @@ impl Schedule {
 
     /// Whether this schedule is closed at some time in the [`HORIZON`] after `now` at which `other` is open.
     pub fn closes_more_than(&self, other: &Self, now: Timestamp) -> bool {
-        let others = other.closed_periods(now..now + HORIZON);
-        let is_covered = |period: &Period| {
-            let found = others.get(others.partition_point(|other| other.end < period.end));
-            found.is_some_and(|other| other.start <= period.start)
-        };
-        !self.closed_periods(now..now + HORIZON).iter().all(is_covered)
+        self.closes_more_than_all(&[other], now)
+    }
+
+    pub(crate) fn closes_more_than_all(&self, others: &[&Self], now: Timestamp) -> bool {
+        SEARCH_RANGES.into_iter().any(|length| !self.periods_closed_only_here(others, now..now + length).is_empty())
+    }
+
+    /// Returns the periods within `range` in which this schedule is closed, and all `others` are open.
+    pub(crate) fn periods_closed_only_here(&self, others: &[&Self], range: Period) -> Vec<Period> {
+        let mut left_out = gaps(&self.closed_periods(range.clone()), range.clone());
+        left_out.extend(others.iter().flat_map(|other| other.closed_periods(range.clone())));
+        gaps(&join(left_out), range)
+    }
+
+    /// Whether the last occurrence of every window has ended.
+    #[cfg(feature = "report")]
+    pub(crate) fn is_over(&self, now: Timestamp) -> bool {
+        self.windows.iter().all(|window| window.is_over(now.with_timezone(&self.timezone).naive_local()))
     }
 }
 

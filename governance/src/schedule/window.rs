@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::{Range, RangeInclusive};
 
-const YEARS: RangeInclusive<i32> = 1900..=2999;
+pub(crate) const YEARS: RangeInclusive<i32> = 1900..=2999;
 const MAX_EXCEPTIONS: usize = 200;
 
 /// The longest window that repeats. It limits how far back the search for an active window goes.
@@ -160,6 +160,10 @@ impl Window {
         (earliest.iter_days().take_while(move |day| *day <= latest).filter(starts_on))
             .map(move |day| day.and_time(self.start.time())..day.and_time(self.start.time()) + length)
             .filter(move |found| found.start < range.end && range.start < found.end)
+    }
+
+    pub(crate) fn without_name(&self) -> Self {
+        Self { name: String::new(), ..self.clone() }
     }
 
     /// Whether the last occurrence has ended by the local time `now`.

@@ -167,6 +167,7 @@ pub async fn begin(
         .filter(members::Column::Id.eq(member.id.0))
         .exec(&**tx)
         .await?;
+    tx.evidence().save_member(member.id, &person.alias(), member.active);
     erase_invitations(tx, organization, &person, now).await?;
     erase_tokens(tx, &person, now).await?;
     erase_jobs(tx, organization, &person).await?;

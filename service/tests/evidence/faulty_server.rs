@@ -1,13 +1,12 @@
 //! The report must catch a faulty server, although that signs its log correctly.
 
-use super::{row, written};
+use super::{export, row, written};
 use crate::break_glass::{BreakGlassFixture, break_glass_fixture};
 use governance::audit::{Checkpoint, ExportStream, Hash, Header, Line, SealedEntry, SigningKey, Writer, link};
 use governance::ids::RequestId;
 use governance::report::{CheckResult, Report, ReportFormat, ReportStream, Selection};
 use serde_json::{Value, json};
 use service::audit::AuditFilter;
-use service::audit::export::{self, Format};
 
 /// A real log, in which tests change the events of one request.
 #[derive(Clone)]
@@ -15,15 +14,6 @@ struct Log {
     header: Header,
     events: Vec<SealedEntry>,
     request: RequestId,
-}
-
-async fn export(scene: &BreakGlassFixture, filter: AuditFilter) -> Vec<u8> {
-    let mut export = export::begin(&scene.world.system, &scene.cast.di, &filter, Format::Jsonl).await.unwrap();
-    let mut file = Vec::new();
-    while let Some(chunk) = export.next().await.unwrap() {
-        file.extend(chunk);
-    }
-    file
 }
 
 fn report(file: &[u8]) -> Report {
@@ -34,7 +24,7 @@ fn report(file: &[u8]) -> Report {
 
 impl Log {
     async fn new(scene: &BreakGlassFixture, request: RequestId) -> Self {
-        let file = export(scene, AuditFilter::default()).await;
+        let file = export(&scene.world.system, &scene.cast.di, AuditFilter::default()).await;
         let mut lines = file.split_inclusive(|byte| *byte == b'\n');
         let header = Header::read(lines.next().unwrap()).unwrap();
         let events =
@@ -213,9 +203,15 @@ async fn changes_of_an_older_process_fail_no_request_and_count_as_weaker() {
 async fn edited_or_filtered_export_passes_nothing() {
     let scene = break_glass_fixture().await;
     scene.run_approved().await;
-    let edited =
-        String::from_utf8(export(&scene, AuditFilter::default()).await).unwrap().replace("checkout", "payments");
-    let filtered = export(&scene, AuditFilter { project: Some("api".into()), ..AuditFilter::default() }).await;
+    let edited = String::from_utf8(export(&scene.world.system, &scene.cast.di, AuditFilter::default()).await)
+        .unwrap()
+        .replace("checkout", "payments");
+    let filtered = export(
+        &scene.world.system,
+        &scene.cast.di,
+        AuditFilter { project: Some("api".into()), ..AuditFilter::default() },
+    )
+    .await;
     for (file, problem) in [(edited.into_bytes(), "isn't intact"), (filtered, "without filters")] {
         let report = report(&file);
         assert!(!report.is_ok() && report.rows().next().is_none());

@@ -14,8 +14,10 @@ use governance::wire::requests::RequestView;
 use governance::{Digest, samples};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use service::audit::AuditFilter;
+use service::audit::export::Format;
 use service::page::PageRequest;
-use service::{Caller, Error, audit, policies, requests};
+use service::{Caller, Error, System, audit, policies, requests};
 
 fn body<T: DeserializeOwned>(value: Value) -> T {
     serde_json::from_value(value).unwrap()
@@ -27,6 +29,15 @@ async fn confirmed<T>(operation: impl AsyncFn(Option<Digest>) -> Result<T, Error
         Err(Error::Unconfirmed(impact)) => operation(Some(impact.digest())).await,
         other => other,
     }
+}
+
+async fn export(system: &System, caller: &Caller, filter: AuditFilter) -> Vec<u8> {
+    let mut export = audit::export::begin(system, caller, &filter, Format::Jsonl).await.unwrap();
+    let mut file = Vec::new();
+    while let Some(chunk) = export.next().await.unwrap() {
+        file.extend(chunk);
+    }
+    file
 }
 
 fn row(report: &Report, id: RequestId) -> ReportRow {

@@ -66,7 +66,8 @@ fn detail_contains(detail: &Value, contains: &impl Fn(&str) -> bool) -> bool {
     let mut fields = detail.as_object().into_iter().flatten();
     fields.any(|(name, value)| {
         if name == evidence::FIELD {
-            has_text(value, contains)
+            let mut members = value.as_object().into_iter().flatten();
+            members.any(|(name, value)| !evidence::SETTINGS_FIELDS.contains(&&**name) && has_text(value, contains))
         } else {
             contains(&format!("\"{name}\":{value}")) || has_text(value, contains)
         }

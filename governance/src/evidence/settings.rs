@@ -1,0 +1,79 @@
+//! A gate or a schedule before and after a change. With both sides in one event, the baseline needs neither.
+
+use crate::action::Action;
+use crate::facts::Facts;
+use crate::ids::{ClusterId, ScheduleId};
+use crate::policy::Mode;
+use crate::resources::{BoundSchedule, Directory, GateSettings, Target};
+use crate::schedule::Window;
+use crate::zone::Tz;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct GateChange {
+    pub cluster: ClusterId,
+    pub before: GateSettings,
+    pub after: GateSettings,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ScheduleChange {
+    pub id: ScheduleId,
+    pub before: ScheduleRules,
+    pub after: ScheduleRules,
+    /// The environments within the targets of `after`, unless it's enforced in the whole organization.
+    pub environments: BTreeSet<Target>,
+    /// Whether a policy applies only during the schedule.
+    pub named_by_policy: bool,
+}
+
+/// The times, actions and targets that a version of a schedule blocks. Text is left out, because it can name people.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ScheduleRules {
+    pub timezone: Tz,
+    pub windows: Vec<Window>,
+    pub actions: BTreeSet<Action>,
+    /// The resources of the enforced bindings.
+    pub targets: BTreeSet<Target>,
+}
+
+impl GateChange {
+    pub(super) fn new(cluster: ClusterId, after: &GateSettings, directory: &Directory) -> Self {
+        Self { cluster, before: directory.gate(cluster).cloned().unwrap_or_default(), after: after.clone() }
+    }
+}
+
+impl ScheduleChange {
+    /// Returns `None` for a new schedule. `next` is `None` if the schedule is archived.
+    pub(super) fn new(id: ScheduleId, next: Option<&BoundSchedule>, facts: &Facts) -> Option<Self> {
+        let directory = &facts.directory;
+        let current = directory.schedule(id)?;
+        let after = next.map(|next| ScheduleRules::new(next, directory)).unwrap_or_default();
+        let is_enforced = |one: &Target| next.and_then(|next| next.mode_at(&[*one], directory)) == Some(Mode::Enforce);
+        let is_everywhere = after.targets.contains(&Target::ORGANIZATION);
+        let environments = directory.environments().map(Target::for_environment);
+        Some(Self {
+            id,
+            before: ScheduleRules::new(current, directory),
+            after,
+            environments: environments.filter(|one| !is_everywhere && is_enforced(one)).collect(),
+            named_by_policy: facts.policies.applying_during(&current.schedule.name).next().is_some(),
+        })
+    }
+}
+
+impl ScheduleRules {
+    fn new(bound: &BoundSchedule, directory: &Directory) -> Self {
+        let schedule = &bound.schedule;
+        let covered = directory.actions().all().filter(|one| schedule.covers(one.action, one.blocked_by_freeze));
+        let enforced = bound.live_bindings(directory).into_iter().filter(|binding| binding.mode == Mode::Enforce);
+        Self {
+            timezone: schedule.timezone,
+            windows: schedule.windows.iter().map(Window::without_name).collect(),
+            actions: covered.map(|one| one.action).collect(),
+            targets: enforced.map(|binding| binding.place.target(directory)).collect(),
+        }
+    }
+}

@@ -176,7 +176,7 @@ async fn first_binding(world: &World, cast: &SampleOrganization) -> (TemplateId,
 }
 
 #[tokio::test]
-async fn policy_is_restored_in_test_mode_and_by_a_revert() {
+async fn policy_is_restored_in_test_mode_and_weakened_by_reverting_a_stronger_version() {
     let scene = break_glass_fixture().await;
     let (world, cast) = (&scene.world, &scene.cast);
     let (policy, binding) = first_binding(world, cast).await;
@@ -195,7 +195,8 @@ async fn policy_is_restored_in_test_mode_and_by_a_revert() {
     set_mode(Mode::Enforce).await;
     save(3, "platform").await;
     save(3, "SRE").await;
-    assert_eq!(periods(world, cast).await, [(0, Some(2)), (1, Some(2)), (3, Some(4))]);
+    // The only tech lead is in SRE, so requiring platform is stronger, and going back is weaker.
+    assert_eq!(periods(world, cast).await, [(0, Some(2)), (1, Some(2)), (4, None)]);
 }
 
 #[tokio::test]
